@@ -42,18 +42,18 @@ function withFuzzedNode(protocol: ProtocolName, { nodes, seed }: SimulationPlan)
     ...adapter,
     invariants: [],
     begin: (plan) => {
-      const adapted = adapter.begin(plan)
-      const open = (nodeId: string, copy: number): ReturnType<typeof adapted.open> => {
-        const inner = adapted.open(nodeId, copy)
+      const protocolUnderTest = adapter.begin(plan)
+      const open = (nodeId: string, copy: number): ReturnType<typeof protocolUnderTest.open> => {
+        const inner = protocolUnderTest.open(nodeId, copy)
         return nodeId === FUZZED_NODE ? withFuzzedMessages(inner, fuzzing) : inner
       }
       return {
         open,
         issued: (command) => {
-          adapted.issued(command)
+          protocolUnderTest.issued(command)
         },
         behave: () => undefined,
-        countReplies: adapted.countReplies ?? null,
+        countReplies: protocolUnderTest.countReplies ?? null,
       }
     },
   }
@@ -66,7 +66,7 @@ function failuresOf(protocol: ProtocolName, seed: number): string[] {
   const harm: string[] = []
   const simulation = new Simulation(plan, {
     adapter: withFuzzedNode(protocol, plan),
-    isGoingOn: true,
+    continuesAfterViolation: true,
     onEvent: (event) => {
       if (event.kind === 'crash' && !PLANNED.includes(event.why)) harm.push(`${event.node} ended: ${event.why}`)
     },

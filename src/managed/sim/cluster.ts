@@ -26,7 +26,7 @@ import { Transport } from './transport'
 import { QuiescenceHost } from './quiescence'
 import { StateMachineMonitor } from './state-machine-monitor'
 import { isWatched, type FaultKind, type SimulationPlan } from './plan'
-import type { AdaptedProtocol, Adapter } from './protocols'
+import type { ProtocolUnderTest, Adapter } from './protocols'
 import type { EventQueue, Scheduled } from './queue'
 import { quantise, streamOf } from './streams'
 import type { Trace } from './trace'
@@ -47,7 +47,7 @@ export interface Listener {
 export class Cluster {
   readonly plan: SimulationPlan
   readonly adapter: Adapter
-  readonly adapted: AdaptedProtocol
+  readonly protocolUnderTest: ProtocolUnderTest
   readonly queue: EventQueue<SimulatedNode>
   readonly trace: Trace
   readonly network: Network
@@ -83,7 +83,7 @@ export class Cluster {
   constructor(plan: SimulationPlan, adapter: Adapter, queue: EventQueue<SimulatedNode>, trace: Trace) {
     this.plan = plan
     this.adapter = adapter
-    this.adapted = adapter.begin(plan)
+    this.protocolUnderTest = adapter.begin(plan)
     this.queue = queue
     this.trace = trace
     this.phases = new PhaseTracker(this.nodes, adapter, plan.timing.tickMs)
@@ -96,6 +96,10 @@ export class Cluster {
     this.quiescence = plan.rest ? new QuiescenceHost(this, plan.rest) : null
     this.#transport = new Transport(this, queue, trace)
     this.#currentNode = this.node('n1')
+  }
+
+  get isLeaderless(): boolean {
+    return Boolean(this.plan.store)
   }
 
   /** Starts the initial members. Invariant checks begin once all are up, before any has taken a turn. */
@@ -224,8 +228,8 @@ export class Cluster {
   }
 
   start(node: SimulatedNode): void {
-    // A node with a corrupt disk (`isRotten`), or one removed for good (`isGone`), stays down.
-    if (node.isUp || node.isRotten || node.isGone) return
+    // A node with a corrupt disk, or one removed for good, stays down.
+    if (node.isUp || node.hasDetectedCorruption || node.isGone) return
     this.#guarded(node, () => {
       this.#start(node)
     })
@@ -262,7 +266,7 @@ export class Cluster {
   }
 
   #markCorrupt(node: SimulatedNode, why: string): void {
-    node.isRotten = true
+    node.hasDetectedCorruption = true
     this.trace.cover('corruption-found')
     this.trace.emit({ kind: 'rotten', atMs: this.nowMs, node: node.id, why })
     if (!node.isDamaged && !node.isByzantine) {

@@ -20,6 +20,8 @@ export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly rebuilds?: number
 }
 
+export const hasNeverStarted = (node: Pick<NodeView, 'incarnation'>): boolean => node.incarnation === 0
+
 export interface World<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly nodes: readonly NodeView<Machine>[]
   /** With a configuration group: the current members, plus all that an in-flight request could add. */

@@ -3,10 +3,9 @@
  * unchanged. Within time bounds a new request must complete (Progress), leadership must stabilise (Bounded Elections),
  * and after clients stop, the whole core must reach the same state (Convergence).
  *
- * `plan.store` is set only for a leaderless group. `cluster.configuration` is the membership service of primary-backup
- * and chain replication, whose `roster` lists all nodes that should hold data. A node `isDamaged` if its disk is
- * corrupt, `isRotten` once it has detected that, and `isGone` if removed for good. An application's `order` counts its
- * applied commands.
+ * `cluster.configuration` is the membership service of primary-backup and chain replication, whose `roster` lists all
+ * nodes that should hold data. A node `isDamaged` if its disk is corrupt, detected or not, and `isGone` if removed for
+ * good. An application's `order` counts its applied commands.
  */
 import type { Cluster } from './cluster'
 import type { Nemesis } from './nemesis'
@@ -121,9 +120,9 @@ export class Liveness {
     const random = streamOf(cluster.plan.seed, 'core')
     const { store, nodes } = cluster.plan
     if (store) {
-      for (const node of cluster.nodes) if (node.isDamaged || node.isRotten) rebuild(cluster, node)
+      for (const node of cluster.nodes) if (node.isDamaged || node.hasDetectedCorruption) rebuild(cluster, node)
       // A rebuilding member needs all others, and a new one needs a majority.
-      const needed = cluster.nodes.some(({ rebuilds }) => rebuilds > 0)
+      const needed = cluster.nodes.some((node) => node.wasRebuilt)
         ? nodes
         : Math.max(store.read, store.write, (nodes >> 1) + 1)
       return shuffled(random, cluster.nodes).slice(0, needed)
@@ -139,7 +138,12 @@ export class Liveness {
           voters.filter((id) => ids.has(id)).length >= voters.length - cluster.adapter.faultsMax(voters.length),
       )
     const healthy = cluster.nodes.filter(
-      (node) => !node.isByzantine && !node.isRotten && !node.isGone && node.hasStarted && !this.#hasLatentDamage(node),
+      (node) =>
+        !node.isByzantine &&
+        !node.hasDetectedCorruption &&
+        !node.isGone &&
+        node.hasStarted &&
+        !this.#hasLatentDamage(node),
     )
     const core = new Set(healthy.map(({ id }) => id))
     if (!isQuorum(core)) return []
@@ -226,7 +230,7 @@ export class Liveness {
   #enter(stage: Stage): void {
     if (stage === 'steady') this.#electionsBefore = this.elections
     // A leaderless group garbage-collects only what all members hold, so all are healed.
-    if (stage === 'quiet' && this.#cluster.plan.store) {
+    if (stage === 'quiet' && this.#cluster.isLeaderless) {
       this.core = this.#cluster.nodes
       for (const node of this.core) this.#heal(node)
     }
@@ -360,7 +364,7 @@ export class Liveness {
   /** Returns why the core has not converged; null if it has. */
   #whyNotConverged(): string | null {
     if (this.#workload.waiting > 0) return `${this.#workload.waiting} clients still wait.`
-    if (this.#cluster.plan.store) {
+    if (this.#cluster.isLeaderless) {
       const why = whyNotConverged(this.core)
       this.stateHash = why === null ? (this.core[0]?.driver?.state.hash() ?? null) : null
       return why

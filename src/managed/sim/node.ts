@@ -22,11 +22,12 @@ export class SimulatedNode implements NodeView {
   durable: LogRecord[] = []
   released = 0
   readonly random: Random
+  /** How often its process has been started. */
   incarnation = 0
   isUp = false
   isPaused = false
   /** Recovery found its disk corrupt, so it no longer starts. */
-  isRotten = false
+  hasDetectedCorruption = false
   /** It was removed from the group, and its process and its disk are gone for good. */
   isGone = false
   /** A fault has damaged its disk, whether or not the node has noticed. */
@@ -104,6 +105,15 @@ export class SimulatedNode implements NodeView {
 
   get hasStarted(): boolean {
     return this.#machine !== null
+  }
+
+  /** Twins are two processes under one identity, which together act as a Byzantine member. */
+  get isSecondTwin(): boolean {
+    return this.copy !== 0
+  }
+
+  get wasRebuilt(): boolean {
+    return this.rebuilds > 0
   }
 
   get isRunning(): boolean {

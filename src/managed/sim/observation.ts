@@ -15,7 +15,9 @@ import type { SimulatedNode } from './node'
 export const SIMULATED_CLUSTER = 'simulated'
 
 export function momentOf(cluster: Cluster): ClusterMoment {
-  const nodes = cluster.nodes.filter((node) => node.copy === 0 && (node.hasStarted || node.index < cluster.plan.nodes))
+  const nodes = cluster.nodes.filter(
+    (node) => !node.isSecondTwin && (node.hasStarted || node.index < cluster.plan.nodes),
+  )
   return {
     clusterId: SIMULATED_CLUSTER,
     atMs: cluster.nowMs,
@@ -42,7 +44,7 @@ function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
     source: { endpoint: node.id, path: 'simulated' as const },
   }
   if (!node.isUp || node.driver === null) {
-    return node.isRotten
+    return node.hasDetectedCorruption
       ? unreachableObservation(identity, 'damaged', 'Its disk is damaged, and it does not start.')
       : unreachableObservation(identity, 'ended', 'Its process has ended.')
   }
@@ -70,7 +72,7 @@ function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
 function linksOf(cluster: Cluster, node: SimulatedNode): readonly LinkObservation[] {
   const none = unknown('not-measured')
   return cluster.nodes
-    .filter((other) => other.copy === 0 && other !== node && other.hasStarted)
+    .filter((other) => !other.isSecondTwin && other !== node && other.hasStarted)
     .map((other) => ({
       peerId: other.id,
       connected: other.isUp && !cluster.network.isCut(node.id, other.id),

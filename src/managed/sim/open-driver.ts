@@ -1,10 +1,6 @@
 /**
- * Opens the real driver over the simulated ports.
- *
- * The driver connects a protocol's state machine to storage, network and application. Callbacks of an earlier
- * incarnation (process) of the node are ignored. `founders` are the initial members, and `copy` distinguishes Byzantine
- * twins. `plan.store` is set only for a leaderless group. `plan.rest` enables quiescence. A lineage identifies a log's
- * history, which a forced recovery replaces.
+ * Opens the production driver for one process (incarnation) of a simulated node. The driver connects a protocol's state
+ * machine to storage, network, clock and application, which are all simulated here.
  */
 import type { Result } from '#core/base'
 import type { LogRecord, MachineEvent } from '../core/machine'
@@ -15,7 +11,7 @@ import type { CountedMachine } from './application'
 import type { ConfigurationService } from './configuration'
 import type { SimulatedNode } from './node'
 import type { SimulationPlan } from './plan'
-import type { AdaptedProtocol } from './protocols'
+import type { ProtocolUnderTest } from './protocols'
 import type { QuiescenceHost } from './quiescence'
 import { streamOf } from './streams'
 import type { Trace } from './trace'
@@ -25,16 +21,21 @@ const WALL_START_MS = 86_400_000
 
 interface DriverEnvironment {
   readonly plan: SimulationPlan
-  readonly adapted: AdaptedProtocol
+  readonly protocolUnderTest: ProtocolUnderTest
+  /** The initial members. */
   readonly founders: readonly ReportedMember[]
+  /** The external membership service of primary-backup and chain replication; otherwise null. */
   readonly configuration: ConfigurationService | null
   readonly trace: Trace
+  /** Slows the ticks of idle nodes; null unless the plan enables that. */
   readonly quiescence: QuiescenceHost | null
   readonly nowMs: number
   send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void
+  /** Reports that the node's application was restored from a snapshot at `index`. */
   restored(node: SimulatedNode, index: number): void
 }
 
+/** `recovered` holds the log records read from the node's disk at startup. */
 export function openDriver(
   cluster: DriverEnvironment,
   node: SimulatedNode,
@@ -42,49 +43,55 @@ export function openDriver(
   recovered: readonly RecoveredRecord[],
   onEvent: (event: MachineEvent) => void,
 ): Result<Driver, 'corrupt'> {
-  const { plan, adapted } = cluster
+  const { plan, protocolUnderTest } = cluster
   const { options } = plan
+  // `copy` tells apart Byzantine twins: two nodes that run under one id.
   const { incarnation, id, copy } = node
+  // After a restart, late callbacks of the previous process must have no effect.
+  const isCurrentProcess = (): boolean => node.incarnation === incarnation
+  const isInitialMember = cluster.founders.some((member) => member.id === id)
+  // Only the settings of a leaderless group (`store`) skew wall clocks.
+  const wallSkewMs = plan.store?.wallSkewsMs[node.index] ?? 0
+  const quiescenceSettings = plan.rest
   return Driver.open({
-    protocol: adapted.open(id, copy, node.rebuilds > 0),
+    protocol: protocolUnderTest.open(id, copy, node.wasRebuilt),
     groupId: 'simulated',
     nodeId: id,
-    members: cluster.founders.some((member) => member.id === id)
-      ? cluster.founders
-      : [...cluster.founders, { id, name: id, address: id, voter: false }],
+    // A node that joins later starts as a learner.
+    members: isInitialMember ? cluster.founders : [...cluster.founders, { id, name: id, address: id, voter: false }],
     timing: plan.timing,
     random: streamOf(plan.seed, `machine ${id} ${copy} ${incarnation}`),
     storage: trackedStorage(node, recovered),
     transport: {
       send: (to, bytes, kind) => {
-        if (node.incarnation === incarnation) cluster.send(node, to, bytes, kind ?? '')
+        if (isCurrentProcess()) cluster.send(node, to, bytes, kind ?? '')
       },
       statistics: () => [],
     },
     stateMachine: application,
-    wallMs: () =>
-      Math.floor(WALL_START_MS + cluster.nowMs + (plan.store?.wallSkewsMs[node.index] ?? 0) + node.jumpedMs),
+    wallMs: () => Math.floor(WALL_START_MS + cluster.nowMs + wallSkewMs + node.jumpedMs),
     recovered,
     onRestored: (index) => {
       cluster.restored(node, index)
     },
     requestFlush: () => {
-      if (node.incarnation === incarnation) node.isFlushDue = true
+      if (isCurrentProcess()) node.isFlushDue = true
     },
     onEvent,
     onBusy:
-      plan.rest &&
+      quiescenceSettings &&
       (() => {
         cluster.quiescence?.busy(node)
       }),
     onReconfigure: (request) => {
       cluster.configuration?.propose(node, request)
     },
+    // Consistency levels need a clock, and an id of the log's history (lineage), which never changes here.
     ...(plan.workload.sessionsPerLevel !== undefined && {
       levels: { lineage: () => 'simulated', nowMs: () => cluster.nowMs },
     }),
     onStopped: () => {
-      if (node.incarnation !== incarnation) return
+      if (!isCurrentProcess()) return
       node.hasStopped = true
       cluster.trace.cover('fail-stop')
     },
@@ -94,7 +101,9 @@ export function openDriver(
       logWindowBytesMax: options.logWindowBytesMax,
       trailingEntriesMax: options.trailingEntriesMax,
       snapshotChunkBytes: options.snapshotChunkBytes,
+      // In a plan, 0 means never.
       snapshotAfterEntries: options.snapshotAfterEntries === 0 ? Number.MAX_SAFE_INTEGER : options.snapshotAfterEntries,
+      // Do not wait for the log to outgrow the previous snapshot.
       snapshotExpansion: 0,
       ...options.limits,
     },
@@ -122,6 +131,7 @@ function trackedStorage(node: SimulatedNode, recovered: readonly RecoveredRecord
       return appendedAt
     },
     release: (location) => {
+      // Count the durable records before `location`, which the log may now delete.
       while ((locations[node.released] ?? location) < location) node.released += 1
       log.release(location)
     },

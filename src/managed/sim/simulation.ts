@@ -50,7 +50,7 @@ export class Simulation {
 
   constructor(plan: SimulationPlan, options: SimulationOptions = {}) {
     this.plan = plan
-    this.#continuesAfterViolation = options.isGoingOn === true
+    this.#continuesAfterViolation = options.continuesAfterViolation === true
     this.#trace = new Trace(options.onEvent ?? null)
     const cluster = new Cluster(plan, options.adapter ?? adapterOf(plan.protocol), this.#queue, this.#trace)
     this.#cluster = cluster
@@ -73,11 +73,11 @@ export class Simulation {
     for (const member of plan.byzantine) {
       if (member.kind !== 'liar') continue
       cluster.call(member.fromMs, () => {
-        cluster.adapted.behave(member.node, member.behaviour)
+        cluster.protocolUnderTest.behave(member.node, member.behaviour)
         if (member.behaviour === 'equivocate') this.#trace.cover('equivocation')
       })
       cluster.call(member.untilMs, () => {
-        cluster.adapted.behave(member.node, null)
+        cluster.protocolUnderTest.behave(member.node, null)
       })
     }
     const history = plan.store ? new LeaderlessHistory(cluster, this.#workload, plan.store) : null
@@ -220,14 +220,14 @@ export class Simulation {
 
   nodes(): readonly NodeSummary[] {
     return this.#cluster.nodes
-      .filter((node) => node.copy === 0)
+      .filter((node) => !node.isSecondTwin)
       .map((node) => {
         const status = node.isUp ? node.machine.status() : null
         return {
           id: node.id,
           isUp: node.isUp,
           isPaused: node.isPaused,
-          isRotten: node.isRotten,
+          hasDetectedCorruption: node.hasDetectedCorruption,
           isByzantine: node.isByzantine,
           role: status?.role ?? null,
           term: status?.term ?? null,

@@ -47,7 +47,7 @@ export class Twins {
   /** False if the sending copy is confined to the half that does not contain `to`. */
   canReach(from: SimulatedNode, to: string): boolean {
     const halves = this.#halves.get(from.id)
-    return halves === undefined || this.#halves.has(to) || halves[from.copy === 0 ? 0 : 1].includes(to)
+    return halves === undefined || this.#halves.has(to) || halves[from.isSecondTwin ? 1 : 0].includes(to)
   }
 
   /** The copy of `addressee` that receives from copy `sender` of `from`. */

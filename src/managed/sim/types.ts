@@ -261,7 +261,7 @@ export interface NodeSummary {
   readonly isUp: boolean
   readonly isPaused: boolean
   /** It cannot start because its disk is corrupt. */
-  readonly isRotten: boolean
+  readonly hasDetectedCorruption: boolean
   readonly isByzantine: boolean
   readonly role: string | null
   readonly term: number | null
@@ -273,7 +273,7 @@ export interface SimulationOptions {
   /** Replaces the protocol's own adapter, for example to record a run. */
   readonly adapter?: Adapter
   /** Stop only at the end, not at the first violation. */
-  readonly isGoingOn?: boolean
+  readonly continuesAfterViolation?: boolean
 }
 
 export interface ShrinkBudget {

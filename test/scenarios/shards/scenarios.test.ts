@@ -142,7 +142,7 @@ it('two-phase commit loses atomicity if the disks of the coordinator drop acknow
         { kind: 'power-loss', whom: coordinator, atMs: 2_000, untilMs: 3_000, after: { step: 'resolve' } },
       ],
     }),
-    { isGoingOn: true },
+    { continuesAfterViolation: true },
   ).run()
   expect(outcomesOf(report)).toEqual(['committed', 'ok', 'ok 110'])
   expect(report.violations.map(({ invariant }) => invariant)).toContain('State Machine Safety')

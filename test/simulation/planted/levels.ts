@@ -36,12 +36,12 @@ export const PLANTED_LEVEL_BUGS = [
       },
       {
         file: 'src/managed/runtime/driver/driver.ts',
-        text: 'this.#levels.withPosition(demand.level, done)',
+        text: 'this.#levels.withPosition(requirement.level, done)',
         instead: [
-          'this.#levels.withPosition(demand.level, (outcome) => {',
+          'this.#levels.withPosition(requirement.level, (outcome) => {',
           'const last = this.machine.entries(this.#appliedIndex + 1, this.machine.status().lastIndex + 1)',
           '.map(({ command }) => command && codec.decodeCommand(command)?.operation).findLast((each) => each?.key === codec.decodeQuery(query).key);',
-          "done(last && outcome.reply && demand.level !== 'strong' ? { ...outcome, reply: codec.encodeReply({ kind: 'value', value: last.value }) } : outcome) })",
+          "done(last && outcome.reply && requirement.level !== 'strong' ? { ...outcome, reply: codec.encodeReply({ kind: 'value', value: last.value }) } : outcome) })",
         ].join(' '),
       },
     ],

@@ -124,8 +124,8 @@ export const PLANTED_SHARD_BUGS = [
       },
       {
         file: 'src/managed/runtime/shards/member.ts',
-        text: 'driver.propose(payload, done, undefined, demand)',
-        run: `if (plantedRequest(payload)?.kind !== 'prepare' || !driver.machine.status().isLeader) return driver.propose(payload, done, undefined, demand)
+        text: 'driver.propose(payload, done, undefined, requirement)',
+        run: `if (plantedRequest(payload)?.kind !== 'prepare' || !driver.machine.status().isLeader) return driver.propose(payload, done, undefined, requirement)
           const copy = new ShardMachine(group, this.#options.firstTable); copy.restore(driver.state.snapshot())
           driver.propose(payload, () => undefined); done({ kind: 'applied', reply: copy.apply(payload) })`,
       },

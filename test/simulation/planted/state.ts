@@ -32,7 +32,7 @@ export const PLANTED_STATE_BUGS = [
     edits: [
       {
         file: 'src/managed/core/statemachine/sessions.ts',
-        text: 'this.#floor !== null && (begins < this.#floor || begins > this.#clock) && !this.#sessions.has(clientId)',
+        text: 'this.#floor !== null && (stamp < this.#floor || stamp > this.#clock) && !this.#sessions.has(clientId)',
         instead: 'false',
       },
     ],
@@ -51,7 +51,7 @@ export const PLANTED_STATE_BUGS = [
     what: 'An operation that was sent without a session is applied again once its id is forgotten.',
     violates: 'Linearizability: a duplicate that arrives late takes effect a second time.',
     profile: 'options',
-    edits: [{ file: 'src/managed/core/statemachine/sessions.ts', text: 'after < this.#floor', instead: 'false' }],
+    edits: [{ file: 'src/managed/core/statemachine/sessions.ts', text: 'timestamp < this.#floor', instead: 'false' }],
   },
   {
     id: 'snapshot/sessions-left-out',

@@ -6,9 +6,9 @@
  * "Direct" operations need no leader: reads below `strong`, operations for one named member, and everything in a
  * leaderless group. They go to the members round-robin, and move on if one cannot serve them.
  *
- * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
- * session has seen. The reply to such a request is `ok-at`, with the state's position and staleness (`standing`). A
- * connection is silent if it has requests outstanding and has received nothing for a while.
+ * `look` is a local, possibly stale read. The reply to a request with a consistency requirement is `ok-at`, with the
+ * state's position and staleness. A connection is silent if it has requests outstanding and has received nothing for a
+ * while.
  */
 import { assert } from '#core/base'
 import type { ClientReply } from '../wire'
@@ -125,11 +125,11 @@ export class ClusterClient implements OperationClient {
       })
       return
     }
-    const { kind, member, demand } = operation
+    const { kind, member, requirement } = operation
     const isDirect =
       this.isLeaderless ||
       member !== undefined ||
-      (kind === 'read' && demand !== undefined && demand.level !== 'strong') ||
+      (kind === 'read' && requirement !== undefined && requirement.level !== 'strong') ||
       (kind === 'look' && this.shard !== undefined)
     const avoided = isDirect ? (this.shard?.nonMembers() ?? null) : null
     const pending: PendingOperation = {
@@ -202,7 +202,7 @@ export class ClusterClient implements OperationClient {
 
   private send(pending: PendingOperation, connection: Connection): void {
     const attempt = ++pending.attempt
-    const { kind, payload, demand } = pending.operation
+    const { kind, payload, requirement } = pending.operation
     pending.inFlight = true
     pending.connection = connection
     connection.request(
@@ -217,7 +217,7 @@ export class ClusterClient implements OperationClient {
         if (reply === null) this.handleDisconnect(pending, connection)
         else this.handleReply(pending, reply, connection.member.nodeId)
       },
-      demand,
+      requirement,
       this.shard?.group,
     )
   }
@@ -236,7 +236,7 @@ export class ClusterClient implements OperationClient {
           kind: 'ok',
           reply: reply.payload,
           repeated: pending.maybeDone,
-          source: { by: [nodeId], ...reply.standing },
+          source: { by: [nodeId], ...reply.freshness },
         })
       case 'busy':
         return this.retryElsewhere(pending, nodeId, `${nodeId} is busy.`)

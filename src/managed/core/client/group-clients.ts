@@ -2,9 +2,7 @@
  * The transport of a sharded client's router: one `ClusterClient` per group, which tracks that group's leader. All
  * share one connection per process.
  *
- * The router maps keys to groups with the shard table. A request's `demand` is its consistency level, with the position
- * that its session has seen. A reply's `standing` is the position and staleness of the state that served it. `by` is
- * the member that replied.
+ * The router maps keys to groups with the shard table. `by` is the member that replied.
  */
 import {
   CONFIGURATION_GROUP,
@@ -27,7 +25,7 @@ function responseOf(outcome: Outcome, leader: string | null): GroupResponse {
   const { reply, repeated, source } = outcome
   const by = source?.by[0] ?? leader ?? ''
   return source?.position
-    ? { kind: 'answered', reply, repeated, by, standing: { position: source.position, ageMs: source.ageMs } }
+    ? { kind: 'answered', reply, repeated, by, freshness: { position: source.position, ageMs: source.ageMs } }
     : { kind: 'answered', reply, repeated, by }
 }
 
@@ -83,7 +81,7 @@ export class GroupClients implements Environment {
   }
 
   sendRequest(
-    { group, kind, payload, demand, member }: GroupRequest,
+    { group, kind, payload, requirement, member }: GroupRequest,
     withinMs: number,
     done: (response: GroupResponse) => void,
   ): void {
@@ -91,7 +89,7 @@ export class GroupClients implements Environment {
     client.run({
       kind,
       payload,
-      demand,
+      requirement,
       member,
       repeatable: true,
       deadlineMs: this.nowMs() + withinMs,

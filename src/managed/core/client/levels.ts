@@ -22,7 +22,7 @@ export function withLevel(operation: Operation, { level, positions, member, lane
     ...operation,
     member,
     lane,
-    demand: positions.demand(level),
+    requirement: positions.requirementFor(level),
     done: (outcome) => {
       if (outcome.kind === 'ok' && outcome.source !== undefined) {
         if (operation.kind === 'propose') positions.wrote(outcome.source.position)

@@ -28,7 +28,7 @@ export interface Connection {
     kind: Operation['kind'] | 'who-leads',
     payload: Uint8Array,
     onReply: OnReply,
-    demand?: ConsistencyRequirement,
+    requirement?: ConsistencyRequirement,
     group?: number,
   ): void
   /** Closes the connection. Every pending request completes with null. */

@@ -191,7 +191,7 @@ export class QuorumClient implements OperationClient {
         kind: 'ok',
         reply: result.subarray(1),
         repeated: pending.retransmits > 0,
-        ...(pending.operation.demand && { source: sourceOf(pending) }),
+        ...(pending.operation.requirement && { source: sourceOf(pending) }),
       })
     else if (code === RESULT_TAGS['too-large'])
       this.finish(pending, {

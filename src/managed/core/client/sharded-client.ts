@@ -1,12 +1,13 @@
 /**
- * Makes a sharded cluster look like one group. Operations on keys go through the router, which has sessions of its own
- * in the groups. So the session of a caller is needed only for locks: it is opened in the configuration group with its
- * first lock, and a lost configuration group stops nothing else.
+ * Makes a sharded cluster look like one group. Keys hash to slots, which the shard table assigns to data groups. The
+ * configuration group stores that table and the locks.
  *
- * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
- * session has seen. A reply's `standing` is the position and staleness of the state that served it. `once` is a write
- * without a session, and `ask` a query through the log. A `Procedure` is a coroutine that yields to wait for replies
- * and timers.
+ * Operations on keys go through the router, which has sessions of its own in the data groups. So a caller's session is
+ * needed only for locks: it is opened in the configuration group with its first lock, and a lost configuration group
+ * stops nothing else.
+ *
+ * `look` is a local, possibly stale read, `once` a write without a session, and `ask` a query through the log. A
+ * `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import {
   CONFIGURATION_GROUP,
@@ -33,12 +34,16 @@ import { CLIENT_LIMITS } from './limits'
 import type { ClientOptions, ClientPorts } from './ports'
 import type { FailureCode, Member, Operation, OperationClient, Outcome } from './types'
 
-const NONE: ReadonlyMap<string, number> = new Map()
+const NONE_OUTVOTED: ReadonlyMap<string, number> = new Map()
 const CLOSED = 'The client was closed.'
 const DONE: Outcome = { kind: 'ok', reply: BARE_REPLIES.done, repeated: false }
-/** A dummy reply to the query `place`, which precedes a one-off command. The router queries each group itself. */
-const ANY_PLACE: Outcome = { kind: 'ok', reply: encodeReply({ kind: 'number', value: 0 }), repeated: false }
-const NOT_ROUTED: Outcome = {
+/**
+ * Before a write without a session, a caller reads the group's logical session clock (the query `place`) and stamps the
+ * write with it, so that late duplicates can be rejected. Any value will do here: the router stamps the write anew,
+ * with the clock of the group that owns the key.
+ */
+const DUMMY_SESSION_CLOCK: Outcome = { kind: 'ok', reply: encodeReply({ kind: 'number', value: 0 }), repeated: false }
+const UNSUPPORTED: Outcome = {
   kind: 'failed',
   code: 'refused',
   message: 'A sharded cluster does not take this request.',
@@ -46,21 +51,23 @@ const NOT_ROUTED: Outcome = {
 
 function outcomeOf(routed: RoutedResult): Outcome {
   if (routed.kind === 'unknown') return routed
+  // An expired session is the router's, not the caller's. The write had no effect, so the caller may simply retry.
   if (routed.kind === 'failed')
     return { ...routed, code: routed.code === 'session-expired' ? 'busy' : (routed.code as FailureCode) }
-  const { reply, by, standing, group } = routed
+  const { reply, by, freshness, group } = routed
   const outcome = {
     kind: 'ok',
     reply: reply.kind === 'done' ? BARE_REPLIES.done : encodeReply(reply),
     repeated: false,
   } as const
-  return standing === undefined
+  return freshness === undefined
     ? outcome
-    : { ...outcome, source: { by, ...standing, ...(group !== null && { group }) } }
+    : { ...outcome, source: { by, ...freshness, ...(group !== null && { group }) } }
 }
 
 export class ShardedClient implements OperationClient {
   readonly nowMs: () => number
+  /** Marks the client as sharded. Through it, callers reach what a subclass adds for shards, such as transactions. */
   readonly shards = this
   private readonly ports: ClientPorts
   protected readonly groups: GroupClients
@@ -79,8 +86,8 @@ export class ShardedClient implements OperationClient {
   }
 
   run(operation: Operation): void {
-    const { kind, payload, deadlineMs, demand, member } = operation
-    const routeOptions = { untilMs: deadlineMs, demand, member }
+    const { kind, payload, deadlineMs, requirement, member } = operation
+    const routeOptions = { untilMs: deadlineMs, requirement, member }
     if (this.closed) return this.completeSoon(operation, { kind: 'failed', code: 'closed', message: CLOSED })
     if (this.inFlight.size >= CLIENT_LIMITS.operationsMax)
       return this.completeSoon(operation, {
@@ -91,20 +98,25 @@ export class ShardedClient implements OperationClient {
     if (kind !== 'propose') {
       const query = decodeQuery(payload)
       if (query === null || query.kind === 'place')
-        return this.completeSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
+        return this.completeSoon(operation, query === null ? UNSUPPORTED : DUMMY_SESSION_CLOCK)
       return this.route(
         operation,
         this.router.query(
           query,
-          kind === 'look' ? { ...routeOptions, demand: { level: 'eventual', after: null } } : routeOptions,
+          kind === 'look' ? { ...routeOptions, requirement: { level: 'eventual', after: null } } : routeOptions,
         ),
       )
     }
     const command = decodeCommand(payload)
     if (command === null || command.kind === 'ask' || command.kind === 'expire-session')
-      return this.completeSoon(operation, NOT_ROUTED)
+      return this.completeSoon(operation, UNSUPPORTED)
     if ('operation' in command)
-      return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, routeOptions)
+      return this.routeChange(
+        operation,
+        command.operation,
+        command.kind === 'once' ? null : command.clientId,
+        routeOptions,
+      )
     // Opening, renewing or closing a session needs no request unless it has used a lock.
     const clientId = unpackClientId(command.clientId)
     if (!this.lockSessions.has(clientId)) return this.completeSoon(operation, DONE)
@@ -112,6 +124,7 @@ export class ShardedClient implements OperationClient {
     this.sendToConfigurationGroup(operation)
   }
 
+  /** The members of the group that owns `key`; null if that is not known yet. */
   membersOf(key: string): readonly string[] | null {
     const table = this.router.knownTable
     return (table && groupOf(table, ownerOf(table, slotOf(key)))?.members) ?? null
@@ -128,7 +141,7 @@ export class ShardedClient implements OperationClient {
 
   /** Replies that contradicted a quorum, by member. Only the PBFT client has any. */
   outvoted(): ReadonlyMap<string, number> {
-    return NONE
+    return NONE_OUTVOTED
   }
 
   close(): void {
@@ -138,9 +151,16 @@ export class ShardedClient implements OperationClient {
   }
 
   /** `session`: the packed id of the caller's session; null if it has none. */
-  private change(operation: Operation, change: Change, session: string | null, routeOptions: RequestOptions): void {
-    if (change.kind === 'acquire' || change.kind === 'release') this.lock(operation, unpackClientId(session ?? ''))
-    else if (change.kind === 'transact') this.completeSoon(operation, NOT_ROUTED)
+  private routeChange(
+    operation: Operation,
+    change: Change,
+    session: string | null,
+    routeOptions: RequestOptions,
+  ): void {
+    // `transact` is one log entry of one group. Here its keys may span groups, so callers use `Router.transact`.
+    if (change.kind === 'acquire' || change.kind === 'release')
+      this.sendLockCommand(operation, unpackClientId(session ?? ''))
+    else if (change.kind === 'transact') this.completeSoon(operation, UNSUPPORTED)
     else
       this.route(
         operation,
@@ -148,7 +168,7 @@ export class ShardedClient implements OperationClient {
       )
   }
 
-  private lock(operation: Operation, clientId: string): void {
+  private sendLockCommand(operation: Operation, clientId: string): void {
     if (this.lockSessions.has(clientId)) return this.sendToConfigurationGroup(operation)
     this.start(
       openSessionAt(CONFIGURATION_GROUP, clientId, operation.deadlineMs - this.nowMs()),
@@ -175,7 +195,7 @@ export class ShardedClient implements OperationClient {
     )
   }
 
-  /** Calls `done` exactly once, never before it returns. */
+  /** Runs a procedure. Calls `done` once, asynchronously: with its result, or `ifClosed` if the client closes first. */
   protected start<Value>(procedure: Procedure<Value>, ifClosed: Value, done: (value: Value) => void): void {
     let isStarting = true
     const end = (value = ifClosed): void => {

@@ -1,5 +1,5 @@
 /** The interface that all clients implement, with its operations and outcomes. */
-import type { ConsistencyRequirement, DemandRefusal, Position } from '../machine'
+import type { ConsistencyRequirement, UnmetReason, Position } from '../machine'
 import type { Failed } from '../shards'
 
 export interface Member {
@@ -52,7 +52,7 @@ export type FailureCode =
   | 'refused'
   | 'member-down'
   | 'not-leader'
-  | DemandRefusal
+  | UnmetReason
 
 /** How an operation ended. */
 export type Outcome =
@@ -73,7 +73,7 @@ export interface Operation {
    */
   readonly repeatable: boolean
   /** The consistency level and the session's position. Default: `strong`, and the outcome has no `source`. */
-  readonly demand?: ConsistencyRequirement | undefined
+  readonly requirement?: ConsistencyRequirement | undefined
   /** Pins the operation to this member. Ignored in PBFT. */
   readonly member?: string | undefined
   /**

@@ -22,7 +22,7 @@ export const ENTRY_OVERHEAD_BYTES = 24
 export const entryBytes = (entry: Entry): number => entry.data.length + ENTRY_OVERHEAD_BYTES
 
 /** Splits entries into runs of at most `bytesMax`. An oversized entry gets a run of its own. */
-export function runsOf(entries: readonly Entry[], bytesMax: number): (readonly Entry[])[] {
+export function splitIntoBatches(entries: readonly Entry[], bytesMax: number): (readonly Entry[])[] {
   const runs: (readonly Entry[])[] = []
   for (let from = 0, to = 1; from < entries.length; from = to++) {
     let bytes = entryBytes(entries[from] as Entry)

@@ -1,4 +1,4 @@
-export { ENTRY_OVERHEAD_BYTES, entryBytes, runsOf, type Entry, type EntryKind, type LogReader } from './entry'
+export { ENTRY_OVERHEAD_BYTES, entryBytes, splitIntoBatches, type Entry, type EntryKind, type LogReader } from './entry'
 export { ENTRIES_RECORD, readEntries, writeEntries } from './entry-codec'
 export { EntryLocations, type RecordMark } from './entry-locations'
 export { EntryLog, type StoredLog, type EntryId } from './log'

@@ -17,7 +17,7 @@ export {
   POSITION_STAMP,
   SessionPositions,
   type ConsistencyRequirement,
-  type DemandRefusal,
+  type UnmetReason,
   type Level,
   type Position,
   type PositionVector,

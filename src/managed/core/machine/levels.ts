@@ -40,7 +40,7 @@ export interface Freshness {
  * respond. `other-lineage`: the position belongs to another history. `no-data`: it is a witness. `level-refused`: this
  * cluster never provides that level.
  */
-export type DemandRefusal = 'not-yet' | 'other-lineage' | 'no-data' | 'level-refused'
+export type UnmetReason = 'not-yet' | 'other-lineage' | 'no-data' | 'level-refused'
 
 /**
  * Identifies a group's history. A forced recovery may lose writes and reuse their indexes, so it starts a new lineage.
@@ -69,7 +69,7 @@ export class SessionPositions {
   seen: Position | null = null
 
   /** Returns the requirement for the session's next request at `level`. */
-  demand(level: Level): ConsistencyRequirement {
+  requirementFor(level: Level): ConsistencyRequirement {
     if (level === 'eventual') return { level, after: null }
     return { level, after: level === 'read-your-writes' ? this.written : this.seen }
   }

@@ -70,7 +70,7 @@ describe('an acceptor', () => {
           chosen: 0,
           last: 0,
           isQuorumConnected: true,
-          isTrusting: false,
+          trustsLeader: false,
           hearsYou: true,
         })
         node.tick()
@@ -93,7 +93,7 @@ describe('an acceptor', () => {
       chosen: 0,
       last: 0,
       isQuorumConnected: false,
-      isTrusting: false,
+      trustsLeader: false,
       hearsYou: true,
     })
     for (let i = 0; i < 10; i++) node.tick()
@@ -163,7 +163,7 @@ describe('an acceptor', () => {
       chosen: 0,
       last: 0,
       isQuorumConnected: true,
-      isTrusting: true,
+      trustsLeader: true,
       hearsYou: true,
     })
     deliver('c', prepare(B2))

@@ -3,13 +3,13 @@
  * sent only once they are durable. A refusal guarantees nothing, and is sent immediately.
  *
  * With lease reads, an acceptor grants the leader a _lease_: for a while it promises no other ballot. In a leadership
- * handover, a prepare's `released` names the old leader's ballot, whose lease ends; otherwise it is 0. `isTrusting` is
- * true while this member has a live leader. `preempted` makes its own proposer step down for a higher ballot.
+ * handover, a prepare's `released` names the old leader's ballot, whose lease ends; otherwise it is 0. `preempted`
+ * makes its own proposer step down for a higher ballot.
  *
  * The _chosen index_ (`chosen`) is the slot up to which all values are known to be chosen. A _fact_ is an event
  * recorded for the simulator's invariant checks, only if `isWatched` is set.
  */
-import { followLeader, isTrusting } from './ballot-election'
+import { followLeader, trustsLeader } from './ballot-election'
 import { entryBytes } from './slot-log'
 import { learnChosen } from './learner'
 import { preempted } from './phase-one'
@@ -34,7 +34,7 @@ export function receivePrepare(state: PaxosState, from: string, prepare: Prepare
     // Protect a healthy leader from disruption, unless that leader itself is handing over.
     const isHandover = prepare.released > 0 && prepare.released === state.election.leaderBallot
     const isOwnLeader = from === state.election.leaderId && ballot === state.election.leaderBallot
-    if (isTrusting(state) && !isHandover && !isOwnLeader) return
+    if (trustsLeader(state) && !isHandover && !isOwnLeader) return
     preempted(state, ballot, `${from} prepares a later ballot`)
     state.promise(ballot)
     if (state.lease.ballot !== ballot) state.lease = { ballot: 0, untilTick: 0 }

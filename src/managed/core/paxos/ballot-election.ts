@@ -27,7 +27,7 @@ export function isQuorumConnected(state: PaxosState): boolean {
  * True if this member has completed phase 1 itself, or recently heard from a quorum-connected leader and has promised
  * no higher ballot.
  */
-export function isTrusting(state: PaxosState): boolean {
+export function trustsLeader(state: PaxosState): boolean {
   const { election, proposer, ticks } = state
   if (proposer) return proposer.isPrepared
   return (
@@ -52,7 +52,7 @@ export function tickElection(state: PaxosState): void {
   } else if (mayCampaign(state)) {
     campaign(state, 0, 'a quorum trusts no leader')
   }
-  const trusting = isTrusting(state)
+  const trusting = trustsLeader(state)
   if (trusting !== election.wasTrusting) election.isHeartbeatDue = true
   election.wasTrusting = trusting
   election.heartbeatElapsed++
@@ -84,7 +84,7 @@ function isStuck(state: PaxosState, proposer: ProposerState): boolean {
 function mayCampaign(state: PaxosState): boolean {
   const { election, id, ticks } = state
   if (Math.max(state.promised, state.highestSeen) > EPOCH_END) return false
-  if (!state.isVoter || state.isInstalling || isTrusting(state) || state.isLeaseGranted) return false
+  if (!state.isVoter || state.isInstalling || trustsLeader(state) || state.isLeaseGranted) return false
   const heartbeats = state.peerIds
     .map((peer) => election.lastContact.get(peer)?.heartbeat)
     .filter((heartbeat) => heartbeat !== undefined && heartbeat !== null)
@@ -94,7 +94,7 @@ function mayCampaign(state: PaxosState): boolean {
   if (ticks - election.sinceTick < timeout || !isQuorumConnected(state)) return false
   const trustsNoOne = (member: string): boolean =>
     member === id ||
-    (election.isConnected(member, ticks) && !(election.lastContact.get(member)?.heartbeat?.isTrusting ?? true))
+    (election.isConnected(member, ticks) && !(election.lastContact.get(member)?.heartbeat?.trustsLeader ?? true))
   return state.activeConfigurations.every((each) => each.isQuorum(trustsNoOne))
 }
 
@@ -106,7 +106,7 @@ export function sendHeartbeats(state: PaxosState): void {
     kind: 'heartbeat' as const,
     leads: proposer?.isPrepared ? proposer.ballot : 0,
     isQuorumConnected: isQuorumConnected(state),
-    isTrusting: isTrusting(state),
+    trustsLeader: trustsLeader(state),
     leader: proposer?.isPrepared ? proposer.ballot : election.leaderId === null ? 0 : election.leaderBallot,
     chosen: state.log.chosen,
     last: state.log.last,
@@ -125,7 +125,7 @@ export function receiveHeartbeat(state: PaxosState, from: string, heartbeat: Hea
   } else if (heartbeat.leads === 0 && election.leaderId === from) {
     // The leader has stepped down.
     state.setLeader(null, 0)
-  } else if (election.leaderId === null && heartbeat.isTrusting) {
+  } else if (election.leaderId === null && heartbeat.trustsLeader) {
     // Remember the peer's leader, to redirect clients to it.
     election.hint = state.ownerOf(heartbeat.leader)
   }

@@ -82,7 +82,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     chosen: number,
     last: number,
     isQuorumConnected: fc.boolean(),
-    isTrusting: fc.boolean(),
+    trustsLeader: fc.boolean(),
     hearsYou: fc.boolean(),
   }),
   fc.record({ kind: fc.constant('chosen' as const), ballot: number, chosen: number }),

@@ -53,7 +53,7 @@ export function readRun(reader: ByteReader): Accepted[] | null {
 }
 
 /** Splits entries, sorted by slot, into runs. */
-export function runsOf(entries: readonly Accepted[]): (readonly Accepted[])[] {
+export function splitIntoRuns(entries: readonly Accepted[]): (readonly Accepted[])[] {
   const runs: (readonly Accepted[])[] = []
   let start = 0
   for (let i = 1; i <= entries.length; i++) {

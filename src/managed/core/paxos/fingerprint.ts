@@ -6,7 +6,7 @@
  * `rename` permutes member ids, for symmetry reduction. A _flow_ is the leader's replication progress for one peer.
  */
 import { toHex } from '#core/base'
-import { isTrusting } from './ballot-election'
+import { trustsLeader } from './ballot-election'
 import type { PeerFlow } from './flow'
 import type { ProposerState } from './proposer-state'
 import type { PaxosState } from './state'
@@ -23,7 +23,7 @@ export function fingerprintOf(state: PaxosState, rename: (id: string) => string)
     renameOrDash(election.leaderId),
     election.leaderId === null ? 0 : election.leaderBallot,
     election.isLeaderConnected,
-    isTrusting(state),
+    trustsLeader(state),
     log.first,
     log.chosen,
     log.applied,

@@ -1,6 +1,6 @@
 /** A read-only view of a Paxos member for invariant checks. The getters read live state without copying. */
 import type { Ballot } from './ballot'
-import { isTrusting } from './ballot-election'
+import { trustsLeader } from './ballot-election'
 import type { Configuration, ConfigurationHistory } from './configuration'
 import { fingerprintOf } from './fingerprint'
 import { hasLease } from './read-service'
@@ -27,8 +27,8 @@ export class PaxosInspector {
     return this.#state.history
   }
   /** True if this member has completed phase 1 itself, or follows a live leader. */
-  get isTrusting(): boolean {
-    return isTrusting(this.#state)
+  get trustsLeader(): boolean {
+    return trustsLeader(this.#state)
   }
   /** The index of the newest durable snapshot of this member; 0 for none. */
   get snapshotIndex(): number {

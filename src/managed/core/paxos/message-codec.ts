@@ -5,7 +5,7 @@
  * types.ts documents each message and its fields. A _run_ is a sequence of entries in consecutive slots of one ballot.
  */
 import { ByteWriter, readWhole, unreachable, type ByteReader } from '#core/base'
-import { readRuns, runsOf, writeRun } from './entry-codec'
+import { readRuns, splitIntoRuns, writeRun } from './entry-codec'
 import type { Accepted, Heartbeat, Message, MessageKind } from './types'
 
 /** The order defines the wire codes: append only. Codes start at 1, so that an all-zero frame is invalid. */
@@ -59,7 +59,7 @@ const FLAGS = { quorumConnected: 1, trusting: 2, hearsYou: 4 } as const
 
 const flagsOf = (heartbeat: Heartbeat): number =>
   (heartbeat.isQuorumConnected ? FLAGS.quorumConnected : 0) |
-  (heartbeat.isTrusting ? FLAGS.trusting : 0) |
+  (heartbeat.trustsLeader ? FLAGS.trusting : 0) |
   (heartbeat.hearsYou ? FLAGS.hearsYou : 0)
 
 export function encodeMessage(message: Message): Uint8Array {
@@ -70,7 +70,7 @@ export function encodeMessage(message: Message): Uint8Array {
     case 'promise':
     case 'accept':
     case 'decided':
-      return writer.list(runsOf(message.entries), (run) => writeRun(writer, run)).bytes
+      return writer.list(splitIntoRuns(message.entries), (run) => writeRun(writer, run)).bytes
     case 'heartbeat':
       return writer.byte(flagsOf(message)).bytes
     case 'forward-refused':
@@ -170,7 +170,7 @@ function readHeartbeat(
     chosen,
     last,
     isQuorumConnected: (flags & FLAGS.quorumConnected) > 0,
-    isTrusting: (flags & FLAGS.trusting) > 0,
+    trustsLeader: (flags & FLAGS.trusting) > 0,
     hearsYou: (flags & FLAGS.hearsYou) > 0,
   }
 }

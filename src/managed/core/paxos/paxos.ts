@@ -38,7 +38,7 @@ import type { Ballot } from './ballot'
 import { memberGone, sendHeartbeats, tickElection } from './ballot-election'
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './configuration-codec'
 import { describe, leaderIdOf } from './describe'
-import { runsOf } from './entry-codec'
+import { splitIntoRuns } from './entry-codec'
 import { forwardProposals, forwardRead, tickForwards } from './forwarding'
 import { tickEndedHandover, tickHandover, transferLeadership } from './handover'
 import { PaxosInspector } from './inspect'
@@ -317,7 +317,7 @@ export class PaxosMachine implements ProtocolMachine {
       records.push(hardStateRecord(hardState))
       slots.push(null)
     }
-    for (const run of runsOf(state.log.takeUnwritten())) {
+    for (const run of splitIntoRuns(state.log.takeUnwritten())) {
       for (const part of splitRun(run, state.config.limits.appendBytesMax)) {
         const first = part[0] as Accepted
         records.push(acceptedRecord(part))

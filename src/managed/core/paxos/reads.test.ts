@@ -162,7 +162,7 @@ describe('with leases', () => {
   ] as const)('an acceptor honours its lease even against a later leader that %s', (_, more) => {
     const group = paxosGroup({ ids: ABC, options })
     const { machine } = group.node('c')
-    const heartbeat = { isQuorumConnected: true, isTrusting: true, hearsYou: true, chosen: 0, last: 0 }
+    const heartbeat = { isQuorumConnected: true, trustsLeader: true, hearsYou: true, chosen: 0, last: 0 }
     const [ballot, later] = [ballotOf(1, 0), ballotOf(2, 1)]
     const deliver = (from: string, ...messages: Message[]): string[] => {
       for (const message of messages) machine.receive(from, encodeMessage(message))

@@ -78,7 +78,7 @@ export interface Heartbeat {
   readonly leads: Ballot
   readonly isQuorumConnected: boolean
   /** The sender recently heard from a quorum-connected leader. */
-  readonly isTrusting: boolean
+  readonly trustsLeader: boolean
   /** The sender recently heard from the receiver. */
   readonly hearsYou: boolean
   /** The ballot of the latest leader that the sender knows; 0 if none. */

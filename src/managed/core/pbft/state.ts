@@ -355,7 +355,7 @@ export class PbftState {
   noteAnnounced(sequence: number): void {
     if (sequence <= this.lastAnnounced) return
     this.lastAnnounced = sequence
-    this.note({ kind: 'vouched', sequence })
+    this.note({ kind: 'checkpoint-sent', sequence })
   }
 
   noteTentative(sequence: number, view: number, digest: Uint8Array): void {

@@ -21,8 +21,7 @@ export type TraceEntry =
     }
   /** Executed before its commit. `view` is the one in which it was prepared. */
   | { readonly kind: 'executed-tentatively'; readonly view: number; readonly sequence: number; readonly digest: string }
-  /** The replica sent its checkpoint message. */
-  | { readonly kind: 'vouched'; readonly sequence: number }
+  | { readonly kind: 'checkpoint-sent'; readonly sequence: number }
   /** Its view-change for `view` is durable: it will not vote in earlier views again. */
   | { readonly kind: 'left'; readonly view: number }
   /** `signers` sent the prepares (which excludes the primary) or the commits. */

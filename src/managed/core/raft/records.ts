@@ -4,7 +4,7 @@
  * The _hard state_ is term, vote and commit index. The _log base_ is the point after which the log starts: a snapshot's
  * last index, its term and its configuration. A write has a base only when an installed snapshot resets the log.
  */
-import { runsOf, type RecordMark } from '../log'
+import { splitIntoBatches, type RecordMark } from '../log'
 import type { LogRecord } from '../machine'
 import { encodeEntries, encodeHardState, encodeLogBase, RECORD_TYPES } from './record-codec'
 import type { PersistEffect } from './types'
@@ -20,7 +20,6 @@ export interface WriteRecords {
 
 /**
  * Encodes the parts that the write has. Hard state comes first, because the entries may belong to its new term.
- * `runsOf` splits the entries into batches of at most `bytesMax`, one per record.
  */
 export function toRecords(
   write: Pick<PersistEffect, 'entries' | 'hardState' | 'base'>,
@@ -37,7 +36,7 @@ export function toRecords(
     records.push({ type: RECORD_TYPES.base, payload: encodeLogBase(base) })
     marks.push({ kind: 'base', index: base.index })
   }
-  for (const batch of runsOf(entries, bytesMax)) {
+  for (const batch of splitIntoBatches(entries, bytesMax)) {
     records.push({ type: RECORD_TYPES.entries, payload: encodeEntries(batch) })
     marks.push(batch[0] === undefined ? null : { kind: 'entries', index: batch[0].index })
   }

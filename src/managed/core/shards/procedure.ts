@@ -16,7 +16,7 @@ export interface GroupRequest {
   /** It may be sent several times, so duplicates must be harmless. */
   readonly payload: Uint8Array
   /** The consistency level, and the session position that the replica must have reached. */
-  readonly demand?: ConsistencyRequirement
+  readonly requirement?: ConsistencyRequirement
   /** Sends the request to this member only. */
   readonly member?: string
 }
@@ -29,8 +29,8 @@ export type GroupResponse =
       readonly repeated: boolean
       /** The member that replied. */
       readonly by: string
-      /** The position and staleness of that member's state, if the request had a `demand`. */
-      readonly standing?: Freshness
+      /** The position and staleness of that member's state, if the request had a `requirement`. */
+      readonly freshness?: Freshness
     }
   /** It certainly had no effect. */
   | { readonly kind: 'failed'; readonly code: string; readonly message: string }

@@ -198,7 +198,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
       case 'sessions':
         return encodeReply({ kind: 'sessions', sessions: sessions.uses() })
       case 'place':
-        return encodeReply({ kind: 'number', value: sessions.place() })
+        return encodeReply({ kind: 'number', value: sessions.currentTimestamp() })
       case 'elements':
         return encodeReply({ kind: 'elements', elements: sets.elements(query.key) })
       case 'conflicts':

@@ -5,7 +5,8 @@
  *
  * The ids of ended sessions are remembered, so that late duplicates cannot reopen a session and execute in it. That
  * list is bounded. A logical "session clock" counts uses and ends, and the "floor" is its value when the most recently
- * evicted id ended. A request dated before the floor is rejected.
+ * evicted id ended. A client stamps its first request with a reading of that clock, and a timestamp below the floor is
+ * rejected: the request could be a duplicate from an evicted id.
  *
  * A client with a single operation needs no session. It sends `once`, and its id is remembered as ended, together with
  * the reply. A retry gets that reply at first, then `already-answered` once the reply is evicted, and is finally
@@ -88,7 +89,7 @@ export class Sessions {
   /** The session clock at which each id ended, oldest first. */
   readonly #ended = new Map<string, number>()
   /**
-   * The session clock at which the most recently evicted id ended. Null until a client supplies `after`, because logs
+   * The session clock at which the most recently evicted id ended. Null until a client sends a timestamp, because logs
    * of earlier versions have no floor.
    */
   #floor: number | null = null
@@ -106,17 +107,20 @@ export class Sessions {
   }
 
   /**
-   * Opens or renews a session. `after` dates the request on the session clock; renewals and earlier versions pass null.
-   * The reply `open-after` gives a valid date (`place`) to retry with.
+   * Opens or renews a session. Renewals and clients of earlier versions pass no `timestamp`. The reply `open-after`
+   * carries, in `place`, a valid timestamp to retry with.
    */
-  open(clientId: string, after: number | null): 'done' | 'session-expired' | Extract<Reply, { kind: 'open-after' }> {
+  open(
+    clientId: string,
+    timestamp: number | null,
+  ): 'done' | 'session-expired' | Extract<Reply, { kind: 'open-after' }> {
     if (this.#ended.has(clientId)) return 'session-expired'
-    if (after !== null) this.#floor ??= this.#lowestFloor()
-    // An undated request counts as the oldest possible.
-    const begins = after ?? 0
+    if (timestamp !== null) this.#floor ??= this.#lowestFloor()
+    // A request without a timestamp counts as the oldest possible.
+    const stamp = timestamp ?? 0
     const isRefused =
-      this.#floor !== null && (begins < this.#floor || begins > this.#clock) && !this.#sessions.has(clientId)
-    if (isRefused) return after === null ? 'session-expired' : { kind: 'open-after', place: this.#floor as number }
+      this.#floor !== null && (stamp < this.#floor || stamp > this.#clock) && !this.#sessions.has(clientId)
+    if (isRefused) return timestamp === null ? 'session-expired' : { kind: 'open-after', place: this.#floor as number }
     this.#touch(clientId, this.#sessions.get(clientId) ?? new Session())
     if (this.#sessions.size <= this.#limits.sessionsMax) return 'done'
     for (const oldest of this.#sessions.keys()) {
@@ -152,17 +156,17 @@ export class Sessions {
   }
 
   /** The session clock, rounded down so that members a few commands apart agree. It stays far above the floor. */
-  place(): number {
+  currentTimestamp(): number {
     return this.#clock - (this.#clock % Math.ceil(this.#limits.endedMax / 64))
   }
 
   /** Returns the reply to a duplicate or expired `once` command, or null if it must be applied now. */
-  replyToOnce(clientId: string, after: number): Uint8Array | null {
+  replyToOnce(clientId: string, timestamp: number): Uint8Array | null {
     const reply = this.#onceReplies.get(clientId)
     if (reply) return reply
     if (this.#ended.has(clientId)) return BARE_REPLIES['already-answered']
     this.#floor ??= this.#lowestFloor()
-    return after < this.#floor || after > this.#clock || this.#sessions.has(clientId)
+    return timestamp < this.#floor || timestamp > this.#clock || this.#sessions.has(clientId)
       ? BARE_REPLIES['session-expired']
       : null
   }

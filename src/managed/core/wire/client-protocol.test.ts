@@ -22,7 +22,7 @@ const request: fc.Arbitrary<ClientRequest> = fc.oneof(
   fc.record({
     kind: fc.constantFrom('propose-at', 'read-at'),
     id,
-    demand: fc.record({ level: fc.constantFrom(...LEVELS), after: fc.option(position) }),
+    requirement: fc.record({ level: fc.constantFrom(...LEVELS), after: fc.option(position) }),
     payload: fc.uint8Array(),
   }),
 )
@@ -30,7 +30,7 @@ const reply: fc.Arbitrary<ClientReply> = fc.oneof(
   fc.record({
     code: fc.constant('ok-at' as const),
     id,
-    standing: fc.record({ position, ageMs: fc.option(fc.nat()) }),
+    freshness: fc.record({ position, ageMs: fc.option(fc.nat()) }),
     payload: fc.uint8Array(),
   }),
   fc.record({ code: fc.constantFrom('not-yet', 'other-lineage', 'no-data', 'level-refused'), id }),

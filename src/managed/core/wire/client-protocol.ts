@@ -8,14 +8,12 @@
  * The numbers of kinds and codes are part of the format: only append. Every request gets one final reply. With PBFT's
  * tentative execution, `tentative` replies may precede it.
  *
- * A request's `demand` is its consistency level, with the position that its session has seen. A reply's `standing` is
- * the position and staleness of the state that served it. A `DemandRefusal` says why it cannot be met: the member lags
- * (`not-yet`), holds no data, does not offer the level, or the position is from another cluster or before a forced
- * recovery (`other-lineage`).
+ * An `UnmetReason` says why a consistency requirement cannot be met: the member lags (`not-yet`), holds no data, does
+ * not offer the level, or the position is from another cluster or before a forced recovery (`other-lineage`).
  */
 import { ByteReader, ByteWriter } from '#core/base'
-import type { ConsistencyRequirement, DemandRefusal, Freshness } from '../machine'
-import { readDemand, readStanding, writeDemand, writeStanding } from './positions'
+import type { ConsistencyRequirement, UnmetReason, Freshness } from '../machine'
+import { readRequirement, readFreshness, writeRequirement, writeFreshness } from './positions'
 
 /**
  * `group`: the target group in a sharded cluster. Default: group 0, the only one that serves clients without shards.
@@ -26,7 +24,7 @@ export type ClientRequest = { readonly group?: number } & (
   | {
       readonly kind: 'propose-at' | 'read-at'
       readonly id: number
-      readonly demand: ConsistencyRequirement
+      readonly requirement: ConsistencyRequirement
       readonly payload: Uint8Array
     }
   /** Leader discovery. The reply is `leading` or `not-leader`. */
@@ -37,7 +35,7 @@ export type ClientRequest = { readonly group?: number } & (
 
 export type ClientReply =
   | { readonly code: 'ok'; readonly id: number; readonly payload: Uint8Array }
-  | { readonly code: 'ok-at'; readonly id: number; readonly standing: Freshness; readonly payload: Uint8Array }
+  | { readonly code: 'ok-at'; readonly id: number; readonly freshness: Freshness; readonly payload: Uint8Array }
   /** The result of a tentative execution in `view`, which may not commit. A final reply follows. */
   | { readonly code: 'tentative'; readonly id: number; readonly view: number; readonly payload: Uint8Array }
   | { readonly code: 'leading'; readonly id: number; readonly term: number }
@@ -50,7 +48,7 @@ export type ClientReply =
       readonly port: number
     }
   /** The request had no effect. */
-  | { readonly code: 'busy' | 'too-large' | 'stopped' | 'malformed' | DemandRefusal; readonly id: number }
+  | { readonly code: 'busy' | 'too-large' | 'stopped' | 'malformed' | UnmetReason; readonly id: number }
   /** A command was appended and this node does not know its outcome, or a read was dropped. */
   | { readonly code: 'unknown'; readonly id: number }
 
@@ -82,7 +80,7 @@ export function encodeRequest(request: ClientRequest): Uint8Array {
   const writer = new ByteWriter()
   if (group !== 0) writer.byte(GROUP_PREFIX).varint(group)
   writer.byte(REQUEST_KINDS.indexOf(request.kind)).varint(request.id)
-  if ('demand' in request) writeDemand(writer, request.demand)
+  if ('requirement' in request) writeRequirement(writer, request.requirement)
   return writer.raw(request.payload).bytes
 }
 
@@ -99,8 +97,8 @@ function readRequest(reader: ByteReader): ClientRequest | undefined {
   const id = reader.varint()
   if (kind === undefined || reader.failed) return undefined
   if (kind !== 'propose-at' && kind !== 'read-at') return { kind, id, payload: reader.raw(reader.left) }
-  const demand = readDemand(reader)
-  return demand && { kind, id, demand, payload: reader.raw(reader.left) }
+  const requirement = readRequirement(reader)
+  return requirement && { kind, id, requirement, payload: reader.raw(reader.left) }
 }
 
 export function encodeReply(reply: ClientReply): Uint8Array {
@@ -109,7 +107,7 @@ export function encodeReply(reply: ClientReply): Uint8Array {
     case 'ok':
       return writer.raw(reply.payload).bytes
     case 'ok-at':
-      return writeStanding(writer, reply.standing).raw(reply.payload).bytes
+      return writeFreshness(writer, reply.freshness).raw(reply.payload).bytes
     case 'tentative':
       return writer.varint(reply.view).raw(reply.payload).bytes
     case 'leading':
@@ -128,8 +126,8 @@ export function decodeReply(frame: Uint8Array): ClientReply | undefined {
   if (code === undefined || reader.failed) return undefined
   if (code === 'ok') return { code, id, payload: reader.raw(reader.left) }
   if (code === 'ok-at') {
-    const standing = readStanding(reader)
-    return standing && { code, id, standing, payload: reader.raw(reader.left) }
+    const freshness = readFreshness(reader)
+    return freshness && { code, id, freshness, payload: reader.raw(reader.left) }
   }
   if (code === 'tentative') {
     const view = reader.varint()

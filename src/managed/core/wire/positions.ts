@@ -3,8 +3,8 @@
  * Decoding never throws; invalid input fails the reader.
  *
  * A position is how much a session has seen: a log index, or a vector of named counters. A lineage names a group's
- * history between forced recoveries; positions are comparable only within one. The request's form is called a demand,
- * and the reply's a standing.
+ * history between forced recoveries; positions are comparable only within one. A forced recovery restarts a group from
+ * a survivor after quorum loss, and may lose writes.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { LEVELS, type ConsistencyRequirement, type Position, type Freshness } from '../machine'
@@ -36,20 +36,20 @@ function readPosition(reader: ByteReader): Position | null {
   return { lineage, vector }
 }
 
-export const writeDemand = (writer: ByteWriter, { level, after }: ConsistencyRequirement): ByteWriter =>
+export const writeRequirement = (writer: ByteWriter, { level, after }: ConsistencyRequirement): ByteWriter =>
   writePosition(writer.byte(LEVELS.indexOf(level)), after)
 
-export function readDemand(reader: ByteReader): ConsistencyRequirement | undefined {
+export function readRequirement(reader: ByteReader): ConsistencyRequirement | undefined {
   const level = LEVELS[reader.byte()]
   const after = readPosition(reader)
   return level === undefined || reader.failed ? undefined : { level, after }
 }
 
 /** The age is rounded up and stored plus one; 0 means unknown. */
-export const writeStanding = (writer: ByteWriter, { position, ageMs }: Freshness): ByteWriter =>
+export const writeFreshness = (writer: ByteWriter, { position, ageMs }: Freshness): ByteWriter =>
   writePosition(writer, position).varint(ageMs === null ? 0 : Math.ceil(ageMs) + 1)
 
-export function readStanding(reader: ByteReader): Freshness | undefined {
+export function readFreshness(reader: ByteReader): Freshness | undefined {
   const position = readPosition(reader)
   const age = reader.varint()
   return position === null || reader.failed ? undefined : { position, ageMs: age === 0 ? null : age - 1 }

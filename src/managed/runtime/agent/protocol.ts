@@ -3,6 +3,7 @@
  *
  * In that message, `isRefill` means that the member is being rebuilt from an empty disk. `forced` describes a forced
  * recovery, which restarts a group without its quorum. `restartedTerm` is set when an operator resets exhausted terms.
+ * A forced recovery restarts a group from a survivor after quorum loss, and may lose writes.
  */
 import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { entriesRetained, type Protocol, type ProtocolName, type Signer } from '../../core/machine'

@@ -1,10 +1,9 @@
 /**
  * Serves the clients of a node: their commands and queries go to the driver, its outcomes go back as replies.
  *
- * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
- * session has seen. A reply's `standing` is the position and staleness of the state that served it. Kinds and codes
- * that end in `-at` carry these two; `unmet` means that the level could not be provided. `room` reports backpressure
- * from the client's send buffer.
+ * `look` is a local, possibly stale read. Kinds and codes that end in `-at` carry a request's consistency requirement
+ * and a reply's freshness; `unmet` means that the level could not be provided. `room` reports backpressure from the
+ * client's send buffer.
  */
 import type { Freshness } from '../../core/machine'
 import { encodeReply, decodeRequest, type ClientReply, type ClientRequest } from '../../core/wire'
@@ -31,10 +30,10 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
   const reply = (each: ClientReply): void => {
     connection.send(encodeReply(each))
   }
-  const replyOk = (id: number, payload: Uint8Array, standing?: Freshness): void => {
+  const replyOk = (id: number, payload: Uint8Array, freshness?: Freshness): void => {
     const outgoing = host.alterReply(payload)
     if (outgoing !== null)
-      reply(standing ? { code: 'ok-at', id, standing, payload: outgoing } : { code: 'ok', id, payload: outgoing })
+      reply(freshness ? { code: 'ok-at', id, freshness, payload: outgoing } : { code: 'ok', id, payload: outgoing })
   }
   const notLeader = (id: number, leaderId: string | null): void => {
     const leader = leaderId === null ? undefined : host.addressOf(leaderId)
@@ -45,7 +44,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
     switch (outcome.kind) {
       case 'applied':
       case 'answered':
-        return replyOk(id, outcome.reply, outcome.standing)
+        return replyOk(id, outcome.reply, outcome.freshness)
       case 'not-leader':
         return notLeader(id, outcome.leaderId)
       case 'unmet':
@@ -87,7 +86,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
         },
         connection.room,
       )
-    const demand = 'demand' in request ? request.demand : undefined
+    const requirement = 'requirement' in request ? request.requirement : undefined
     if (isRead)
       return driver.read(
         payload,
@@ -95,7 +94,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
           complete(id, outcome)
         },
         connection.room,
-        demand,
+        requirement,
       )
     const proposedAtMs = host.meter.proposed()
     driver.propose(
@@ -108,7 +107,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
         const outgoing = host.alterReply(tentative)
         if (outgoing !== null) reply({ code: 'tentative', id, view, payload: outgoing })
       },
-      demand,
+      requirement,
     )
   }
   host.onClients(1)

@@ -2,7 +2,8 @@
  * The groups of a node in a sharded cluster: a `ShardMember` on real logs, links and timers.
  *
  * The `ShardMember` runs the configuration group, which stores the shard table, and the data groups that the table
- * assigns to this node. This file adapts it to `NodeGroups`, the interface that a node uses with or without shards.
+ * assigns to this node. This file adapts it to `NodeGroups`, the interface that a node uses with or without shards. A
+ * forced recovery restarts a group from a survivor after quorum loss, and may lose writes.
  */
 import { ok, present, type Result } from '#core/base'
 import type { ControlOutcome, Protocol } from '../../core/machine'

@@ -118,11 +118,11 @@ test('closing completes pending operations and rejects new ones', async () => {
   expect(await run(client, 'b')).toMatchObject({ kind: 'failed', code: 'closed' })
 })
 
-const standing = { position: { lineage: 'demo', index: 7 }, ageMs: 12 }
+const freshness = { position: { lineage: 'demo', index: 7 }, ageMs: 12 }
 const upToDate: Behaviour = ({ id, payload }, reply) => {
-  reply({ code: 'ok-at', id, standing, payload })
+  reply({ code: 'ok-at', id, freshness, payload })
 }
-const CAUSAL = { kind: 'read', demand: { level: 'causal', after: standing.position } } as const
+const CAUSAL = { kind: 'read', requirement: { level: 'causal', after: freshness.position } } as const
 
 test('a weak read needs no leader, and skips lagging members, silent members and witnesses', async () => {
   const members = [
@@ -147,7 +147,7 @@ test('a weak read needs no leader, and skips lagging members, silent members and
   members[2].behave(silent)
   expect(await run(client, 'k', { ...CAUSAL, lane: 0, deadlineMs: Infinity })).toMatchObject({
     kind: 'ok',
-    source: { by: ['n4'], ...standing },
+    source: { by: ['n4'], ...freshness },
   })
   refusals = 0
   expect(await pastDeadline(run(client, 'k', { ...CAUSAL, member: 'n1' }), () => refusals > 1)).toMatchObject({

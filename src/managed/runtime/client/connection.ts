@@ -1,8 +1,7 @@
 /**
  * A client's connection to one node. It matches replies by request id, and batches the writes of one event loop turn.
  *
- * A request's `demand` is its consistency level, with the position that its session has seen. It selects the request
- * kinds that end in `-at`.
+ * A consistency requirement selects the request kinds that end in `-at`.
  */
 import type { Socket } from 'node:net'
 import { CLIENT_LIMITS, type Connection as ConnectionPort, type OnReply, type Operation } from '../../core/client'
@@ -81,7 +80,7 @@ export class Connection implements ConnectionPort {
     kind: Operation['kind'] | 'who-leads',
     payload: Uint8Array,
     onReply: OnReply,
-    demand?: ConsistencyRequirement,
+    requirement?: ConsistencyRequirement,
     group = 0,
   ): void {
     if (this.ended) {
@@ -93,9 +92,9 @@ export class Connection implements ConnectionPort {
     const id = this.nextId++
     if (this.pending.size === 0) this.lastReceivedMs = this.options.nowMs()
     this.pending.set(id, onReply)
-    const isAtLevel = demand !== undefined && (kind === 'propose' || kind === 'read')
+    const isAtLevel = requirement !== undefined && (kind === 'propose' || kind === 'read')
     this.queue.push(
-      encodeRequest(isAtLevel ? { kind: `${kind}-at`, id, demand, payload, group } : { kind, id, payload, group }),
+      encodeRequest(isAtLevel ? { kind: `${kind}-at`, id, requirement, payload, group } : { kind, id, payload, group }),
     )
     this.schedule()
   }

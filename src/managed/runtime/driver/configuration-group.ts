@@ -2,6 +2,8 @@
  * The configuration group: a Raft group that stores the membership of other groups, for primary-backup and chain
  * replication. Each group's configuration is the value of one key, and changes only by compare-and-swap. It is pure and
  * synchronous like the driver, so the simulator runs it too.
+ *
+ * A forced recovery restarts a group from a survivor after quorum loss, and may lose writes.
  */
 import { ok, toHex, type Result } from '#core/base'
 import type { GroupObservation } from '#core/observation'

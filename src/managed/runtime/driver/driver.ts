@@ -15,9 +15,8 @@
  * runs in a process and in the simulator.
  *
  * `machine` is the replication protocol, and `stateMachine` the application's data. A token is the number that matches
- * a request with its result from the protocol. A request's `demand` is its consistency level, with the position that
- * its session has seen. A request that cannot get it ends as `unmet`. Quiescence is the slower ticking of an idle
- * cluster.
+ * a request with its result from the protocol. A request whose consistency requirement cannot be met ends as `unmet`.
+ * Quiescence is the slower ticking of an idle cluster.
  */
 import { assert, ok, present, type Failure, type Result } from '#core/base'
 import type {
@@ -178,30 +177,30 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     command: Uint8Array,
     done: (outcome: ProposalOutcome) => void,
     onTentative?: OnTentative,
-    demand?: ConsistencyRequirement,
+    requirement?: ConsistencyRequirement,
   ): void {
     const { commandBytesMax, proposalsWaitingMax, turnBytesMax } = this.#limits
     const proposals = this.#proposals
     if (this.#isStopped) return proposals.refuseAtOnce(done, { kind: 'not-leader', leaderId: null })
-    const reason = demand && !this.#leaderless && this.#levels.refusalOf(demand)
+    const reason = requirement && !this.#leaderless && this.#levels.refusalOf(requirement)
     if (reason) return proposals.refuseAtOnce(done, { kind: 'unmet', why: reason })
     if (command.length > commandBytesMax) return proposals.refuseAtOnce(done, { kind: 'too-large' })
     if (proposals.waiting >= proposalsWaitingMax || proposals.collectedBytes + command.length > turnBytesMax) {
       return proposals.refuseAtOnce(done, { kind: 'busy' })
     }
-    if (this.#leaderless) this.#leaderless.submit(proposals.add(++this.#token, done), 'command', command, demand)
+    if (this.#leaderless) this.#leaderless.submit(proposals.add(++this.#token, done), 'command', command, requirement)
     else
       proposals.collect(
         ++this.#token,
         command,
-        demand ? this.#levels.withPosition('strong', done) : done,
+        requirement ? this.#levels.withPosition('strong', done) : done,
         this.#tentative.isSupported ? onTentative : undefined,
       )
     this.#requestFlush()
   }
 
   /**
-   * Reads the state machine, linearizably unless `demand` names a weaker level. `done` is called exactly once; a
+   * Reads the state machine, linearizably unless `requirement` names a weaker level. `done` is called exactly once; a
    * refusal may come before `read` returns. The reply is deferred while `room` reports that the client's buffer is
    * full.
    */
@@ -209,7 +208,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     query: Uint8Array,
     done: (outcome: ReadOutcome) => void,
     room: () => Room = ALWAYS_FREE,
-    demand?: ConsistencyRequirement,
+    requirement?: ConsistencyRequirement,
   ): void {
     const reads = this.#reads
     if (this.#isStopped) return reads.refuse(done, { kind: 'dropped', why: 'stopped' })
@@ -217,12 +216,12 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     const token = ++this.#token
     if (this.#leaderless) {
       reads.add(token, { query, done, room })
-      this.#leaderless.submit(token, 'query', query, demand)
+      this.#leaderless.submit(token, 'query', query, requirement)
       return this.#requestFlush()
     }
-    const result = demand ? this.#levels.read(token, demand) : this.machine.read(token)
+    const result = requirement ? this.#levels.read(token, requirement) : this.machine.read(token)
     if (result.kind !== 'waiting') return reads.refuse(done, result)
-    reads.add(token, { query, done: demand ? this.#levels.withPosition(demand.level, done) : done, room })
+    reads.add(token, { query, done: requirement ? this.#levels.withPosition(requirement.level, done) : done, room })
     this.#requestFlush()
   }
 

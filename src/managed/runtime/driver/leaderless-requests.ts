@@ -2,10 +2,8 @@
  * Passes commands and queries to a leaderless protocol, which enforces consistency levels and computes replies itself.
  * They share the limits and counters of proposals and reads.
  *
- * A token is the number that matches a request with its result from the protocol. A request's `demand` is its
- * consistency level, with the position that its session has seen. A reply's `standing` is the position and staleness of
- * the state that served it. A lineage names a group's history between forced recoveries; positions are comparable only
- * within one.
+ * A token is the number that matches a request with its result from the protocol. A lineage names a group's history
+ * between forced recoveries; positions are comparable only within one.
  */
 import type {
   ConsistencyRequirement,
@@ -38,10 +36,10 @@ export class LeaderlessRequests {
     token: number,
     kind: LeaderlessRequest['kind'],
     bytes: Uint8Array,
-    demand: ConsistencyRequirement | undefined,
+    requirement: ConsistencyRequirement | undefined,
   ): void {
-    const { level, after } = demand ?? STRONG
-    this.#waiting.set(token, { kind, wantsPosition: demand !== undefined })
+    const { level, after } = requirement ?? STRONG
+    this.#waiting.set(token, { kind, wantsPosition: requirement !== undefined })
     // A leaderless position is a version vector, so a log index must come from another cluster.
     if (after !== null && (after.lineage !== this.#lineage() || 'index' in after))
       this.#settle(token, { kind: 'other-lineage' })
@@ -60,8 +58,8 @@ export class LeaderlessRequests {
     const isQuery = request.kind === 'query'
     if (outcome.kind === 'answered') {
       const { reply, vector, ageMs } = outcome
-      const standing = request.wantsPosition ? { position: { lineage: this.#lineage(), vector }, ageMs } : undefined
-      return isQuery ? this.#reads.complete(token, reply, standing) : this.#proposals.complete(token, reply, standing)
+      const freshness = request.wantsPosition ? { position: { lineage: this.#lineage(), vector }, ageMs } : undefined
+      return isQuery ? this.#reads.complete(token, reply, freshness) : this.#proposals.complete(token, reply, freshness)
     }
     const { kind } = outcome
     // `unmet`: the level could not be provided. A read with an unknown outcome can simply be retried (`not-yet`).

@@ -5,14 +5,12 @@
  *
  * Positions are comparable only within one lineage, the history of a group between two forced recoveries.
  *
- * A request's `demand` is its consistency level, with the position that its session has seen. A reply's `standing` is
- * the position and staleness of the state that served it. A request is refused (`unmet`) with `other-lineage`, with
- * `no-data` at a witness, or with `not-yet` if the member does not catch up in time. A token is the number that matches
- * a request with its result from the protocol.
+ * A request is refused (`unmet`) with `other-lineage`, with `no-data` at a witness, or with `not-yet` if the member
+ * does not catch up in time. A token is the number that matches a request with its result from the protocol.
  */
 import type {
   ConsistencyRequirement,
-  DemandRefusal,
+  UnmetReason,
   Effects,
   Level,
   ProtocolMachine,
@@ -63,7 +61,7 @@ export class Levels {
   }
 
   /** Returns why this member can never serve the request; null if it may. */
-  refusalOf({ after }: ConsistencyRequirement): DemandRefusal | null {
+  refusalOf({ after }: ConsistencyRequirement): UnmetReason | null {
     if (after !== null && after.lineage !== this.lineage()) return 'other-lineage'
     if (after !== null && !('index' in after)) return 'other-lineage'
     return this.#machine.isStateless === true ? 'no-data' : null
@@ -75,7 +73,7 @@ export class Levels {
     done: (outcome: Outcome) => void,
   ): (outcome: Outcome) => void {
     return (outcome) => {
-      done('reply' in outcome ? { standing: this.#positionAndAge(level), ...outcome } : outcome)
+      done('reply' in outcome ? { freshness: this.#positionAndAge(level), ...outcome } : outcome)
     }
   }
 
@@ -87,9 +85,9 @@ export class Levels {
   }
 
   /** Begins a read. One below `strong` is held until the state has reached its position. */
-  read(token: number, demand: ConsistencyRequirement): ReadAdmission | ReadOutcome {
-    const { level, after } = demand
-    const reason = this.refusalOf(demand)
+  read(token: number, requirement: ConsistencyRequirement): ReadAdmission | ReadOutcome {
+    const { level, after } = requirement
+    const reason = this.refusalOf(requirement)
     if (reason !== null) return { kind: 'unmet', why: reason }
     if (level === 'strong') return this.#machine.read(token, true)
     this.#freshness?.refreshIfStale()

@@ -2,7 +2,7 @@
  * Tracks this node's proposals by token: they are batched during a turn, then passed to the machine until completion.
  *
  * A turn is one batch of inputs, whose effects are handled together. A token is the number that matches a request with
- * its result from the protocol. A reply's `standing` is the position and staleness of the state that served it.
+ * its result from the protocol.
  */
 import type { LeadershipTerm, Freshness } from '../../core/machine'
 import type { OnTentative, ProposalOutcome } from './types'
@@ -64,13 +64,13 @@ export class Proposals {
     this.#onTentative.get(token)?.(reply, term)
   }
 
-  complete(token: number, reply: Uint8Array, standing?: Freshness): void {
+  complete(token: number, reply: Uint8Array, freshness?: Freshness): void {
     const done = this.#waiting.get(token)
     if (done === undefined) return
     this.#waiting.delete(token)
     this.#onTentative.delete(token)
     this.applied++
-    done(standing ? { kind: 'applied', reply, standing } : { kind: 'applied', reply })
+    done(freshness ? { kind: 'applied', reply, freshness } : { kind: 'applied', reply })
   }
 
   refuse(token: number, refusal: Exclude<ProposalOutcome, { kind: 'applied' }>): void {

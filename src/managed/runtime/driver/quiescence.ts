@@ -2,6 +2,8 @@
  * Quiescence: the members of an idle cluster slow their ticks down together (ADR 27). The protocols are unaware of it,
  * since heartbeats and timeouts stretch alike. Each member broadcasts its stage with every slow tick, and immediately
  * on a change. Pure, so the simulator runs it too.
+ *
+ * A turn is one batch of a node's inputs, whose effects are handled together.
  */
 import type { Effects, ProtocolMachine, Timing } from '../../core/machine'
 

@@ -3,7 +3,7 @@
  * then until that index is applied, then for a turn with budget left.
  *
  * A turn is one batch of inputs, whose effects are handled together. A token is the number that matches a request with
- * its result from the protocol. A reply's `standing` is the position and staleness of the state that served it.
+ * its result from the protocol.
  */
 import type { SafeReads, Freshness } from '../../core/machine'
 import type { Room } from '../ports'
@@ -72,12 +72,12 @@ export class Reads {
   }
 
   /** Completes a read with a leaderless protocol's reply. If the client's buffer is full, the reply is discarded. */
-  complete(token: number, reply: Uint8Array, standing?: Freshness): void {
+  complete(token: number, reply: Uint8Array, freshness?: Freshness): void {
     const read = this.#reads.get(token)
     if (read?.room() !== 'free') return this.end(token, { kind: 'busy' })
     this.#reads.delete(token)
     this.answered++
-    read.done(standing ? { kind: 'answered', reply, standing } : { kind: 'answered', reply })
+    read.done(freshness ? { kind: 'answered', reply, freshness } : { kind: 'answered', reply })
   }
 
   /** Fails a read. */

@@ -1,6 +1,8 @@
 /**
  * Limits the bytes and time that a driver spends on replies in one turn, so that messages and ticks are not starved.
  * One reply always fits.
+ *
+ * A turn is one batch of a node's inputs, whose effects are handled together.
  */
 import type { DriverLimits } from './limits'
 

@@ -2,12 +2,12 @@
  * The driver's options, request outcomes and statistics.
  *
  * The driver runs a replication protocol (the machine) on storage and a transport. A turn is one batch of inputs, whose
- * effects are handled together. A reply's `standing` is the position and staleness of the state that served it. A
- * lineage names a group's history between forced recoveries; positions are comparable only within one.
+ * effects are handled together. A lineage names a group's history between forced recoveries; positions are comparable
+ * only within one.
  */
 import type { Failure, Random } from '#core/base'
 import type {
-  DemandRefusal,
+  UnmetReason,
   Effects,
   FrameRefusal,
   LeadershipTerm,
@@ -76,12 +76,12 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
 /** The requested consistency level or position could not be provided. The request had no effect. */
 interface Unmet {
   readonly kind: 'unmet'
-  readonly why: DemandRefusal
+  readonly why: UnmetReason
 }
 
 /** A reply carries the state's position and staleness if the request named a consistency level. */
 export type ProposalOutcome =
-  | { readonly kind: 'applied'; readonly reply: Uint8Array; readonly standing?: Freshness }
+  | { readonly kind: 'applied'; readonly reply: Uint8Array; readonly freshness?: Freshness }
   | Unmet
   /** Nothing was appended: the command is over `commandBytesMax`. */
   | { readonly kind: 'too-large' }
@@ -91,7 +91,7 @@ export type ProposalOutcome =
 export type OnTentative = (reply: Uint8Array, term: LeadershipTerm) => void
 
 export type ReadOutcome =
-  | { readonly kind: 'answered'; readonly reply: Uint8Array; readonly standing?: Freshness }
+  | { readonly kind: 'answered'; readonly reply: Uint8Array; readonly freshness?: Freshness }
   | Unmet
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
   | { readonly kind: 'busy' }

@@ -4,9 +4,8 @@
  *
  *     frame: kind u8 | request or reply of core/wire
  *
- * `look` is a local, possibly stale read. A request's `demand` is its consistency level, with the position that its
- * session has seen. A reply's `standing` is the position and staleness of the state that served it. Request kinds and
- * reply codes that end in `-at` carry these two.
+ * `look` is a local, possibly stale read. Request kinds and reply codes that end in `-at` carry a request's consistency
+ * requirement and a reply's freshness.
  */
 import { nextBackoff, ByteWriter } from '#core/base'
 import type { GroupResponse, GroupRequest, Environment } from '../../core/shards'
@@ -108,9 +107,12 @@ export class Calls implements Environment {
     if (request === undefined || request.kind === 'who-leads') return
     const { id, group = 0, payload } = request
     const kind = request.kind === 'propose-at' ? 'propose' : request.kind === 'read-at' ? 'read' : request.kind
-    this.#host.serve({ group, kind, payload, ...('demand' in request && { demand: request.demand }) }, (outcome) => {
-      this.#send(from, CALL_KINDS.reply, encodeReply(replyOf(id, outcome)), 'call-reply')
-    })
+    this.#host.serve(
+      { group, kind, payload, ...('requirement' in request && { requirement: request.requirement }) },
+      (outcome) => {
+        this.#send(from, CALL_KINDS.reply, encodeReply(replyOf(id, outcome)), 'call-reply')
+      },
+    )
   }
 
   /** Handles a hint that a member's process has exited: calls that wait for it are retried elsewhere. */
@@ -143,7 +145,7 @@ export class Calls implements Environment {
 
   #sendAttempt(call: Call): void {
     const { request } = call
-    const { group, kind, payload, demand } = request
+    const { group, kind, payload, requirement } = request
     const [id, to] = [this.#nextId++, this.#targetOf(call)]
     this.#attempts.set(id, { call, to })
     call.attempts.add(id)
@@ -162,7 +164,7 @@ export class Calls implements Environment {
           this.#handleReply(to, replyOf(id, outcome))
         })
       })
-    const header = demand && kind !== 'look' ? { kind: `${kind}-at` as const, demand } : { kind }
+    const header = requirement && kind !== 'look' ? { kind: `${kind}-at` as const, requirement } : { kind }
     this.#send(to, CALL_KINDS.request, encodeRequest({ ...header, id, group, payload }), 'call')
   }
 
@@ -181,7 +183,7 @@ export class Calls implements Environment {
         reply: reply.payload,
         repeated: call.uncertainAttempts > 1,
         by: from,
-        ...(reply.code === 'ok-at' && { standing: reply.standing }),
+        ...(reply.code === 'ok-at' && { freshness: reply.freshness }),
       })
     }
     if (reply.code !== 'unknown') call.uncertainAttempts--
@@ -233,8 +235,8 @@ export function replyOf(id: number, outcome: Outcome | { readonly kind: 'malform
   switch (outcome.kind) {
     case 'applied':
     case 'answered':
-      return outcome.standing
-        ? { code: 'ok-at', id, standing: outcome.standing, payload: outcome.reply }
+      return outcome.freshness
+        ? { code: 'ok-at', id, freshness: outcome.freshness, payload: outcome.reply }
         : { code: 'ok', id, payload: outcome.reply }
     case 'not-leader':
       return { code: 'not-leader', id, leaderId: outcome.leaderId ?? '', host: '', port: 0 }

@@ -3,7 +3,8 @@
  * maintaining slots, and reconciling members and leadership with the shard table.
  *
  * Keys hash to slots, and the shard table assigns each slot to a group. The ledger is a group's replicated state of
- * transactions and sagas. A `Procedure` is a coroutine that yields to wait for replies and timers.
+ * transactions and sagas. A `Procedure` is a coroutine that yields to wait for replies and timers. A turn is one batch
+ * of a node's inputs, whose effects are handled together.
  */
 import type { Control, MachineEvent } from '../../core/machine'
 import type { GroupObservation, ShardEntry, ShardTable } from '#core/observation'

@@ -7,7 +7,8 @@
  * table, so no group log is created until the replay is complete.
  *
  * Keys hash to slots. The table assigns slots and members to data groups; its plan is the list of slot moves that an
- * operator's change needs. Each group's replica is run by a `Driver`, in turns: the inputs between two flushes.
+ * operator's change needs. Each group's replica is run by a `Driver`, in turns: the inputs between two flushes. A turn
+ * is one batch of a node's inputs, whose effects are handled together.
  */
 import { ok, present, type Failure, type Result } from '#core/base'
 import { lineageOf, type ControlOutcome } from '../../core/machine'
@@ -178,9 +179,9 @@ export class ShardMember {
 
   /**
    * Passes a request to its group's driver. `look` is a local, possibly stale read, which is refused (`unmet`) without
-   * a replica. `demand` is the requested consistency level and session position.
+   * a replica.
    */
-  #execute({ group, kind, payload, demand }: GroupRequest, done: (outcome: Outcome) => void): void {
+  #execute({ group, kind, payload, requirement }: GroupRequest, done: (outcome: Outcome) => void): void {
     const driver = this.driverOf(group)
     if (driver === undefined)
       done(
@@ -189,8 +190,8 @@ export class ShardMember {
           : { kind: 'not-leader', leaderId: this.redirectTarget(group) },
       )
     else if (kind === 'look') done({ kind: 'answered', reply: driver.state.query(payload) })
-    else if (kind === 'read') driver.read(payload, done, undefined, demand)
-    else driver.propose(payload, done, undefined, demand)
+    else if (kind === 'read') driver.read(payload, done, undefined, requirement)
+    else driver.propose(payload, done, undefined, requirement)
   }
 
   /** The members that may run a group: all of them, if the local table does not list it yet. */

@@ -1,4 +1,8 @@
-/** The options and ports of a `ShardMember`, supplied by its owner: the agent or the simulator. */
+/**
+ * The options and ports of a `ShardMember`, supplied by its owner: the agent or the simulator.
+ *
+ * A turn is one batch of a node's inputs, whose effects are handled together.
+ */
 import type { Failure, Random, Result } from '#core/base'
 import type { MachineEvent, Protocol, Timing } from '../../core/machine'
 import type { ReportedMember, ShardTable } from '#core/observation'

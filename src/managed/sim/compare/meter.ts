@@ -92,11 +92,11 @@ export class Meter {
     const cluster = this.#cluster
     const key = `m${this.#keys++}`
     const put = { kind: 'put', key, value: this.#value } as const
-    const isOpening = !cluster.plan.store && !session.isOpen
+    const isOpening = !cluster.isLeaderless && !session.isOpen
     const { bytes: command, sequence } = session.isOpen
       ? session.operate(put)
       : { bytes: isOpening ? session.open() : session.operateOnce(put, 0), sequence: 0 }
-    cluster.adapted.issued(command)
+    cluster.protocolUnderTest.issued(command)
     cluster.appliedLog.proposed(command)
     this.#send(
       target,
@@ -144,7 +144,7 @@ export class Meter {
         network: { delay },
       },
     } = cluster
-    if (cluster.plan.store && (target.at === target.home || cluster.nowMs > target.leftAtMs + RETURN_HOME_MS))
+    if (cluster.isLeaderless && (target.at === target.home || cluster.nowMs > target.leftAtMs + RETURN_HOME_MS))
       Object.assign(target, { at: target.home, leftAtMs: cluster.nowMs })
     let needed = cluster.adapter.repliesNeeded(ids.length)
     const recipients = needed > 1 ? ids : [ids[target.at % ids.length] as string]

@@ -3,7 +3,7 @@
  * restores a node's state by replaying its inputs here from the first start.
  *
  * The `Subject` adapts a protocol. Its `campaignMessages` make a member campaign, `preVoteReply` grants pre-votes at
- * once, and `isTrusting` means that a follower still ignores candidates.
+ * once, and `trustsLeader` means that a follower still ignores candidates.
  */
 import { assert, present, utf8Encode, type Random } from '#core/base'
 import type {
@@ -160,7 +160,11 @@ export class NodeRun<Machine extends ProtocolMachine> {
   /** Ticks until a follower's leader stickiness has expired, so that it would grant a vote again. */
   #expireStickiness(): void {
     const ticksMax = 2 * this.#config.timing.electionTicks
-    for (let ticks = 0; this.machine.status().role === 'follower' && this.#subject.isTrusting(this.machine); ticks++) {
+    for (
+      let ticks = 0;
+      this.machine.status().role === 'follower' && this.#subject.trustsLeader(this.machine);
+      ticks++
+    ) {
       assert(ticks < ticksMax, 'leader stickiness ends with an election timeout')
       this.machine.tick()
       this.#drain(false)

@@ -80,7 +80,7 @@ export interface Subject<Machine extends ProtocolMachine = ProtocolMachine> {
   /** Ticks have no effects at a non-leader until its election timeout expires. */
   readonly isQuietUntilTimeout: boolean
   /** Whether leader stickiness still makes the member ignore candidates. The search ticks it until that ends. */
-  readonly isTrusting: (machine: Machine) => boolean
+  readonly trustsLeader: (machine: Machine) => boolean
   /** Converts the `term` of a machine's status to a term, ballot round or view, counted from 1. */
   readonly epochOf: (term: number) => number
   /** When the message becomes stale; null if it never does. */

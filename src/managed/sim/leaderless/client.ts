@@ -2,10 +2,10 @@
  * A client of a leaderless group. It sends one request at a time to any member, at the run's level, and never retries a
  * write.
  *
- * A session's position records the writes that it has observed. Replies report it in `standing`, and `demand` builds
- * the next request's consistency requirement from it, which a member may reject as `unmet`. An `Intent` describes a
- * write for the checker: the value that it adds, the values that it `saw` and replaces, and whether it removes unread
- * ones (`isBlind`). `cluster.call` schedules a callback in virtual time.
+ * A session's position records the writes that it has observed. A member that cannot serve a request at that position
+ * rejects it as `unmet`. An `Intent` describes a write for the checker: the value that it adds, the values that it
+ * `saw` and replaces, and whether it removes unread ones (`isBlind`). `cluster.call` schedules a callback in virtual
+ * time.
  */
 import { utf8Encode, type Random } from '#core/base'
 import { SessionPositions } from '../../core/machine'
@@ -121,7 +121,7 @@ export class LeaderlessClient {
     if (this.#member === null || this.#random.next() < MOVE_SHARE)
       this.#member = pick(this.#random, cluster.founders)?.id ?? 'n1'
     const node = cluster.node(this.#member)
-    const requirement = this.#positions.demand(history.level)
+    const requirement = this.#positions.requirementFor(history.level)
     const complete = history.invoke(`c${this.#index + 1}.${this.#session}`, key, intent, node.id)
     let isEnded = false
     const end = (outcome: Outcome): void => {
@@ -137,8 +137,8 @@ export class LeaderlessClient {
     if (!node.isUp) return end({ kind: 'busy' })
     this.isWaiting = true
     const done = (outcome: Outcome): void => {
-      if (operation && outcome.kind === 'applied' && outcome.standing)
-        cluster.checks.afterAcknowledged(node, operation, outcome.standing.position)
+      if (operation && outcome.kind === 'applied' && outcome.freshness)
+        cluster.checks.afterAcknowledged(node, operation, outcome.freshness.position)
       cluster.call(cluster.nowMs + this.#oneWayMs(), () => {
         end(outcome)
       })
@@ -169,8 +169,8 @@ export class LeaderlessClient {
 
   #onOutcome(key: string, outcome: Outcome, reply: Reply | null): void {
     if (reply?.kind === 'versions') this.#seen.set(key, { context: reply.context, values: valuesOf(key, reply) })
-    if (outcome.kind === 'applied') this.#positions.wrote(outcome.standing?.position ?? null)
-    else if (outcome.kind === 'answered') this.#positions.read(outcome.standing?.position ?? null)
+    if (outcome.kind === 'applied') this.#positions.wrote(outcome.freshness?.position ?? null)
+    else if (outcome.kind === 'answered') this.#positions.read(outcome.freshness?.position ?? null)
     else {
       this.#member = null
       if (outcome.kind === 'unknown' || this.#random.next() < GIVE_UP_SHARE) {

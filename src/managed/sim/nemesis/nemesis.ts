@@ -1,9 +1,10 @@
 /**
- * The nemesis, as in Jepsen: injects each fault of the plan at its time or trigger, and undoes it when it ends.
+ * The nemesis, as in Jepsen: injects each fault of the simulation's plan, and undoes it when it ends.
  *
- * A fault's trigger (`when`) delays it until an event or phase, such as an election. An `in-` trigger requires the
- * phase under which test coverage counts the fault. Explicit faults occur only in hand-written plans. `downBy` and
- * `pausedBy` count a node's overlapping faults. `cluster.call` schedules a callback in virtual time.
+ * A fault is due at `atMs`. If it has a trigger (`when`), it then waits for an event or a phase of the cluster, such as
+ * an election. Test coverage counts each fault under the one phase that `phases.sampler` reports at its injection; a
+ * trigger `in-PHASE` waits for exactly that phase. Explicit faults occur only in hand-written plans, and are not
+ * counted. `cluster.call` schedules a callback in virtual time.
  */
 import { unreachable } from '#core/base'
 import type { Cluster } from '../cluster'
@@ -25,6 +26,7 @@ type NodeFault = Exclude<ProcessFault, { kind: 'power-loss' }> | ClockFault | Di
 
 export class Nemesis {
   readonly #cluster: Cluster
+  /** The faults in effect, by their index in the plan. */
   readonly #active = new Map<number, { readonly undo: Undo; readonly fault: FaultEvent }>()
   #waiting: { readonly fault: FaultEvent; readonly index: number; readonly sinceMs: number }[] = []
   readonly #networkFaults: NetworkFaultInjector
@@ -83,7 +85,7 @@ export class Nemesis {
     )
     if (ready.length === 0) return
     this.#waiting = this.#waiting.filter((each) => !ready.includes(each))
-    // Deferred: the node that fired the trigger is in the middle of its turn.
+    // Deferred: the node that fired the trigger is still handling its inputs.
     for (const { fault, index } of ready)
       this.#cluster.call(nowMs, () => {
         if (!this.isStopped) this.#inject(fault, index)
@@ -115,7 +117,7 @@ export class Nemesis {
   #inject(planned: FaultEvent, index: number): void {
     const cluster = this.#cluster
     const { trace, nowMs } = cluster
-    const fault = this.#resolved(planned)
+    const fault = this.#withNodeIds(planned)
     const phase = cluster.phases.sampler.now(nowMs)
     const takesEffect = this.#takesEffectNow(fault)
     const undo = this.#apply(fault, index)
@@ -156,10 +158,10 @@ export class Nemesis {
   /** Resolves an id, `leader` or `follower`. Null if no node matches. */
   #node(name: NodeName): SimulatedNode | null {
     const cluster = this.#cluster
-    const up = cluster.nodes.filter((node) => node.isUp && node.copy === 0)
+    const up = cluster.nodes.filter((node) => node.isUp && !node.isSecondTwin)
     if (name === 'leader' || name === 'follower') {
       // In a leaderless group, the first two nodes that are up take these roles.
-      if (cluster.plan.store) return up[name === 'leader' ? 0 : 1] ?? null
+      if (cluster.isLeaderless) return up[name === 'leader' ? 0 : 1] ?? null
       const leaders = up
         .filter((node) => !node.isByzantine && node.machine.status().isLeader)
         .sort((a, b) => b.machine.status().term - a.machine.status().term)
@@ -174,7 +176,7 @@ export class Nemesis {
   }
 
   /** Replaces roles with node ids now, since the leader may have changed by the time the fault is reported. */
-  #resolved(fault: FaultEvent): FaultEvent {
+  #withNodeIds(fault: FaultEvent): FaultEvent {
     switch (fault.kind) {
       case 'partition':
         return fault.shape === 'isolate'
@@ -186,6 +188,7 @@ export class Nemesis {
               : fault.shape === 'groups'
                 ? { ...fault, groups: fault.groups.map((group) => group.map((id) => this.#idOf(id))) }
                 : fault
+      // A clog holds back the messages of one link, and delivers them when it ends.
       case 'clog':
         return { ...fault, from: this.#idOf(fault.from), to: this.#idOf(fault.to) }
       case 'transfer-leadership':
@@ -254,6 +257,7 @@ export class Nemesis {
       case 'fsync-error':
       case 'misdirected-write':
       case 'misdirected-read':
+        // These only arm themselves for a later message, flush or read, so there is nothing to wait for.
         return true
       default:
         return this.#takesEffectNow(fault)
@@ -284,13 +288,19 @@ export class Nemesis {
     }
   }
 
+  /** Crashes the node. It restarts when the last of the faults that keep it down (`downBy`) has ended. */
   #takeDown(node: SimulatedNode, why: string): Undo {
     node.downBy++
     this.#cluster.crash(node, why)
     return () => {
       node.downBy--
-      if (node.downBy === 0) this.#cluster.start(node)
+      this.#startUnlessHeldDown(node)
     }
+  }
+
+  /** Does nothing to a node that is up. Disk faults end with this, since a storage error stops the process. */
+  #startUnlessHeldDown(node: SimulatedNode): void {
+    if (node.downBy === 0) this.#cluster.start(node)
   }
 
   #applyToNode(fault: NodeFault, node: SimulatedNode): Undo | null {
@@ -322,32 +332,34 @@ export class Nemesis {
       case 'bit-rot':
         disk.flipBit()
         node.isDamaged = true
+        // Restart the node, so that recovery reads the damaged log.
         return this.#takeDown(node, 'its machine is restarted')
       case 'misdirected-write':
         node.isDamaged = true
         disk.isMisdirectingNext = true
         return () => {
           disk.isMisdirectingNext = false
+          // As with bit rot, make recovery read the damaged log.
           cluster.crash(node, 'its machine is restarted')
-          if (node.downBy === 0) cluster.start(node)
+          this.#startUnlessHeldDown(node)
         }
       case 'misdirected-read':
         disk.isMisreadingNext = true
         return () => {
           disk.isMisreadingNext = false
-          if (node.downBy === 0) cluster.start(node)
+          this.#startUnlessHeldDown(node)
         }
       case 'fsync-error':
         disk.isFailingNext = true
         return () => {
           disk.isFailingNext = false
-          if (node.downBy === 0) cluster.start(node)
+          this.#startUnlessHeldDown(node)
         }
       case 'disk-full':
         disk.isFull = true
         return () => {
           disk.isFull = false
-          if (node.downBy === 0) cluster.start(node)
+          this.#startUnlessHeldDown(node)
         }
       case 'disk-stall':
         disk.stalledUntilMs = cluster.nowMs + fault.untilMs - fault.atMs

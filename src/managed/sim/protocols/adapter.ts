@@ -4,7 +4,7 @@ import type { Invariant } from '../invariant'
 import type { ByzantineBehaviour, SimulationPlan } from '../plan'
 
 /** The protocol within one simulation. */
-export interface AdaptedProtocol {
+export interface ProtocolUnderTest {
   /**
    * The protocol that `nodeId` runs, with the plan's options and any Byzantine behaviour. `isRebuild`: the node has
    * lost a disk.
@@ -33,7 +33,7 @@ export interface ReplyCount {
 export interface Adapter {
   readonly name: ProtocolName
   readonly isLeaderless?: boolean
-  begin(plan: SimulationPlan): AdaptedProtocol
+  begin(plan: SimulationPlan): ProtocolUnderTest
   /** The protocol's name for an epoch. `epochText` formats one, using a machine that knows the members. */
   readonly epochWord: 'term' | 'ballot' | 'view' | 'epoch'
   epochText(machine: ProtocolMachine, term: number): string

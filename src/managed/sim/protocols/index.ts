@@ -9,7 +9,7 @@ import { quorumAdapter } from './quorum'
 import { raftAdapter } from './raft'
 
 export { raftAdapter }
-export type { AdaptedProtocol, Adapter, ReplyCount } from './adapter'
+export type { ProtocolUnderTest, Adapter, ReplyCount } from './adapter'
 
 const ADAPTERS: Readonly<Record<ProtocolName, Adapter>> = {
   raft: raftAdapter,

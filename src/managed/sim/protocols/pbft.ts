@@ -14,9 +14,9 @@ import { SimulatedKeys } from '../signer'
 import { streamOf } from '../streams'
 import { fingerprint } from '../trace-hash'
 import { isOfFirstClient } from '../workload/session'
-import type { AdaptedProtocol, Adapter, ReplyCount } from './adapter'
+import type { ProtocolUnderTest, Adapter, ReplyCount } from './adapter'
 
-class SimulatedPbft implements AdaptedProtocol {
+class SimulatedPbft implements ProtocolUnderTest {
   readonly countReplies: (() => ReplyCount) | null
   readonly #plan: SimulationPlan
   readonly #keys: SimulatedKeys
@@ -34,7 +34,7 @@ class SimulatedPbft implements AdaptedProtocol {
       plan.options.tentative === true ? () => new AdversarialReplyQuorum(ids, this.byzantineIds) : null
   }
 
-  open(nodeId: string): ReturnType<AdaptedProtocol['open']> {
+  open(nodeId: string): ReturnType<ProtocolUnderTest['open']> {
     const { checkpointInterval, tentative } = this.#plan.options
     const options = {
       signer: this.#keys.signerOf(nodeId),

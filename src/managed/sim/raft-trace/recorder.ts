@@ -5,7 +5,7 @@
  *
  * An etcd cluster starts with its members as committed entries of term 1, and in the specification a heartbeat cannot
  * raise a commit index of 0. Our log starts empty, so the trace prepends one entry of term 1 and adds 1 to all terms
- * and indexes.
+ * and indexes. A turn is one batch of a node's inputs, whose effects are handled together.
  */
 import { present } from '#core/base'
 import { decodeMessage, type AppendRequest, type Message, type RaftMachine } from '../../core/raft'

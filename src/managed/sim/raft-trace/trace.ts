@@ -1,4 +1,8 @@
-/** Runs a Raft plan and exports it as NDJSON, for validation against the TLA+ specification of etcd-io/raft. */
+/**
+ * Runs a Raft plan and exports it as NDJSON, for validation against the TLA+ specification of etcd-io/raft.
+ *
+ * A turn is one batch of a node's inputs, whose effects are handled together.
+ */
 import { ok } from '#core/base'
 import type { MachineRecovery, Protocol, ProtocolMachine } from '../../core/machine'
 import type { RaftMachine } from '../../core/raft'
@@ -58,12 +62,12 @@ export function raftTraceOf(plan: SimulationPlan): readonly string[] | null {
     ...raftAdapter,
     invariants: [],
     begin: (begun) => {
-      const adapted = raftAdapter.begin(begun)
+      const protocolUnderTest = raftAdapter.begin(begun)
       return {
-        ...adapted,
+        ...protocolUnderTest,
         open: (nodeId, copy) =>
           recorded(
-            adapted.open(nodeId, copy) as Protocol<RaftMachine>,
+            protocolUnderTest.open(nodeId, copy) as Protocol<RaftMachine>,
             (machine) => new RaftRecorder(nodeId, machine, voters, traced, emit),
           ),
       }

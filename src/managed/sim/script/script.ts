@@ -1,9 +1,9 @@
 /**
  * Runs scripted clients, which perform fixed reads and writes for the theory scenarios, and records their history.
  *
- * A session's position records the writes that it has observed. Replies report it in `standing`, and `demand` builds
- * the next request's consistency requirement from it, which a member may reject as `unmet`. `plan.store` is set only
- * for a leaderless group. `patienceMs` is the request timeout. `cluster.call` schedules a callback in virtual time.
+ * A session's position records the writes that it has observed. A member that cannot serve a request at that position
+ * rejects it as `unmet`. `plan.store` is set only for a leaderless group. `patienceMs` is the request timeout.
+ * `cluster.call` schedules a callback in virtual time.
  */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import { HistoryRecorder, formatValue, type Operation, type Value } from '../../core/checker'
@@ -103,7 +103,7 @@ export class Script {
       key,
     }
     if (input !== null) {
-      cluster.adapted.issued(bytes)
+      cluster.protocolUnderTest.issued(bytes)
       cluster.appliedLog.proposed(bytes)
       this.#commands.set(fingerprint(bytes), `${f} ${key} ${input}`)
     }
@@ -226,7 +226,7 @@ class Actor {
     // A process that is down refuses the connection.
     if (!node.isUp) return done({ kind: 'busy' })
     const positions = this.plan.hasSession === false ? new SessionPositions() : this.#positions
-    const requirement = this.#repliesNeeded > 1 ? undefined : positions.demand(request.level)
+    const requirement = this.#repliesNeeded > 1 ? undefined : positions.requirementFor(request.level)
     cluster.queue.push(arrivesAtMs, EVENTS.request, node, 0, 0, this.plan.name, ({ driver }: SimulatedNode) => {
       if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, requirement)
       else driver?.propose(request.bytes, done, undefined, requirement)
@@ -245,8 +245,8 @@ class Actor {
         Object.values(replies).filter((each) => formatValue(each) === formatValue(value)).length < this.#repliesNeeded
       )
         return
-      if (outcome.kind === 'applied') this.#positions.wrote(outcome.standing?.position ?? null)
-      else this.#positions.read(outcome.standing?.position ?? null)
+      if (outcome.kind === 'applied') this.#positions.wrote(outcome.freshness?.position ?? null)
+      else this.#positions.read(outcome.freshness?.position ?? null)
       request.responses.node = nodeId
       return request.end('ok', value)
     }

@@ -82,7 +82,7 @@ class SimulatedConnection implements Connection {
     kind: Request['kind'],
     payload: Uint8Array,
     onReply: OnReply,
-    demand?: ConsistencyRequirement,
+    requirement?: ConsistencyRequirement,
     group = 0,
   ): void {
     const { cluster } = this.#environment
@@ -97,14 +97,18 @@ class SimulatedConnection implements Connection {
     // A sent frame arrives even if the client has closed the connection since.
     this.#transmit('there', () => {
       if (!this.#isMemberUp) return
-      this.#environment.serve(this.member.nodeId, { kind, payload, group, ...(demand && { demand }) }, (reply) => {
-        this.#transmit('back', () => {
-          if (!this.#pending.has(pending)) return
-          if (reply.code !== 'tentative') this.#pending.delete(pending)
-          this.#lastReceivedMs = cluster.nowMs
-          onReply(reply)
-        })
-      })
+      this.#environment.serve(
+        this.member.nodeId,
+        { kind, payload, group, ...(requirement && { requirement }) },
+        (reply) => {
+          this.#transmit('back', () => {
+            if (!this.#pending.has(pending)) return
+            if (reply.code !== 'tentative') this.#pending.delete(pending)
+            this.#lastReceivedMs = cluster.nowMs
+            onReply(reply)
+          })
+        },
+      )
     })
   }
 

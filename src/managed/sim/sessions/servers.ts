@@ -1,8 +1,7 @@
 /**
  * The server side of the production client's simulated connections, for a single group and for a sharded cluster.
  *
- * A `demand` is a request's consistency requirement. `issued` and `proposed` register a command as a real client's, for
- * authentication and the Validity check.
+ * `issued` and `proposed` register a command as a real client's, for authentication and the Validity check.
  */
 import { encodeReply } from '../../core/statemachine'
 import type { ClientReply } from '../../core/wire'
@@ -34,9 +33,9 @@ export const groupEnvironment = (cluster: Cluster, isStopped: () => boolean): Se
   thinkMs: 400,
   restartShare: 0.15,
   incarnationOf: (nodeId) => (cluster.node(nodeId).isUp ? cluster.node(nodeId).incarnation : null),
-  serve: (nodeId, { kind, payload, demand }, reply) => {
+  serve: (nodeId, { kind, payload, requirement }, reply) => {
     const falsified = (bytes: Uint8Array): Uint8Array =>
-      cluster.adapted.byzantineIds?.includes(nodeId) === true ? BYZANTINE_REPLY : bytes
+      cluster.protocolUnderTest.byzantineIds?.includes(nodeId) === true ? BYZANTINE_REPLY : bytes
     const done = (outcome: ProposalOutcome | ReadOutcome): void => {
       reply(replyOf(id, 'reply' in outcome ? { ...outcome, reply: falsified(outcome.reply) } : outcome))
     }
@@ -44,7 +43,7 @@ export const groupEnvironment = (cluster: Cluster, isStopped: () => boolean): Se
       reply({ code: 'tentative', id, view, payload: falsified(tentative) })
     }
     if (kind === 'propose') {
-      cluster.adapted.issued(payload)
+      cluster.protocolUnderTest.issued(payload)
       cluster.appliedLog.proposed(payload)
     }
     cluster.queue.push(
@@ -56,8 +55,8 @@ export const groupEnvironment = (cluster: Cluster, isStopped: () => boolean): Se
       'session',
       ({ driver }: SimulatedNode) => {
         if (kind === 'who-leads' || driver === null) reply(leaderReply(driver))
-        else if (kind === 'propose') driver.propose(payload, done, onTentative, demand)
-        else driver.read(payload, done, undefined, demand)
+        else if (kind === 'propose') driver.propose(payload, done, onTentative, requirement)
+        else driver.read(payload, done, undefined, requirement)
       },
     )
   },

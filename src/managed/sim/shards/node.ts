@@ -1,6 +1,8 @@
 /**
  * One simulated host of a sharded cluster: a process that can crash and restart, a monotonic clock, and a log for each
  * group.
+ *
+ * A turn is one batch of a node's inputs, whose effects are handled together.
  */
 import { fail, ok, type Result } from '#core/base'
 import type { StateMachine } from '../../core/statemachine'

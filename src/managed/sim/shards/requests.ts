@@ -5,8 +5,7 @@
  *
  * A `Procedure` is a generator that yields its requests and pauses to a runner. A history entry ends as `ok`, `fail`,
  * `info` (unknown) or `void` (omitted). Boolean results say whether the request was answered. A session's position
- * records the writes that it has observed. Replies report it in `standing`, and `demand` builds the next request's
- * consistency requirement from it, which a member may reject as `unmet`.
+ * records the writes that it has observed. A member that cannot serve a request at that position rejects it as `unmet`.
  */
 import { utf8Encode, type Random } from '#core/base'
 import type { Value } from '../../core/checker'
@@ -218,10 +217,10 @@ export class Requests {
     )
     const table = router.knownTable
     const member = table ? pick(random, groupOf(table, ownerOf(table, slotOf(key)))?.members ?? []) : undefined
-    const demand = positions.demand(level)
+    const requirement = positions.requirementFor(level)
     const routed = yield* value === null
-      ? this.#query({ kind: 'get', key }, { demand, member, untilMs: this.#world.cluster.nowMs + 300 })
-      : this.#write({ kind: 'put', key, value: utf8Encode(value) }, { demand })
+      ? this.#query({ kind: 'get', key }, { requirement, member, untilMs: this.#world.cluster.nowMs + 300 })
+      : this.#write({ kind: 'put', key, value: utf8Encode(value) }, { requirement })
     if (routed.kind === 'unknown')
       this.#session = {
         incarnation: this.#session.incarnation + 1,
@@ -229,7 +228,7 @@ export class Requests {
         'read-your-writes': new SessionPositions(),
       }
     if (routed.kind !== 'answered') return end(routed.kind === 'unknown' ? 'info' : 'void')
-    positions[value === null ? 'read' : 'wrote'](routed.standing?.position ?? null)
+    positions[value === null ? 'read' : 'wrote'](routed.freshness?.position ?? null)
     end('ok', routed.reply.kind === 'value' ? textOf(routed.reply.value) : null)
   }
 

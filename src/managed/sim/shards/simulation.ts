@@ -29,9 +29,9 @@ export class ShardSimulation {
   #hasReadAll = false
   #isOver = false
 
-  constructor(plan: ShardPlan, { onEvent, isGoingOn = false }: ShardSimulationOptions = {}) {
+  constructor(plan: ShardPlan, { onEvent, continuesAfterViolation = false }: ShardSimulationOptions = {}) {
     this.plan = plan
-    this.#continuesAfterViolation = isGoingOn
+    this.#continuesAfterViolation = continuesAfterViolation
     const cluster = new ShardCluster(plan, onEvent)
     this.#cluster = cluster
     this.#oracle = new Oracle(cluster)

@@ -21,7 +21,7 @@ export interface ShardEvent {
 export interface ShardSimulationOptions {
   readonly onEvent?: (event: ShardEvent) => void
   /** Stop only at the end, not at the first violation. */
-  readonly isGoingOn?: boolean
+  readonly continuesAfterViolation?: boolean
 }
 
 /** The result of a scripted request. */
@@ -53,7 +53,7 @@ export interface ShardRunMetrics {
 
 export interface ShardReport extends Omit<SimulationReport, 'plan' | 'liveness'> {
   readonly plan: ShardPlan
-  /** With `isGoingOn`: the first violation of each invariant. */
+  /** With `continuesAfterViolation`: the first violation of each invariant. */
   readonly violations: readonly Violation[]
   /**
    * Three-phase commit broke *Atomic* in a plan that is not synchronous. The theory expects that, so `violation` is

@@ -158,7 +158,7 @@ export class Client {
     const operation =
       existingOperation ?? (request === null ? -1 : this.#workload.invoked(`${this.name}.${session}`, request, bytes))
     if (!isQuery) {
-      this.#cluster.adapted.issued(bytes)
+      this.#cluster.protocolUnderTest.issued(bytes)
       this.#cluster.appliedLog.proposed(bytes)
     }
     this.#inFlight = {
@@ -177,7 +177,7 @@ export class Client {
   }
 
   #newTally(): ReplyCount | null {
-    return this.#cluster.adapted.countReplies?.() ?? null
+    return this.#cluster.protocolUnderTest.countReplies?.() ?? null
   }
 
   #attempt(inFlight: InFlight): void {
@@ -315,11 +315,11 @@ export class Client {
       return
     }
     // The worst case for reads: Byzantine members echo whatever a correct member replies.
-    if (inFlight.isQuery && this.#cluster.adapted.byzantineIds?.includes(nodeId)) return
+    if (inFlight.isQuery && this.#cluster.protocolUnderTest.byzantineIds?.includes(nodeId)) return
     const digest = fingerprint(reply)
     const senders = inFlight.replies.get(digest) ?? new Set()
     inFlight.replies.set(digest, senders.add(nodeId))
-    for (const byzantineId of inFlight.isQuery ? (this.#cluster.adapted.byzantineIds ?? []) : [])
+    for (const byzantineId of inFlight.isQuery ? (this.#cluster.protocolUnderTest.byzantineIds ?? []) : [])
       senders.add(byzantineId)
     if (senders.size >= this.#workload.repliesNeeded) this.#complete(inFlight, nodeId, reply)
   }

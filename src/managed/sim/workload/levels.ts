@@ -2,9 +2,9 @@
  * Extra client sessions that test each consistency level. They read at any member, even an isolated one, and never
  * retry. Each level has its own keys and history, because a guarantee covers only operations made at that level.
  *
- * A session's position records the writes that it has observed. Replies report it in `standing`, and `demand` builds
- * the next request's consistency requirement from it, which a member may reject as `unmet`. A lineage identifies a
- * log's history. A forced recovery starts a new one, which rejects older positions.
+ * A session's position records the writes that it has observed. A member that cannot serve a request at that position
+ * rejects it as `unmet`. A forced recovery restarts a group from a survivor after quorum loss, and may lose writes. It
+ * starts a new log history (lineage), whose members reject positions of the old one.
  */
 import { utf8Decode, utf8Encode, type Random } from '#core/base'
 import { checkConsistency, checkLinearizable, HistoryRecorder, type History } from '../../core/checker'
@@ -50,24 +50,25 @@ export const levelFailure = (level: Level, message: string): InvariantFailure =>
 
 /** Checks a register history whose operations were all made at one level. */
 export function checkAtLevel(history: History, level: Level): HistoryCheck {
-  const broken = (message: string): InvariantFailure => levelFailure(level, message)
+  const violation = (message: string): InvariantFailure => levelFailure(level, message)
   if (level === 'strong') {
     const { verdict, failure } = checkLinearizable(history, 'register', {
       budget: BUDGET_STEPS,
       explainBudget: BUDGET_STEPS,
     })
     return verdict === 'not-linearizable'
-      ? { verdict: 'violated', broken: broken(failure?.sentence ?? 'The history is not linearizable.') }
+      ? { verdict: 'violated', broken: violation(failure?.sentence ?? 'The history is not linearizable.') }
       : { verdict, broken: null }
   }
-  // For `eventual`, Convergence compares the states of the members themselves.
+  // `eventual` has no history check: the Convergence invariant compares the members' states instead.
   const report =
     level === 'eventual'
       ? null
       : checkConsistency(history, 'register', level === 'causal' ? 'causal-convergence' : level)
   return {
+    // `verdict` is about linearizability alone. A violation of a weaker level is reported in `broken`.
     verdict: 'not-checked',
-    broken: report?.verdict === 'violated' ? broken(report.sentence ?? 'The history breaks its level.') : null,
+    broken: report?.verdict === 'violated' ? violation(report.sentence ?? 'The history breaks its level.') : null,
   }
 }
 
@@ -92,6 +93,7 @@ export class LevelSessions {
   /** Checks that the staleness that a member reports with a reply is no less than the true staleness. */
   checkStaleness(nodeId: string, isWrite: boolean, { position, ageMs }: Freshness): void {
     const { nowMs } = this.#cluster
+    // Only log positions are totally ordered; version vectors are not checked.
     if (!('index' in position)) return
     if (isWrite) return void this.#acknowledged.push({ index: position.index, atMs: nowMs })
     const missed = this.#acknowledged.find(({ index }) => index > position.index)
@@ -127,7 +129,7 @@ class LevelSession {
   #positions = new SessionPositions()
   /** How often the session has restarted. */
   #incarnation = 0
-  #written = 0
+  #writeCount = 0
   #leader: string | null = null
   #isFromBeforeRecovery = false
 
@@ -139,29 +141,32 @@ class LevelSession {
   }
 
   /**
-   * Some sessions predate the run, and a forced recovery has lost their write. They read it until a member rejects
-   * them.
+   * Half of the read-your-writes sessions pretend that a forced recovery before the run lost a write of theirs: it is
+   * recorded as acknowledged, but never sent. They read its key until a member rejects their position. A member that
+   * serves the read instead violates Read Your Writes.
    */
   begin(): void {
     this.#isFromBeforeRecovery = this.#context.level === 'read-your-writes' && this.#random.next() < 0.5
     if (this.#isFromBeforeRecovery) {
-      this.#invoke('write', LOST_KEY, this.#name, 'n1')('ok', null)
+      const complete = this.#invoke('write', LOST_KEY, this.#name, 'n1')
+      complete('ok', null)
       this.#positions.wrote({ lineage: 'before the recovery', index: 1 })
     }
-    this.#think()
+    this.#scheduleNextOperation()
   }
 
   get #name(): string {
     return `s${this.#index + 1}.${this.#incarnation}`
   }
 
+  /** Continues as a new session: the history sees another client, which has observed nothing. */
   #restart(): void {
     this.#incarnation++
     this.#positions = new SessionPositions()
     this.#isFromBeforeRecovery = false
   }
 
-  #think(): void {
+  #scheduleNextOperation(): void {
     const { cluster, workload, level } = this.#context
     cluster.call(cluster.nowMs + exponential(this.#random, THINK_MS), () => {
       if (workload.isStopped) return
@@ -179,7 +184,7 @@ class LevelSession {
 
   #read(nodeId: string, key: string): void {
     const complete = this.#invoke('read', key, null, nodeId)
-    const requirement = this.#positions.demand(this.#context.level)
+    const requirement = this.#positions.requirementFor(this.#context.level)
     this.#send(
       nodeId,
       (driver, done) => {
@@ -188,7 +193,7 @@ class LevelSession {
       (outcome) => {
         if (outcome?.kind === 'unmet' && outcome.why === 'other-lineage') this.#restart()
         if (outcome?.kind !== 'answered') return complete('fail', null)
-        this.#positions.read(outcome.standing?.position ?? null)
+        this.#positions.read(outcome.freshness?.position ?? null)
         const reply = decodeReply(outcome.reply)
         complete('ok', reply?.kind === 'value' ? utf8Decode(reply.value) : null)
       },
@@ -196,24 +201,26 @@ class LevelSession {
   }
 
   #write(nodeId: string, key: string): void {
-    const value = `s${this.#index + 1}-${++this.#written}`
+    const value = `s${this.#index + 1}-${++this.#writeCount}`
     const complete = this.#invoke('write', key, value, nodeId)
     const { bytes, sequence } = this.#writer.operate({ kind: 'put', key, value: utf8Encode(value) })
     this.#propose(nodeId, bytes, (outcome) => {
       this.#writer.settled(this.#writer.number, sequence)
       if (outcome === null || outcome.kind === 'unknown') {
+        // The write may still take effect, and no position covers it. As in Jepsen, its client issues nothing more.
         this.#restart()
         return complete('unknown', null)
       }
       const isDone = outcome.kind === 'applied' && decodeReply(outcome.reply)?.kind === 'done'
-      if (isDone) this.#positions.wrote(outcome.standing?.position ?? null)
+      if (isDone) this.#positions.wrote(outcome.freshness?.position ?? null)
       complete(isDone ? 'ok' : 'fail', null)
     })
   }
 
   #propose(nodeId: string, command: Uint8Array, then: (outcome: Outcome | null) => void): void {
-    const requirement = this.#positions.demand(this.#context.level)
-    this.#context.cluster.adapted.issued(command)
+    const requirement = this.#positions.requirementFor(this.#context.level)
+    // Register the command as a real client's, for authentication and the Validity invariant.
+    this.#context.cluster.protocolUnderTest.issued(command)
     this.#context.cluster.appliedLog.proposed(command)
     this.#send(
       nodeId,
@@ -241,15 +248,15 @@ class LevelSession {
       isEnded = true
       this.isWaiting = false
       then(outcome)
-      this.#think()
+      this.#scheduleNextOperation()
     }
     // A process that is down refuses the connection.
     if (!node.isUp) return end({ kind: 'not-leader', leaderId: null })
     this.isWaiting = true
     const done = (outcome: Outcome): void => {
       // A strong read need only be current as of its invocation, which Linearizability checks.
-      if ('reply' in outcome && outcome.standing && level !== 'strong')
-        all.checkStaleness(nodeId, outcome.kind === 'applied', outcome.standing)
+      if ('reply' in outcome && outcome.freshness && level !== 'strong')
+        all.checkStaleness(nodeId, outcome.kind === 'applied', outcome.freshness)
       cluster.call(cluster.nowMs + cluster.plan.network.delay.minMs, () => {
         end(outcome)
       })

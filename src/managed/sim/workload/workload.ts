@@ -90,7 +90,7 @@ export class Workload {
         const [oldest] = application === null ? [] : openSessions(application)
         if (oldest === undefined) return
         const command = encodeCommand({ kind: 'expire-session', ...oldest })
-        cluster.adapted.issued(command)
+        cluster.protocolUnderTest.issued(command)
         cluster.appliedLog.proposed(command)
         driver?.propose(command, () => undefined)
       },

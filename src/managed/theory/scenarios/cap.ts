@@ -1,7 +1,8 @@
 /**
  * Theory scenario (CAP): in a partition, Raft gives up availability, and a multi-primary register consistency.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` seeks a counterexample.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults; `breaks` seeks a counterexample.
  * Each of `sides` is a cluster, and `story` is its script. `patienceMs` is the clients' timeout.
  */
 import { t } from '#core/base'

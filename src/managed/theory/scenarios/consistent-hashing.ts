@@ -1,8 +1,9 @@
 /**
  * Theory scenario: consistent hashing balances load and moves few keys, unless all keys share one hash tag.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

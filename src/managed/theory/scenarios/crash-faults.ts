@@ -1,9 +1,10 @@
 /**
  * Theory scenario: Raft loses no acknowledged write in crashes, unless a disk acknowledges flushes falsely.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
- * the clients' timeout. `#` in a key is the client's round number. A `look` step waits for its conditions, then saves a
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is the
+ * clients' timeout. `#` in a key is the client's round number. A `look` step waits for its conditions, then saves a
  * checkpoint. `whole`: all members and links are up. `led`: there is a leader.
  */
 import { t } from '#core/base'

@@ -1,7 +1,8 @@
 /**
  * Theory scenario: store and forward preserves an edge site's history, as long as the buffer outlasts the outage.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults; `breaks` removes one assumption.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

@@ -1,9 +1,10 @@
 /**
  * Theory scenario on real processes: each of four faults raises exactly its own alert, unless its rule is disabled.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
- * A `look` step waits for its conditions, then saves a checkpoint. `whole`: all members and links are up. `only`:
- * exactly these issues exist.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults; `breaks` removes one assumption. A
+ * `look` step waits for its conditions, then saves a checkpoint. `whole`: all members and links are up. `only`: exactly
+ * these issues exist.
  */
 import { t } from '#core/base'
 import { RAFT_OF_THREE } from '../processes/plan'

@@ -1,8 +1,9 @@
 /**
  * Theory scenario on real processes: sequence numbers reveal lost and duplicated messages on each link.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
- * A `look` step waits for its conditions, then saves a checkpoint.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults; `breaks` removes one assumption. A
+ * `look` step waits for its conditions, then saves a checkpoint.
  */
 import { t } from '#core/base'
 import { RAFT_OF_THREE } from '../processes/plan'

@@ -1,10 +1,11 @@
 /**
  * Theory scenario: siblings preserve concurrent writes, whereas last-writer-wins loses acknowledged ones.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `#` in a key is
- * the client's round number. A `look` step waits for its conditions, then saves a checkpoint. `level`: all members hold
- * the same data.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `#` in a key is the
+ * client's round number. A `look` step waits for its conditions, then saves a checkpoint. `level`: all members hold the
+ * same data.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

@@ -1,9 +1,10 @@
 /**
  * Theory scenario: PBFT's phases and view change give consistent replies with f Byzantine replicas, but not f + 1.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
- * the clients' timeout.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is the
+ * clients' timeout.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

@@ -1,9 +1,10 @@
 /**
  * Theory scenario: synchronous backups survive the primary's loss, whereas asynchronous ones lose their lag.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `#` in a key is
- * the client's round number.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `#` in a key is the
+ * client's round number.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

@@ -1,9 +1,10 @@
 /**
  * Theory scenario: Raft's elections and logs are safe with any clocks, but its leases need bounded clock drift.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
- * the clients' timeout.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is the
+ * clients' timeout.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

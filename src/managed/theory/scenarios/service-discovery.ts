@@ -1,9 +1,10 @@
 /**
  * Theory scenario on real processes: names with health checks follow a failover, and cached addresses do not.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
- * A `look` step waits for its conditions, then saves a checkpoint. `whole`: all members and links are up. `led`: there
- * is a leader.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults; `breaks` removes one assumption. A
+ * `look` step waits for its conditions, then saves a checkpoint. `whole`: all members and links are up. `led`: there is
+ * a leader.
  */
 import { t } from '#core/base'
 import { RAFT_OF_THREE } from '../processes/plan'

@@ -1,9 +1,10 @@
 /**
  * Theory scenario: under Raft, Paxos and PBFT, equal logs give equal states, unless a member's memory is corrupted.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is
- * the clients' timeout. `#` in a key is the client's round number.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script. `patienceMs` is the
+ * clients' timeout. `#` in a key is the client's round number.
  */
 import { t } from '#core/base'
 import type { ScriptedScenario } from '../../sim'

@@ -1,8 +1,9 @@
 /**
  * Theory scenario: strong reads are linearizable at every Raft member, whereas eventual reads can be stale.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. Each of `sides` is a cluster, and `story` is its script.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

@@ -1,7 +1,8 @@
 /**
  * Theory scenario: a timeout is a perfect failure detector only if message delays are bounded.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults; `breaks` removes one assumption.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults; `breaks` removes one assumption.
  * Each of `sides` is a cluster, and `story` is its script.
  */
 import { t } from '#core/base'

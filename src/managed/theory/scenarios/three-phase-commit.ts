@@ -1,8 +1,9 @@
 /**
  * Theory scenario: three-phase commit does not block on a coordinator's crash, but loses atomicity in a partition.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. `patienceMs` is the clients' timeout.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. `patienceMs` is the clients' timeout.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

@@ -1,8 +1,9 @@
 /**
  * Theory scenario: two-phase commit blocks without its coordinator, and is atomic only if the decision is durable.
  *
- * `{ $: id }` depends on the value of that assumption. `holds` runs with the defaults, then with random faults
- * (`search`); `breaks` removes one assumption. `patienceMs` is the clients' timeout.
+ * `{ $: id }` is a placeholder, filled in from the user's setting of the entry in `assumptions` with that id.
+ * `takesSeconds` estimates the real time of a run. `holds` runs with the defaults, then with random faults (`search`);
+ * `breaks` removes one assumption. `patienceMs` is the clients' timeout.
  */
 import { t } from '#core/base'
 import type { Scenario } from '../scenario'

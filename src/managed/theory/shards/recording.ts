@@ -135,8 +135,7 @@ export function recordRun(
     // Take a frame at once after a displayed event, a saga's progress record, or the end of a move.
     if (stepOf(event) !== null || event.step === 'saga-note' || event.step === 'finish') nextFrameMs = 0
   }
-  // `isGoingOn`: continue after an invariant violation.
-  const simulation = new ShardSimulation(plan, { onEvent, isGoingOn: true })
+  const simulation = new ShardSimulation(plan, { onEvent, continuesAfterViolation: true })
   const samples: Sample[] = []
   const isOver = (): boolean =>
     !isAudited &&

@@ -16,11 +16,11 @@ const NODES = [
   { nodeId: 'n3', member: 'witness', state: 'running' },
 ]
 let data: string
-let demands: (ConsistencyRequirement | undefined)[]
+let requirements: (ConsistencyRequirement | undefined)[]
 
 beforeEach(() => {
   data = mkdtempSync(path.join(os.tmpdir(), 'quorate-sessions-'))
-  demands = []
+  requirements = []
   return () => {
     rmSync(data, { recursive: true, force: true })
   }
@@ -44,8 +44,8 @@ async function command(
     setMembers: () => undefined,
     outvoted: () => new Map(),
     close: () => undefined,
-    run: ({ demand, done }) => {
-      demands.push(demand)
+    run: ({ requirement, done }) => {
+      requirements.push(requirement)
       if (isBehind)
         setImmediate(() => {
           done({ kind: 'failed', code: 'not-yet', message: 'n1 is behind.' })
@@ -71,7 +71,10 @@ test('commands of one session that run at once lose no position, and leave one f
   const writers = ['a', 'b', 'c', 'd']
   await Promise.all(writers.map((writer) => command(ANN, { writer })))
   await command(ANN)
-  expect(demands.at(-1)?.after).toEqual({ lineage: 'sandbox-1', vector: new Map(writers.map((writer) => [writer, 1])) })
+  expect(requirements.at(-1)?.after).toEqual({
+    lineage: 'sandbox-1',
+    vector: new Map(writers.map((writer) => [writer, 1])),
+  })
   expect(readdirSync(path.join(data, 'sessions', 'ann'))).toHaveLength(1)
 })
 
@@ -83,7 +86,7 @@ test('a session that does not fit is refused before anything is sent, until it i
   writeFileSync(path.join(data, 'sessions', 'ann', 'torn.json'), '{"version":1,')
   expect(await command(ANN)).toBe('session-damaged')
   expect(await command({ session: '../ann' })).toBe('usage')
-  expect(demands).toHaveLength(1)
+  expect(requirements).toHaveLength(1)
   await new SessionStore(data).delete('ann')
   expect(await command(ANN, { recoveries: 1 })).toBe('done')
 })
@@ -103,7 +106,7 @@ test('members of an older version get plain requests only', async () => {
     'done',
     'members-outdated',
   ])
-  expect(demands).toEqual([undefined])
+  expect(requirements).toEqual([undefined])
 })
 
 test('a session that waits for writes of a removed member is told that they may be lost', async () => {

@@ -17,7 +17,7 @@ const VALUE_NAMES = withCases('value val v values result res ret return output i
 const KEY_NAMES = withCases('key k keys')
 const TIME_NAMES = ['time', 'timestamp', 'ts']
 
-/** A completion need not repeat `f`, and an invocation may leave the value of its write to the completion. */
+/** A value is expected when a write is invoked, and when a read succeeds. A completion without `f` may be a read's. */
 const needsValue = ({ type, f }: HistoryEvent): boolean =>
   type === 'invoke' ? WRITES.includes(f ?? '') : type === 'ok' && (f === null || READS.includes(f))
 

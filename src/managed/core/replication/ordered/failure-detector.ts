@@ -56,7 +56,7 @@ export const isDiskStuck = ({ log, ticks, longTimeoutTicks }: OrderedState): boo
 
 /** Counts a tick in which a stalled disk prevents commits. Peers may share the disk, so they are not suspected. */
 export function tickStuck(state: OrderedState): void {
-  state.brokenTicks++
+  state.ticksUnableToCommit++
   for (const peer of state.peers.values()) peer.lastContactTick = peer.lastConfirmedTick = state.ticks
 }
 

@@ -3,7 +3,7 @@
  * complete.
  */
 import { present } from '#core/base'
-import { EntryLog, runsOf, type RecordMark } from '../../log'
+import { EntryLog, splitIntoBatches, type RecordMark } from '../../log'
 import type { Persist } from '../../machine'
 import type { Configuration } from './configuration'
 import { encodeRecord, type DiskRecord } from './records'
@@ -54,7 +54,7 @@ export class Journal extends EntryLog {
   takeWrite(tick: number, recordBytesMax: number): Persist | null {
     if (!this.hasToWrite) return null
     const configuration = this.#configuration
-    const records = runsOf(this.takeUnpersisted(), recordBytesMax).map((entries): DiskRecord => ({
+    const records = splitIntoBatches(this.takeUnpersisted(), recordBytesMax).map((entries): DiskRecord => ({
       kind: 'entries',
       index: present(entries[0], 'a batch of entries is not empty').index,
       entries,

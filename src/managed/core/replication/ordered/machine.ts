@@ -6,7 +6,7 @@
  * A separate Raft group, the _configuration group_, decides the membership. A member adopts a configuration once it is
  * `received` and then `durable`. An _epoch_ is the period of one configuration, like a Raft term. A member is
  * _stranded_ if its epoch has been unable to commit for an election timeout. A _token_ is the number that identifies a
- * pending local request.
+ * pending local request. A turn is one batch of a node's inputs, whose effects are handled together.
  */
 import { ok, present } from '#core/base'
 import { entryBytes, EntryLocations, type Entry } from '../../log'

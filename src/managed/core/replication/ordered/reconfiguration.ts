@@ -41,9 +41,9 @@ function isEpochBlocked(state: OrderedState): boolean {
  */
 export function tickReconfiguration(state: OrderedState): void {
   if (state.received.epoch > state.epoch.number) return
-  state.brokenTicks = state.epoch.isMember && isEpochBlocked(state) ? state.brokenTicks + 1 : 0
+  state.ticksUnableToCommit = state.epoch.isMember && isEpochBlocked(state) ? state.ticksUnableToCommit + 1 : 0
   if (state.ticks - state.proposedAtTick >= state.config.timing.heartbeatTicks)
-    proposeConfiguration(state, state.brokenTicks > 0)
+    proposeConfiguration(state, state.ticksUnableToCommit > 0)
 }
 
 /** Proposes immediately if the process of a member that this one depends on has exited. */
@@ -138,7 +138,7 @@ export function adoptConfiguration(state: OrderedState): void {
   const epoch = new Epoch(state.durable, state, log.committed)
   const term = epoch.number
   state.epoch = epoch
-  state.brokenTicks = 0
+  state.ticksUnableToCommit = 0
   state.proposedAtTick = -Infinity
   if (epoch.isMember) state.incoming = null
   // An excluded member drops its uncommitted entries. After a restart the commit index is only a hint, so the log stays

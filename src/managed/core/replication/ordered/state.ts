@@ -78,7 +78,7 @@ export class OrderedState {
   /** The operator's request, until a configuration fulfils it. */
   pendingControl: { readonly token: number; readonly control: Control; readonly untilTick: number } | null = null
   /** Ticks for which this epoch has been unable to commit. */
-  brokenTicks = 0
+  ticksUnableToCommit = 0
   /** When this member last proposed a configuration. */
   proposedAtTick = -Infinity
   #hasReportedLoss = false
@@ -117,7 +117,7 @@ export class OrderedState {
 
   /** The epoch cannot commit and no new one has arrived, so clients should try another member. */
   get isStranded(): boolean {
-    return this.brokenTicks >= this.config.timing.electionTicks
+    return this.ticksUnableToCommit >= this.config.timing.electionTicks
   }
 
   get acceptsWrites(): boolean {

@@ -7,9 +7,8 @@
  * back. So a slot that the session wrote elsewhere is read at the level `strong`. This does not use the shard table, so
  * a stale table cannot break it.
  *
- * A request's `demand` is its consistency level, with the position that its session has seen. A reply's `standing` is
- * the position and staleness of the state that served it. A lineage names a group's history between forced recoveries;
- * positions are comparable only within one.
+ * A lineage names a group's history between forced recoveries; positions are comparable only within one. A forced
+ * recovery restarts a group from a survivor after quorum loss, and may lose writes.
  */
 import type { ConsistencyRequirement, Position, Freshness } from '../../machine'
 import { CONFIGURATION_GROUP } from '../procedure'
@@ -38,10 +37,10 @@ export function groupPositions(position: Position | null): ReadonlyMap<number, P
 }
 
 /** Returns the slots that the session wrote in other groups, which `group` must not serve at read-your-writes. */
-export function writtenElsewhere(demand: ConsistencyRequirement | undefined, group: number): ReadonlySet<number> {
+export function writtenElsewhere(requirement: ConsistencyRequirement | undefined, group: number): ReadonlySet<number> {
   const slots = new Set<number>()
-  if (demand?.level !== 'read-your-writes') return slots
-  for (const name of vectorOf(demand.after).keys()) {
+  if (requirement?.level !== 'read-your-writes') return slots
+  for (const name of vectorOf(requirement.after).keys()) {
     const [, slot, home] = MARKER.exec(name) ?? []
     if (home !== undefined && Number(home) !== group) slots.add(Number(slot))
   }
@@ -52,7 +51,7 @@ export function writtenElsewhere(demand: ConsistencyRequirement | undefined, gro
  * Returns the consistency requirement for one group. `causal` becomes `strong`, because a position in one group implies
  * nothing about the others.
  */
-export function demandAt(
+export function requirementAt(
   { level, after }: ConsistencyRequirement,
   group: number,
   isStrong: boolean,
@@ -61,18 +60,18 @@ export function demandAt(
 }
 
 /** Combines the positions and staleness that groups reported. `written` is the slot that the request wrote. */
-export function standingOf(
-  parts: readonly { readonly group: number; readonly standing?: Freshness | undefined }[],
+export function combinedFreshness(
+  parts: readonly { readonly group: number; readonly freshness?: Freshness | undefined }[],
   written: number | null = null,
 ): Freshness | undefined {
   const vector = new Map<string, number>()
   let ageMs = 0
-  for (const { group, standing } of parts) {
-    if (standing === undefined || !('index' in standing.position)) return undefined
-    const name = `group ${group} ${standing.position.lineage}`
-    vector.set(name, Math.max(standing.position.index, vector.get(name) ?? 0))
+  for (const { group, freshness } of parts) {
+    if (freshness === undefined || !('index' in freshness.position)) return undefined
+    const name = `group ${group} ${freshness.position.lineage}`
+    vector.set(name, Math.max(freshness.position.index, vector.get(name) ?? 0))
     if (written !== null) vector.set(...markerOf(written, group))
-    ageMs = Math.max(ageMs, standing.ageMs ?? Infinity)
+    ageMs = Math.max(ageMs, freshness.ageMs ?? Infinity)
   }
   return { position: { lineage: LINEAGE, vector }, ageMs: Number.isFinite(ageMs) ? ageMs : null }
 }

@@ -52,13 +52,13 @@ class RouterHarness {
 
   #send(request: GroupRequest, withinMs: number, done: (response: GroupResponse) => void): void {
     const { cluster } = this
-    const standing = (index: number) =>
-      request.demand && { standing: { position: { lineage: `g${request.group}`, index }, ageMs: 0 } }
+    const freshness = (index: number) =>
+      request.requirement && { freshness: { position: { lineage: `g${request.group}`, index }, ageMs: 0 } }
     const follower =
-      request.kind === 'read' && (request.demand?.level ?? 'strong') !== 'strong'
+      request.kind === 'read' && (request.requirement?.level ?? 'strong') !== 'strong'
         ? this.#followers.get(request.group)
         : undefined
-    const after = request.demand?.after
+    const after = request.requirement?.after
     if (follower && follower.index >= (after && 'index' in after ? after.index : 0)) {
       cluster.env.after(1, () => {
         done({
@@ -66,7 +66,7 @@ class RouterHarness {
           reply: follower.machine.query(request.payload),
           repeated: false,
           by: 'follower',
-          ...standing(follower.index),
+          ...freshness(follower.index),
         })
       })
     } else if (cluster.down.has(request.group) && request.kind === 'look') {
@@ -79,7 +79,7 @@ class RouterHarness {
       })
     else
       cluster.env.sendRequest(request, withinMs, (response) => {
-        done(response.kind === 'answered' ? { ...response, ...standing(this.#indexOf(request.group)) } : response)
+        done(response.kind === 'answered' ? { ...response, ...freshness(this.#indexOf(request.group)) } : response)
       })
   }
 
@@ -115,17 +115,17 @@ class RouterHarness {
     const routed = this.finish(
       this.router.operate(
         { kind: 'put', key, value: utf8Encode(text) },
-        this.options({ demand: session?.demand('strong') }),
+        this.options({ requirement: session?.requirementFor('strong') }),
       ),
     )
-    if (routed.kind === 'answered') session?.wrote(routed.standing?.position ?? null)
+    if (routed.kind === 'answered') session?.wrote(routed.freshness?.position ?? null)
     return routed
   }
 
   /** Returns the value, or else the error code or the kind of the reply. */
   get(key: string, level?: Level, session = new SessionPositions()): string | null {
     const routed = this.finish(
-      this.router.query({ kind: 'get', key }, this.options({ demand: level && session.demand(level) })),
+      this.router.query({ kind: 'get', key }, this.options({ requirement: level && session.requirementFor(level) })),
     )
     if (routed.kind !== 'answered') return routed.kind === 'failed' ? routed.code : routed.kind
     return routed.reply.kind === 'value' ? utf8Decode(routed.reply.value) : routed.reply.kind
@@ -341,7 +341,7 @@ describe('read-your-writes', () => {
     harness.move(key, 1)
     harness.router = new Router(harness.env)
     expect([harness.get(key, 'eventual'), harness.get(key, 'read-your-writes', ann)]).toEqual(['not-found', 'new'])
-    expect(keysIn(harness.scan(100, { demand: ann.demand('read-your-writes') }))).toEqual([key])
+    expect(keysIn(harness.scan(100, { requirement: ann.requirementFor('read-your-writes') }))).toEqual([key])
   })
 })
 

@@ -3,9 +3,8 @@
  * retries with backoff. Any number of its procedures may run concurrently.
  *
  * Keys hash to slots, and the shard table assigns each slot to a group. A group replies `moved` for a key that it does
- * not own, and `locked` for one that a prepared transaction holds. A request's `demand` is its consistency level, with
- * the position that its session has seen. A reply's `standing` is the position and staleness of the state that served
- * it. A `Procedure` is a coroutine that yields to wait for replies and timers.
+ * not own, and `locked` for one that a prepared transaction holds. A `Procedure` is a coroutine that yields to wait for
+ * replies and timers.
  */
 import type { ShardTable } from '#core/observation'
 import { encodeQuery, keysOf, type Query, type SingleOperation, type Transaction } from '../../statemachine'
@@ -24,7 +23,7 @@ import {
   type TransactionOutcome,
 } from '../transactions'
 import { RoutingCache } from './routing-cache'
-import { standingOf, writtenElsewhere } from './positions'
+import { combinedFreshness, writtenElsewhere } from './positions'
 import { scanAll } from './scan'
 import {
   failed,
@@ -47,13 +46,13 @@ export class Router {
   readonly #writes: Writes
   readonly #times: CommitTimes
   /** Commit and abort decisions that are yet to be sent. They go out before other requests, to release locks. */
-  readonly #resolves: ResolutionQueue
+  readonly #unsentDecisions: ResolutionQueue
   /** The groups that left a prepare unanswered, and have not responded since. */
   readonly #silent = new Set<number>()
 
   constructor(env: Environment, times: Partial<CommitTimes> = {}) {
     this.#times = { ...COMMIT_TIMES, ...times }
-    this.#resolves = new ResolutionQueue(env, this.#times)
+    this.#unsentDecisions = new ResolutionQueue(env, this.#times)
     this.#env = env
     this.#cache = new RoutingCache(env)
     this.#writes = new Writes(env)
@@ -121,10 +120,11 @@ export class Router {
     return {
       table: () => cache.table ?? first,
       groupOf: (key) => cache.ownerOf(slotOf(key)),
-      moved: (key, reply) => cache.follow(slotOf(key), reply?.group ?? null),
+      followRedirect: (key, reply) => cache.follow(slotOf(key), reply.group),
+      refreshRoute: (key) => cache.follow(slotOf(key), null),
       operate: (operation, group, untilMs) => this.#onceAt(group, operation, untilMs),
       silent: this.#silent,
-      resolves: this.#resolves,
+      unsentDecisions: this.#unsentDecisions,
       times: this.#times,
     }
   }
@@ -133,7 +133,7 @@ export class Router {
   *#onceAt(group: number, operation: SingleOperation, untilMs: number): Procedure<RoutedResult> {
     const [cache, env] = [this.#cache, this.#env]
     const slot = slotOf(operation.kind === 'transact' ? (keysOf(operation.transaction)[0] ?? '') : operation.key)
-    this.#resolves.send(group)
+    this.#unsentDecisions.send(group)
     for (let timeouts = 0; ; timeouts++) {
       const outcome = yield* this.#writes.once(operation, {
         group,
@@ -165,10 +165,10 @@ export class Router {
       if ('kind' in table) return table
       const group = slot === null ? CONFIGURATION_GROUP : cache.ownerOf(slot)
       const withinMs = backoff(ROUTER_LIMITS.tryMs, timeouts, untilMs - env.nowMs())
-      this.#resolves.send(group)
+      this.#unsentDecisions.send(group)
       // This group's log position says nothing about the session's writes to the slot in another group.
       const isStrong =
-        slot !== null && options.demand !== undefined && writtenElsewhere(options.demand, group).has(slot)
+        slot !== null && options.requirement !== undefined && writtenElsewhere(options.requirement, group).has(slot)
       const outcome =
         checkHasReplica(table, group, options) ??
         (yield* send(attemptOf(options, { group, withinMs, untilMs }, isStrong)))
@@ -180,7 +180,7 @@ export class Router {
         if (env.nowMs() >= untilMs) return noResponse(table, group, outcome)
         continue
       }
-      const { reply, standing } = outcome
+      const { reply, freshness } = outcome
       const isPastDeadline = env.nowMs() >= options.untilMs
       if (reply.kind === 'locked') {
         if (isPastDeadline) return locked(reply.transaction)
@@ -196,9 +196,9 @@ export class Router {
             ),
           )
       } else
-        return standing === undefined
+        return freshness === undefined
           ? outcome
-          : { ...outcome, standing: standingOf([{ group, standing }], isWrite ? slot : null) }
+          : { ...outcome, freshness: combinedFreshness([{ group, freshness }], isWrite ? slot : null) }
       untilMs = Math.max(options.untilMs, env.nowMs() + ROUTER_LIMITS.tryMs)
     }
   }

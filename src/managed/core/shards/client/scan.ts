@@ -2,10 +2,8 @@
  * A scatter-gather scan over all groups. Each group responds at a different time, and reports which slots it owned
  * then. Every slot is taken from exactly one response, so a slot that moves meanwhile is neither missed nor duplicated.
  *
- * Keys hash to slots, and the shard table assigns each slot to a group. A request's `demand` is its consistency level,
- * with the position that its session has seen. A reply's `standing` is the position and staleness of the state that
- * served it. `by` lists the members that replied. A `Procedure` is a coroutine that yields to wait for replies and
- * timers.
+ * Keys hash to slots, and the shard table assigns each slot to a group. `by` lists the members that replied. A
+ * `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import type { ShardTable } from '#core/observation'
 import type { Pair, Query } from '../../statemachine'
@@ -15,7 +13,7 @@ import { all, sendRequest, pause, type Procedure, type Environment } from '../pr
 import { isUnfinished, slotOf, SLOTS, slotsIn } from '#core/observation/slots'
 import { ownerOf } from '../table'
 import type { RoutingCache } from './routing-cache'
-import { standingOf, writtenElsewhere } from './positions'
+import { combinedFreshness, writtenElsewhere } from './positions'
 import {
   failed,
   isFinal,
@@ -33,7 +31,7 @@ import { requestOf, attemptOf, checkHasReplica, type Attempt } from './writes'
 type ScanQuery = Extract<Query, { kind: 'scan' }>
 
 /** One group's response. */
-interface GroupPage extends Pick<Answered, 'kind' | 'by' | 'standing'> {
+interface GroupPage extends Pick<Answered, 'kind' | 'by' | 'freshness'> {
   readonly group: number
   readonly slots: readonly number[]
   readonly pairs: readonly Pair[]
@@ -55,8 +53,8 @@ function* scanGroup(
   excluded: ReadonlySet<number>,
   awaited: Awaited,
 ): Procedure<GroupPage | Failed> {
-  const { group, withinMs, demand } = attempt
-  const awaitedKey = `${group} ${demand?.level}`
+  const { group, withinMs, requirement } = attempt
+  const awaitedKey = `${group} ${requirement?.level}`
   const response = yield* sendRequest(
     requestOf(attempt, 'read', encodeOwnedScan(query, awaited.get(awaitedKey))),
     withinMs,
@@ -74,7 +72,7 @@ function* scanGroup(
     kind: 'answered',
     group,
     by: [response.by],
-    standing: response.standing,
+    freshness: response.freshness,
     slots,
     pairs,
     until: more ? (pairs.at(-1)?.key ?? query.from) : null,
@@ -128,11 +126,11 @@ function* gather(
     // Read-your-writes cannot cover a slot that the session wrote in another group, so retry it as `strong`.
     const isStrong =
       tries > 0 &&
-      options.demand?.level === 'read-your-writes' &&
-      groups.some((group) => [...writtenElsewhere(options.demand, group)].some((slot) => missing.has(slot)))
+      options.requirement?.level === 'read-your-writes' &&
+      groups.some((group) => [...writtenElsewhere(options.requirement, group)].some((slot) => missing.has(slot)))
     const responses = yield* all(
       groups.map(function* (group) {
-        const excluded = isStrong ? new Set<number>() : writtenElsewhere(options.demand, group)
+        const excluded = isStrong ? new Set<number>() : writtenElsewhere(options.requirement, group)
         return (
           checkHasReplica(table, group, options) ??
           (yield* scanGroup(
@@ -194,7 +192,7 @@ export function* scanAll(
         reply: page,
         group: null,
         by: [...new Set(pages.flatMap(({ by }) => by))],
-        standing: standingOf(pages),
+        freshness: combinedFreshness(pages),
       }
     // The whole page belonged to slots that another response covers, so fetch the next.
     from = `${until}\0`

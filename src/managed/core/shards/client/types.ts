@@ -40,7 +40,7 @@ export interface RequestOptions {
    * The consistency level, and a session position that the router returned. If omitted, the level is strong and the
    * response has no position.
    */
-  readonly demand?: ConsistencyRequirement | undefined
+  readonly requirement?: ConsistencyRequirement | undefined
   /** Sends the request to this member only. */
   readonly member?: string | undefined
 }
@@ -53,7 +53,7 @@ export interface Answered {
   /** The members that replied. */
   readonly by: readonly string[]
   /** The position and staleness of the state that replied, if the request named a consistency level. */
-  readonly standing?: Freshness | undefined
+  readonly freshness?: Freshness | undefined
 }
 
 /** The request certainly had no effect. */

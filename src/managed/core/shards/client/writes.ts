@@ -4,18 +4,17 @@
  * did not apply the write.
  *
  * The query `place` reads a logical session clock. New sessions and sessionless writes are dated with it (`after`), so
- * that very late duplicates can be rejected. A request's `demand` is its consistency level, with the position that its
- * session has seen. A `Procedure` is a coroutine that yields to wait for replies and timers.
+ * that very late duplicates can be rejected. A `Procedure` is a coroutine that yields to wait for replies and timers.
  */
 import type { ShardTable } from '#core/observation'
 import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '../../statemachine'
 import { all, sendRequest, type GroupResponse, type GroupRequest, type Procedure, type Environment } from '../procedure'
 import { groupOf, membersOf } from '../table'
-import { demandAt } from './positions'
+import { requirementAt } from './positions'
 import { failed, UNEXPECTED_REPLY, ROUTER_LIMITS, type Failed, type RoutedResult, type RequestOptions } from './types'
 
 /** Where one attempt goes, and how long it may take. */
-export interface Attempt extends Pick<GroupRequest, 'group' | 'demand' | 'member'> {
+export interface Attempt extends Pick<GroupRequest, 'group' | 'requirement' | 'member'> {
   /** The timeout while the group has certainly not received the request. */
   readonly withinMs: number
   readonly untilMs: number
@@ -31,23 +30,23 @@ interface Session {
 const SESSION_CLOCK_QUERY = encodeQuery({ kind: 'place' })
 
 /** Adds the request's options to an attempt. `isStrong` overrides the level with `strong`. */
-export function attemptOf({ demand, member }: RequestOptions, attempt: Attempt, isStrong: boolean): Attempt {
-  if (demand === undefined && member === undefined) return attempt
+export function attemptOf({ requirement, member }: RequestOptions, attempt: Attempt, isStrong: boolean): Attempt {
+  if (requirement === undefined && member === undefined) return attempt
   return {
     ...attempt,
-    ...(demand && { demand: demandAt(demand, attempt.group, isStrong) }),
+    ...(requirement && { requirement: requirementAt(requirement, attempt.group, isStrong) }),
     ...(member !== undefined && { member }),
   }
 }
 
 export function requestOf(
-  { group, demand, member }: Attempt,
+  { group, requirement, member }: Attempt,
   kind: GroupRequest['kind'],
   payload: Uint8Array,
 ): GroupRequest {
-  return demand === undefined && member === undefined
+  return requirement === undefined && member === undefined
     ? { group, kind, payload }
-    : { group, kind, payload, ...(demand && { demand }), ...(member !== undefined && { member }) }
+    : { group, kind, payload, ...(requirement && { requirement }), ...(member !== undefined && { member }) }
 }
 
 /** Fails a request that is pinned to a member without a replica of the group. */
@@ -63,7 +62,7 @@ export function readOutcome(response: GroupResponse, group: number): Exclude<Rou
   const reply = decodeReply(response.reply)
   return reply === null || reply.kind === 'malformed'
     ? UNEXPECTED_REPLY
-    : { kind: 'answered', reply, group, by: [response.by], standing: response.standing }
+    : { kind: 'answered', reply, group, by: [response.by], freshness: response.freshness }
 }
 
 /** Returns null once the session is open. */

@@ -9,7 +9,8 @@
  *
  * In the table a move goes from `waiting` through `moving` and `ending` (the source cleans up) to `done`, or through
  * `taking-back` (rollback) to `taken-back`. It fails with `no-space`, `too-fast` (writes outpace the copy), `differs`
- * (checksum mismatch) or `group-lost` (a group has lost its state of the move).
+ * (checksum mismatch) or `group-lost` (a group has lost its state of the move). A forced recovery restarts a group from
+ * a survivor after quorum loss, and may lose writes.
  */
 import type { Move, MoveFailure, MoveProgress, ShardTable } from '#core/observation'
 import { nextBackoff } from '#core/base'

@@ -6,7 +6,8 @@
  * them), and the target takes over. To roll back, the target refuses the slots and the source thaws. Before the freeze,
  * a `closing` source admits no new transactions. Leftovers are data of slots that a group no longer owns. A group's
  * version rises with each change of its slots; the higher of its own and the shard table's wins. A `Procedure` is a
- * coroutine that yields to wait for replies and timers.
+ * coroutine that yields to wait for replies and timers. A forced recovery restarts a group from a survivor after quorum
+ * loss, and may lose writes.
  */
 import type { ShardTable } from '#core/observation'
 import { pause, type Procedure } from '../procedure'

@@ -3,10 +3,10 @@
  * two-phase or three-phase commit: begin at the coordinator group, prepare at all participants, then log the decision
  * at the coordinator. See docs/internals/protocols/transactions.md.
  *
- * A group's `vote` is `transacted` (success), `unmet` (a failed precondition or limit), `moved` (it does not own a key)
- * or `locked`. `silent` means no response, and `askMs` is the request timeout. Each id holds a serial from its
- * coordinator. A participant replies `too-late` to one that it may already have resolved, with the lowest serial that
- * it accepts (`floor`). A `Procedure` is a coroutine that yields to wait for replies and timers.
+ * Requests go to a group's ledger: its replicated record of transactions. A participant votes yes with `transacted`,
+ * and no with `unmet` (a failed precondition or limit), `moved` (it does not own a key) or `locked`. A group is
+ * `silent` if it does not respond within the timeout, usually `askMs`. A `Procedure` is a coroutine that yields to wait
+ * for replies and timers.
  */
 import { keysOf, type Reply, type Transaction } from '../../statemachine'
 import { all, currentEnvironment, type Procedure, type Environment } from '../procedure'
@@ -71,10 +71,11 @@ class Commit {
   readonly #env: Environment
   readonly #times: CommitTimes
   /**
-   * By coordinator: the lowest serial that all participants accept. A forced recovery can reset a coordinator's counter
-   * below it.
+   * By coordinator: the lowest transaction serial that all participants accept. A coordinator numbers its transactions,
+   * and its counter can go back when it is restarted from a survivor after quorum loss. A participant replies
+   * `too-late` to a serial that it may already have resolved, with the lowest that it accepts (`floor`).
    */
-  readonly #floors = new Map<number, number>()
+  readonly #minimumSerials = new Map<number, number>()
 
   constructor(transaction: Transaction, routes: Routes, untilMs: number, env: Environment) {
     this.#transaction = transaction
@@ -85,7 +86,7 @@ class Commit {
   }
 
   /** A request's timeout: the time to the deadline, but at least `graceMs`, capped at `atMostMs`. */
-  #leftMs(atMostMs = Infinity): number {
+  #timeoutMs(atMostMs = Infinity): number {
     return Math.min(atMostMs, Math.max(this.#untilMs - this.#env.nowMs(), this.#times.graceMs))
   }
 
@@ -106,25 +107,25 @@ class Commit {
       key,
       groups,
       nonce: randomNonce(this.#env.random),
-      floor: this.#floors.get(coordinator) ?? 0,
+      floor: this.#minimumSerials.get(coordinator) ?? 0,
     } as const
-    // `resolves` queues the decisions of earlier transactions. Those for the participants travel with the prepares.
-    this.#routes.resolves.send(coordinator)
-    const beginResponse = yield* this.#routes.resolves.holdDuring(
+    // Earlier transactions' decisions release locks. Send the coordinator's now, and the others with the prepares.
+    this.#routes.unsentDecisions.send(coordinator)
+    const beginResponse = yield* this.#routes.unsentDecisions.holdDuring(
       groups,
-      send(coordinator, begin, this.#leftMs(this.#times.askMs)),
+      send(coordinator, begin, this.#timeoutMs(this.#times.askMs)),
     )
     if (beginResponse.kind !== 'begun')
       return retry(yield* handleFailure(beginResponse, coordinator, key, this.#routes))
     const { id } = beginResponse
     const votes = yield* all(
       parts.map(({ group, transaction: part }) =>
-        send(group, { kind: 'prepare', id, groups, part }, this.#leftMs(this.#times.abortAfterMs)),
+        send(group, { kind: 'prepare', id, groups, part }, this.#timeoutMs(this.#times.abortAfterMs)),
       ),
     )
     for (const [at, vote] of votes.entries()) {
       if (vote.kind === 'too-late')
-        this.#floors.set(coordinator, Math.max(vote.floor, this.#floors.get(coordinator) ?? 0))
+        this.#minimumSerials.set(coordinator, Math.max(vote.floor, this.#minimumSerials.get(coordinator) ?? 0))
       if (vote.kind === 'silent') this.#routes.silent.add(groups[at] as number)
     }
     if (!votes.every(isYes)) return yield* this.#abort(id, coordinator, parts, votes)
@@ -147,7 +148,8 @@ class Commit {
       keys: [key],
     } of parts) {
       if (!this.#routes.silent.has(group)) continue
-      const response = yield* send(group, { kind: 'owners', keys: [] }, this.#leftMs(this.#times.askMs))
+      // A query for the owners of no keys serves as a ping.
+      const response = yield* send(group, { kind: 'owners', keys: [] }, this.#timeoutMs(this.#times.askMs))
       if (response.kind === 'silent') return yield* handleFailure(response, group, key, this.#routes)
       this.#routes.silent.delete(group)
     }
@@ -162,7 +164,8 @@ class Commit {
     )
     if (response.kind === 'unknown') return { ...response, id: null }
     if (response.kind === 'failed') {
-      yield* this.#routes.moved(part.keys[0], null)
+      // `operate` has already retried at this group, so another attempt helps only if the key has a new owner.
+      yield* this.#routes.refreshRoute(part.keys[0])
       return this.#routes.groupOf(part.keys[0]) === part.group ? response : retry(response)
     }
     const { reply } = response
@@ -175,11 +178,11 @@ class Commit {
 
   /** Proposes a decision. Returns the one that the coordinator logged first, or null if that is unknown. */
   *#decide(id: string, coordinator: number, groups: readonly number[], wanted: Outcome): Procedure<Outcome | null> {
-    const outcome = stageIn(yield* send(coordinator, { kind: 'decide', id, outcome: wanted }, this.#leftMs()))
+    const outcome = stageIn(yield* send(coordinator, { kind: 'decide', id, outcome: wanted }, this.#timeoutMs()))
     // Only this client can commit, so if it wants to abort and the coordinator has no record, the outcome was abort.
     if (outcome === 'forgotten' && wanted === 'abort') return wanted
     if (outcome !== 'commit' && outcome !== 'abort') return null
-    for (const group of groups) if (group !== coordinator) this.#routes.resolves.add(group, { id, outcome })
+    for (const group of groups) if (group !== coordinator) this.#routes.unsentDecisions.add(group, { id, outcome })
     return outcome
   }
 
@@ -198,6 +201,7 @@ class Commit {
     for (const [at, vote] of votes.entries())
       if (!isYes(vote)) refusals.push(yield* this.#handleRejection(parts[at] as Part, vote))
     const locked = refusals.find(({ kind }) => kind === 'locked')
+    // The abort is unconfirmed, so this attempt may still hold locks: do not retry.
     if (outcome === null) return locked ?? inDoubt(id, coordinator)
     return retry(locked ?? (refusals[0] as TransactionOutcome))
   }
@@ -208,11 +212,11 @@ class Commit {
     if (reply?.kind === 'locked') return { kind: 'locked', id: reply.transaction }
     if (reply?.kind !== 'moved' || keys.length === 1)
       return yield* handleFailure(response, group, keys[0], this.#routes)
-    const owners = yield* send(group, { kind: 'owners', keys }, this.#leftMs(this.#times.askMs))
+    const owners = yield* send(group, { kind: 'owners', keys }, this.#timeoutMs(this.#times.askMs))
     for (const [at, key] of keys.entries()) {
       const owner = owners.kind === 'owners' ? (owners.groups[at] ?? group) : group
       if (owner !== group && this.#routes.groupOf(key) === group)
-        yield* this.#routes.moved(key, { ...reply, group: owner })
+        yield* this.#routes.followRedirect(key, { ...reply, group: owner })
     }
     return busy(group)
   }
@@ -224,7 +228,7 @@ class Commit {
   ): Attempt {
     const { id, groups } = committed
     const stages = (yield* all(
-      groups.map((group) => send(group, { kind: 'pre-commit', id }, this.#leftMs(this.#times.askMs))),
+      groups.map((group) => send(group, { kind: 'pre-commit', id }, this.#timeoutMs(this.#times.askMs))),
     )).map(stageIn)
     if (!stages.every((stage) => stage === 'pre-committed' || stage === 'commit')) {
       return {
@@ -237,6 +241,7 @@ class Commit {
     return committed
   }
 
+  /** Collects the values that the participants read, in the order of the transaction's `read`. */
   #valuesIn(parts: readonly Part[], votes: readonly LedgerResponse[]): (Uint8Array | null)[] {
     const values = new Map<string, Uint8Array | null>()
     for (const [at, reply] of votes.map(replyIn).entries()) {

@@ -57,11 +57,12 @@ export class TransactionHarness extends MemoryCluster {
     const learn = (key: string, hint = 0): unknown => hints.set(slotOf(key), hint === 0 ? this.groupOfKey(key) : hint)
     return {
       silent: new Set(),
-      resolves: new ResolutionQueue(this.env, COMMIT_TIMES),
+      unsentDecisions: new ResolutionQueue(this.env, COMMIT_TIMES),
       times: COMMIT_TIMES,
       table: () => this.first,
       groupOf: (key) => hints.get(slotOf(key)) ?? ownerOf(this.first, slotOf(key)),
-      moved: (key, reply) => this.#soon(() => learn(key, reply?.group)),
+      followRedirect: (key, reply) => this.#soon(() => learn(key, reply.group)),
+      refreshRoute: (key) => this.#soon(() => learn(key, undefined)),
       operate: (operation, group) =>
         this.#soon(() => ({ kind: 'answered', reply: this.operate(group, operation) }) as const),
     }

@@ -1,4 +1,4 @@
-/** Parses a transaction from user-written JSON. Every error names the line and what was expected. */
+/** Parses a transaction from user-written JSON. Errors say what was expected and, if it was parsed, on which line. */
 import { ByteWriter, fail, t, utf8Decode, utf8Encode, type Result } from '#core/base'
 import {
   KEY_BYTES_MAX,
@@ -11,7 +11,10 @@ import {
 } from '../../statemachine'
 import { BadLine, quoted, readJson, type Json } from './json'
 
-/** A longer text is refused unread. An escape takes six characters for one byte. */
+/**
+ * A longer text is refused unparsed. The limit that users are told, 256 KiB, is on the encoded transaction. This one is
+ * eight times that, because a JSON escape takes six characters for one byte.
+ */
 export const REQUEST_CHARACTERS_MAX = 2 * 1024 * 1024
 
 const EXAMPLE =

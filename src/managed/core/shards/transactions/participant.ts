@@ -5,7 +5,8 @@
  * A `part` is the share of a transaction whose keys this group owns. The reply `transacted` is a yes vote; `unmet` (a
  * failed precondition or limit), `moved` and `locked` are no votes. Each id holds a serial from its coordinator. A
  * participant replies `too-late` to one that it may already have resolved, with the lowest serial that it accepts
- * (`floor`).
+ * (`floor`). A forced recovery restarts a group from a survivor after quorum loss, and may lose writes. The ledger is a
+ * group's replicated state of transactions and sagas.
  */
 import type { ShardTable } from '#core/observation'
 import { keysOf, type TransactionResult, type Reply, type Transaction } from '../../statemachine'

@@ -1,6 +1,8 @@
 /**
  * Containers for the ledger's replicated state. `Records` is a map by id, in insertion order, that maintains its
  * encoded size and its hash incrementally.
+ *
+ * The ledger is a group's replicated state of transactions and sagas.
  */
 import type { ByteReader, ByteWriter } from '#core/base'
 import { Fingerprint, FingerprintSum, type Digest } from '../../statemachine'

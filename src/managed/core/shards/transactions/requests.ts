@@ -4,7 +4,8 @@
  *
  * The ledger is a group's replicated state of transactions and sagas. A commit runs `begin` at the coordinator,
  * `prepare` at each participant, `decide` at the coordinator, `resolve` (apply the decision) at each participant, and
- * `forget` (drop the record) at the coordinator.
+ * `forget` (drop the record) at the coordinator. A forced recovery restarts a group from a survivor after quorum loss,
+ * and may lose writes.
  */
 import { ByteWriter, type Random } from '#core/base'
 import { decodeReply, encodeReply, TRANSACTION_LIMITS, type Reply, type Transaction } from '../../statemachine'

@@ -23,11 +23,10 @@ export interface Failed {
 export interface Routes {
   table(): ShardTable
   groupOf(key: string): number
-  /**
-   * Updates the route of a key after a redirect. A null reply means that its group did not respond, so the table may be
-   * stale.
-   */
-  moved(key: string, reply: Extract<Reply, { kind: 'moved' }> | null): Procedure<unknown>
+  /** Updates the route of a key to the group that the reply names. */
+  followRedirect(key: string, reply: Extract<Reply, { kind: 'moved' }>): Procedure<unknown>
+  /** Looks up the owner of a key again after its group did not respond, since the table may be stale. */
+  refreshRoute(key: string): Procedure<unknown>
   /** One exactly-once attempt at that group. `moved` and `locked` come back as replies. */
   operate(
     operation: SingleOperation,
@@ -41,7 +40,7 @@ export interface Routes {
   /** The groups that left a `prepare` of this client unanswered, and have not answered since. */
   readonly silent: Set<number>
   /** Commit and abort decisions that are yet to be sent to participants. */
-  readonly resolves: ResolutionQueue
+  readonly unsentDecisions: ResolutionQueue
   readonly times: CommitTimes
 }
 
@@ -90,9 +89,9 @@ export function* handleFailure(
   routes: Routes,
 ): Procedure<Failed> {
   if (response.kind === 'silent') {
-    yield* routes.moved(key, null)
+    yield* routes.refreshRoute(key)
     return { kind: 'failed', code: response.code, message: `Group ${group} does not answer. ${response.message}` }
   }
-  if (response.kind === 'vote' && response.reply.kind === 'moved') yield* routes.moved(key, response.reply)
+  if (response.kind === 'vote' && response.reply.kind === 'moved') yield* routes.followRedirect(key, response.reply)
   return busy(group)
 }

@@ -1,4 +1,8 @@
-/** Lists a group's prepared transactions, with all their keys, and its unfinished sagas. */
+/**
+ * Lists a group's prepared transactions, with all their keys, and its unfinished sagas.
+ *
+ * The ledger is a group's replicated state of transactions and sagas.
+ */
 import type { Procedure } from '../procedure'
 import { send, type PreparedKeys, type SagaSummary } from './requests'
 

@@ -2,8 +2,7 @@
  * Adapts Multi-Paxos to the model checker. Ballots order the members, so symmetry reduction would be unsound.
  *
  * `expiry` says after which epoch a message can be dropped (null: never). `claims` extracts the statements that a
- * member must never contradict. `isTrusting` means that it still ignores candidates, and `lostKinds` are never
- * delivered.
+ * member must never contradict. `lostKinds` are never delivered.
  */
 import { toHex } from '#core/base'
 import { decodeMessage, encodeMessage, paxosProtocol, roundOf, type PaxosMachine } from '#managed/core/paxos'
@@ -22,7 +21,7 @@ export function paxosSubject(): Subject<PaxosMachine> {
     lostKinds: ['heartbeat'],
     campaignMessages,
     isQuietUntilTimeout: false,
-    isTrusting: (machine) => machine.inspect.isTrusting,
+    trustsLeader: (machine) => machine.inspect.trustsLeader,
     epochOf: roundOf,
     expiry: (kind, bytes) => {
       if (!RESPONSES.includes(kind)) return null
@@ -51,7 +50,7 @@ function campaignMessages(ids: readonly string[], nodeId: string): InboundMessag
     kind: 'heartbeat',
     leads: 0,
     isQuorumConnected: true,
-    isTrusting: false,
+    trustsLeader: false,
     hearsYou: true,
     leader: 0,
     chosen: 0,

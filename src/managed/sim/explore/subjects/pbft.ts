@@ -3,8 +3,7 @@
  * signatures, so symmetry reduction would be unsound.
  *
  * `expiry` says after which epoch a message can be dropped (null: never). `claims` extracts the statements that a
- * member must never contradict. `isTrusting` means that it still ignores candidates, and `lostKinds` are never
- * delivered.
+ * member must never contradict. `lostKinds` are never delivered.
  */
 import { toHex } from '#core/base'
 import { decodeFrame, encodeBody, encodeStatementFrame, pbftProtocol, type PbftMachine } from '#managed/core/pbft'
@@ -29,7 +28,7 @@ export function pbftSubject(): Subject<PbftMachine> {
     lostKinds: ['status'],
     campaignMessages,
     isQuietUntilTimeout: false,
-    isTrusting: () => false,
+    trustsLeader: () => false,
     // Views count from 0.
     epochOf: (view) => view + 1,
     expiry: (kind, bytes) => {

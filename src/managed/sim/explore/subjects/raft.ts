@@ -2,8 +2,7 @@
  * Adapts Raft to the model checker.
  *
  * `expiry` says after which epoch a message can be dropped (null: never). `claims` extracts the statements that a
- * member must never contradict. `isTrusting` means that it still ignores candidates, and `lostKinds` are never
- * delivered.
+ * member must never contradict. `lostKinds` are never delivered.
  */
 import { decodeMessage, encodeMessage, raftProtocol, type RaftMachine } from '#managed/core/raft'
 import type { Subject } from '../types'
@@ -27,7 +26,7 @@ export function raftSubject(options: { readonly asksFirst?: boolean } = {}): Sub
     lostKinds: [],
     ...(options.asksFirst === true ? {} : { preVoteReply: grantPreVote }),
     isQuietUntilTimeout: true,
-    isTrusting: (machine) => machine.inspect.trustsLeader,
+    trustsLeader: (machine) => machine.inspect.trustsLeader,
     epochOf: (term) => term,
     expiry: (kind, bytes) => {
       const getsReply = REQUESTS.includes(kind)

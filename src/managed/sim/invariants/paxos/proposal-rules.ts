@@ -3,7 +3,8 @@
  *
  * A fact is an action that a member reports, such as learning that a value is `chosen`. `asked` means that a prepare
  * was sent, `prepared` that a quorum promised, and `proposed` starts phase 2. Checks run after a simulated node's step,
- * and return a description of the violation, or null.
+ * and return a description of the violation, or null. A turn is one batch of a node's inputs, whose effects are handled
+ * together.
  */
 import type { Accepted } from '#managed/core/paxos'
 import { DecidedConfigurations, eachFact, isSameValue, describeValue } from './value'

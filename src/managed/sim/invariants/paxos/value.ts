@@ -1,6 +1,8 @@
 /**
  * Helpers of the Paxos invariants: reading "facts" (the actions that a machine reports for each turn), comparing
  * values, and finding a slot's configuration.
+ *
+ * A turn is one batch of a node's inputs, whose effects are handled together.
  */
 import {
   ConfigurationHistory,

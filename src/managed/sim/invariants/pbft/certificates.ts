@@ -3,7 +3,7 @@
  *
  * Each replica records its actions in a trace. `entered` is the entry into a new view, and `relayed` a message accepted
  * from someone other than its signer. Checks run after a simulated node's step, and return a description of the
- * violation, or null.
+ * violation, or null. A turn is one batch of a node's inputs, whose effects are handled together.
  */
 import type { PbftMachine, TraceEntry } from '#managed/core/pbft'
 import type { Invariant, NodeView } from '../../invariant'

@@ -1,6 +1,6 @@
 /** Reads the action traces of correct PBFT replicas incrementally, for the invariants. */
 import type { PbftMachine, TraceEntry } from '#managed/core/pbft'
-import { eachStep, LastSeen, type Invariant, type NodeView, type World } from '../../invariant'
+import { eachStep, hasNeverStarted, LastSeen, type Invariant, type NodeView, type World } from '../../invariant'
 
 /** Trace entries that only a replica with a planted bug records. */
 type BugEntry =
@@ -16,7 +16,7 @@ export class TraceCursor {
 
   /** Returns the entries since the last call; none for a Byzantine node or one that has never started. */
   unread(node: NodeView<PbftMachine>): readonly (TraceEntry | BugEntry)[] {
-    if (node.isByzantine || node.incarnation === 0) return NOTHING
+    if (node.isByzantine || hasNeverStarted(node)) return NOTHING
     const { trace } = node.machine
     const from = this.#ends.replace(node, trace.end) ?? 0
     return from === trace.end ? NOTHING : trace.since(from)
