@@ -6,7 +6,12 @@ import { OperationError, type ClusterSnapshot, type Condition, type Procedure } 
 
 const CODE = 'no-manager'
 
-export function managedBy({ name, failsOver, command, address }: Manager): Required<Explanation> {
+export function managedBy({
+  name,
+  failsOver,
+  command,
+  address,
+}: Manager): Required<Pick<Explanation, 'message' | 'advice'>> {
   return {
     message: failsOver
       ? t`${name} manages this cluster, and may promote another member or reverse the change.`
