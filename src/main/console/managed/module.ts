@@ -239,8 +239,8 @@ export class ManagedModule implements Module {
         log: platform.options.log,
       })
     hosts.hooks.stateOf.register((clusterId) => {
-      const state = this.clusters.state(clusterId)
-      return state.ok ? state.value : null
+      const state = this.clusters.has(clusterId) ? this.clusters.state(clusterId) : null
+      return state?.ok ? state.value : null
     })
     engines.rounds.subscribe(() => this.clusters.poll())
     alerting.hooks.lab.register((clusterId) => this.clusters.cluster(clusterId)?.state() ?? null)

@@ -141,13 +141,14 @@ class SessionClient implements MemberClient {
    * that request is stale and is discarded.
    */
   async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
-    const timeoutResult: PollResult = { ok: false, connectionError: timeoutError(this.#endpoint, 'status', timeoutMs) }
     const deadlineMs = performance.now() + timeoutMs
-    if (this.#inFlight !== null && (await withTimeoutOr(this.#inFlight, timeoutMs, null)) === null) return timeoutResult
+    if (this.#inFlight !== null && (await withTimeoutOr(this.#inFlight, timeoutMs, null)) === null)
+      return this.#timedOut(timeoutMs)
     this.#inFlight ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => {
       this.#inFlight = null
     })
-    const result = await withTimeoutOr(this.#inFlight, deadlineMs - performance.now(), timeoutResult)
+    const result = await withTimeoutOr(this.#inFlight, deadlineMs - performance.now(), null)
+    if (result === null) return this.#timedOut(timeoutMs)
     return result.ok ? { ok: true, response: withOutcomes(result.response, this.#requests) } : result
   }
 
@@ -156,18 +157,21 @@ class SessionClient implements MemberClient {
     this.#disconnect()
   }
 
+  #timedOut(afterMs: number): PollResult {
+    return { ok: false, connectionError: timeoutError(this.#endpoint, 'status', afterMs) }
+  }
+
   async #read(known: readonly KnownMember[], abortAfterMs: number): Promise<PollResult> {
-    const abandoned: PollResult = { ok: false, connectionError: timeoutError(this.#endpoint, 'status', abortAfterMs) }
-    if (this.#isClosed) return abandoned
+    if (this.#isClosed) return this.#timedOut(abortAfterMs)
     if (this.#current !== null && !this.#current.session.probe && needsHandshake(this.#current.connection))
       return this.#readWithNewSession(this.#current, known, abortAfterMs)
     const isNew = this.#current === null
     const { connection, session } = (this.#current ??= this.#open())
     connection.resetByteCount()
     const outcome = await withTimeoutOr(
-      new Promise<PollResult>((resolve) => {
+      new Promise<PollResult | null>((resolve) => {
         this.#abortRead = () => {
-          resolve(abandoned)
+          resolve(null)
         }
         Promise.resolve()
           .then(() => session.read(known))
@@ -181,17 +185,18 @@ class SessionClient implements MemberClient {
           )
       }),
       abortAfterMs,
-      abandoned,
+      null,
     )
-    if (outcome.ok) {
+    if (outcome?.ok) {
       connection.completePoll()
       if (isNew) this.#probe.onConnected(connection)
       else if (session.probe) void this.#probe.runIfDue(connection, (fresh) => this.#tryProbe(session, fresh))
       return outcome
     }
     this.#disconnect()
+    if (outcome === null) return this.#timedOut(abortAfterMs)
     // A reused connection may have been closed long ago. Only a new one shows the member's current state.
-    return isNew || outcome === abandoned ? outcome : this.#read(known, abortAfterMs)
+    return isNew ? outcome : this.#read(known, abortAfterMs)
   }
 
   async #tryProbe(session: Session, fresh: MemberConnection): Promise<ConnectionError | null> {
