@@ -30,10 +30,8 @@ export async function addTokens({ site, expect }: Installation, issuer: BedConso
   const create = async (user: string) => String((await run(issuer, `token create ${user} --role admin`)).json['token'])
   const [valid, revoked] = [await create(name), await create(`former-${name}`)]
   await run(issuer, `token revoke former-${name}`)
-  const ask = ({ host }: BedConsole, { directory }: Release, token: string, command = 'status') =>
-    host.exec(
-      `env QUORATE_TOKEN=${token} node ${cliIn(directory)} ${command} ${CLUSTER} --server http://${LISTEN}/`.split(' '),
-    )
+  const ask = ({ host }: BedConsole, { directory }: Release, token: string, command = `status ${CLUSTER}`) =>
+    host.exec(`env QUORATE_TOKEN=${token} node ${cliIn(directory)} ${command} --server http://${LISTEN}/`.split(' '))
   return async () => {
     for (const server of site.consoles) {
       for (const release of [PREVIOUS, CURRENT]) {
@@ -42,7 +40,7 @@ export async function addTokens({ site, expect }: Installation, issuer: BedConso
       }
       expect.soft((await ask(server, CURRENT, revoked)).stderr).toMatch(/token/)
       if ((await server.call('system.status', {})).version === PREVIOUS.version)
-        expect.soft((await ask(server, CURRENT, valid, 'parameters')).stderr).toContain('Upgrade the server.')
+        expect.soft((await ask(server, CURRENT, valid, 'recordings')).stderr).toContain('Upgrade the server.')
     }
   }
 }
@@ -123,8 +121,8 @@ async function addRecords({ expect }: Installation, server: BedConsole): Promise
 }
 
 /**
- * A managed cluster on the members' hosts, under a writer. It belongs to the server that is upgraded first, because a
- * restart of the previous release may page for it. The check uses the old agents, then upgrades them.
+ * A managed cluster on the members' hosts, under a writer. It belongs to the server that is upgraded first. The check
+ * uses the old agents, then upgrades them.
  */
 async function addManagedCluster({ site, expect }: Installation, context: TestContext): Promise<Check> {
   const [{ bed }, quorate] = [site, site.consoles.at(-1) ?? site.quorate]

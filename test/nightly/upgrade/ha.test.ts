@@ -31,7 +31,6 @@ describe.runIf(hasHistory && canMakeBed()).concurrent('the upgrade', { timeout: 
 
   test.runIf(canRun(sentinel, etcd))('of two servers with sentinel', async (context) => {
     const installation = await Installation.start(context, sentinel, 2)
-    context.expect(await installation.site.db.query('n1', 'acl list'), 'a new grant').not.toContain('client|list')
     const finish = await addContents(installation, context)
     await finish(await upgradeBoth(installation))
   })

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import type * as fs from 'node:fs'
 import path from 'node:path'
 
-export const COMMIT = '3dedc59e'
+export const COMMIT = '6c0e9b00'
 export const ROOT = path.join(import.meta.dirname, '../../..')
 
 const git = (...argv: string[]) => spawnSync('git', argv, { cwd: ROOT, encoding: 'utf8' })

@@ -36,7 +36,10 @@ export class Installation {
   readonly #writer: Writer
   #pagesTaken = 0
 
-  /** One server is set up by commands, and two by their file. A failure leaves its logs in `test-results/upgrade`. */
+  /**
+   * One server is set up by commands, and has each release's default poll interval. Two are set up by their file.
+   * A failure leaves its logs in `test-results/upgrade`.
+   */
   static async start({ expect, task, onTestFinished }: TestContext, engine: Engine, servers: 1 | 2) {
     const isDeclared = servers > 1
     const hosts = [...(engine.hosts ?? []), ...(isDeclared ? ['console2', 'ha'] : [])]
@@ -56,9 +59,8 @@ export class Installation {
       hasRoute: false,
       cliEntry: cliIn(INSTALLED),
       config: {
-        settings: { pollInterval: '1s' },
         server: { listen: LISTEN },
-        ...(isDeclared && { receivers: [{ name: 'pager', kind: 'webhook', url }] }),
+        ...(isDeclared && { settings: { pollInterval: '1s' }, receivers: [{ name: 'pager', kind: 'webhook', url }] }),
       },
     })
     const route = `route add ${CLUSTER} --host app --listen ${app.address}:${ROUTE.port}`
