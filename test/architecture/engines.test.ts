@@ -58,7 +58,10 @@ it('no file outside the folders of the engines names one', () => {
 })
 
 describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
-  it('has a reference page', () => expect(read(`docs/reference/engines/${id}.md`)).toMatch(/Tested:/))
+  it('has a reference page with the usual headings', () => {
+    const headings = read(`docs/reference/engines/${id}.md`).match(/(?<=^## ).*/gm)
+    expect(headings).toEqual(['Addresses', 'Grants', 'Signals', 'Operations', 'Limits', 'Tested'])
+  })
 
   it('has rules of its own, each with a source and the same parameters in both languages', () => {
     expect(new Set(rules.map(({ code }) => code)).size).toBe(rules.length)

@@ -1,6 +1,6 @@
 /** MariaDB, Galera, MySQL and Group Replication. Options are flags, whose dashes an option file omits. */
 import path from 'node:path'
-import { grantsOf, grantsOfReference } from '../integration/engines/support/grants'
+import { grantsOf, operatorGrantsOf } from '../integration/engines/support/grants'
 import { programsOf } from '../integration/engines/support/versions'
 import type { Place } from './place'
 
@@ -40,9 +40,8 @@ export async function installMysql(
   const file = path.join(dataDir, '../users.sql')
   place.write(file, [
     ...statements,
-    ...grantsOf('MySQL', /^(CREATE|GRANT) /, password),
-    ...grantsOfReference('engines/mysql', password),
-    ...grantsOfReference('operations/mysql', password),
+    ...grantsOf('mysql', /^(CREATE|GRANT) /, password),
+    ...operatorGrantsOf('mysql', password),
   ])
   const initialise = ['--initialize-insecure', '--skip-log-bin', `--datadir=${dataDir}`, `--init-file=${file}`]
   await place.run([MYSQLD, '--no-defaults', ...SMALL_MYSQL, ...options, ...initialise])

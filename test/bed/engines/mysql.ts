@@ -17,7 +17,7 @@ import {
   SMALL_MARIADB,
 } from '../../recipes/mysql-family'
 import { hasGalera } from '../../integration/engines/support/galera'
-import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
 import { hasMariadb } from '../../integration/engines/support/mariadb'
 import { hasMysql } from '../../integration/engines/support/mysql'
 import type { Database } from '../database'
@@ -40,8 +40,8 @@ const SCHEMA = [
 
 const mariadbTemplate = template('db', async (host) => {
   const grants = [
-    ...grantsOf('MariaDB', /^CREATE USER quorate |^GRANT .* TO quorate;/, PASSWORD),
-    ...grantsOfReference('operations/mariadb', PASSWORD),
+    ...grantsOf('mariadb', /^CREATE USER quorate |^GRANT .* TO quorate;/, PASSWORD),
+    ...operatorGrantsOf('mariadb', PASSWORD),
   ]
   const options = [...OPTIONS, `--datadir=${DATA_DIR}`]
   await installMariadb(host.place('mariadbd'), options)

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import pg from 'pg'
 import { PostgresServer, QUICK_COPY, QUICK_INIT, TEST_PARAMETERS } from '../../recipes/postgres'
-import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
 import { program } from '../../integration/engines/support/postgres'
 import { installed } from '../../integration/engines/support/servers'
 import { BULK, PASSWORD, template, type Engine } from '../engine'
@@ -17,7 +17,7 @@ export const HBA = [
 export const PARAMETERS = { unix_socket_directories: '/tmp', ...TEST_PARAMETERS, wal_retrieve_retry_interval: '500ms' }
 export const SCHEMA = `create table written (id text); create role app login; grant insert on written to app;
   create table bulk (body text);
-  ${grantsOf('PostgreSQL', /^CREATE ROLE quorate /, PASSWORD).join('')}`
+  ${grantsOf('postgres', /^CREATE ROLE quorate /, PASSWORD).join('')}`
 export const STREAMING = `select count(*) from pg_stat_replication where state = 'streaming' and replay_lsn = pg_current_wal_lsn()`
 
 const initdb = template('pg', async (host) => {
@@ -122,7 +122,7 @@ export function postgresWith({ further, primary = 'n1', isPackaged = false }: Po
         await serve(host, settings(host.name))
         await db.until(host.name, 'select 1', /1/)
       }
-      await db.query(primary, SCHEMA + grantsOfReference('operations/postgres', PASSWORD).join('\n'))
+      await db.query(primary, SCHEMA + operatorGrantsOf('postgres', PASSWORD).join('\n'))
       await db.until(primary, STREAMING, /2/)
     },
   }

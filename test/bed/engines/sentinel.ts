@@ -1,7 +1,7 @@
 /** Redis with a sentinel on each host, which call it `shop`. Settings that begin with `sentinel` are theirs. */
 import { Redis } from 'ioredis'
 import { sentinelSettings, serveRedis, type RedisProgram } from '../../recipes/redis'
-import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
 import { redisInstalled } from '../../integration/engines/support/redis-servers'
 import { chosenPrograms } from '../../integration/engines/support/versions'
 import { BULK, MEMBERS, PASSWORD, type Engine } from '../engine'
@@ -9,10 +9,10 @@ import { DATA } from '../host'
 
 const PORT = 6379
 export const SENTINEL_PORT = 26379
-const [SERVER_OPERATOR = '', SENTINEL_OPERATOR = ''] = grantsOfReference('operations/redis', PASSWORD)
+const [SERVER_OPERATOR = '', SENTINEL_OPERATOR = ''] = operatorGrantsOf('redis', PASSWORD)
 
 const usersOf = (monitor: RegExp, operator: string): string[] =>
-  [...grantsOf('Redis', monitor, PASSWORD), operator].map((line) => line.replace('ACL SETUSER', 'user'))
+  [...grantsOf('redis', monitor, PASSWORD), operator].map((line) => line.replace('ACL SETUSER', 'user'))
 
 const serverFile = (): string[] => ['appendonly yes', ...usersOf(/^ACL .*\+psubscribe/, SERVER_OPERATOR)]
 

@@ -1,5 +1,5 @@
 /** Clusters of Debian's packages, with their own units, users, paths and defaults. */
-import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
 import type { Database } from '../database'
 import { MEMBERS, PASSWORD, type Engine } from '../engine'
 import { mariadb } from '../engines/mysql'
@@ -41,7 +41,7 @@ export const debianPostgres: Package = {
         )
       await machine.run(`systemctl daemon-reload; systemctl start ${PG.unit}`)
     }
-    await db.query('n1', SCHEMA + grantsOfReference('operations/postgres', PASSWORD).join('\n'))
+    await db.query('n1', SCHEMA + operatorGrantsOf('postgres', PASSWORD).join('\n'))
     await db.until('n1', STREAMING, /2/)
   },
 }
@@ -52,8 +52,8 @@ const mariadbUsers = (): string[] => [
   'GRANT ALL ON *.* TO root WITH GRANT OPTION;',
   'GRANT REPLICATION SLAVE ON *.* TO copier;',
   'GRANT ALL ON shop.* TO app;',
-  ...grantsOf('MariaDB', /^CREATE USER quorate |^GRANT .* TO quorate;/, PASSWORD),
-  ...grantsOfReference('operations/mariadb', PASSWORD),
+  ...grantsOf('mariadb', /^CREATE USER quorate |^GRANT .* TO quorate;/, PASSWORD),
+  ...operatorGrantsOf('mariadb', PASSWORD),
 ]
 
 const mariadbWith = (enabled: string): Package => ({
@@ -95,7 +95,7 @@ export const debianMariadb = mariadbWith('mariadb.service')
 export const debianMariadbWithSocket = mariadbWith('mariadb.socket mariadb.service')
 
 function redisAccess(monitor: RegExp, at: number): string[] {
-  const grants = [...grantsOf('Redis', monitor, PASSWORD), grantsOfReference('operations/redis', PASSWORD)[at] ?? '']
+  const grants = [...grantsOf('redis', monitor, PASSWORD), operatorGrantsOf('redis', PASSWORD)[at] ?? '']
   return [`requirepass ${PASSWORD}`, ...grants.map((line) => line.replace('ACL SETUSER', 'user'))]
 }
 

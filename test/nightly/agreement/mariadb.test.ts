@@ -2,7 +2,7 @@ import type { Connection } from 'mysql2/promise'
 import { expect } from 'vitest'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import {
-  grantOfGuide,
+  grantOfManual,
   hasMariadb,
   MariadbCluster,
   MONITOR,
@@ -46,7 +46,7 @@ function endSessions(): Promise<void> {
 
 /** A global privilege reaches only new sessions. */
 const grantProcess = (cluster: MariadbServers) =>
-  cluster.sql(1, `${grantOfGuide('GRANT PROCESS')} KILL USER ${MONITOR.user}`)
+  cluster.sql(1, `${grantOfManual('GRANT PROCESS')} KILL USER ${MONITOR.user}`)
 const revokeProcess = (cluster: MariadbServers) => cluster.sql(1, `REVOKE PROCESS ON *.* FROM ${MONITOR.user}`)
 
 async function queueBehindMigration(cluster: MariadbServers): Promise<void> {

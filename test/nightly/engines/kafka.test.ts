@@ -8,7 +8,7 @@ import { runConnectionTest } from '#console/engines/attach/connection-test'
 import { engineOf } from '#console/engines/driver-table'
 import { record } from '#console/engines/drivers/kafka/recorded.fixture'
 import { shellQuote } from '#main/ssh/shell'
-import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
 import { hasKafka, Kafka, MONITOR, TOPIC } from '../../integration/engines/support/kafka'
 import { KafkaClient } from '../../integration/engines/support/kafka-client'
 import { java } from '../../recipes/kafka'
@@ -207,11 +207,11 @@ describe.skipIf(!hasKafka() || !hasKafka(PREVIOUS_VERSIONS.kafka)).for([
       return cluster.servers.run(['sh', '-ec', script])
     }
     const target = at(cluster.endpointOf(2), { auth: STRANGER })
-    await grant(grantsOf('Kafka', /^kafka-acls/, ''))
+    await grant(grantsOf('kafka', /^kafka-acls/, ''))
     expect(await look('granted', target)).toMatchObject({ writes: 'accepted', codes: (await look('usual')).codes })
     const quorate = await OperatedConsole.start({ target })
     expect(blockersOf((await quorate.plan('rebalance')).plan)).toEqual(['may-elect: not-met'])
-    await grant(grantsOfReference('operations/kafka', ''))
+    await grant(operatorGrantsOf('kafka', ''))
     await quorate.readyPlan('rebalance')
   })
 

@@ -6,7 +6,7 @@ import { isUnknown } from '#core/observation'
 import { openCanary } from '#console/engines/drivers/mariadb'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import {
-  grantOfGuide,
+  grantOfManual,
   hasMariadb,
   MariadbCluster,
   MONITOR,
@@ -47,7 +47,7 @@ async function canaryAt(cluster: MariadbServers, n: number, user = 'quorate_cana
   return canary
 }
 const CANARY_SETUP = ['CREATE DATABASE', 'CREATE TABLE', 'CREATE USER quorate_canary', 'GRANT SELECT']
-  .map(grantOfGuide)
+  .map(grantOfManual)
   .join('\n')
 
 /**

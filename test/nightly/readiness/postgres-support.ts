@@ -1,15 +1,10 @@
 /** What the experiments of PostgreSQL and Patroni share. */
 import { PASSWORD, type Database } from '../../bed'
-import { grantsOfReference } from '../../integration/engines/support/grants'
+import { grantsOf } from '../../integration/engines/support/grants'
 import type { Fault } from './experiment'
 
 export const grant = (db: Database): Promise<string> =>
-  db.query(
-    'n1',
-    grantsOfReference('readiness', PASSWORD)
-      .filter((line) => line.includes('pg_'))
-      .join('\n'),
-  )
+  db.query('n1', grantsOf('postgres', /^GRANT .* TO quorate;/, PASSWORD).join('\n'))
 
 export const alter = (assignment: string) => async (db: Database, member: string) => {
   await db.query(member, `alter system set ${assignment}`)

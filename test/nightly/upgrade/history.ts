@@ -17,9 +17,23 @@ export function previousPage(file: string): string | undefined {
   return hasHistory && name.startsWith('docs/') ? git('show', `${COMMIT}:${name}`).stdout : undefined
 }
 
+/** Returns the grants of an engine's page, which that release has on three pages. Undefined for any other file. */
+function previousGrants(file: string): string | undefined {
+  const engine = /docs\/reference\/engines\/(\w+)\.md$/.exec(file)?.[1]
+  if (!hasHistory || engine === undefined) return undefined
+  const sectionsOf = (page: string): string[] => previousPage(path.join(ROOT, 'docs', page))?.split('\n## ') ?? []
+  return [
+    '\n## Grants',
+    ...sectionsOf('guide/privileges.md').filter((section) => section.toLowerCase().startsWith(engine)),
+    ...sectionsOf(`reference/engines/${engine}.md`),
+    '### Changes',
+    ...sectionsOf(`reference/operations/${engine}.md`),
+  ].join('\n')
+}
+
 /** A mock of `node:fs`. The bed takes its grants from the manual, and so gets those of the previous release. */
 export const withPreviousManual = (actual: typeof fs) => ({
   ...actual,
   readFileSync: (file: string, encoding: BufferEncoding) =>
-    previousPage(String(file)) ?? actual.readFileSync(file, encoding),
+    previousGrants(String(file)) ?? previousPage(String(file)) ?? actual.readFileSync(file, encoding),
 })

@@ -6,6 +6,7 @@ import { EtcdEndpoint, type CallOutcome } from '#console/engines/drivers/etcd/en
 import { METHODS, statusSchema } from '#console/engines/drivers/etcd/protocol'
 import * as v from 'valibot'
 import { EtcdTestCluster, type EtcdOptions } from '../../support/etcd-cluster'
+import { operatorGrantsOf } from './grants'
 import { OperatedConsole } from './operations'
 import type { Store } from './operations-writer'
 
@@ -68,9 +69,7 @@ export async function operatedEtcd({ hasAuth = false, ...options }: EtcdOptions 
   onTestFinished(() => etcd.close())
   if (hasAuth) {
     etcd.enableAuth()
-    const page = readFileSync(new URL('../../../../docs/reference/operations/etcd.md', import.meta.url), 'utf8')
-    for (const [, grant = ''] of page.matchAll(/^etcdctl (user .*)/gm))
-      etcd.must(grant.replace('PASSWORD', OPERATOR.password))
+    for (const grant of operatorGrantsOf('etcd', OPERATOR.password)) etcd.must(grant.replace('etcdctl ', ''))
   }
   const { tls } = options
   const quorate = await OperatedConsole.start({

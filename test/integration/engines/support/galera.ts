@@ -4,7 +4,7 @@
  */
 import { chmodSync } from 'node:fs'
 import { GALERA_PROVIDER, galeraOptions } from '#test/recipes/mysql-family'
-import { grantOfGuide, COPIER, MariadbServers, NUMBERS, SHOP } from './mariadb'
+import { grantOfManual, COPIER, MariadbServers, NUMBERS, SHOP } from './mariadb'
 import { installed } from './servers'
 
 /**
@@ -37,7 +37,7 @@ export class GaleraCluster extends MariadbServers {
     chmodSync(cluster.servers.file('wsrep_sst_position', HAND_OVER), 0o700)
     await cluster.install(3 * NUMBERS.length + 1)
     await cluster.#join(1)
-    await cluster.sql(1, `${grantOfGuide('CREATE USER quorate ')} ${SHOP}`)
+    await cluster.sql(1, `${grantOfManual('CREATE USER quorate ')} ${SHOP}`)
     await cluster.shutDown(1)
     await cluster.copy()
     for (const n of NUMBERS) await cluster.#join(n)
@@ -51,7 +51,7 @@ export class GaleraCluster extends MariadbServers {
     await cluster.copy()
     cluster.run(2, ['--server-id=2', '--log-bin=log', '--read-only'])
     await cluster.#join(1, '--server-id=1', '--log-bin=log', '--log-slave-updates')
-    await cluster.sql(1, `${COPIER}; ${grantOfGuide('CREATE USER quorate ')} ${grantOfGuide('GRANT SLAVE')} ${SHOP}`)
+    await cluster.sql(1, `${COPIER}; ${grantOfManual('CREATE USER quorate ')} ${grantOfManual('GRANT SLAVE')} ${SHOP}`)
     await cluster.untilStatus(2, 'Slaves_connected', '0')
     await cluster.connectTo(2, 1)
     await cluster.untilRow(2, "SELECT 1 FROM mysql.user WHERE user = 'app'")

@@ -1,23 +1,26 @@
-/** The tests create their users with the statements that the guide tells operators to paste. */
+/** The tests create their users with the statements that an engine's page tells operators to paste. */
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 
-const SECTIONS = readFileSync(path.join(import.meta.dirname, '../../../../docs/guide/privileges.md'), 'utf8').split(
-  '\n## ',
-)
+const STATEMENT = /^(ACL |CREATE |GRANT |db\.|etcdctl |kafka-acls|permissions: )/
 
-/** Returns the lines of an engine's section that match `pattern`, with the password filled in. */
-export function grantsOf(engine: string, pattern: RegExp, password: string): string[] {
-  const lines = SECTIONS.find((section) => section.startsWith(engine))?.split('\n') ?? []
-  const grants = lines.filter((line) => pattern.test(line))
-  if (grants.length === 0) throw new Error(`The guide has no grant for ${engine} that matches ${String(pattern)}.`)
-  return grants.map((line) => line.replace(/(?<=['>])PASSWORD/, password))
+function sectionsOf(engine: string): { monitoring: string; changes: string } {
+  const page = readFileSync(path.join(import.meta.dirname, `../../../../docs/reference/engines/${engine}.md`), 'utf8')
+  const grants = page.split('\n## ').find((section) => section.startsWith('Grants\n')) ?? ''
+  const [monitoring = '', changes = ''] = grants.split('\n### Changes\n')
+  return { monitoring, changes }
 }
 
-/** The same for a page of the reference, such as `operations/redis`. */
-export const grantsOfReference = (page: string, password: string): string[] =>
-  (
-    readFileSync(path.join(import.meta.dirname, `../../../../docs/reference/${page}.md`), 'utf8').match(
-      /^(ACL |CREATE |GRANT |db\.|kafka-acls).*/gm,
-    ) ?? []
-  ).map((line) => line.replace(/(?<=['>])PASSWORD/, password))
+function linesOf(section: string, pattern: RegExp, password: string): string[] {
+  const lines = section.split('\n').filter((line) => pattern.test(line))
+  if (lines.length === 0) throw new Error(`The engine's page has no grant that matches ${String(pattern)}.`)
+  return lines.map((line) => line.replace(/(?<=['>:])PASSWORD/, password))
+}
+
+/** Returns the statements for monitoring and the canary that match `pattern`, with the password filled in. */
+export const grantsOf = (engine: string, pattern: RegExp, password: string): string[] =>
+  linesOf(sectionsOf(engine).monitoring, pattern, password)
+
+/** Returns all statements of the login for changes. */
+export const operatorGrantsOf = (engine: string, password: string): string[] =>
+  linesOf(sectionsOf(engine).changes, STATEMENT, password)

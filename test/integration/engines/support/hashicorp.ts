@@ -35,7 +35,7 @@ export function isInstalled(product: Product): boolean {
   return false
 }
 
-/** The least privileges, as in the guide. */
+/** The least privileges, as in the reference. */
 export const POLICIES = {
   consul: { monitor: 'agent_prefix "" { policy = "read" }\noperator = "read"' },
   nomad: { monitor: 'agent { policy = "read" }\noperator { policy = "read" }' },

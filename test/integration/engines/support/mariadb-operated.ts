@@ -1,8 +1,8 @@
 /** A MariaDB primary with two replicas, a console that may operate it, and a store for the writer. */
-import { readFileSync } from 'node:fs'
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise'
 import { onTestFinished } from 'vitest'
 import type { Login } from '#contract/engines'
+import { operatorGrantsOf } from './grants'
 import { APP, MariadbCluster, NUMBERS, type MariadbServers } from './mariadb'
 import { OperatedConsole } from './operations'
 import type { Store } from './operations-writer'
@@ -14,11 +14,10 @@ export const PRIVILEGED = { user: 'legacy', password: 'almighty' }
 export const GRANT_ALL = `GRANT ALL ON *.* TO ${PRIVILEGED.user} IDENTIFIED BY '${PRIVILEGED.password}'`
 export const KEYS = `CREATE TABLE shop.written (id VARCHAR(32) PRIMARY KEY)`
 
-const GRANTS = (
-  /```sql\n(.*?)```/s.exec(
-    readFileSync(new URL('../../../../docs/reference/operations/mariadb.md', import.meta.url), 'utf8'),
-  )?.[1] ?? ''
-).replace('PASSWORD', OPERATOR.password)
+const GRANTS = operatorGrantsOf('mariadb', OPERATOR.password)
+  // Only a copy may read all data.
+  .filter((line) => !line.includes('SHOW VIEW'))
+  .join('\n')
 const CONNECT_TIMEOUT_MS = 1_000
 
 /** Connects to the first server without `read_only`, as a connector's failover mode does. */

@@ -20,9 +20,9 @@ const BLOCKED_AFTER_SECONDS = '2'
 const SLEEPER = "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'"
 const NO_SYNC = ['--innodb-flush-log-at-trx-commit=0', '--debug-no-sync']
 
-/** Returns the guide's statement that begins with `start`. */
-export const grantOfGuide = (start: string): string =>
-  grantsOf('MariaDB', new RegExp(`^${start}`), MONITOR.password).join('\n')
+/** Returns the manual's statement that begins with `start`. */
+export const grantOfManual = (start: string): string =>
+  grantsOf('mariadb', new RegExp(`^${start}`), MONITOR.password).join('\n')
 
 export class MariadbServers {
   readonly servers = new Servers('mariadb', 'mysql')
@@ -207,7 +207,7 @@ export class MariadbCluster extends MariadbServers {
     for (const n of NUMBERS) await cluster.untilStatus(n, 'Slaves_connected', '0')
     await cluster.sql(
       1,
-      `SET GLOBAL read_only = 0; ${COPIER}; ${grantOfGuide('CREATE USER quorate ')} ${grantOfGuide('GRANT SLAVE')} ${grantOfGuide('GRANT REPLICATION')} ${SHOP};
+      `SET GLOBAL read_only = 0; ${COPIER}; ${grantOfManual('CREATE USER quorate ')} ${grantOfManual('GRANT SLAVE')} ${grantOfManual('GRANT REPLICATION')} ${SHOP};
       SET GLOBAL rpl_semi_sync_master_timeout = ${PATIENCE_MS}, rpl_semi_sync_master_enabled = 1`,
     )
     for (const n of [2, 3]) await cluster.follow(n, 1)

@@ -1,7 +1,5 @@
 /** A real replica set on loopback, with access control and the users that the docs describe. */
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
-import path from 'node:path'
 import { runInNewContext } from 'node:vm'
 import type { Document } from 'bson'
 import { onTestFinished } from 'vitest'
@@ -14,7 +12,7 @@ import { initiateCommand, serveMongodb } from '#test/recipes/mongodb'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import type { Firewall } from './firewall'
-import { grantsOf } from './grants'
+import { grantsOf, operatorGrantsOf } from './grants'
 import type { Store } from './operations-writer'
 import { PATIENCE_MS, Servers } from './servers'
 import { programsOf } from './versions'
@@ -25,7 +23,6 @@ export const CANARY: Login = { user: 'quorate_canary', password: 'PASSWORD' }
 export const APPLICATION: Login = { user: 'shop', password: 'shop-password' }
 export const ROOT: Login = { user: 'root', password: 'root-password' }
 const COMMAND_TIMEOUT_MS = 20_000
-const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/operations/mongodb.md')
 
 export function hasMongodb(): boolean {
   if (programsOf('mongodb') !== null) return true
@@ -42,10 +39,7 @@ function documentedGrants(): Document[] {
     createRole: ({ role, ...rest }: Document) => commands.push({ createRole: role, ...rest }),
     createUser: ({ user, ...rest }: Document) => commands.push({ createUser: user, ...rest }),
   }
-  const lines = [
-    ...grantsOf('MongoDB', /^db\./, MONITOR.password),
-    ...(readFileSync(REFERENCE, 'utf8').match(/^db\..*/gm) ?? []),
-  ]
+  const lines = [...grantsOf('mongodb', /^db\./, MONITOR.password), ...operatorGrantsOf('mongodb', '')]
   runInNewContext(lines.join('\n'), { db })
   return commands
 }

@@ -11,6 +11,7 @@ import type { Login, Target } from '#contract/engines'
 import { serveNats } from '#test/recipes/nats'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
+import { operatorGrantsOf } from './grants'
 import { installed, PATIENCE_MS, Servers } from './servers'
 
 export const NAMES = ['n1', 'n2', 'n3'] as const
@@ -27,10 +28,7 @@ export const OPERATORS = {
   meta: { user: 'meta-operator', password: 'meta-sesame' },
   stream: { user: 'stream-operator', password: 'stream-sesame' },
 }
-const [META_GRANT, STREAM_GRANT] =
-  readFileSync(new URL('../../../../docs/reference/operations/nats.md', import.meta.url), 'utf8').match(
-    /^permissions: .*/gm,
-  ) ?? []
+const [META_GRANT, STREAM_GRANT] = operatorGrantsOf('nats', '')
 const grantOf = (...pages: readonly string[]): string =>
   `permissions: { publish: ${JSON.stringify(pages.map((page) => `$SYS.REQ.SERVER.*.${page}`))}, subscribe: ["_INBOX.>"] }`
 export const MONITOR_GRANT = grantOf('VARZ', 'JSZ', 'HEALTHZ', 'RAFTZ', 'CONNZ')
@@ -38,7 +36,7 @@ export const MONITOR_GRANT = grantOf('VARZ', 'JSZ', 'HEALTHZ', 'RAFTZ', 'CONNZ')
 export const LEAST = { user: 'least', password: 'least-4711' }
 const operatorEntry = ({ user, password }: Login, grant = ''): string =>
   `{ user: "${user}", password: "${password}", ${grant} }`
-/** The privileges of the guide and the reference. */
+/** The privileges of the reference. */
 const ACCOUNTS = `accounts {
   APP { jetstream: enabled, users: [{ user: ${APP}, password: ${APP} }, ${operatorEntry(OPERATORS.stream, STREAM_GRANT)}] }
   SMALL { jetstream: { max_file: 300KB, max_mem: 0 }, users: [{ user: ${SMALL}, password: ${SMALL} }] }

@@ -1,10 +1,10 @@
 /** PostgreSQL with host commands, a console that may operate it, and a store for the writer. */
-import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import pg from 'pg'
 import { onTestFinished } from 'vitest'
 import type { Service } from '#contract/operation-settings'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { operatorGrantsOf } from './grants'
 import { serviceFlags, startHostCommands } from './host-commands'
 import { CLUSTER, OperatedConsole } from './operations'
 import type { Store } from './operations-writer'
@@ -13,11 +13,7 @@ import { installed, PATIENCE_MS } from './servers'
 import { chosenPrograms } from './versions'
 
 export const OPERATOR = { user: 'quorate_operator', password: 'operator-sesame' }
-const GRANTS = (
-  readFileSync(new URL('../../../../docs/reference/operations/postgres.md', import.meta.url), 'utf8').match(
-    /^(CREATE|GRANT) .*/gm,
-  ) ?? []
-).map((line) => line.replace(`'PASSWORD'`, `'${OPERATOR.password}'`))
+const GRANTS = operatorGrantsOf('postgres', OPERATOR.password)
 const CONNECT_TIMEOUT_MS = 1_000
 const FAST_SHUTDOWN = 'SIGINT'
 

@@ -20,8 +20,8 @@ export const NAMES = ['p1', 'p2', 'p3'] as const
 export type Name = (typeof NAMES)[number]
 export const MONITOR = { user: 'quorate', password: 'change-me' }
 export const CANARY = { user: 'quorate_canary', password: 'change-me-too' }
-const CREATE_MONITOR = grantsOf('PostgreSQL', /^CREATE ROLE quorate /, MONITOR.password).join('')
-export const CREATE_CANARY = grantsOf('PostgreSQL', /quorate_canary.*;$/, CANARY.password)
+const CREATE_MONITOR = grantsOf('postgres', /^CREATE ROLE quorate /, MONITOR.password).join('')
+export const CREATE_CANARY = grantsOf('postgres', /quorate_canary.*;$/, CANARY.password)
 
 export interface Layout {
   readonly isPlain?: boolean

@@ -1,7 +1,7 @@
 /** Redis in its three setups, each with a console that may operate it and a store for the writer. */
-import { readFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
 import { present } from '#core/base'
+import { operatorGrantsOf } from './grants'
 import { OperatedConsole } from './operations'
 import { RedisCluster } from './redis-cluster'
 import { RedisSentinel } from './redis-sentinel'
@@ -9,12 +9,10 @@ import { ADMIN_PASSWORD, freeNames, RedisServers, targetAt } from './redis-serve
 import { ask, redisStore } from './redis-store'
 
 export const OPERATOR = { user: 'quorate-operator', password: 'operator-sesame' }
-const [SERVER_GRANT = '', SENTINEL_GRANT = '', CLUSTER_GRANT = ''] =
-  readFileSync(new URL('../../../../docs/reference/operations/redis.md', import.meta.url), 'utf8').match(/^ACL .*/gm) ??
-  []
+const [SERVER_GRANT = '', SENTINEL_GRANT = '', CLUSTER_GRANT = ''] = operatorGrantsOf('redis', OPERATOR.password)
 
 async function grant(redis: RedisServers, names: readonly string[], line: string): Promise<void> {
-  await redis.untilAll(names, /^OK/, ...line.replace('PASSWORD', OPERATOR.password).split(' '))
+  await redis.untilAll(names, /^OK/, ...line.split(' '))
   await redis.untilAll(names, /^OK/, ...(line === SENTINEL_GRANT ? ['sentinel', 'flushconfig'] : ['config', 'rewrite']))
 }
 

@@ -28,9 +28,9 @@ const ACL_PATTERNS = {
   Canary: /^ACL .*canary/,
 }
 
-/** Returns the guide's ACL as a line of the configuration file. */
+/** Returns the manual's ACL as a line of the configuration file. */
 export const monitorOf = (kind: keyof typeof ACL_PATTERNS): string =>
-  grantsOf('Redis', ACL_PATTERNS[kind], MONITOR.password).join('').replace('ACL SETUSER', 'user')
+  grantsOf('redis', ACL_PATTERNS[kind], MONITOR.password).join('').replace('ACL SETUSER', 'user')
 
 export const portOf = (name: string): string => name.slice(name.indexOf(':') + 1)
 export const freeNames = async (count: number): Promise<string[]> =>

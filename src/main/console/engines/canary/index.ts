@@ -116,8 +116,8 @@ export class Canaries {
       joined(
         t`Check its login, and that it may write ${cluster.engine.canaryTarget}.`,
         bySurface(
-          'docs/guide/privileges.md has the commands that set both up.',
-          t`The guide’s page on privileges has the commands that set both up.`,
+          `docs/reference/engines/${cluster.engine.id}.md has the commands that set both up.`,
+          t`The guide’s page on privileges leads to the commands that set both up.`,
         ),
       ),
     )
