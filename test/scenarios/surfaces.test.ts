@@ -43,7 +43,7 @@ async function answersOf(view, kind: string, alerts) {
   const { derivation } = view
   const [info, nowMs] = [{ id: derivation.clusterId, name: 'db', kind, paused: false }, () => derivation.atMs]
   const sources = {
-    registry: { list: () => [info] },
+    registry: { list: () => [info], get: () => info },
     live: { recentView: () => view },
     alerting: { health: { open: () => alerts, silences: { active: () => [] } }, incidents: { list: () => [] } },
     nowMs,

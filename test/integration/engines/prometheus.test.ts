@@ -11,7 +11,7 @@ import { LOOPBACK_SOCKET_PATH, loopbackProtocols, tokenInFragment } from '#contr
 import { scrapeConfiguration } from '#contract/metrics'
 import type { Metric } from '#contract/history'
 import { PROMETHEUS_SERIES } from '#console/engines/drivers/etcd/prometheus-series'
-import { exposition } from '#console/platform/metrics/exposition'
+import { Exposition } from '#console/platform/metrics/exposition'
 import { metricFamilies } from '#console/platform/metrics/families'
 import { clientOf, momentOf, startConsole, untilState, value } from '../support/console'
 import { EtcdTestCluster, etcdInstalled } from '../support/etcd-cluster'
@@ -100,7 +100,7 @@ it('opens a port only when asked, tells one that is in use, and keeps its token 
 
 it.skipIf(!prometheusInstalled())('has names that promtool accepts, also of the metrics that few engines have', () => {
   const families = metricFamilies([], '1', 0).map((family) => ({ ...family, lines: [[{}, 1] as const] }))
-  expect(lint(exposition(families, 'text'))).toBe('')
+  expect(lint([...new Exposition().add(families).parts('text')].join(''))).toBe('')
 })
 
 describe.skipIf(!etcdInstalled() || !prometheusInstalled())('with a real Prometheus', () => {

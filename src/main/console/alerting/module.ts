@@ -113,7 +113,7 @@ export class AlertingModule implements Module {
         badgeOf(
           [...this.health.open(), ...this.hooks.siteAlerts()],
           [
-            ...this.#judged(live.lastPublishedView).flatMap(({ info: { id, name, paused }, status }) =>
+            ...Array.from(this.#judged(live.lastPublishedView)).flatMap(({ info: { id, name, paused }, status }) =>
               paused ? [] : { id, name, status },
             ),
             ...this.hooks.siteStatuses(),
@@ -240,13 +240,13 @@ export class AlertingModule implements Module {
     this.receivers.close()
   }
 
-  #judged(viewOf: (clusterId: string) => ScrapeInput['view']): Required<ScrapeInput>[] {
+  *#judged(viewOf: (clusterId: string) => ScrapeInput['view']): Iterable<Required<ScrapeInput>> {
     const { registry } = this.#modules.clusters
     const judge = createStatusJudge({ alerting: this, isLive: true }, this.#modules.platform.options.nowMs())
-    return registry.list().map((info) => {
+    for (const info of registry.list()) {
       const view = viewOf(info.id)
-      return { info, view, alerts: this.health.open(info.id), status: view && judge(info, view).status }
-    })
+      yield { info, view, alerts: this.health.open(info.id), status: view && judge(info, view).status }
+    }
   }
 
   #openReceivers(): Receivers {

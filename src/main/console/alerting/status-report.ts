@@ -13,6 +13,7 @@ import {
 import { soleLeaderOf } from '#core/observe'
 import { derivedStatus, waitForFirstPolls, type StatusSources } from '../clusters/status'
 import { formatFor, formatInEnglish } from '../engines/messages'
+import { mapInSlices } from '../platform/time/slices'
 import type { Health } from './health'
 import type { Incidents } from './incidents'
 
@@ -42,7 +43,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
   const atMs = sources.nowMs()
   const activeSilences = alerting.health.silences.active()
   const judge = createStatusJudge(sources, atMs)
-  const ranked = registry.list().map((cluster) => {
+  const ranked = await mapInSlices(registry.list(), (cluster) => {
     const view = live.recentView(cluster.id)
     const { status, open } = judge(cluster, view)
     const isSilenced = status.need !== 'well' && isClusterSilenced(cluster.id, activeSilences, open)
@@ -61,7 +62,8 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       hasOpenIncident: open.incidents.length > 0,
     }
   })
-  const clusters = ranked.sort(worstFirst).map((each): ClusterStatus => {
+  const remaining = ranked.filter(({ cluster }) => registry.get(cluster.id) !== null)
+  const clusters = await mapInSlices(remaining.sort(worstFirst), (each): ClusterStatus => {
     const { cluster, canLose, evidence, hasOpenIncident, leader, status } = each
     const { state, writes, need } = status
     const summary = { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence }

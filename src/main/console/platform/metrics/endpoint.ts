@@ -11,8 +11,9 @@ import type { Handlers } from '#wire/handlers'
 import { createRequestGuard, listen, newToken, tokensEqual, type HttpListener } from '#main/listening'
 import { replaceFile, type DataDirectory } from '../data-directory'
 import type { Notices } from '../system'
+import { mapInSlices } from '../time/slices'
 import { metricFamilies, type ScrapeInput } from './families'
-import { CONTENT_TYPES, exposition, negotiateFormat, type MetricFamily } from './exposition'
+import { CONTENT_TYPES, Exposition, negotiateFormat, type Format, type MetricFamily } from './exposition'
 
 export interface MetricsEndpointOptions {
   readonly version: string
@@ -20,7 +21,8 @@ export interface MetricsEndpointOptions {
   readonly isDisabled?: boolean
   readonly directory: Pick<DataDirectory, 'file'>
   readonly nowMs: () => number
-  readonly clusters: () => readonly ScrapeInput[]
+  /** Derives each cluster only when it is reached. */
+  readonly clusters: () => Iterable<ScrapeInput>
   readonly haStatus?: () => HaStatus | null
   /** The metrics of other domains. */
   readonly otherFamilies?: () => readonly MetricFamily[]
@@ -37,7 +39,7 @@ export const isMetricsRequest = ({ url = '' }: IncomingMessage): boolean => url.
 function reply(
   response: ServerResponse,
   status: number,
-  text: string,
+  text: string | Buffer,
   headers: Readonly<Record<string, string>> = {},
 ): void {
   response
@@ -97,12 +99,20 @@ export class MetricsEndpoint {
     }
     if (method !== 'GET' && method !== 'HEAD')
       return reply(response, 405, 'Only GET and HEAD are supported.\n', { Allow: 'GET, HEAD' })
-    const { clusters, version, nowMs } = this.#ports
-    const families = metricFamilies(clusters(), version, nowMs(), this.#ports.haStatus?.())
     const format = negotiateFormat(headers.accept)
-    reply(response, 200, exposition([...families, ...(this.#ports.otherFamilies?.() ?? [])], format), {
-      'Content-Type': CONTENT_TYPES[format],
-    })
+    this.#scrape(format).then(
+      (body) => reply(response, 200, body, { 'Content-Type': CONTENT_TYPES[format] }),
+      (error: unknown) => reply(response, 500, `${String(error)}\n`),
+    )
+  }
+
+  async #scrape(format: Format): Promise<Buffer> {
+    const { clusters, version, nowMs, haStatus, otherFamilies } = this.#ports
+    const exposition = new Exposition()
+      .add(metricFamilies([], version, nowMs(), haStatus?.()))
+      .add(otherFamilies?.() ?? [])
+    await mapInSlices(clusters(), (cluster) => exposition.add(metricFamilies([cluster], version, nowMs())))
+    return Buffer.concat(await mapInSlices(exposition.parts(format), (part) => Buffer.from(part)))
   }
 
   /** Opens, moves or closes the port. A port that failed to open is retried. */

@@ -45,9 +45,12 @@ const escapeLabel = (text: string): string =>
     .replaceAll('\n', '\\n')
     .replace(/[\p{Cc}\p{Cs}]/gu, '\uFFFD')
 
-function formatFamily({ name, help, lines }: MetricFamily, format: Format): string {
-  // A duplicate series would fail the whole scrape, and members choose their own names.
-  const series = new Map<string, string>()
+interface FormattedFamily extends Pick<MetricFamily, 'name' | 'help'> {
+  /** By labels. A duplicate series would fail the whole scrape, and members choose their own names. */
+  readonly series: Map<string, string>
+}
+
+function addSeries({ name, series }: FormattedFamily, lines: readonly MetricSample[]): void {
   for (const [labels, value] of lines) {
     if (value === null || value === undefined || isUnknown(value) || !Number.isFinite(Number(value))) continue
     const key = Object.entries(labels)
@@ -56,10 +59,29 @@ function formatFamily({ name, help, lines }: MetricFamily, format: Format): stri
     if (!series.has(key))
       series.set(key, `${name}${key === '' ? '' : `{${key}}`} ${typeof value === 'boolean' ? Number(value) : value}\n`)
   }
+}
+
+function formatFamily({ name, help, series }: FormattedFamily, format: Format): string {
   const type = name.endsWith('_total') ? 'counter' : 'gauge'
   const family = format === 'open' ? name.replace(/_total$/, '') : name
   return series.size === 0 ? '' : `# HELP ${family} ${help}\n# TYPE ${family} ${type}\n${[...series.values()].join('')}`
 }
 
-export const exposition = (families: readonly MetricFamily[], format: Format): string =>
-  families.map((each) => formatFamily(each, format)).join('') + (format === 'open' ? '# EOF\n' : '')
+/** The text of one scrape, built in steps. A family may be added several times, with further series. */
+export class Exposition {
+  readonly #families = new Map<string, FormattedFamily>()
+
+  add(families: readonly MetricFamily[]): this {
+    for (const { name, help, lines } of families) {
+      const family = this.#families.get(name) ?? { name, help, series: new Map<string, string>() }
+      this.#families.set(name, family)
+      addSeries(family, lines)
+    }
+    return this
+  }
+
+  *parts(format: Format): Iterable<string> {
+    for (const family of this.#families.values()) yield formatFamily(family, format)
+    if (format === 'open') yield '# EOF\n'
+  }
+}

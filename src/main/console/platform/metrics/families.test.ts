@@ -5,7 +5,7 @@ import type { NodeObservation } from '#core/observation'
 import { DEFAULT_THRESHOLDS, derive } from '#core/observe'
 import { responding, leader, momentOf, NOW, peer, unreachable } from '#core/observe/cluster.fixture'
 import { metricFamilies, GROUPS_MAX } from './families'
-import { exposition, negotiateFormat } from './exposition'
+import { Exposition, negotiateFormat } from './exposition'
 
 const INFO: ClusterInfo = {
   id: 'c1',
@@ -18,6 +18,7 @@ const INFO: ClusterInfo = {
   createdAtMs: 0,
   paused: false,
 }
+const exposition = (families, format): string => [...new Exposition().add(families).parts(format)].join('')
 const FAMILIES = metricFamilies([], '1', NOW)
 
 function scrape(observations: readonly NodeObservation[], afterMs = 0): string {
