@@ -41,6 +41,8 @@ export interface WaitingWrites {
   readonly blockerId?: string
   /** They may not be writes. A stall then leaves writes unknown. */
   readonly isUncertain?: true
+  /** It shows only by comparison with the previous poll, so a quiet cluster's rest between the two counts. */
+  readonly isInferred?: boolean
   readonly reason?: ProgressReason
 }
 

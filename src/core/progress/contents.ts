@@ -43,7 +43,10 @@ export class ContentsWatch {
     return isLasting ? findingOf('contents', sinceMs, { detail }) : null
   }
 
-  #compare(memberId: string, own: Report & { readonly position: string }, { atMs, askAgain }: Sample): void {
+  #compare(memberId: string, own: Report & { readonly position: string }, sample: Sample): void {
+    const { atMs, restMs, askAgain } = sample
+    // The first member of a round to report a position has nobody to be compared with.
+    const isRepeated = this.#reports.get(own.position)?.get(memberId)?.counters === own.counters
     const reports = [
       ...entryOf(this.#reports, own.position, () => new Map<string, Report>())
         .set(memberId, own)
@@ -56,7 +59,7 @@ export class ContentsWatch {
     if (expected === own.counters) this.#differences.delete(memberId)
     else if (expected !== undefined)
       this.#differences.set(memberId, {
-        sinceMs: atMs,
+        sinceMs: isRepeated ? atMs - restMs : atMs,
         isFirst,
         ...this.#differences.get(memberId),
         lastMs: atMs,

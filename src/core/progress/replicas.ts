@@ -5,6 +5,7 @@ import { findingOf, PATIENCE_MS, type Sample } from './sample'
 export class StepWatch {
   readonly #kind: 'received' | 'applied' | 'delivered'
   #still: { readonly mark: string; readonly sinceMs: number } | null = null
+  #lastMark: string | undefined
   #firstAtMs: number | undefined
 
   constructor(kind: 'received' | 'applied' | 'delivered') {
@@ -12,12 +13,16 @@ export class StepWatch {
   }
 
   /** `goal` is the position of the step before it. */
-  judge(step: StepFacts | undefined, goal: bigint | undefined, { atMs, askAgain, suspect }: Sample): Finding | null {
+  judge(step: StepFacts | undefined, goal: bigint | undefined, sample: Sample): Finding | null {
+    const { atMs, restMs, askAgain, suspect } = sample
     if (step === undefined || (step.isBehind ?? goal) === undefined) return null
     const { position, activity, stillForMs = 0, reason, isBehind = position < (goal ?? position) } = step
     const mark = `${position} ${activity ?? ''}`
     this.#firstAtMs ??= atMs
-    this.#still = !isBehind ? null : this.#still?.mark === mark ? this.#still : { mark, sinceMs: atMs }
+    // The goal may be of the previous round, so that the last sample could not tell that it was behind.
+    const sinceMs = step.isBehind === undefined && mark === this.#lastMark ? atMs - restMs : atMs
+    this.#lastMark = mark
+    this.#still = !isBehind ? null : this.#still?.mark === mark ? this.#still : { mark, sinceMs }
     if (this.#still === null) return null
     const [seenMs, patienceMs] = [atMs - this.#still.sinceMs, reason?.afterMs ?? PATIENCE_MS.member]
     // Under load, one sample always finds work in flight.

@@ -30,6 +30,11 @@ export const PATIENCE_MS = {
 
 export interface Sample {
   readonly atMs: number
+  /**
+   * How much later than usual it was taken, because its cluster was quiet. A sign that takes two samples to show is
+   * dated back by this, so that a fault waits for one rest and not for two.
+   */
+  readonly restMs: number
   /** Asks a first look for another sample. */
   readonly askAgain: () => void
   /** Reports what becomes a finding if it lasts, and does not show in the observation until then. */

@@ -27,6 +27,8 @@ const WHOLE = ''
 const FORGET_AFTER_MS = 120_000
 /** The time of a cached sample varies by less than this from poll to poll. */
 const SAME_SAMPLE_MS = 250
+/** The longer rests of an overloaded console must not use up a patience. */
+const REST_MS_MAX = 1_500
 
 /** Of one member's reports on one group. */
 interface Watches {
@@ -86,22 +88,22 @@ export class ProgressTracker {
     for (const id of this.#requests.keys()) if (!ids.has(id)) this.#forget(id)
   }
 
-  /** Call it with the result of every poll, also a failed one. */
-  judge(observation: NodeObservation, facts: ProgressFacts = {}): NodeObservation {
+  /** Call it with the result of every poll, also a failed one. `restMs` is that of a `Sample`. */
+  judge(observation: NodeObservation, facts: ProgressFacts = {}, restMs = 0): NodeObservation {
     this.#undecided.delete(observation.nodeId)
     return observation.reachability === 'ok'
       ? this.#unobserved.judge(
-          this.#responding(observation, facts),
+          this.#responding(observation, facts, Math.min(restMs, REST_MS_MAX)),
           (id) => this.#groups.get(id)?.lastCommit.atMs ?? -Infinity,
         )
       : this.#unreached(observation)
   }
 
-  #responding(observation: NodeObservation, facts: ProgressFacts): NodeObservation {
+  #responding(observation: NodeObservation, facts: ProgressFacts, restMs: number): NodeObservation {
     const { nodeId, atMs, groups } = observation
     if (Object.keys(facts).length === 0 && !this.#requests.has(nodeId)) return observation
     this.#sweep(atMs)
-    const sample = { atMs, askAgain: (): void => void this.#undecided.add(nodeId), suspect: this.#onSuspicion }
+    const sample = { atMs, restMs, askAgain: (): void => void this.#undecided.add(nodeId), suspect: this.#onSuspicion }
     const data = groups.filter(holdsData)
     const ownId = facts.groups === undefined && data.length === 1 ? (data[0]?.groupId ?? WHOLE) : WHOLE
     const [requests, isWriter] = [entryOf(this.#requests, nodeId, () => new RequestsWatch()), data.some(takesWrites)]
@@ -169,7 +171,8 @@ export class ProgressTracker {
     polled: Poll,
     ageMs = facts.ageMs ?? 0,
   ): WritesVerdict & { readonly committedAtMs: number | undefined } {
-    const sample = { askAgain: polled.askAgain, suspect: polled.suspect, atMs: polled.atMs - ageMs }
+    const { askAgain, suspect, restMs } = polled
+    const sample = { askAgain, suspect, restMs, atMs: polled.atMs - ageMs }
     const group = entryOf(this.#groups, groupId, (): Group => ({
       lastCommit: { afterMs: -Infinity, atMs: -Infinity },
       contents: new ContentsWatch(),

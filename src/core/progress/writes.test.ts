@@ -6,7 +6,12 @@ test.each([
   ['go on if it forwards writes that fail', { failedWrites: { total: 99 } }, ['some-failing']],
 ])('the failures of a primary %s', (_story, facts, kinds) => {
   const watch = new WritesWatch({ afterMs: -Infinity, atMs: -Infinity })
-  const at = (second: number) => ({ atMs: 1_000 * second, askAgain: () => undefined, suspect: () => undefined })
+  const at = (second: number) => ({
+    atMs: 1_000 * second,
+    restMs: 0,
+    askAgain: () => undefined,
+    suspect: () => undefined,
+  })
   for (let total = 0; total < 60; total += 1) watch.judge({ failedWrites: { total } }, at(total), true)
   expect(watch.judge(facts, at(60), false).findings.map(({ kind }) => kind)).toEqual(kinds)
 })

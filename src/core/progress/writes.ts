@@ -57,7 +57,7 @@ export class WritesWatch {
     const canStop = isWriter && facts.commits !== undefined
     const found = [
       ...waits.map((wait) =>
-        wait.on === 'commit' ? this.#commitWait(wait, facts, atMs, isWriter) : this.#lockQueue(wait, facts, atMs),
+        wait.on === 'commit' ? this.#commitWait(wait, facts, sample, isWriter) : this.#lockQueue(wait, facts, atMs),
       ),
       this.#failing(facts, atMs, canStop, isWriter),
     ].filter((each) => each !== null)
@@ -117,9 +117,9 @@ export class WritesWatch {
     else if (atMs - (before?.atMs ?? atMs) > PATIENCE_MS.unread) this.#commits = null
   }
 
-  /** Returns since when every sample has shown this wait, apart from gaps of `gapMs`. */
-  #seenSince(key: string, atMs: number, gapMs: number): number {
-    const sinceMs = this.#waits.get(key)?.sinceMs ?? atMs
+  /** Returns since when every sample has shown this wait, apart from gaps of `gapMs`. The first did `lateMs` late. */
+  #seenSince(key: string, atMs: number, gapMs: number, lateMs = 0): number {
+    const sinceMs = this.#waits.get(key)?.sinceMs ?? atMs - lateMs
     this.#waits.set(key, { sinceMs, untilMs: atMs + gapMs })
     return sinceMs
   }
@@ -129,14 +129,15 @@ export class WritesWatch {
     return atMs - Math.max(this.#last.atMs, this.#waits.get(key)?.sinceMs ?? atMs)
   }
 
-  #commitWait(wait: WaitingWrites, { commits }: GroupFacts, atMs: number, isWriter: boolean): Finding | null {
-    const { count, oldestMs = 0, reason, isUncertain } = wait
-    const oldestSinceMs = atMs - oldestMs
+  #commitWait(wait: WaitingWrites, { commits }: GroupFacts, sample: Sample, isWriter: boolean): Finding | null {
+    const { atMs, restMs } = sample
+    const { count, oldestMs = 0, reason, isUncertain, isInferred } = wait
+    const [oldestSinceMs, lateMs] = [atMs - oldestMs, isInferred ? restMs : 0]
     // Without a count of commits, a queue that is never empty may still be moving.
     const stillSince = (key: string, gapMs: number): number =>
       commits === undefined
         ? oldestSinceMs
-        : Math.max(this.#last.atMs, Math.min(oldestSinceMs, this.#seenSince(key, atMs, gapMs)))
+        : Math.max(this.#last.atMs, Math.min(oldestSinceMs, this.#seenSince(key, atMs, gapMs, lateMs)))
     const sinceMs = stillSince('commit', RETRY_GAP_MS)
     const isEarly = reason?.afterMs !== undefined && atMs - stillSince(`rule ${reason.rule}`, 0) >= reason.afterMs
     const isLasting = atMs - sinceMs >= PATIENCE_MS.writes

@@ -174,6 +174,7 @@ export class Evaluator {
     const isEnabled = (code: string): boolean => this.health.rule(clusterId, code)?.enabled === true
     return (
       isEnabled('anomaly') ||
+      this.foreseenIssues(clusterId).length > 0 ||
       (hosts.length > 0 &&
         hostIssuesOf(clusterId, hosts, this.ports.thresholds(clusterId)).some(({ code }) => isEnabled(code)))
     )

@@ -42,6 +42,7 @@ export interface CheckerPorts extends SurveyPorts {
   derivationOf(clusterId: string): ClusterDerivation
   rulesOf(clusterId: string): Promise<EngineReadiness | undefined>
   onChange(clusterId: string, change: IncidentChange): void
+  onChecked?(clusterId: string): void
 }
 
 interface Checked extends Pick<Evidence, 'durations' | 'loss'>, Pick<Readiness, 'unchecked' | 'passed'> {
@@ -200,6 +201,7 @@ export class Checker {
       for (const change of checked.changes.record(members, rules.expected, checked.atMs))
         ports.onChange(clusterId, change)
     if (last && ports.mayStore && silent.length === 0) this.#endAcceptances(clusterId, last, checked)
+    ports.onChecked?.(clusterId)
     return table
   }
 

@@ -54,7 +54,7 @@ export class ReadinessModule implements Module {
     const { registry, live, placements, activeRecorder } = modules.clusters
     const [{ nowMs, mode }, acceptances] = [platform.options, platform.resources.of(acceptanceResource)]
     this.#modules = modules
-    this.backups = new ClusterBackups(modules)
+    this.backups = new ClusterBackups(modules, (clusterId) => this.#onNews(clusterId))
     this.sources.push(this.backups)
     this.checker = new Checker({
       nowMs,
@@ -69,6 +69,7 @@ export class ReadinessModule implements Module {
       subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),
       derivationOf: (clusterId) => live.view(clusterId).derivation,
       rulesOf: async (clusterId) => (await engines.engineOf(clusterId)?.loadReadiness?.())?.READINESS,
+      onChecked: (clusterId) => this.#onNews(clusterId),
       onChange: (clusterId, { atMs, nodeId, kind, sentence }) =>
         activeRecorder?.event({ atMs, clusterId, nodeId, kind, severity: 'info', sentence }),
     })
@@ -138,6 +139,13 @@ export class ReadinessModule implements Module {
   stop(): void {
     this.#stopTicks?.()
     this.checker.close()
+  }
+
+  /** An alert must not wait for the next record of a quiet cluster. */
+  #onNews(clusterId: string): void {
+    const { alerting, clusters } = this.#modules
+    if (this.backups.areExpected(clusterId) || alerting.health.rule(clusterId, 'not-ready')?.enabled)
+      clusters.live.reevaluate(clusterId)
   }
 
   #expire(clusterId: string): void {

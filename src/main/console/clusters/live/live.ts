@@ -379,6 +379,11 @@ export function createLive(options: LiveOptions) {
 
   return {
     wake,
+    /** For news that no poll brings: a quiet cluster is evaluated with the next batch, and may stay quiet. */
+    reevaluate: (clusterId: string): void => {
+      const entry = entries.get(clusterId)
+      if (entry?.quiet.isOn && !closed) batches.add(entry)
+    },
     /** True once each member's last response allows for a longer wait. */
     isQuiet: (clusterId: string): boolean => {
       const entry = entries.get(clusterId)

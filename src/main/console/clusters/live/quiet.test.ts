@@ -70,6 +70,13 @@ test('a read returns the last responses, and leaves the cluster quiet', () => {
   expect(live.isQuiet('c1')).toBe(true)
 })
 
+test('news that no poll brings is evaluated at once, and leaves the cluster quiet', () => {
+  const { live, updates } = quietCluster()
+  live.reevaluate('c1')
+  vi.advanceTimersByTime(40)
+  expect([updates.at(-1).derivation.atMs, live.isQuiet('c1')]).toEqual([Date.now(), true])
+})
+
 test('the last healthy round is published before a fault, with its own time', () => {
   const { live, updates, state } = quietCluster()
   const healthy = { atMs: state.polledAtMs }

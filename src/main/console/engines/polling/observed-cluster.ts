@@ -390,9 +390,17 @@ export class ObservedCluster {
     this.#options.onObservation?.(observation)
   }
 
+  /** Call it as a poll starts, since another member's response may end the quiet. */
+  #restBefore({ nodeId }: PollTarget): number {
+    const [pace, last] = [this.#options.pace?.(), this.#latest.get(nodeId)]
+    if (!pace?.restMs || last === undefined) return 0
+    return Math.max(0, Math.min(pace.restMs, this.#options.nowMs() - last.atMs - pace.intervalMs))
+  }
+
   async #poll(target: PollTarget): Promise<NodeObservation> {
     const [learnt, fromMs] = [this.#timeoutOf(target.endpoint), performance.now()]
     const { withheld, isStarved, timeoutMs = this.#underLoad(learnt.ms, isStarved?.()) } = this.#options
+    const restMs = this.#restBefore(target)
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
     const { outcome, isEvidence } = await discountingOwnLoad(
       timeoutMs,
@@ -419,7 +427,7 @@ export class ObservedCluster {
     if (this.#closed || !counts || !isEvidence) return polled
     const facts = outcome.ok ? outcome.response.progress : undefined
     this.#options.onPoll?.(polled, facts)
-    const observation = redactObservation(this.#progress.judge(polled, facts))
+    const observation = redactObservation(this.#progress.judge(polled, facts, restMs))
     this.#quick.receive(observation, () => this.#publish(observation))
     return observation
   }

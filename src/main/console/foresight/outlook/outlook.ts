@@ -89,7 +89,7 @@ export class Outlook {
     },
   }
 
-  /** The issues of the rule "runs out within `days`". Call it with each update of the cluster. */
+  /** The issues of the rule "runs out within `days`". Call it often: a call makes at most one forecast. */
   issuesOf(clusterId: string, days: number): readonly HealthIssue[] {
     const [cluster, nowMs] = [this.clusterOf(clusterId), this.ports.nowMs()]
     // A clock that was set back must not postpone the check.

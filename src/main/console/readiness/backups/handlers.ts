@@ -96,13 +96,19 @@ export class ClusterBackups {
   readonly #checks = new Map<string, Check>()
   readonly #reading = new Map<string, Promise<void>>()
   readonly #dueAtMs = new Map<string, number>()
+  /** When the newest backup becomes too old, if that lay ahead at the last evaluation. */
+  readonly #expiresAtMs = new Map<string, number>()
+  readonly #onNews: (clusterId: string) => void
 
-  constructor(modules: Needs) {
+  /** `onNews` is called when a cluster's issues or findings may have changed. */
+  constructor(modules: Needs, onNews: (clusterId: string) => void) {
     const { resources } = modules.platform
     this.#modules = modules
+    this.#onNews = onNews
     this.#sources = resources.of(backupSourceResource)
     this.#records = resources.of(recordCollection)
     this.#sources.watch(() => this.#dueAtMs.clear())
+    modules.clusters.ticks.subscribe(() => this.#reportExpired())
     modules.operations.operations.subscribe((run) => this.#noteSnapshot(run))
     resources.control(backupSourceResource, {
       put: async (spec, previous) => {
@@ -111,6 +117,7 @@ export class ClusterBackups {
         if (!(await this.#toolsOf(entry.clusterId)).includes(entry.tool)) return fail('invalid-input', WRONG_TOOL)
         if (!previous && !this.#sources.get(entry.clusterId)) this.#record(entry.clusterId, 'expected', null)
         const saved = this.#sources.put(entry, previous)
+        onNews(entry.clusterId)
         return saved.ok ? ok({ entry }) : saved
       },
     })
@@ -130,6 +137,7 @@ export class ClusterBackups {
       if (found === undefined) return NO_CLUSTER
       const event = { atMs: this.#modules.platform.options.nowMs(), detail: note ? redactMessage(note) : null }
       const saved = this.#record(found.id, report, event)
+      this.#onNews(found.id)
       return saved.ok
         ? ok({ id: found.id, name: found.name })
         : fail('internal', textOf(saved.error, 'message'), textOf(saved.error, 'hint'))
@@ -148,12 +156,18 @@ export class ClusterBackups {
     })
   }
 
+  areExpected(clusterId: string): boolean {
+    return this.#sources.get(clusterId) !== undefined
+  }
+
   /** Called at each evaluation of alerts, which also keeps the reading current. */
   issuesOf(clusterId: string): HealthIssue[] {
     const { alerting } = this.#modules
     const [source, check] = [this.#sources.get(clusterId), this.#checkOf(clusterId)]
     if (source === undefined) return []
     const { isOverdue, newest, repositories = [] } = this.current(clusterId)
+    const counted = newest ?? this.#records.get(`${clusterId} expected`)
+    if (counted && !isOverdue) this.#expiresAtMs.set(clusterId, counted.atMs + source.maxAgeMs)
     // A backup may have finished since the last read.
     const isConfirmed = check !== undefined && check.atMs > (newest?.atMs ?? 0) + source.maxAgeMs
     this.refreshIfDue(clusterId, isOverdue && !isConfirmed)
@@ -184,6 +198,16 @@ export class ClusterBackups {
   forget(clusterId: string): void {
     this.#checks.delete(clusterId)
     this.#dueAtMs.delete(clusterId)
+    this.#expiresAtMs.delete(clusterId)
+  }
+
+  #reportExpired(): void {
+    const nowMs = this.#modules.platform.options.nowMs()
+    for (const [clusterId, atMs] of this.#expiresAtMs) {
+      if (nowMs <= atMs) continue
+      this.#expiresAtMs.delete(clusterId)
+      this.#onNews(clusterId)
+    }
   }
 
   async #describe(clusterId: string): Promise<Backups> {
@@ -285,6 +309,7 @@ export class ClusterBackups {
       reading: reading && { ...withRedactedError(reading), repositories },
     })
     if (reading && !reading.error) this.#record(clusterId, 'seen', reading.newest)
+    this.#onNews(clusterId)
   }
 
   #repositoryOf({ host = '', ...source }: StoredSource): Repository {

@@ -91,7 +91,6 @@ export class EtcdMemberConnection implements MemberClient {
 
   async poll(timeoutMs: number, known: readonly KnownMember[] = []): Promise<PollResult> {
     const [previousMembers, deadlineMs] = [this.#members, Date.now() + timeoutMs]
-    const restMs = this.#access.pace?.()?.restMs
     const wasConnected = this.channel.connected
     const read = await this.read(timeoutMs, known)
     this.#members = read.ok ? read.response.members : null
@@ -119,7 +118,7 @@ export class EtcdMemberConnection implements MemberClient {
       isPeerCertificateEnding: (endsAtMs ?? Infinity) - Date.now() < PEER_CERTIFICATE_MS.endsSoon,
       ...(this.#scraper.hasFailed && { portWithoutMetrics: this.#http.port }),
     }
-    const facts = this.#progress.next(measured, performance.now(), restMs)
+    const facts = this.#progress.next(measured, performance.now())
     const isFirst = !this.#hasResponded
     const checks = this.#checkPeerCertificate(measured)
     if (!this.#progress.isSlow(performance.now()) && !hasSlowFlushes(measured))

@@ -62,7 +62,6 @@ function followersOf({ status, raft, members, health }: EtcdResponse, reason: Pr
 
 export class ProgressReader {
   #previous: EtcdResponse | null = null
-  #previousAtMs: number | undefined
   #slowUntilMs = -Infinity
   #commits = 0
   #failures = 0
@@ -73,13 +72,10 @@ export class ProgressReader {
     return nowMs < this.#slowUntilMs
   }
 
-  /** `restMs` is that of a quiet cluster. A wait takes two polls to show, and the rest between them counts. */
-  next(response: EtcdResponse, nowMs: number, restMs = 0): ProgressFacts {
+  next(response: EtcdResponse, nowMs: number): ProgressFacts {
     const [{ status, health }, previous] = [response, this.#previous]
     const { raftIndex, raftAppliedIndex: applied, header, leader, errors } = status
-    const restedMs = Math.min(restMs, nowMs - (this.#previousAtMs ?? nowMs))
     this.#previous = response
-    this.#previousAtMs = nowMs
     const count = leader === NO_LEADER ? 0 : unappliedCount(response)
     // Entries are always in flight under load. They wait only if the previous poll saw the same ones.
     const isStill = previous === null || (previous.status.raftAppliedIndex === applied && unappliedCount(previous) > 0)
@@ -117,16 +113,7 @@ export class ProgressReader {
           raises: 'near',
         },
       ],
-      waiting: waits
-        ? [
-            {
-              on: 'commit',
-              count,
-              ...(isStill && restedMs > 0 && { oldestMs: restedMs }),
-              reason: { ...reason, ...(isStill && soon) },
-            },
-          ]
-        : [],
+      waiting: waits ? [{ on: 'commit', count, isInferred: isStill, reason: { ...reason, ...(isStill && soon) } }] : [],
       ...(isOpen && health?.metrics && { failedWrites: { total: this.#failures, isCauseGone: isPassable, reason } }),
       replicas: [own, ...(leads ? followersOf(response, { rule: 'etcd.follower-stalled', ...soon }) : [])],
       ...(header.revision !== undefined &&

@@ -85,7 +85,14 @@ export class Waits {
     if (countsFailures || work.commits !== before.work.commits) this.#failedAtSeconds = -Infinity
     else if (hasFailed && begunOf(server) > begunOf(before.server)) this.#failedAtSeconds = atSeconds
     return atSeconds - this.#failedAtSeconds < RETRY_SECONDS
-      ? [{ on: 'commit', isUncertain: true, reason: { rule: `${this.#engineId}.writes-rolled-back` } }]
+      ? [
+          {
+            on: 'commit',
+            isUncertain: true,
+            isInferred: true,
+            reason: { rule: `${this.#engineId}.writes-rolled-back` },
+          },
+        ]
       : []
   }
 

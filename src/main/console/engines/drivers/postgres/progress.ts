@@ -46,7 +46,7 @@ function waitingOf(
   ]
   const waiting = [...found.filter((each) => each !== false), ...(locks ? lockWaitsOf(locks) : [])]
   if (waiting.length === 0 && !isDiskFull && haveReplacedCommits(work.rollbacks, work.commits, nowMs))
-    return [{ on: 'commit', isUncertain: true, reason: { rule: 'postgres.rollbacks' } }]
+    return [{ on: 'commit', isUncertain: true, isInferred: true, reason: { rule: 'postgres.rollbacks' } }]
   return locks === null && waiting.length === 0 ? undefined : waiting
 }
 
