@@ -26,7 +26,11 @@ const BASE = ['platform', 'clusters', 'hosts']
  * the console and the packages that it may import. The rest of the console is the top, which no module imports.
  */
 export const FLOORS = [
-  floor('platform', [], ['src/main/config', 'src/main/listening', 'src/main/text-file', 'src/trust']),
+  floor(
+    'platform',
+    [],
+    ['src/main/config', 'src/main/listening', 'src/main/programs', 'src/main/text-file', 'src/trust'],
+  ),
   floor('clusters', ['platform'], [], ['better-sqlite3']),
   floor(
     'hosts',
@@ -175,7 +179,7 @@ export const LAYERS = [
     ['electron'],
   ),
   row('src/main/installed', [], true),
-  // Starts the programs that users name.
+  // Starts the programs that users name, and tells whether a process still runs.
   row('src/main/programs', [], true),
   // The only writer of standard output and standard error.
   row('src/main/terminal', ['src/core/base'], true),

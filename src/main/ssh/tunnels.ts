@@ -10,6 +10,7 @@ import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, localize, nextBackoff, ok, t, type Failure, type Result } from '#core/base'
 import type { SshErrorCode, SshRouteFailure } from '#contract/ssh-connection'
+import { isAlive } from '../programs/process-identity'
 import type { Connection, Destination } from './connection'
 import type { SshConnectionPool } from './connection-pool'
 import { socketDirectory } from './socket-directory'
@@ -186,12 +187,7 @@ const tunnelDirectory = (): string => socketDirectory(path.join(`${FOLDER}123456
 function belongsToAnotherProcess(name: string): boolean {
   const pid = /^([1-9]\d*)-/.exec(name.slice(FOLDER.length))?.[1]
   // In a container, the killed process had the ID of this one.
-  if (pid === undefined || name.startsWith(ownPrefix())) return false
-  try {
-    return process.kill(Number(pid), 0)
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
-  }
+  return pid !== undefined && !name.startsWith(ownPrefix()) && isAlive(Number(pid))
 }
 
 function namesIn(folder: string): readonly string[] {

@@ -4,10 +4,10 @@ import { hostname, tmpdir } from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { processStartTime } from '#main/programs/process-identity'
 import { openDataDirectory } from './data-directory'
 import { openDocument } from './document'
 import { COMMAND_HOLDER } from './lock'
-import { processStartTime } from './process-identity'
 
 let directory: string
 beforeEach(() => void (directory = mkdtempSync(path.join(tmpdir(), 'quorate-data-'))))

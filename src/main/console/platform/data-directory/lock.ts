@@ -10,9 +10,16 @@ import path from 'node:path'
 import * as v from 'valibot'
 import { bySurface, t, type Failure, type Result } from '#core/base'
 import { fail, ok } from '#core/base'
+import {
+  bootId,
+  hasLivenessPipe,
+  isAlive,
+  livenessPipe,
+  machineId,
+  processStartTime,
+} from '#main/programs/process-identity'
 import { createBlockless, readBlockless, removeBlockless } from './blockless-file'
 import { errorCode, isDiskFull } from './durable-files'
-import { bootId, hasLivenessPipe, isAlive, livenessPipe, machineId, processStartTime } from './process-identity'
 import { waitUntil } from '../time/wait'
 
 const FILE = 'console.lock'

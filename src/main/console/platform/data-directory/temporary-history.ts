@@ -2,8 +2,8 @@
 import { constants, copyFileSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
+import { isAlive } from '#main/programs/process-identity'
 import { HISTORY_FILE } from './format'
-import { isAlive } from './process-identity'
 
 const PREFIX = 'quorate-history-'
 
