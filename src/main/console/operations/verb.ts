@@ -158,6 +158,7 @@ export interface Procedure<Control> {
   readonly pause?: { readonly expectedMs: number; readonly capMs?: number }
   readonly loss?: Translations
   readonly undo: Translations
+  /** Shown as they are: redact what they quote from a member or a host. */
   readonly warnings?: readonly Translations[]
   /** See `Plan.isPersistent`. */
   readonly isPersistent?: true

@@ -5,7 +5,7 @@ import type { Rejoin, Repair } from '#console/operations/repair/hook'
 import { directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { amountOf, provenCondition } from '#console/operations/repair/steps'
-import { asTranslations, errorText, joined, remedy, t, TextError } from '#core/base'
+import { asTranslations, errorText, joined, mapText, redactMessage, remedy, t, TextError } from '#core/base'
 import { OperationError, type Condition, type Step } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { targetOf, type Identity } from '../../postgres/operations/repair/directory'
@@ -118,7 +118,18 @@ export function planRescue(repair: Repair, rescue: Rescue, isLossStated = false)
   if (!mayHaveLostWrites(repair)) return nothing
   const risk = t`Patroni may erase writes that only ${name} has.`
   if (rescue === null) return { ...nothing, warnings: [joined(t`Another member may be promoted.`, risk)] }
-  if (isLossStated) return { ...nothing, warnings: [joined(risk, rescue.message, rescue.advice)] }
+  // The planner leaves warnings as they are, since they hold commands to run.
+  if (isLossStated)
+    return {
+      ...nothing,
+      warnings: [
+        joined(
+          risk,
+          mapText(rescue.message, (each) => redactMessage(each)),
+          rescue.advice,
+        ),
+      ],
+    }
   const waiver = t`Or copy its pg_wal yourself, and confirm that with ${remedy.flag('--waive', SAVED)}.`
   const check = (): never => {
     throw new OperationError({ message: joined(risk, rescue.message), advice: joined(rescue.advice, waiver) })
