@@ -12,7 +12,9 @@ import { clientOver, type ConsoleClient } from '#wire/client'
 import { formatInEnglish } from '#console/engines/messages'
 import type { Entry } from '#console/recordings/format/entries'
 import { readRecording, writeRecording } from '#console/recordings/format/file'
+import { Library } from '#console/recordings/library'
 import { eventsOf, startConsole, value } from './support/console'
+import { temporaryFolder } from './support/folders'
 import { sampleInput } from './support/sample-input'
 
 const FILE = readFileSync(path.join(import.meta.dirname, 'data/version-1.qrec'))
@@ -120,4 +122,15 @@ test('a file that is damaged, newer or too large is refused with the reason', as
   for (const [file, reason] of cases)
     expect(await open(client, file)).toMatchObject({ error: { message: expect.stringMatching(reason) } })
   expect(value(await client.call('recordings.list', {}))).toEqual([])
+})
+
+test('open recordings share one budget of memory', async () => {
+  const bytes = value(await readRecording(FILE, () => undefined))
+  const library = new Library(temporaryFolder(), { log: console, nowMs: Date.now }, bytes)
+  const openAnother = () => library.open(FILE, { name: 'b', shipped: 'failover' })
+  const { id } = value(await library.open(FILE, { name: 'a' }))
+  expect(codeOf(await openAnother())).toBe('too-large')
+  value(library.close(id))
+  expect(codeOf(await openAnother())).toBe('ok')
+  library.unloadAll()
 })

@@ -19,6 +19,10 @@ const TOO_MANY = fail('too-many', t`At most ${RECORDING_LIMITS.openMax} recordin
 const DESCRIPTION_CHARACTERS_MAX = 200_000
 const TOO_WIDE = fail('too-large', t`This recording has too many clusters or members.`)
 
+/** Of all loaded recordings: twice what one may have. They share their memory with the polls. */
+const LOADED_BYTES_MAX = 512 * 1024 * 1024
+const NO_ROOM = fail('too-large', t`The open recordings leave no memory for this one.`, t`Close one first.`)
+
 type Options = Pick<ConsoleOptions, 'nativeBinding' | 'log' | 'nowMs'>
 type Loading = Promise<Result<Replay, LoadCode>>
 
@@ -49,8 +53,10 @@ export class Library {
   readonly #options: Options
   readonly #open: Map<string, OpenRecording>
   readonly #replays = new Map<string, Loading>()
+  #freeBytes: number
 
-  constructor(folder: string, options: Options) {
+  constructor(folder: string, options: Options, bytesMax = LOADED_BYTES_MAX) {
+    this.#freeBytes = bytesMax
     this.#folder = folder
     this.#options = options
     this.#open = new Map(descriptionsIn(folder).map((each) => [each.id, each]))
@@ -108,7 +114,8 @@ export class Library {
   #load(id: string, read: () => Promise<Result<Buffer, LoadCode>>): Loading {
     const start = async (): Loading => {
       const [file, { openReplay }] = await Promise.all([read(), import('./replay')])
-      const replay = file.ok ? await openReplay(id, file.value, this.#options) : file
+      const opened = file.ok ? await openReplay(id, file.value, this.#options) : file
+      const replay = opened.ok ? this.#admit(opened.value) : opened
       if (!replay.ok) this.#replays.delete(id)
       return replay
     }
@@ -117,10 +124,22 @@ export class Library {
     return loading
   }
 
+  #admit(replay: Replay): Result<Replay, LoadCode> {
+    this.#freeBytes -= replay.bytes
+    if (this.#freeBytes >= 0) return ok(replay)
+    this.#release(replay)
+    return NO_ROOM
+  }
+
+  #release(replay: Replay): void {
+    this.#freeBytes += replay.bytes
+    replay.close()
+  }
+
   #unload(id: string): void {
     // Whoever began the loading has been told of its failure.
     void this.#replays.get(id)?.then(
-      (replay) => replay.ok && replay.value.close(),
+      (replay) => replay.ok && this.#release(replay.value),
       () => undefined,
     )
     this.#replays.delete(id)

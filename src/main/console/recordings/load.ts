@@ -27,6 +27,8 @@ export interface LoadedRecording {
   readonly revisions: ReadonlyMap<string, readonly EntryValues['incident'][]>
   readonly evidence: ReadonlyMap<string, Evidence>
   readonly runs: readonly Run[]
+  /** Of its entries, with their patches applied. */
+  readonly bytes: number
 }
 
 const LIMITS = {
@@ -164,7 +166,7 @@ async function fill(history: History, file: Buffer): Promise<Result<LoadedRecord
   const revisions = Map.groupBy(loader.revisions, ({ incident }) => incident.id)
   const incident = revisions.get(contents?.incidentId ?? '')?.at(-1)?.incident
   return incident && contents?.clusters.some(({ id }) => id === incident.clusterId)
-    ? ok({ contents, history, incident, revisions, evidence, runs })
+    ? ok({ contents, history, incident, revisions, evidence, runs, bytes: read.value })
     : damaged(t`Its incident is missing.`)
 }
 

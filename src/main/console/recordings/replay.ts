@@ -20,7 +20,7 @@ import { hullOf, inStores } from './history-entries'
 import { loadRecording, type LoadCode, type LoadedRecording, type LoadOptions } from './load'
 import { evidenceHandlers } from './saved-evidence'
 
-export interface Replay {
+export interface Replay extends Pick<LoadedRecording, 'bytes'> {
   readonly description: Omit<OpenRecording, 'name' | 'shipped' | 'openedAtMs'>
   /** They take and return the ids of the file. */
   readonly handlers: Partial<Handlers<ConsoleContract>>
@@ -125,6 +125,7 @@ function replayOf(id: string, loaded: LoadedRecording): Replay {
         const cards = all.map((each) => mapIds(each.incident, qualify))
         return all.map(({ atMs }, at): TimedPatch => [atMs, diff(cards[at - 1], cards[at]) ?? {}])
       }),
+    bytes: loaded.bytes,
     close: () => history.close(),
   }
 }

@@ -66,6 +66,10 @@ class Budget {
   #bytes = 0
   #sliceEndMs = 0
 
+  get bytes(): number {
+    return this.#bytes
+  }
+
   async admits(value: unknown): Promise<boolean> {
     if (performance.now() > this.#sliceEndMs) {
       await nextTurn()
@@ -139,8 +143,11 @@ function checkHeader(line: Buffer | undefined): Read<null> {
 
 const isKnown = (kind: string): kind is EntryKind => Object.hasOwn(ENTRY_SCHEMAS, kind)
 
-/** Passes each entry to `take`, which may throw to refuse it. Skips the kinds that a later release has added. */
-export async function readRecording(file: Buffer, take: (entry: Entry) => void): Promise<Read<null>> {
+/**
+ * Passes each entry to `take`, which may throw to refuse it. Skips the kinds that a later release has added. Returns
+ * the estimated bytes of all entries.
+ */
+export async function readRecording(file: Buffer, take: (entry: Entry) => void): Promise<Read<number>> {
   const unpacked = await unpack(file)
   if (!unpacked.ok) return unpacked
   const lines = linesOf(unpacked.value)
@@ -160,7 +167,7 @@ export async function readRecording(file: Buffer, take: (entry: Entry) => void):
       last.set(kind, value)
       take([kind, value] as Entry)
     }
-    return ok(null)
+    return ok(budget.bytes)
   } catch (error) {
     return damaged(error instanceof TextError ? error.text : t`Line ${lineNumber} is malformed.`)
   }
