@@ -134,6 +134,8 @@ export interface EngineTerms {
   readonly database?: string
   /** What the overview sums over the members. Default: their requests. */
   readonly traffic?: { readonly metric?: EngineMetricName; readonly unit: Translations; readonly excludesPolls?: true }
+  /** A rate that only writes raise, where `traffic` also counts reads. An incident's page charts it. */
+  readonly writeMetric?: EngineMetricName
   /** The charts below the topology: traffic, lag, connections and space. Default: the first of `metrics`. */
   readonly keyMetrics?: readonly (EngineMetricName | MemberMetricName | 'storage-bytes')[]
 }

@@ -51,6 +51,7 @@ export const SPEC: EngineSpec = {
     roles: { primary: t`Primary`, replica: t`Replica | Replicas` },
     position: t`GTID`,
     traffic: { metric: 'mariadb.queries', unit: t`queries/s` },
+    writeMetric: 'mariadb.rows-changed',
     keyMetrics: ['mariadb.queries', 'mariadb.replica-lag', 'mariadb.connections'],
   },
   metrics: metricsIn(MARIADB_TERMS),

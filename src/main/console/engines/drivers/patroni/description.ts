@@ -51,6 +51,7 @@ export const PATRONI: EngineSpec = {
   terms: {
     ...POSTGRES.terms,
     database: POSTGRES.name,
+    writeMetric: 'patroni.wal-rate',
     keyMetrics: ['postgres.transactions', 'patroni.replay-backlog', 'postgres.connections', 'storage-bytes'],
   },
   metrics: [

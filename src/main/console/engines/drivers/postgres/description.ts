@@ -31,6 +31,7 @@ export const POSTGRES: EngineSpec = {
     position: t`LSN`,
     stages: { persisted: t`Flushed`, applied: t`Replayed` },
     traffic: { metric: 'postgres.transactions', unit: t`tx/s` },
+    writeMetric: 'postgres.wal-rate',
     keyMetrics: ['postgres.transactions', 'postgres.replay-backlog', 'postgres.connections', 'storage-bytes'],
   },
   metrics: METRICS,

@@ -28,6 +28,7 @@ export const REDIS: EngineSpec = {
     roles: { replica: t.context('redis')`Replica | Replicas`, watcher: t`Sentinel | Sentinels` },
     position: t`Offset`,
     traffic: { unit: t`ops/s` },
+    writeMetric: 'redis.replication-rate',
     keyMetrics: ['requests-per-second', 'redis.replication-rate', 'redis.maxclients-used', 'redis.used-memory'],
   },
   metrics: METRICS,

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Traffic and lag from before an incident until after it. What was not recorded takes no space. */
+/** Writes, traffic and lag from before an incident until after it. What was not recorded takes no space. */
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Incident } from '#contract/incidents'
@@ -33,6 +33,7 @@ const around = useStable(() => {
 const declared = useEngineRows(props.clusterId, () => 'p99')
 // Lag is read in every unit, since no follower may be left to tell which one the engine uses.
 const rows = computed(() => [
+  ...(declared.value ?? []).filter(({ metric }) => metric === own.value.writeMetric),
   ...leadingRows(declared.value ?? recentRows('p99'), own.value).slice(0, 1),
   ...LAG_FIELDS.map(lagRow),
 ])
@@ -42,9 +43,7 @@ const { range, charted, highlighted, chartsOf } = useMemberMetrics(props.cluster
 const { marks } = useMarks(props.clusterId, range)
 const charts = computed(() => {
   const recorded = chartsOf(null).filter(({ isEmpty }) => !isEmpty)
-  return [recorded.find(({ row }) => !row.lag), recorded.find(({ row }) => row.lag)].filter(
-    (chart) => chart !== undefined,
-  )
+  return [...recorded.filter(({ row }) => !row.lag), ...recorded.filter(({ row }) => row.lag).slice(0, 1)]
 })
 </script>
 
@@ -58,6 +57,7 @@ const charts = computed(() => {
           :label="titleOf(row)"
           :series="lines"
           :ceiling-at-least="ceiling"
+          :cuts-peaks="row.metric === own.writeMetric"
           :unit="unitOf(row)"
           :format-value="(value: number) => textOf(row, value)"
           no-legend
