@@ -55,6 +55,7 @@ export default {
     open: 'Open the incident',
     standing: { critical: 'Critical', warning: 'Warning', info: 'Note', silenced: 'Silenced', over: 'Resolved' },
     current: 'Open incidents',
+    ended: 'Resolved, not acknowledged',
     unseen: 'not acknowledged',
     acknowledgedBy: 'Acknowledged by {name}',
     times: '{n} times',

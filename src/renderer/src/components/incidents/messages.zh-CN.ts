@@ -58,6 +58,7 @@ export default {
     open: '查看事故',
     standing: { critical: '严重', warning: '警告', info: '提示', silenced: '已静默', over: '已恢复' },
     current: '未结束的事故',
+    ended: '已恢复，尚未确认',
     unseen: '未确认',
     acknowledgedBy: '{name} 已确认',
     times: '共 {n} 次',

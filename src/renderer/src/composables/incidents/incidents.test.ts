@@ -12,7 +12,7 @@ import { useTime } from '../time/time'
 import { useIncidents } from './incidents'
 import { lanesOf, visibleAtMs } from './model'
 import { incidentReportOf } from './report'
-import { incidentRowsOf } from './rows'
+import { incidentRowsOf, sectionsOf } from './rows'
 
 const part = (atMs: number, kind: IncidentPart['kind'], key: string): IncidentPart => ({
   atMs,
@@ -48,6 +48,11 @@ describe('incidents at a moment', () => {
     incident({ id: 'late', sinceMs: 9_000 }),
     incident({ id: 'worst', need: 'needs-you', untilMs: 5_000 }),
   ]
+
+  it('are not listed as open once only their acknowledgement is left', () => {
+    const rows = night.toReversed().map((each) => ({ incident: each, alerts: [], state: 'unacknowledged' as const }))
+    expect(sectionsOf(rows, null).map(([name, own]) => `${name} ${own.length}`)).toEqual(['current 2', 'ended 1'])
+  })
 
   it('are those of that moment, the worst first and the silenced last', () => {
     expect(listed(night, 2_000)).toEqual(['worst open', 'quiet silenced'])

@@ -82,3 +82,14 @@ export function incidentRowsOf(
 
 export const statusOf = ({ incident, state }: Pick<IncidentRow, 'incident' | 'state'>): IncidentStatus =>
   state === 'resolved' ? 'over' : state === 'silenced' ? state : incident.judgement.severity
+
+/** In the order of the page. `ended` awaits only its acknowledgement. */
+const SECTIONS = ['current', 'ended', 'earlier'] as const
+type Section = (typeof SECTIONS)[number]
+
+/** Leaves out the empty ones. */
+export function sectionsOf(rows: readonly IncidentRow[], viewMs: number | null): [Section, IncidentRow[]][] {
+  const sectionOf = ({ incident, state }: IncidentRow): Section =>
+    state === 'resolved' ? 'earlier' : isOpenAt(incident, viewMs) ? 'current' : 'ended'
+  return [...Map.groupBy(rows, sectionOf)].sort(([one], [other]) => SECTIONS.indexOf(one) - SECTIONS.indexOf(other))
+}

@@ -12,9 +12,10 @@ import {
   useFailureFormatter,
   useIncidents,
   useMessageFormatter,
+  useTime,
   useToasts,
 } from '../../composables'
-import { INCIDENT_STATES, SEVERITIES } from '../../composables/incidents/rows'
+import { INCIDENT_STATES, sectionsOf, SEVERITIES } from '../../composables/incidents/rows'
 import { useIncidentRows } from '../../composables/incidents/useIncidentRows'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { usePlayer } from '../../composables/recordings/player'
@@ -30,7 +31,7 @@ const { t } = useI18n()
 const [incidents, clusters, toasts] = [useIncidents(), useClusters(), useToasts()]
 const [incidentText, formatMessage, describe] = [useIncidentText(), useMessageFormatter(), useFailureFormatter()]
 const { rows, isRead, failure } = useIncidentRows(props.clusterId)
-const [access, player] = [useAccess(), usePlayer()]
+const [access, player, time] = [useAccess(), usePlayer(), useTime()]
 const [rowsMax, isReporting] = [ref(PAGE_ROWS), ref(false)]
 
 const filter = reactive({ text: '', state: '', severity: '', clusterId: props.clusterId ?? '' })
@@ -70,9 +71,7 @@ const matching = computed(() =>
       (filter.text === '' || hasWords(filter.text, textsOf(incident))),
   ),
 )
-const sections = computed(() =>
-  Map.groupBy(matching.value.slice(0, rowsMax.value), ({ state }) => (state === 'resolved' ? 'earlier' : 'current')),
-)
+const sections = computed(() => sectionsOf(matching.value.slice(0, rowsMax.value), time.viewMs))
 </script>
 
 <template>

@@ -4,6 +4,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { awaitsAcknowledgement } from '#contract/health'
 import IncidentList from '../../components/incidents/IncidentList.vue'
+import { useTime } from '../../composables'
+import { isOpenAt } from '../../composables/incidents/model'
 import { useIncidentRows } from '../../composables/incidents/useIncidentRows'
 import { Panel } from '../../ui'
 
@@ -11,9 +13,10 @@ import { Panel } from '../../ui'
 const LISTED_MAX = 4
 const { t } = useI18n()
 const { rows } = useIncidentRows()
-const open = computed(() => rows.value.filter(({ state }) => state !== 'resolved'))
+const time = useTime()
+const openCount = computed(() => rows.value.filter(({ incident }) => isOpenAt(incident, time.viewMs)).length)
 const waiting = computed(() =>
-  open.value.filter(
+  rows.value.filter(
     ({ state, alerts }, at) => state === 'unacknowledged' && (at < LISTED_MAX || alerts.some(awaitsAcknowledgement)),
   ),
 )
@@ -21,7 +24,11 @@ const waiting = computed(() =>
 
 <template>
   <Panel v-if="waiting.length > 0" class="waiting" :heading="t('overview.unacknowledged')" flush>
-    <template #tools><RouterLink to="/incidents">{{ t('overview.open', open.length) }}</RouterLink></template>
+    <template #tools
+      ><RouterLink to="/incidents">{{
+        openCount > 0 ? t('overview.open', openCount) : t('incidents.all')
+      }}</RouterLink></template
+    >
     <IncidentList class="list" :rows="waiting" />
   </Panel>
 </template>
