@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync, mkdirSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync, mkdirSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { build } from 'rolldown'
@@ -76,7 +76,9 @@ export default async function setup(project: TestProject): Promise<() => void> {
     path.join(rendererDirectory, 'index.html'),
     '<!doctype html><html><head><title>Quorate</title></head><body></body></html>',
   )
-  writeFileSync(path.join(directory, 'package.json'), '{"type":"module","version":"0.0.0-test"}')
+  // The shipped recordings are made with this build, and name its release.
+  const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'))
+  writeFileSync(path.join(directory, 'package.json'), JSON.stringify({ type: 'module', version }))
   symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'), 'junction')
   const entry = (name: string): string => path.join(main, `${name}.js`)
   project.provide('built', {

@@ -18,8 +18,6 @@ const BYTES_MAX = 1_000_000 / SHIPPED_RECORDINGS.length
 const OF_THIS_MACHINE = /\/(tmp|root|run\/(data|home|services))\/|quorate-(bed|bundle|engines)/
 /** The writer learns of a recovery only at its next attempt. */
 const WRITER_DELAY_MS = PACE.retryMs + 2 * PACE.writeMs
-/** The error of a duration without bounds: one poll at each end. */
-const POLLS_MS = 2_000
 
 const folderOf = (name: string): string => path.join(cacheDirectory(), 'recordings', name)
 
@@ -43,11 +41,8 @@ describe.runIf(canBoot())('recordings', () => {
 
     const writer: WriteReport = JSON.parse(readFileSync(path.join(folderOf(name), 'writer.json'), 'utf8'))
     const content = readFileSync(file)
-    const { title, loss, writes, dependents } = (await quorate(temporaryFolder(), 'open', file)).incident
-    // With a dependent, the bounds are its store's, to which the writer does not write.
-    const stoppedMs: number | undefined = dependents[0]?.leaderlessMs
-    const downtime =
-      stoppedMs === undefined ? writes.downtime : { atLeastMs: stoppedMs - POLLS_MS, atMostMs: stoppedMs + POLLS_MS }
+    const { title, loss, writes } = (await quorate(temporaryFolder(), 'open', file)).incident
+    const { downtime } = writes
     console.log(title, downtime, writer, `${content.length} bytes`)
     expect(loss?.count ?? 0).toBeGreaterThanOrEqual(writer.lost)
     // Each client may have had a commit in flight, which was never acknowledged.
