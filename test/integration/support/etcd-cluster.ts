@@ -236,7 +236,11 @@ export class EtcdTestCluster {
         this.ctl(['member', 'add', name, '--learner', `--peer-urls=http://127.0.0.1:${String(member.peerPort)}`])
           .status === 0,
     )
-    this.spawn(member, 'existing')
+    // It exits with "member count is unequal" if the peer that it asks has not applied the change yet.
+    await until('the learner to join', READY_TIMEOUT_MS, () => {
+      if (this.pidOf(name) === null) this.spawn(member, 'existing')
+      return fs.existsSync(this.walOf(name))
+    })
     return member
   }
 
