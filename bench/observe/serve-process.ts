@@ -61,7 +61,7 @@ async function bundleForProfile({ root }: Build): Promise<string> {
     external: (id) => !/^[.#/]/.test(id),
     output: { dir: path.join(folder, 'out/main'), sourcemap: true },
   })
-  for (const name of ['package.json', 'node_modules', 'out/renderer'])
+  for (const name of ['package.json', 'node_modules', 'out/renderer', 'out/main/agent.js'])
     symlinkSync(path.join(root, name), path.join(folder, name))
   return path.join(folder, 'out/main/cli.js')
 }
