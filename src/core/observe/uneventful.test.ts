@@ -5,6 +5,7 @@ import { derive } from './derive'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { Thresholds } from './types'
 import { hasLaggingFollower, isUneventful } from './uneventful'
+import { asUntimed } from './untimed'
 
 const USUAL: Thresholds = {
   ...DEFAULT_THRESHOLDS,
@@ -103,3 +104,9 @@ test('only these fields may differ, so a new one is an event', () => {
 
 test('a position that falls is an event', () =>
   expect(isUneventful(responding('n1'), responding('n1', { last: 99 }), USUAL)).toBe(false))
+
+test('a delay of the console is no event of a healthy member', () => {
+  const timed = responding('n1')
+  expect(isUneventful(timed, asUntimed(timed), USUAL)).toBe(true)
+  expect(isUneventful(asUntimed(timed), timed, USUAL)).toBe(true)
+})

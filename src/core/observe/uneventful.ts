@@ -38,6 +38,8 @@ const MEASUREMENTS = {
   atMs: gauge,
   graceMs: gauge,
   rttMs: gauge,
+  // It changes for all clusters at once, and waking them would deepen the overload that set it.
+  isUntimed: ignored,
   latencyLimitMs: gauge,
   canary: { atMs: gauge, latencyMs: gauge },
   progress: { committedAtMs: gauge, limits: { usage: { used: gauge } } },
@@ -74,7 +76,9 @@ function isTolerated(before: unknown, after: unknown, tolerance: Tolerance | und
     return before.length === after.length && before.every((each, at) => isTolerated(each, after[at], tolerance))
   if (!hasFields(before) || !hasFields(after)) return false
   const ofAll = tolerance?.['*']
-  for (const field in after) if (!isTolerated(before[field], after[field], ofAll ?? tolerance?.[field])) return false
+  for (const field in after)
+    if (before[field] !== after[field] && !isTolerated(before[field], after[field], ofAll ?? tolerance?.[field]))
+      return false
   for (const field in before)
     if (!(field in after) && !isTolerated(before[field], undefined, ofAll ?? tolerance?.[field])) return false
   return true

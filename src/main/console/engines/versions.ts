@@ -3,8 +3,10 @@ import { t, type Translations } from '#core/base'
 import type { ClusterSnapshot } from '../operations/verb'
 import type { EngineSpec } from './engine'
 
-export const isVersionAtLeast = (version: string, minimum: string): boolean =>
-  version.localeCompare(minimum, 'en', { numeric: true }) >= 0
+/** Shared, since `localeCompare` would build one for each poll. */
+const BY_VERSION = new Intl.Collator('en', { numeric: true })
+
+export const isVersionAtLeast = (version: string, minimum: string): boolean => BY_VERSION.compare(version, minimum) >= 0
 
 /** Returns a plan's warning if a member runs a later release series than any tested. Patch releases do not count. */
 export function untestedVersionWarnings(

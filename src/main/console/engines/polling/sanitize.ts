@@ -20,6 +20,8 @@ export const isDialable = memoized(
     endpoint.length <= NAME_CHARACTERS_MAX && v.is(endpointSchema, endpoint) && !/\p{C}|\s|:0+$/u.test(endpoint),
 )
 
+const isNodeId = memoized((id): boolean => v.is(nodeId, id))
+
 const sanitizeMember = ({ id, name, addresses, voter, notes }: KnownMember): KnownMember => ({
   id,
   voter,
@@ -39,14 +41,14 @@ function sanitizeReport(report: MemberResponse['report']): MemberResponse['repor
 export function sanitizePollResult(endpoint: string, engine: EngineDescription, outcome: PollResult): PollResult {
   if (!outcome.ok) return outcome
   const { clusterId, memberId, members } = outcome.response
-  if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !v.is(nodeId, memberId)))
+  if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !isNodeId(memberId)))
     return { ok: false, connectionError: badResponseError(endpoint, engine, t`its id is empty or too long`) }
   return {
     ok: true,
     response: {
       ...outcome.response,
       report: sanitizeReport(outcome.response.report),
-      members: members?.filter(({ id }) => v.is(nodeId, id)).map(sanitizeMember) ?? null,
+      members: members?.filter(({ id }) => isNodeId(id)).map(sanitizeMember) ?? null,
     },
   }
 }

@@ -21,8 +21,9 @@ import {
   buildObservation,
   locationFromTags,
 } from '../../polling/observation-builders'
+import { isVersionAtLeast } from '../../versions'
 import { metricsOf } from './metrics'
-import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus } from './responses'
+import { lockHolderOf, acceptsWrites, type MemberStatus } from './responses'
 import {
   failoverTagBlocker,
   failoverModeOf,
@@ -96,7 +97,7 @@ function peersOf({ own }: ApiPollResult, members: readonly KnownMember[]): PeerO
 function mayFollowUnlisted(result: ApiPollResult): boolean {
   const { own, known } = result
   const members = currentCluster(result)?.members ?? []
-  const mayStream = own.replication_state === 'streaming' || !isVersionAtLeast(own, '3.0.4')
+  const mayStream = own.replication_state === 'streaming' || !isVersionAtLeast(own.patroni.version, '3.0.4')
   return (
     own.pause &&
     own.cluster_unlocked &&
@@ -234,7 +235,9 @@ function readingsOf(result: ApiPollResult, group: GroupObservation): Reading[] {
       detail: `(${formatBytes(Number(lag))} > ${formatBytes(settings?.maximum_lag_on_failover ?? 0)})`,
     },
     isDivergedCandidate(result) && { rule: 'patroni.diverged-candidate', detail: String(own.timeline) },
-    isVersionAtLeast(own, '3.0.4') && own.replication_state !== 'streaming' && sourceLostReading(result),
+    isVersionAtLeast(own.patroni.version, '3.0.4') &&
+      own.replication_state !== 'streaming' &&
+      sourceLostReading(result),
     own.watchdog_failed && { rule: 'patroni.watchdog' },
     own.pause && { rule: 'patroni.paused', about: null },
     switchover !== null && { rule: 'patroni.switchover', about: null, detail: switchover },

@@ -3,7 +3,8 @@
  * Pure.
  */
 import type { GroupObservation, Ineligibility } from '#core/observation'
-import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus, type Tags } from './responses'
+import { isVersionAtLeast } from '../../versions'
+import { lockHolderOf, acceptsWrites, type MemberStatus, type Tags } from './responses'
 import { memberIdOf, dcsUnreachableForMs, type ApiPollResult } from './poll-result'
 
 type PromotionBlocker = Omit<Ineligibility, 'memberId'>
@@ -15,13 +16,13 @@ export function failoverTagBlocker(
   { nofailover, failover_priority: priority }: Tags,
 ): PromotionBlocker | null {
   if (typeof nofailover === 'boolean') return nofailover ? { reason: 'tag', setting: 'nofailover' } : null
-  return priority <= 0 && isVersionAtLeast(own, '3.2')
+  return priority <= 0 && isVersionAtLeast(own.patroni.version, '3.2')
     ? { reason: 'priority', setting: `failover_priority ${priority}` }
     : null
 }
 
 export const isNeverSynchronous = (own: MemberStatus, { nosync, sync_priority: priority }: Tags): boolean =>
-  nosync ?? (priority <= 0 && isVersionAtLeast(own, '4.1'))
+  nosync ?? (priority <= 0 && isVersionAtLeast(own.patroni.version, '4.1'))
 
 export const isTooFarBehind = ({ own, lag, settings }: ApiPollResult): boolean =>
   lag !== undefined &&

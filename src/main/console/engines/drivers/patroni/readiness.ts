@@ -20,6 +20,7 @@ import {
 import { fileOf, isAltered, RELOAD } from '../postgres/readiness/assign'
 import { EXPECTED, MISSING_SLOT, RULES, serverChecks, STANDBY_LIMITS } from '../postgres/readiness/checks'
 import { readServer } from '../postgres/readiness/read'
+import { isVersionAtLeast } from '../../versions'
 import type { PatroniControl } from './operations/control'
 
 const page = (name: string): string => `https://patroni.readthedocs.io/en/latest/${name}.html`
@@ -241,7 +242,7 @@ export const READINESS: EngineReadiness<PatroniControl> = {
       sheet.setAll('patroni', { ...DEFAULTS, primary_start_timeout: config['master_start_timeout'] ?? 300 })
       sheet.setAll('patroni', config)
       sheet.prefixes.push('patroni.')
-      const ttlMin = patroni.version.localeCompare('3.2', 'en', { numeric: true }) >= 0 ? 20 : 0
+      const ttlMin = isVersionAtLeast(patroni.version, '3.2') ? 20 : 0
       sheet.note('ttl', Math.max(ttlMin, Number(sheet.setting('patroni.ttl')?.value)))
     })
     const grant = "CREATE ROLE quorate LOGIN PASSWORD '<PASSWORD>' IN ROLE pg_monitor; -- attach with --db-user quorate"

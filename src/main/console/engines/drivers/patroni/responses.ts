@@ -204,9 +204,6 @@ export function walEndOf({ xlog }: MemberStatus): bigint | null {
   return xlog?.location ?? (received !== null && received > (replayed ?? 0n) ? received : replayed)
 }
 
-export const isVersionAtLeast = ({ patroni }: MemberStatus, version: string): boolean =>
-  patroni.version.localeCompare(version, 'en', { numeric: true }) >= 0
-
 /** The role name of the lock holder differs between versions, and in a standby cluster. */
 export const lockHolderOf = ({ members }: Cluster): ClusterMember | undefined =>
   members.find(({ role }) => ['leader', 'master', 'primary', 'standby_leader'].includes(role))
