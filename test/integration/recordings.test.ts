@@ -126,7 +126,7 @@ test('a file that is damaged, newer or too large is refused with the reason', as
 
 test('open recordings share one budget of memory', async () => {
   const bytes = value(await readRecording(FILE, () => undefined))
-  const library = new Library(temporaryFolder(), { log: console, nowMs: Date.now }, bytes)
+  const library = new Library(temporaryFolder(), { nativeBinding: null, log: console, nowMs: Date.now }, bytes)
   const openAnother = () => library.open(FILE, { name: 'b', shipped: 'failover' })
   const { id } = value(await library.open(FILE, { name: 'a' }))
   expect(codeOf(await openAnother())).toBe('too-large')
