@@ -54,20 +54,25 @@ function summaryOf([firstRun, ...runs]) {
   }
 }
 
+/** Attaches a cluster through a console that runs only for that. */
+async function attach({ root }, address, data) {
+  const quorate = (...args) =>
+    spawn(process.execPath, ['out/main/cli.js', ...args, ...data], { cwd: root, stdio: ['ignore', 'pipe', 2] })
+  const server = quorate('serve', '--no-sandbox-cluster')
+  const ended = once(server, 'exit')
+  await Promise.race([once(server.stdout, 'data'), ended])
+  const [code] = await once(quorate('cluster', 'attach', address, 'orders'), 'exit')
+  server.kill()
+  await ended
+  if (code !== 0) throw new Error(`${address} was not attached.`)
+}
+
 async function compareRow(row, { folder, commands, env, runs }) {
   const etcd = row === 'attached' ? await startEtcd() : null
   const dataOf = ({ name }) => ['--data', path.join(folder, `${name}-${row}`)]
   const switches = ['--report-start', ...(isRoot() ? ['--no-sandbox'] : []), ...(etcd ? ['--no-sandbox-cluster'] : [])]
   try {
-    if (etcd) {
-      const attach = ['out/main/cli.js', 'cluster', 'attach', `etcd://${etcd.endpoints.join()}`, 'orders']
-      await inTurn((build) =>
-        once(
-          spawn(process.execPath, [...attach, ...dataOf(build)], { cwd: build.root, stdio: ['ignore', 'ignore', 2] }),
-          'exit',
-        ),
-      )
-    }
+    if (etcd) await inTurn((build) => attach(build, `etcd://${etcd.endpoints.join()}`, dataOf(build)))
     const rounds = []
     for (let run = 0; run <= runs; run++) {
       const start = (build) =>

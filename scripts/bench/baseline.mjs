@@ -37,6 +37,8 @@ export function buildBaseline(revision) {
   const commit = String(parsed.stdout).trim()
   const directory = path.join(cacheDirectory(), 'baselines', commit)
   checkOut(commit, directory)
+  // Clones with different lockfiles would otherwise build it in turn, under each other's benchmarks.
+  if (existsSync(path.join(directory, 'out', 'stamp'))) return directory
   if (spawnSync(process.execPath, ['scripts/build.mjs'], { cwd: directory, stdio: ['ignore', 2, 2] }).status !== 0)
     throw new SetupFailure(`${revision} does not build with today's dependencies.`, 'choose a later commit.')
   return directory
