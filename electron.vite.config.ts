@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import path from 'node:path'
 import vue from '@vitejs/plugin-vue'
 import { defineConfig } from 'electron-vite'
-import { build } from 'vite'
+import { build, parseSync, Visitor } from 'vite'
 import type { Plugin } from 'vite'
 
 // Syntax both for the oldest engine the tests run on (Electron 33: Chromium 130, Node 20.18) and for the newest.
@@ -50,6 +50,7 @@ function bundleSingleFiles(): Plugin {
           configFile: false,
           logLevel: 'warn',
           publicDir: false,
+          plugins: [asciiTemplates],
           ssr: { noExternal: true },
           build: {
             ssr: true,
@@ -131,8 +132,30 @@ const withoutAddons: Plugin = {
   load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
 }
 
+/** `asciiOnly` leaves tagged templates alone, since an escape would change their raw text. */
+const asciiTemplates: Plugin = {
+  name: 'quorate:ascii-templates',
+  transform: {
+    filter: { id: /\.ts$/, code: /[^\s!-~]/ },
+    handler(code, id) {
+      const characters = code.split('')
+      new Visitor({
+        TaggedTemplateExpression({ tag, quasi }) {
+          const isRaw = code.slice(tag.start, tag.end) === 'String.raw'
+          for (const { start, end } of quasi.quasis)
+            for (const { 0: character, index } of code.slice(start, end).matchAll(/(?<!\\)[\u0080-\uffff]/g)) {
+              const escape = `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+              characters[start + index] = isRaw ? `\${'${escape}'}` : escape
+            }
+        },
+      }).visit(parseSync(id, code).program)
+      return characters.join('')
+    },
+  },
+}
+
 const main = {
-  plugins: [withoutAddons, bundleSingleFiles()],
+  plugins: [withoutAddons, asciiTemplates, bundleSingleFiles()],
   build: {
     target: NODE_TARGET,
     // Only `dependencies` stay packages, which is better-sqlite3 with its native module. All other libraries are
