@@ -87,11 +87,7 @@ const options: ProgramOptions = {
   environment: process.env,
   write: output,
   screen: screenOfProcess(process),
-  serve: async (request) => {
-    const { limitHeapGrowth } = await import('#console/platform/system/heap-limits')
-    limitHeapGrowth()
-    return (await import('./foreground')).serveInForeground(request, terminal)
-  },
+  serve: async (request) => (await import('./foreground')).serveInForeground(request, terminal),
   up: async (request) => (await import('./foreground')).upInForeground(request, terminal),
   checkWorkerFile: path.join(import.meta.dirname, 'check-worker.js'),
   simulator: {
@@ -107,6 +103,7 @@ const options: ProgramOptions = {
 
 /** `--version` loads no parser. */
 async function run(argv: readonly string[]): Promise<number> {
+  if (argv[0] === 'serve') (await import('#console/platform/system/heap-limits')).limitHeapGrowth()
   if (argv[0] !== '--version' && argv[0] !== '-V') return (await import('./program')).runProgram(argv, options)
   output.out(`${options.version}\n`)
   return EXIT.ok
