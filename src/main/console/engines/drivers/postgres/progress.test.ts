@@ -121,3 +121,11 @@ test('waiters are counted by the head of their queue, and a deadlock has none', 
   ])
   expect(waits[0]?.reason?.blocker).toEqual({ sessionId: '1' })
 })
+
+test.each([
+  ['a pool that idles', 'accepted', true],
+  ['sessions that were never reused', 'partial', false],
+])('with a CONNECTION LIMIT filled by %s, writes are %s', (_name, writes, isIdlePool) => {
+  const limits = [{ scope: 'ROLE app', used: 5, max: 5, mayBePool: false, isIdlePool }]
+  expect(watch(() => ({ limits })).writes).toBe(writes)
+})

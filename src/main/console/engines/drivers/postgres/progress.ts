@@ -97,7 +97,12 @@ const limitsOf = ({ limits, sessions, preparedCount, capacities, primary }: Stat
     used: primary ? preparedCount : undefined,
     max: capacities[CAPACITY_SETTINGS.indexOf('max_prepared_transactions')],
   },
-  ...limits.map((each): LimitFacts => ({ of: 'connections', setting: 'CONNECTION LIMIT', ...each })),
+  ...limits.map(({ isIdlePool, ...each }): LimitFacts => ({
+    of: 'connections',
+    setting: 'CONNECTION LIMIT',
+    ...each,
+    ...(isIdlePool && { raises: 'near' }),
+  })),
 ]
 
 /** True if all WAL is flushed, also by the standbys for which commits wait. */

@@ -175,13 +175,17 @@ const STUCK_SUBSCRIPTIONS = `select subname as name, case when applies then 'tab
  * pool's keepalive comes within 150 s.
  */
 const ARE_REUSED = `coalesce(max(query_start) > greatest(max(backend_start) + interval '2 s', now() - interval '150 s'), false)`
+/** A pool without keepalives looks like one whose client has died. */
+const ARE_RESTING = `coalesce(bool_and(state = 'idle')
+  and max(query_start) between max(backend_start) + interval '2 s' and now() - interval '150 s', false)`
 
 /** The fullest first. A role's limit does not bind a superuser, and that of the monitoring role no application. */
 const LIMITS = `select * from (
-  select 'ROLE ' || rolname as scope, count(*) as used, rolconnlimit as max, ${ARE_REUSED} as "mayBePool"
+  select 'ROLE ' || rolname as scope, count(*) as used, rolconnlimit as max,
+    ${ARE_REUSED} as "mayBePool", ${ARE_RESTING} as "isIdlePool"
     from pg_roles join pg_stat_activity on usesysid = oid
     where rolconnlimit > 0 and not rolsuper and rolname <> session_user and backend_type = 'client backend' group by 1, 3
-  union all select 'DATABASE ' || pg_database.datname, count(*), datconnlimit, ${ARE_REUSED}
+  union all select 'DATABASE ' || pg_database.datname, count(*), datconnlimit, ${ARE_REUSED}, ${ARE_RESTING}
     from pg_database join pg_stat_activity on datid = oid
     where datconnlimit > 0 and backend_type = 'client backend' group by 1, 3) limits order by used::float8 / max desc, scope`
 
@@ -306,7 +310,15 @@ export const statusSchema = v.pipe(
     ),
     databases: rows(v.object({ name })),
     /** Each CONNECTION LIMIT that is in use. */
-    limits: rows(v.object({ scope: text, used: number, max: number, mayBePool: v.optional(v.boolean()) })),
+    limits: rows(
+      v.object({
+        scope: text,
+        used: number,
+        max: number,
+        mayBePool: v.optional(v.boolean()),
+        isIdlePool: v.optional(v.boolean()),
+      }),
+    ),
     preparedCount: v.optional(number),
     /** `promotedAt`: where replay ended, if the server has been a streaming standby since its start. */
     primary: v.nullable(
