@@ -668,3 +668,17 @@ describe('acknowledged data that is lost', () => {
     ).toEqual([])
   })
 })
+
+test('members that failed apart do not share one duration', () => {
+  const without = (ids: string[], atMs: number) =>
+    momentOf(
+      [
+        leader('n2', { atMs }),
+        ...['n1', 'n3'].map((id) => (ids.includes(id) ? unreachable(id, 'refused', atMs) : responding(id, { atMs }))),
+      ],
+      undefined,
+      atMs,
+    )
+  const prior = [quorate(NOW - 49_000), without(['n1'], NOW - 48_000), without(['n1', 'n3'], NOW - 5_000)]
+  expect(spoken(without(['n1', 'n3'], NOW), NOW, prior)).toContain('n1, n3 refuse connections, the latest for 5 s')
+})

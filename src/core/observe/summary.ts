@@ -162,10 +162,16 @@ function unreachableClauseWithDuration(
   // A member may have worked until just before its first failed poll. One that never responded has no known start.
   const sinceMs = ({ id, observation }: MemberState): number =>
     prior.respondedAtMs.has(id) ? (prior.failedAtMs.get(id) ?? observation?.atMs ?? Infinity) : Infinity
-  const forMs = groupState.nowMs - Math.max(...unreachable.map(sinceMs))
+  const lastMs = Math.max(...unreachable.map(sinceMs))
+  const forMs = groupState.nowMs - lastMs
+  const haveFailedApart = unreachable.some((each) => lastMs - sinceMs(each) > groupState.thresholds.staleAfterMs)
   return forMs <= 0 || who.key === 'trouble.damaged'
     ? who
-    : message('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
+    : message(haveFailedApart ? 'trouble.lasting.latest' : 'trouble.lasting', {
+        ...who.parameters,
+        whoKey: who.key,
+        forMs,
+      })
 }
 
 const accusedMembers = (groupState: GroupState): Pick<MemberState, 'name'>[] =>

@@ -40,10 +40,10 @@ const changeKey = ({ state, writes, need, margin, sentence, totals }: ClusterDer
     margin.voters,
     margin.answering,
     ...(sentence.rest ?? [sentence]).map(({ key, parameters }) => [
-      key === 'trouble.lasting' ? parameters['whoKey'] : key,
+      key.startsWith('trouble.lasting') ? parameters['whoKey'] : key,
       Object.entries(parameters).filter(
         ([name, each]) =>
-          typeof each === 'string' && name !== 'value' && (name !== 'whoKey' || key !== 'trouble.lasting'),
+          typeof each === 'string' && name !== 'value' && (name !== 'whoKey' || !key.startsWith('trouble.lasting')),
       ),
     ]),
   ])
