@@ -667,6 +667,8 @@ export interface ClusterMoment {
   readonly ineligible?: readonly Ineligibility[]
   /** In a moment from which the watchers' group was left out: the primary that a majority of them names. */
   readonly namedPrimaryId?: string | undefined
+  /** The watchers, also those that are down. Only in a moment without its groups. */
+  readonly watcherIds?: readonly string[]
 }
 
 /** Builds the observation of a member that did not respond. */

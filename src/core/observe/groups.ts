@@ -84,6 +84,9 @@ export function hasSeveralGroups(moment: ClusterMoment): boolean {
 export const withoutGroups = (moment: ClusterMoment): ClusterMoment => ({
   ...moment,
   namedPrimaryId: reportOfWatchers(moment).namedPrimaryId,
+  watcherIds: moment.observations.flatMap(({ groups: [group] }) =>
+    group?.kind === 'watchers' ? knownOr(group.members, []).map(({ id }) => id) : [],
+  ),
   observations: moment.observations.map((each) => ({ ...each, groups: [] })),
 })
 

@@ -45,15 +45,15 @@ const CAUSE_OF: Readonly<Partial<Record<Reachability | 'no-secret', string>>> = 
 
 function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
   // An old primary accepts writes again: for good without automatic failover, and under watchers until they demote it.
-  const advice =
+  const mayBecomeSecondPrimary =
     groupState.moment.namedPrimaryId !== undefined ||
     (groupState.rule === 'primary' && failoverModeOf(groupState) !== 'automatic' && primaryOf(groupState) !== undefined)
-      ? 'advice.check-old-primary'
-      : 'advice.check-node'
   return groupState.memberStates.flatMap((member) => {
     if (member.stale || member.observation === null || groupState.unobserved.has(member.id)) return []
     const why = unreachableReasonOf(member.observation)
     if (why === 'ok' || why === 'damaged' || why === 'other-cluster') return []
+    const isWatcher = groupState.moment.watcherIds?.includes(member.id) === true
+    const advice = mayBecomeSecondPrimary && !isWatcher ? 'advice.check-old-primary' : 'advice.check-node'
     const parameters = unreachableParameters(member.observation)
     return [
       {

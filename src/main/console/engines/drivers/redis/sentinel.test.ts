@@ -192,6 +192,20 @@ describe('Sentinel', () => {
     ).toBe(needed)
   })
 
+  test('a quorum above the number of sentinels is to be lowered', async () => {
+    const plays = withSentinels({ primary: withFields(WATCHED, { quorum: '4' }), noQuorum: NO_QUORUM })
+    const { issues } = (await attached(at(27_011), plays)()).derivation
+    const advice = 'advice.redis.sentinel-quorum-too-high'
+    expect(issues.map((each) => each.advice)).toEqual([advice, advice])
+  })
+
+  test('a dead sentinel is not to be set to follow the primary', async () => {
+    const plays = withSentinels()
+    plays.delete(at(27_013))
+    const { issues } = (await attached(at(27_011), plays)()).derivation
+    expect(issues).toMatchObject([{ code: 'node-failed', advice: 'advice.check-node' }])
+  })
+
   test('after SENTINEL RESET the others stay known, and the error of CKQUORUM is told', async () => {
     const plays = withSentinels()
     const look = attached(at(27_011), plays)

@@ -266,6 +266,12 @@ function statusOf(fields: Fields): PeerLiveness {
   return status === 'up' && hasFlag(fields, 'disconnected') ? undefined : status
 }
 
+/** A sentinel that is the only one known may just not have found the others. */
+const noQuorumReading = (error: string, quorum: number, sentinelCount: number): Reading =>
+  sentinelCount > 1 && quorum > sentinelCount
+    ? { rule: 'redis.sentinel-quorum-too-high', about: null, value: quorum, detail: String(sentinelCount) }
+    : { rule: 'redis.sentinel-no-quorum', about: null, detail: error }
+
 /** The replica offsets that a sentinel reports are up to 10 s old, and are not used. */
 export function buildSentinelResponse(
   context: PollContext,
@@ -305,6 +311,9 @@ export function buildSentinelResponse(
       .filter(({ fields }) => replicas.includes(fields))
       .map(({ member }) => ({ memberId: member.id, reason: 'disconnected', setting: 's_down' }) as const),
   ]
+  // After SENTINEL RESET a sentinel knows no other for some seconds.
+  const watchers = distinct([...known, ...members]).filter(isSentinel)
+  const quorum = knownOr(parseAmount(primary.get('quorum')), 0)
   const group: GroupObservation = {
     groupId: SENTINEL_GROUP_ID,
     kind: 'watchers',
@@ -313,15 +322,12 @@ export function buildSentinelResponse(
     leaderId: reportedPrimary?.member.id ?? NOT_REPORTED,
     log: buildLogObservation({}),
     peers: [],
-    // After SENTINEL RESET a sentinel knows no other for some seconds.
-    members: distinct([...known, ...members])
-      .filter(isSentinel)
-      .map(toMemberClaim),
-    needed: Math.max(knownOr(parseAmount(primary.get('quorum')), 0), Math.floor((sentinels.length + 1) / 2) + 1),
+    members: watchers.map(toMemberClaim),
+    needed: Math.max(quorum, Math.floor((sentinels.length + 1) / 2) + 1),
     ...(ineligible.length > 0 && { ineligible }),
   }
   const readings: Reading[] = [
-    ...(noQuorum === null ? [] : [{ rule: 'redis.sentinel-no-quorum', about: null, detail: noQuorum } as const]),
+    ...(noQuorum === null ? [] : [noQuorumReading(noQuorum, quorum, watchers.length)]),
     ...(isTilted ? [{ rule: 'redis.sentinel-tilt' } as const] : []),
     ...(reportedPrimary?.fields.get('role-reported') === 'slave'
       ? [{ rule: 'redis.names-a-replica', about: reportedPrimary.member.id } as const]
