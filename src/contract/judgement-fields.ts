@@ -90,8 +90,16 @@ export const incidentFields = ({ cause, writes, lostWrites, toRepair }: Judgemen
   { id: 'to-repair', label: message('field.repair'), ...repairContent(toRepair) },
 ]
 
+/** Their titles take the subject as their object. Others have one, as "Terminate a session" does. */
+const TRANSITIVE_VERBS = ['start', 'stop', 'restart', 'rejoin', 'reinitialize']
+
+/** Returns what follows the title of an action. */
+export const actionSubject = ({ verb, subject }: TakenAction): string | null =>
+  subject === null || TRANSITIVE_VERBS.includes(verb) ? subject : `(${subject})`
+
 /** "Rejoin pg2, by alice: done". */
-export function actionMessage({ title, subject, by, state }: TakenAction): LocalizedMessage {
+export function actionMessage(action: TakenAction): LocalizedMessage {
+  const [{ title, by, state }, subject] = [action, actionSubject(action)]
   const outcome = state === 'done' || state === 'running' || state === 'rolled-back' ? state : 'incomplete'
   return message(subject === null ? 'taken.on-cluster' : 'taken.on-subject', {
     title,

@@ -4,7 +4,7 @@ import { computed, onMounted, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { X } from 'lucide-vue-next'
-import { incidentFields } from '#contract/judgement-fields'
+import { actionSubject, incidentFields } from '#contract/judgement-fields'
 import { useAccess, useClusters, useMessageFormatter, useTime, useTranslation } from '../../composables'
 import type { Caption } from '../../composables/tour/captions'
 import { useTour, type Tour } from '../../composables/tour/tour'
@@ -23,7 +23,7 @@ const facts = computed(() => {
     ...Object.fromEntries(fields.map(({ id, value }) => [id, formatMessage(value)])),
     cluster: clusters.byId(recording.clusterId)?.name,
     member: judgement.lostWrites?.member?.name,
-    action: action && [translate(action.title), action.subject].filter(Boolean).join(' '),
+    action: action && [translate(action.title), actionSubject(action)].filter(Boolean).join(' '),
   }
 })
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { visibleIncident } from '#contract/incidents'
 import { commandOf } from '#contract/judgement-command'
 import { withJudgements } from '#contract/judgement-fallback'
-import { fieldRows } from '#contract/judgement-fields'
+import { actionMessage, fieldRows } from '#contract/judgement-fields'
 import { t } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
 import { toIncidentCard } from '../card'
@@ -315,4 +315,12 @@ test.each([
 ])('%s is not its own cause', (_, head) => {
   const symptoms = [symptom(head.cause, { advice: head.advice, isOnlyMember: true })]
   expect(judge(recordOf({ head }, { ...RUNNING, symptoms })).whole.cause).toBeNull()
+})
+
+test.each([
+  ['rejoin', t`Rejoin`, 'pg2', 'Rejoin pg2'],
+  ['terminate', t`Terminate a session`, '757', 'Terminate a session (757)'],
+])('the action %s names its subject', (verb, title, subject, expected) => {
+  const action = { atMs: SINCE_MS, clusterId: 'c1', runId: 'r1', verb, title, subject, by: 'alice', state: 'done' }
+  expect(formatInEnglish(actionMessage(action))).toBe(`${expected}, by alice: done`)
 })
