@@ -268,8 +268,10 @@ agreement<Nats>('NATS', {
       severity: 'critical',
       step: 'read-log',
       async arrange(cluster) {
-        await cluster.servers.kill('n3')
-        cluster.run('n3', { hasJetStream: false })
+        // A leader that is elected afterwards has never heard from it, and so reports no time of silence.
+        const follower = (await leaderOf(cluster, 'ORDERS')) === 'n3' ? 'n2' : 'n3'
+        await cluster.servers.kill(follower)
+        cluster.run(follower, { hasJetStream: false })
       },
     },
     ...(isCurrentNats() ? OF_CURRENT : []),
