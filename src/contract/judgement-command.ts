@@ -1,6 +1,7 @@
 /** A next step as a command to paste into a POSIX shell. */
 import type { AdviceTarget } from '#core/observe/advice-targets'
 import type { NextStep } from './judgement'
+import { commandLine } from './receivers'
 
 export interface CommandContext {
   /** Of the step's `clusterId`, which may be the incident's store. */
@@ -16,9 +17,6 @@ interface Command {
 
 /** These need the member's host, unit and data directory. Other steps on a member take the engine's own client. */
 const ON_HOST = ['save-writes', 'resume-process']
-
-const quoted = (word: string): string =>
-  /^\w[\w@%+=:,./~-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 
 function commandFor(
   { code, action, member }: NextStep,
@@ -71,10 +69,10 @@ export function commandOf(step: NextStep | null, context: CommandContext): strin
   if (!command) return null
   const operands = command.operands?.filter((each) => each !== undefined) ?? []
   const options = Object.entries(command.options ?? {}).flatMap(([name, value]) =>
-    !value ? [] : value === true ? `--${name}` : `--${name} ${quoted(value)}`,
+    !value ? [] : value === true ? `--${name}` : [`--${name}`, value],
   )
   const words = operands.some((each) => each.startsWith('-'))
-    ? [...options, '--', ...operands.map(quoted)]
-    : [...operands.map(quoted), ...options]
-  return ['quorate', command.name, ...words].join(' ')
+    ? [...options, '--', ...operands]
+    : [...operands, ...options]
+  return commandLine(['quorate', ...command.name.split(' '), ...words])
 }

@@ -1,6 +1,7 @@
 /** `quorate impact`: what happens to every cluster if failure domains go down. */
 import type { Command } from 'commander'
 import { IMPACT_NAMES_MAX } from '#contract/placement'
+import { commandLine } from '#contract/receivers'
 import type { ImpactOutcome } from '#core/observe'
 import { publicImpact, unmatchedNames, withSiteClusters, type ImpactRow } from '../public-json/impact'
 import { formatTable } from './columns'
@@ -30,15 +31,19 @@ function impactExitCode(impacts: readonly ImpactRow[]): ExitCode {
   return impacts.some(({ outcome, unplaced }) => outcome === 'unknown' || unplaced.length > 0) ? EXIT.atRisk : EXIT.ok
 }
 
-const quoted = (word: string): string => (/^[\w.:@/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)
-
 export const commandsOf = ({ clusterName, operation, leaderChanges }: ImpactRow): string[] =>
   operation === null
     ? []
     : leaderChanges.map(({ group, to }) =>
-        ['quorate', 'plan', clusterName, operation, ...(group === null ? [] : ['--group', group]), '--to', to]
-          .map(quoted)
-          .join(' '),
+        commandLine([
+          'quorate',
+          'plan',
+          clusterName,
+          operation,
+          ...(group === null ? [] : ['--group', group]),
+          '--to',
+          to,
+        ]),
       )
 
 async function noSuchDomain({ attempt }: Calls, names: readonly string[]): Promise<never> {

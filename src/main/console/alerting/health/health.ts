@@ -9,6 +9,7 @@ import {
   type AlertState,
   type healthContract,
 } from '#contract/health'
+import { SEVERITIES } from '#contract/receivers'
 import { silenceEndMs, type Silence, type silencesContract } from '#contract/silences'
 import { diff, fail, filterByName, ok, t, type Result } from '#core/base'
 import {
@@ -78,7 +79,6 @@ export type AlertTransition =
  * is throttled.
  */
 const STORM = { alerts: 50, publishIntervalMs: 1_000 } as const
-const SEVERITIES = ['critical', 'warning', 'info']
 
 const memberIdsKey = (alert: AlertState): string =>
   alertMembersOf(alert)
@@ -86,7 +86,7 @@ const memberIdsKey = (alert: AlertState): string =>
     .join()
 const mostSevereFirst = (left: AlertState, right: AlertState): number =>
   Number(right.phase === 'firing') - Number(left.phase === 'firing') ||
-  SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) ||
+  SEVERITIES.indexOf(right.severity) - SEVERITIES.indexOf(left.severity) ||
   right.sinceMs - left.sinceMs
 const newestFirst = (left: AlertState, right: AlertState): number =>
   (right.firedAtMs ?? right.sinceMs) - (left.firedAtMs ?? left.sinceMs)

@@ -1,5 +1,6 @@
 import * as v from 'valibot'
 import { ANOMALY_EVENT_KIND, type EventFilter, type RecordedEvent } from '#contract/history'
+import { SEVERITIES } from '#contract/receivers'
 import { localizedSchema } from '#contract/texts'
 import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
@@ -80,8 +81,6 @@ function parseMessage(text: string): RecordedEvent['sentence'] | null {
 }
 
 const redacted = <Message>(sentence: Message): Message => redactFields(sentence, ['parameters', 'localized'])
-
-const SEVERITIES = ['info', 'warning', 'critical'] as const
 
 function eventFrom(row: EventRow): RecordedEvent[] {
   const sentence = redacted(parseMessage(row.sentence))

@@ -2,12 +2,12 @@
 import { alertMembersOf, awaitsAcknowledgement, type AlertState } from '#contract/health'
 import type { Incident } from '#contract/incidents'
 import { withJudgement } from '#contract/judgement-fallback'
+import { SEVERITIES } from '#contract/receivers'
 import { stepOfAlert, type AdvisingRule } from '../operations/advice'
 import { isOpenAt, type IncidentStatus } from './model'
 
 /** In the order of a list. `open` has no alert to acknowledge. */
 export const INCIDENT_STATES = ['unacknowledged', 'open', 'acknowledged', 'silenced', 'resolved'] as const
-export const SEVERITIES = ['critical', 'warning', 'info'] as const
 
 export interface IncidentRow {
   readonly incident: Incident
@@ -54,7 +54,7 @@ function incidentOfAlert(alert: AlertState, rules: readonly AdvisingRule[]): Inc
 export const isRecorded = ({ id, alertIds }: Incident): boolean => !alertIds.includes(id)
 
 const severityRank = ({ state, incident }: IncidentRow): number =>
-  state === 'resolved' ? 0 : SEVERITIES.indexOf(incident.judgement.severity)
+  state === 'resolved' ? 0 : -SEVERITIES.indexOf(incident.judgement.severity)
 
 /** Those that need somebody first, then the worst, then the newest. An alert without an incident has a row too. */
 export function incidentRowsOf(

@@ -4,6 +4,7 @@ import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CheckCheck } from 'lucide-vue-next'
 import { affectedClusterIds, type Incident } from '#contract/incidents'
+import { SEVERITIES } from '#contract/receivers'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import IncidentList from '../../components/incidents/IncidentList.vue'
 import {
@@ -15,7 +16,7 @@ import {
   useTime,
   useToasts,
 } from '../../composables'
-import { INCIDENT_STATES, sectionsOf, SEVERITIES } from '../../composables/incidents/rows'
+import { INCIDENT_STATES, sectionsOf } from '../../composables/incidents/rows'
 import { useIncidentRows } from '../../composables/incidents/useIncidentRows'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { usePlayer } from '../../composables/recordings/player'
@@ -37,7 +38,7 @@ const [rowsMax, isReporting] = [ref(PAGE_ROWS), ref(false)]
 const filter = reactive({ text: '', state: '', severity: '', clusterId: props.clusterId ?? '' })
 const options = computed(() => ({
   state: ['', ...INCIDENT_STATES].map((value) => ({ value, text: t(`fleet.states.${value || 'all'}`) })),
-  severity: ['', ...SEVERITIES].map((value) => ({
+  severity: ['', ...SEVERITIES.toReversed()].map((value) => ({
     value,
     text: t(value ? `incidents.standing.${value}` : 'receivers.severities.info'),
   })),

@@ -3,13 +3,13 @@
 import { useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { X } from 'lucide-vue-next'
+import { SEVERITIES } from '#contract/receivers'
 import { Button, TextInput } from '../../ui'
 import { isFiltering, KIND_GROUP_NAMES, kindsOf, NO_FILTERS, toggled, type Filters, type KindGroup } from './model'
 
 const filters = defineModel<Filters>({ required: true })
 defineProps<{ members: readonly { readonly id: string; readonly name: string }[] }>()
 const { t } = useI18n()
-const SEVERITIES = ['critical', 'warning', 'info'] as const
 const text = useTemplateRef<{ focus(): void }>('text')
 defineExpose({ focus: () => text.value?.focus() })
 
@@ -33,7 +33,7 @@ function toggleGroup(group: KindGroup): void {
       @update:model-value="filters = { ...filters, text: $event }"
     />
     <ul class="chips" :aria-label="t('events.severity')">
-      <li v-for="severity of SEVERITIES" :key="severity">
+      <li v-for="severity of SEVERITIES.toReversed()" :key="severity">
         <button
           type="button"
           class="chip"
