@@ -69,18 +69,21 @@ const ensureRepairTools = () => ensureCurrentEngines(['mysql-client'])
 const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntimes)
 
 /**
+ * - `about` is its row in docs/internals/testing.md, which `npm run docs` writes.
  * - `argv` is what Node runs, and `env` makes it long. With `engines`, `of` returns what differs for each.
  * - `guards` are the paths whose change makes an entry due, and `guardsOf` has further ones by engine. The paths in its
  *   `argv` and the drivers in its name count too. Imports could not tell, since most parts reach the whole console.
  * - `estimatedSeconds` stands in until the ledger has a duration.
  */
-const PARTS = {
+export const PARTS = {
   agreement: byFile('agreement', {
+    about: "[The summary's claims](../reference/summary.md#how-the-claims-are-tested) against writes, and `faults`",
     guards: [OBSERVING, LOOPBACK],
     env: { ...CURRENT, AGREEMENT_REPORT },
     before: ensurePlatforms,
   }),
   faults: {
+    about: '[Generic faults and harmless loads](#generic-faults-and-false-alarms)',
     guards: [OBSERVING, modules('alerting'), BED, 'test/bed/progress'],
     // An engine that stores no users' data has no generic faults.
     engines: enginesIn('agreement').filter((engine) => !['docker', 'k8s'].includes(engine)),
@@ -95,8 +98,12 @@ const PARTS = {
       before: ensureCurrentEngines,
     }),
   },
-  operations: byFile('operations', { guards: [OPERATING, LOOPBACK] }),
+  operations: byFile('operations', {
+    about: 'Kills of the console before and after every step of a switchover, under a writer',
+    guards: [OPERATING, LOOPBACK],
+  }),
   verbs: byFile('verbs', {
+    about: 'Every verb under a writer, and its refusals',
     guards: [OPERATING, LOOPBACK],
     guardsOf: {
       managed: MANAGED,
@@ -107,20 +114,27 @@ const PARTS = {
     },
     before: () => ensureCurrentEngines(['kafka', 'opensearch']),
   }),
-  readiness: byFile('readiness', { guards: [modules('readiness'), OBSERVING, BED], reporter: 'verbose' }),
+  readiness: byFile('readiness', {
+    about: 'The harm of each finding after a failover or restart, its pasted fix, and predicted failovers',
+    guards: [modules('readiness'), OBSERVING, BED],
+    reporter: 'verbose',
+  }),
   rejoin: byFile('rejoin', {
+    about: 'A failover that loses writes, then one plan, with `sudo -n`; cancelled and failing copies',
     guards: [OPERATING, HOSTS, BED],
     guardsOf: { bootstrap: drivers('mariadb', 'mysql') },
     estimatedSeconds: 300,
     before: ensureRepairTools,
   }),
   nemesis: byFile('nemesis', {
+    about: 'Eight random rounds of [the nemesis](#the-nemesis)',
     guards: [OPERATING, OBSERVING, ROUTING, BED, 'test/bed/nemesis'],
     env: { TEST_CONCURRENCY: '4', NEMESIS_INSTALLATION: 'plain' },
     before: ensureRepairTools,
     reporter: 'verbose',
   }),
   'nemesis-installations': byFile('nemesis', {
+    about: 'Ten [rounds on drawn installations](#rounds-on-a-drawn-installation)',
     guards: [OPERATING, HOSTS, BED, 'test/bed/nemesis'],
     estimatedSeconds: 540,
     engines: ['mariadb', 'mysql', 'patroni', 'postgres', 'sentinel'],
@@ -129,20 +143,24 @@ const PARTS = {
     before: ensureRepairTools,
   }),
   backups: {
+    about: 'pgBackRest and Barman, if installed, against real restores, also with a missing segment',
     guards: [modules('readiness'), drivers('patroni', 'etcd'), BED],
     argv: vitest('--project=nightly', 'test/nightly/backups'),
   },
   maintenance: {
+    about: 'Three scripts reboot three hosts; reservations through a takeover and a crash',
     guards: [OPERATING, HOSTS, drivers('patroni', 'etcd', 'redis'), BED],
     argv: vitest('--project=nightly', 'test/nightly/maintenance'),
   },
   systemd: byFile('systemd', {
+    about: "Detection, repairs and a reboot on [Debian's units](#hosts-with-systemd); Quorate's unit; slow units",
     guards: [OPERATING, HOSTS, 'resources/linux', BED, 'test/bed/systemd'],
     guardsOf: { 'slow-units': drivers('postgres', 'redis') },
     estimatedSeconds: 600,
     before: () => requireNeeds(NEEDS.systemd, 'Booting Debian'),
   }),
   causes: {
+    about: 'Faults whose [cause](../reference/causes.md) the incident must name',
     guards: [modules('diagnosis', 'alerting'), OBSERVING, BED, 'test/bed/causes'],
     engines: [...enginesIn('nemesis'), 'kafka'],
     of: (engine) => ({
@@ -152,11 +170,13 @@ const PARTS = {
     }),
   },
   advice: byFile('advice', {
+    about: 'Faults whose next steps are followed until the cluster has recovered',
     guards: [modules('diagnosis', 'alerting'), OBSERVING, OPERATING, BED, 'test/bed/causes'],
     estimatedSeconds: 180,
     reporter: 'verbose',
   }),
   recordings: {
+    about: 'The [shipped recordings](#shipped-recordings), compared with a writer',
     guards: [modules('recordings', 'diagnosis', 'alerting'), drivers('patroni', 'etcd'), BED, 'test/bed/systemd'],
     argv: vitest('--project=nightly', 'test/nightly/recordings'),
     estimatedSeconds: 300,
@@ -164,10 +184,12 @@ const PARTS = {
     before: () => requireNeeds(NEEDS.systemd, 'Booting Debian').then(() => ensureCurrentEngines(['etcd', 'patroni'])),
   },
   sessions: {
+    about: 'Blocking trees, `cancel` and `terminate`, and the report of a failover',
     guards: [modules('diagnosis', 'alerting'), OBSERVING, OPERATING, DATABASES, LOOPBACK],
     argv: vitest('--project=nightly', 'test/nightly/sessions'),
   },
   cases: byFile('cases', {
+    about: 'Known faults of routes and operations, on [the test bed](#the-test-bed)',
     guards: [BED],
     guardsOf: {
       answers: [ROUTING, drivers('postgres', 'redis')],
@@ -191,12 +213,14 @@ const PARTS = {
     estimatedSeconds: 300,
   }),
   'current-engines': {
+    about: 'The engine tests on current versions',
     guards: [OBSERVING, drivers('patroni', 'rabbitmq', 'redis'), LOOPBACK, 'test/integration/engines'],
     argv: vitest('--project=engines'),
     env: CURRENT,
     before: ensureCurrentEngines,
   },
   'old-engines': {
+    about: "The tests of etcd, NATS and Patroni on Debian's versions",
     guards: [
       OBSERVING,
       drivers('etcd', 'nats', 'patroni'),
@@ -206,22 +230,31 @@ const PARTS = {
     argv: vitest('--project=engines', '--project=integration', '--project=together', 'etcd', 'nats', 'patroni'),
     env: { ENGINE_VERSIONS: 'debian' },
   },
-  damage: { guards: [MEMBERS], argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
+  damage: {
+    about: 'Random damage to real logs',
+    guards: [MEMBERS],
+    argv: vitest('test/integration/damage.test.ts'),
+    env: { DAMAGE_CASES: '1000' },
+  },
   properties: {
+    about: 'The property tests with a new seed',
     guards: ['src', 'test/properties.ts'],
     argv: vitest('src/', ...startingWith('test/integration/wal')),
     env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) },
   },
   disturbances: {
+    about: 'Failures of a local cluster and of etcd: one incident each, within 5 s. Needs a quiet machine',
     guards: [OBSERVING, modules('alerting'), drivers('etcd'), MANAGED, 'test/nightly/*'],
     argv: vitest('--project=nightly', 'test/nightly/disturbances.test.ts'),
   },
   starved: {
+    about: 'A console and its jump host run for 5 % of the time. Only a killed primary may give an incident',
     guards: [OBSERVING, HOSTS, modules('alerting'), drivers('patroni', 'etcd', 'redis'), BED],
     argv: vitest('--project=nightly', 'test/nightly/starved'),
     estimatedSeconds: 480,
   },
   engines: byFile('engines', {
+    about: 'Each engine under rarer failures, and through SSH',
     guards: [OBSERVING, LOOPBACK],
     guardsOf: {
       found: drivers('mariadb', 'nats', 'patroni', 'rabbitmq', 'zookeeper'),
@@ -233,17 +266,20 @@ const PARTS = {
     },
   }),
   elasticsearch: {
+    about: 'One real Elasticsearch from Maven: the shard limit, write blocks and partial snapshots',
     guards: [OBSERVING, modules('readiness'), drivers('opensearch'), LOOPBACK],
     argv: vitest('--project=nightly', 'test/nightly/elasticsearch.test.ts'),
     estimatedSeconds: 90,
     before: () => ensureCurrentEngines(['elasticsearch']),
   },
   platforms: byFile('platforms', {
+    about: 'The engines from conda-forge under failures, switchovers and restarts',
     guards: [OBSERVING, OPERATING, LOOPBACK],
     guardsOf: { kubelets: [main('kubernetes'), drivers('k8s', 'etcd')], kubernetes: main('kubernetes') },
     before: ensurePlatforms,
   }),
   cloudnativepg: byFile('cloudnativepg', {
+    about: "The real operator on one shielded kubelet, with the guide's Roles, under a writer. Needs Go",
     guards: [OBSERVING, OPERATING, modules('alerting', 'diagnosis'), main('kubernetes'), drivers('postgres')],
     before: async () => {
       await ensureContainerRuntimes()
@@ -253,6 +289,7 @@ const PARTS = {
     },
   }),
   container: {
+    about: 'The Helm chart on a real API server',
     guards: ['Containerfile', 'resources/compose', 'resources/helm', main('config', 'serve')],
     argv: vitest('--project=nightly', 'test/nightly/container'),
     before: async () => {
@@ -261,10 +298,12 @@ const PARTS = {
     },
   },
   routing: {
+    about: 'Switchovers and restarts through routes; proxies without a console, on an SSH host and under HA',
     guards: [ROUTING, OPERATING, drivers('patroni', 'etcd', 'redis'), LOOPBACK],
     argv: vitest('--project=nightly', 'test/nightly/routing'),
   },
   service: byFile('service', {
+    about: 'HA servers that fail before a page or during a switchover; local faults, sites and quiet clusters',
     guards: [SERVING, modules('clusters'), LOOPBACK],
     guardsOf: {
       'ha-operations': [OPERATING, drivers('redis')],
@@ -275,54 +314,81 @@ const PARTS = {
     },
   }),
   upgrade: byFile('upgrade', {
+    about: 'From the previous release with its grants, under writers: no loss and no page. Needs the git history',
     guards: [SERVING, OBSERVING, OPERATING, ROUTING, HOSTS, 'src/contract', 'src/wire', BED],
     guardsOf: { ha: drivers('postgres', 'redis'), single: drivers('patroni', 'mariadb', 'mysql', 'nats') },
     env: { TEST_CONCURRENCY: '2' },
     reporter: 'verbose',
   }),
   functions: {
+    about: '1,000 queued events and three kills; functions on an SSH host and among HA servers',
     guards: [modules('functions'), main('programs')],
     argv: vitest('--project=nightly', 'test/nightly/functions'),
   },
-  shards: byFile('shards', { guards: [MANAGED] }),
+  shards: byFile('shards', {
+    about: 'Kills during moves, commits and sagas; membership changes; recovery',
+    guards: [MANAGED],
+  }),
   tuning: {
+    about: 'The advised election timeout on delayed links; rebalancing under a skewed load',
     guards: [modules('foresight'), core('foresight'), MANAGED],
     argv: vitest('--project=nightly', 'test/nightly/tuning'),
   },
-  managed: { guards: [MANAGED, MEMBERS], argv: vitest('--project=managed'), estimatedSeconds: 240 },
-  crashes: { guards: [MEMBERS], argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '100' } },
+  managed: {
+    about: "Managed clusters as real processes: each protocol, changes of options, the theory's scenarios",
+    guards: [MANAGED, MEMBERS],
+    argv: vitest('--project=managed'),
+    estimatedSeconds: 240,
+  },
+  crashes: {
+    about: 'Crash loops of managed members, which must keep every acknowledged write',
+    guards: [MEMBERS],
+    argv: vitest('test/integration/crash.test.ts'),
+    env: { CRASHES: '100' },
+  },
   kills: {
+    about: "Kills of the processes that write the history and a member's log",
     guards: [MEMBERS, modules('clusters'), core('series')],
     argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'),
     env: { KILLS: '100' },
   },
   histories: {
+    about: 'Linearizability of local managed clusters under faults',
     guards: [MEMBERS],
     argv: vitest('test/integration/histories.test.ts'),
     env: { ...VARIANTS, HISTORY_ROUNDS: '2' },
   },
   probes: {
+    about: 'A [consistency test](../reference/consistency-test.md) of each protocol and level',
     guards: [MANAGED],
     argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'),
     env: { PROBE_SECONDS: '15' },
   },
   'shard-probes': {
+    about: 'A consistency test of shards and transactions',
     guards: [MANAGED],
     argv: vitest('--project=nightly', 'test/nightly/shard-probes.test.ts'),
     env: { PROBE_SECONDS: '30' },
   },
   strangers: {
+    about: 'Managed members under unauthenticated connections',
     guards: [MEMBERS, main('listening')],
     argv: vitest(...startingWith('test/integration/strangers')),
     env: { STRANGERS_SECONDS: '90' },
   },
   hosts: {
+    about: 'Clients of a managed cluster on SSH hosts, while links, hosts and the console fail',
     guards: [MANAGED, HOSTS],
     argv: vitest('test/integration/hosts/histories.test.ts'),
     env: { HOSTS_ROUNDS: '3' },
   },
-  'lost-hosts': { guards: [MANAGED, HOSTS], argv: vitest('--project=nightly', 'test/nightly/hosts') },
+  'lost-hosts': {
+    about: 'Managed clusters whose SSH hosts become unreachable, with and without a console',
+    guards: [MANAGED, HOSTS],
+    argv: vitest('--project=nightly', 'test/nightly/hosts'),
+  },
   package: {
+    about: 'The npm package, also installed from a git URL',
     guards: [
       'bin',
       'package.json',
@@ -336,59 +402,79 @@ const PARTS = {
     env: VARIANTS,
   },
   kinds: {
+    about: 'Primary-backup, chain, quorum and multi-primary as real processes',
     guards: [MANAGED],
     argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'),
     env: VARIANTS,
   },
   variants: {
+    about: 'The further protocols, engines and sizes of the integration tests',
     guards: [MANAGED, SERVING, main('cli')],
     argv: vitest(
       ...withVariants('test/integration', true).filter((file) => !/(kinds|histories|strangers)\.test/.test(file)),
     ),
     env: VARIANTS,
   },
-  'simulation-variants': { guards: [SIMULATOR], argv: vitest(...withVariants('test/simulation')), env: VARIANTS },
+  'simulation-variants': {
+    about: "The further protocols and seeds of the simulator's tests",
+    guards: [SIMULATOR],
+    argv: vitest(...withVariants('test/simulation')),
+    env: VARIANTS,
+  },
   'known-hosts': {
+    about: 'Kills of a process that writes `known_hosts`',
     guards: [main('ssh')],
     argv: vitest('src/main/ssh/known-hosts/add-key.test.ts'),
     env: { KNOWN_HOSTS_KILLS: '200' },
   },
   rekey: {
+    about: 'The renewal of SSH session keys during a long transfer',
     guards: [main('ssh')],
     argv: vitest('src/main/ssh/transport/rekey.test.ts'),
     env: { REKEY_MEBIBYTES: '3200' },
   },
   keeper: {
+    about: 'The console and the host daemon against damaged frames',
     guards: [modules('hosts')],
     argv: vitest('src/main/console/hosts/remote/hostile.test.ts'),
     env: { KEEPER_FRAMES: '10000000' },
   },
   simulator: {
+    about: 'The [nightly campaigns](simulator.md#nightly-runs)',
     guards: [SIMULATOR],
     engines: PROTOCOLS,
     of: (protocol) => ({ argv: [inRoot('scripts', 'sim.mjs'), '--nightly', `--protocol=${protocol}`, '--seeds=120'] }),
   },
   theory: {
+    about: 'Each scenario with further seeds',
     guards: [SIMULATOR, MEMBERS, 'src/managed/theory'],
     argv: vitest('test/simulation/theory.test.ts', ...startingWith('test/integration/theory')),
     env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '10', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '2' },
   },
   explore: {
+    about: 'The larger scopes of the [exhaustive search](exhaustive.md)',
     guards: [SIMULATOR],
     argv: vitest('test/simulation/explore.test.ts'),
     env: { ...VARIANTS, EXPLORE: 'whole' },
   },
   'window-variants': inShards(3, ['--grep=@variant', `--grep-invert=${MANAGED_STORIES}`], {
+    about: 'The further end-to-end tests; the tray and gnome-keyring',
     guards: [WINDOW, 'test/e2e'],
     before: () => requireNeeds(NEEDS.desktopSession, 'A desktop session'),
   }),
-  'window-managed': { guards: [WINDOW, modules('managed'), 'test/e2e'], argv: [E2E, `--grep=${MANAGED_STORIES}`] },
+  'window-managed': {
+    about: "The window's pages for managed clusters",
+    guards: [WINDOW, modules('managed'), 'test/e2e'],
+    argv: [E2E, `--grep=${MANAGED_STORIES}`],
+  },
   portability: {
+    about: 'The command line [under Wine, and on arm64 under QEMU](../reference/platforms.md)',
     guards: [main('cli', 'installed', 'programs', 'terminal', 'text-file'), modules('platform'), 'bin'],
     argv: vitest('--project=nightly', 'test/nightly/portability'),
     before: () => requireNeeds(NEEDS.portability, 'The test of other platforms'),
   },
   pictures: {
+    about: 'The tests that take [screenshots](#screenshots)',
     guards: [WINDOW, 'test/e2e/support'],
     engines: readdirSync(inRoot('test/e2e'))
       .filter(
@@ -398,11 +484,13 @@ const PARTS = {
     of: (spec) => ({ argv: [E2E, `test/e2e/${spec}.spec.ts`, '--grep=@pictures'] }),
   },
   planted: {
+    about: 'The simulator against the planted bugs',
     guards: [SIMULATOR],
     engines: PROTOCOLS,
     of: (protocol) => ({ argv: [inRoot('scripts', 'sim.mjs'), '--planted', `--protocol=${protocol}`] }),
   },
   'previous-engines': {
+    about: 'Agreement and verbs on etcd 3.5, Kafka 3.9 and MySQL 8.4',
     guards: [OBSERVING, OPERATING, LOOPBACK],
     engines: ['etcd', 'kafka', 'mysql'],
     of: (engine) => ({

@@ -3,7 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { configJsonSchema } from '#main/config/json-schema'
 import { openApiFile, withRoutes } from '../docs/api-pages'
+import { withSchemas } from '../docs/json-page'
 import { commandsOf } from '../docs/markdown'
+import { withParts } from '../docs/nightly-page'
 import { inertProgram } from '../docs/program'
 import { alertRulesPage, commandsPage, metricsPage } from '../docs/reference-pages'
 import { withKinds, withSharing } from '../docs/resource-pages'
@@ -14,10 +16,15 @@ it.each([
   ['alert-rules', alertRulesPage],
   ['metrics', metricsPage],
   ['api', () => withRoutes(read('docs/reference/api.md'))],
+  ['json', () => withSchemas(read('docs/reference/json.md'))],
   ['resources', () => withKinds(read('docs/reference/resources.md'))],
   ['high-availability', () => withSharing(read('docs/reference/high-availability.md'))],
 ])('docs/reference/%s.md is up to date (run `npm run docs`)', async (name, generate) => {
   await expect(await generate()).toMatchFileSnapshot(`../../docs/reference/${name}.md`)
+})
+
+it('docs/internals/testing.md is up to date (run `npm run docs`)', async () => {
+  await expect(withParts(read('docs/internals/testing.md'))).toMatchFileSnapshot('../../docs/internals/testing.md')
 })
 
 it('resources/quorate.schema.json is up to date (run `npm run docs`)', async () => {

@@ -1,4 +1,4 @@
-/** The main fields of the API's resources, for the OpenAPI document. docs/reference/json.md describes all of them. */
+/** The API's resources. The OpenAPI document and their tables in docs/reference/json.md are generated from these. */
 import * as v from 'valibot'
 import { OUTLOOK_KINDS } from '#contract/outlook'
 import { RUN_STATES, STEP_STATUSES } from '#contract/plans'
@@ -6,9 +6,13 @@ import { described } from './route'
 
 const text = v.string()
 const optionalText = v.nullable(text)
-const time = described(v.number(), 'Milliseconds since 1970.')
+export const TIME_DESCRIPTION = 'Milliseconds since 1970.'
+const time = described(v.number(), TIME_DESCRIPTION)
 const optionalTime = v.nullable(time)
-const objects = v.array(v.looseObject({}))
+const optionalNumber = v.nullable(v.number())
+const object = v.looseObject({})
+const objects = v.array(object)
+const flag = v.exactOptional(v.literal(true))
 const severity = v.picklist(['info', 'warning', 'critical'])
 const need = v.picklist(['needs-you', 'watch', 'well'])
 
@@ -30,7 +34,7 @@ export const OBSERVATION = {
   nodes: v.array(v.looseObject({ id: text, name: text, endpoint: text, reachability: text, groups: objects })),
   summary: v.looseObject({
     ...summary,
-    quorumMargin: v.looseObject({ voters: v.number(), needed: v.number(), canLose: v.nullable(v.number()) }),
+    quorumMargin: v.looseObject({ voters: v.number(), needed: v.number(), canLose: optionalNumber }),
     lag: objects,
     issues: v.array(v.looseObject({ code: text, severity, text })),
   }),
@@ -43,17 +47,21 @@ export const RESOURCES = {
     isManaged: v.boolean(),
     isSilenced: v.boolean(),
     hasOpenIncident: v.boolean(),
-    summary: v.looseObject({ ...summary, canLose: v.nullable(v.number()) }),
+    summary: v.looseObject({ ...summary, canLose: optionalNumber }),
   }),
   Impact: v.looseObject({
     id: text,
     name: text,
     outcome: v.picklist(['unaffected', 'keeps-quorum', 'leader-change', 'unknown', 'needs-promotion', 'stops-writes']),
     sentence: text,
-    lost: v.array(text),
-    unplaced: v.array(text),
-    leaderChanges: objects,
-    operation: optionalText,
+    lost: described(v.array(text), 'Its members in the named domains.'),
+    unplaced: described(v.array(text), 'Those that may be there.'),
+    groups: described(object, '`count` of the `total` groups that accept writes have the outcome.'),
+    leaderChanges: described(
+      objects,
+      'At most 10: `from`, `to` (a member that can take over), `group` (null if there is only one).',
+    ),
+    operation: described(optionalText, 'The verb that makes those changes beforehand.'),
   }),
   Resource: v.looseObject({
     kind: v.string(),
@@ -65,7 +73,15 @@ export const RESOURCES = {
     spec: described(v.looseObject({}), 'The keys that create it. A secret reads "(stored)".'),
     unsavedSecrets: v.exactOptional(described(v.array(v.string()), 'Secrets that a restart loses.')),
   }),
-  Verb: v.looseObject({ id: text, title: text, description: text, risk: text, isOffered: v.boolean() }),
+  Verb: v.looseObject({
+    id: text,
+    title: text,
+    description: text,
+    risk: text,
+    inputs: object,
+    isOffered: v.boolean(),
+    whyNot: v.nullable(object),
+  }),
   Forecast: v.looseObject({
     clusterId: text,
     kind: v.picklist(OUTLOOK_KINDS),
@@ -81,44 +97,102 @@ export const RESOURCES = {
     clusterId: text,
     cluster: text,
     sinceMs: time,
-    untilMs: optionalTime,
-    need,
-    cause: text,
-    title: text,
+    untilMs: described(optionalTime, 'Null while it lasts.'),
+    need: described(need, '`needs-you` if it is critical, or if one more failure would stop writes.'),
+    cause: described(
+      text,
+      '`killed`, `ended`, `refused`, `silent`, `partition`, `stepped-down`, `disk-full`; of the Lab also `paused`, `lying`, `link-cut`, `link-degraded`; else the code of an alert rule.',
+    ),
+    title: described(text, 'The impact, or else the cause.'),
     severity,
-    rootCause: v.nullable(v.looseObject({ kind: text, clusterId: text, text })),
+    rootCause: described(v.nullable(v.looseObject({ kind: text, clusterId: text, text })), 'Null if unknown.'),
     writes: v.looseObject({
       state: v.picklist(['unaffected', 'stopped', 'resumed', 'unknown']),
       isPartial: v.boolean(),
       sinceMs: optionalTime,
       untilMs: optionalTime,
-      downtime: v.nullable(v.looseObject({ atLeastMs: v.number(), atMostMs: v.number() })),
+      downtime: described(
+        v.nullable(v.looseObject({ atLeastMs: v.number(), atMostMs: v.number() })),
+        'Of the stops that have ended.',
+      ),
     }),
-    loss: v.nullable(
-      v.looseObject({ verdict: text, count: v.nullable(v.number()), unit: optionalText, isLowerBound: v.boolean() }),
+    loss: described(
+      v.nullable(
+        v.looseObject({
+          verdict: text,
+          count: optionalNumber,
+          unit: described(optionalText, '`transactions` or `bytes`.'),
+          isLowerBound: v.boolean(),
+          state: optionalText,
+          member: v.nullable(object),
+        }),
+      ),
+      'Null if no data was at stake.',
     ),
-    toRepair: v.array(v.looseObject({ clusterId: text, nodeId: text, name: text, state: text })),
-    nextStep: v.nullable(v.looseObject({ code: text, text, detail: optionalText, command: optionalText })),
-    occurrences: v.number(),
+    toRepair: v.array(
+      v.looseObject({
+        clusterId: text,
+        nodeId: text,
+        name: text,
+        state: described(text, '`down`, `diverged`, `not-replicating`, `damaged` or `catching-up`.'),
+      }),
+    ),
+    nextStep: described(
+      v.nullable(
+        v.looseObject({
+          code: text,
+          text,
+          detail: optionalText,
+          command: described(optionalText, 'For a POSIX shell.'),
+          clusterId: text,
+          member: v.nullable(object),
+          action: described(object, 'Its `kind` is `operation`, `open`, `acknowledge` or `wait`.'),
+        }),
+      ),
+      'Null if nothing is left to do.',
+    ),
+    occurrences: described(v.number(), 'How often the fault has occurred.'),
     actions: v.array(
-      v.looseObject({ atMs: time, runId: text, verb: text, subject: optionalText, by: text, state: text }),
+      v.looseObject({
+        atMs: time,
+        clusterId: text,
+        runId: text,
+        verb: text,
+        subject: optionalText,
+        by: text,
+        state: text,
+      }),
     ),
-    what: text,
+    what: described(text, 'The sentences of the card.'),
     isRecovering: v.boolean(),
     likelyCause: text,
     diagnosis: v.nullable(v.looseObject({ cause: text, summary: text, chain: objects, unread: objects })),
-    advice: text,
+    advice: described(text, 'The text of `nextStep`, or empty.'),
     nodeIds: v.array(text),
+    faultIds: v.array(text),
     alertIds: v.array(text),
-    changedFirst: objects,
+    cost: described(
+      object,
+      '`leaderlessMs`, `leaderlessSinceMs`, `requests` (null if nobody counted). With `hasNoElections`, the cluster elects nobody or its leader refused writes, and these are times without writes.',
+    ),
+    parts: described(objects, '`atMs`, `kind`, `sentence`. Empty after the first 2 MiB of a list.'),
+    counts: described(object, 'Of the parts, by kind.'),
+    changedFirst: described(
+      objects,
+      'Earliest first: `atMs`, `kind` (the detector), `metric`, `nodeId` (null for the whole cluster), `sentence`.',
+    ),
     isSilenced: v.boolean(),
   }),
   Alert: v.looseObject({
     id: text,
     clusterId: text,
     cluster: text,
-    code: text,
+    code: described(text, 'Its rule.'),
     severity,
+    nodeId: optionalText,
+    peerId: optionalText,
+    members: v.array(v.looseObject({ id: text, name: text })),
+    by: v.array(text),
     phase: v.picklist(['pending', 'firing', 'resolved']),
     sinceMs: time,
     firedAtMs: optionalTime,
@@ -127,7 +201,9 @@ export const RESOURCES = {
     cause: text,
     advice: text,
     acknowledged: v.nullable(v.looseObject({ atMs: time, note: text, by: v.exactOptional(text) })),
-    silencedUntilMs: optionalTime,
+    needsAcknowledgement: described(flag, 'Only if nothing else resolves it.'),
+    isNoLongerObserved: described(flag, 'Only if it was closed without being seen to recover.'),
+    silencedUntilMs: described(optionalTime, 'Null if not silenced.'),
   }),
   Silence: v.looseObject({
     id: text,
@@ -135,7 +211,8 @@ export const RESOURCES = {
     members: v.array(text),
     rule: optionalText,
     reason: text,
-    createdBy: v.exactOptional(text),
+    createdAtMs: time,
+    createdBy: described(v.exactOptional(text), 'Absent if no person did.'),
     changedBy: v.exactOptional(text),
     enabled: v.exactOptional(v.boolean()),
     fromMs: time,
@@ -147,15 +224,35 @@ export const RESOURCES = {
     clusterId: text,
     clusterName: text,
     verb: text,
+    input: object,
     summary: text,
     author: text,
     expiresAtMs: time,
+    members: described(object, 'Their names by id.'),
     risk: v.picklist(['none', 'pauses-writes', 'can-lose-data']),
-    canApply: v.boolean(),
-    needsConfirmation: v.boolean(),
-    needsApproval: v.exactOptional(v.literal(true)),
-    conditions: v.array(v.looseObject({ code: text, text, status: v.picklist(['met', 'not-met', 'unknown']) })),
-    steps: v.array(v.looseObject(step)),
+    loss: described(optionalText, 'Null if nothing can be lost.'),
+    undo: text,
+    warnings: v.array(text),
+    candidate: described(v.nullable(v.looseObject({ memberId: text, why: optionalText })), 'May be null.'),
+    tolerates: described(object, 'Failures tolerated `now`, `during` and `after`; null if unknown.'),
+    pause: described(v.nullable(v.looseObject({ expectedMs: v.number(), budgetMs: v.number() })), 'May be null.'),
+    canApply: described(v.boolean(), 'Every condition is met or waived.'),
+    needsConfirmation: described(v.boolean(), "Applying it needs the cluster's name, as with `--confirm`."),
+    needsApproval: flag,
+    conditions: v.array(
+      v.looseObject({
+        code: text,
+        text,
+        status: v.picklist(['met', 'not-met', 'unknown']),
+        reason: described(v.nullable(object), '`message`, `advice`.'),
+        canWaive: v.boolean(),
+        isWaived: v.boolean(),
+      }),
+    ),
+    steps: described(
+      v.array(v.looseObject(step)),
+      'Where they apply: `host`, `pausesWrites`, `resumesWrites`, `isPointOfNoReturn`, and `onFailure` (`stop`, `fail` or `continue`) on a step that a function or a route adds.',
+    ),
   }),
   Approval: v.looseObject({
     id: text,
@@ -171,12 +268,19 @@ export const RESOURCES = {
     clusterName: text,
     verb: text,
     summary: text,
-    state: v.picklist(RUN_STATES),
+    state: described(v.picklist(RUN_STATES), 'While it is `halted`, writes may be paused.'),
     operator: text,
     startedAtMs: time,
     endedAtMs: optionalTime,
-    pausedForMs: v.nullable(v.number()),
-    pausedAtLeastMs: v.exactOptional(v.number()),
+    pausedForMs: described(optionalNumber, 'The upper bound of the longest write pause.'),
+    pausedAtLeastMs: described(v.exactOptional(v.number()), 'Its lower bound; only if polls have proved one.'),
+    failure: described(v.nullable(object), 'Why it did not complete.'),
+    results: described(v.array(text), 'What its steps reported.'),
+    recovery: described(v.exactOptional(text), 'Only while something is left to do: `undo`, `continue` or `watch`.'),
+    isWatched: described(v.exactOptional(v.boolean()), 'With `recovery`: whether a running console attends to it.'),
+    canContinue: v.boolean(),
+    canUndo: v.boolean(),
+    canCancel: v.boolean(),
     steps: v.array(v.looseObject({ ...step, status: v.picklist(STEP_STATUSES) })),
   }),
 }
