@@ -27,6 +27,8 @@ export type TargetField = 'ca' | 'certificate' | 'key' | 'serverName' | 'user' |
 export interface EngineRule extends EngineLimit {
   /** It says that writes stop, and not why, so it is never shown as an incident's cause. */
   readonly isSymptom?: true
+  /** Its message is an incident's cause even while writes go on, unless evidence names a deeper one. */
+  readonly isCause?: true
   readonly code: EngineRuleCode
   readonly pendingForMs: number
   /** The verb that follows its advice. It gets the alert's member as `member`, and its subject as `slot`. */

@@ -52,6 +52,9 @@ test('a kubeconfig is enough to find, attach, export and check a cluster', async
   expect(await said('cluster', 'backups', 'db/pg')).toContain('nightly')
   expect(await said('readiness', 'db/pg')).toMatch(/kubectl patch .*pg_monitor/)
   expect(await said('plan', 'db/pg', 'rejoin', 'pg-2')).toContain('kubectl cnpg destroy pg')
+  operator.spec = { instances: 3, managed: { roles: [{ name: 'quorate', passwordSecret: { name: 'watcher' } }] } }
+  operator.update()
+  await until('kubectl get secret/watcher', 'readiness', 'db/pg')
   operator.putLease({ holderIdentity: '' })
   await until('No failover would happen', 'readiness', 'db/pg')
   expect(operator.api.requests.filter((url) => /portforward|secrets/.test(url))).toEqual([])

@@ -38,7 +38,9 @@ function formatWorkload({ name: engine, address, answers, isSecure, workload }: 
   const state = answers ? 'responds' : isSecure ? 'requires TLS' : (problem ?? 'no port responds')
   return [
     `${engine} ${namespace}/${name}: ${resource ? `managed by ${resource.operator}` : state}`,
-    formatColumns(members.map(({ pod, node, zone }) => [`  ${pod}`, node ?? 'not scheduled', zone ?? ''])),
+    members.length === 0
+      ? '  no pods found'
+      : formatColumns(members.map(({ pod, node, zone }) => [`  ${pod}`, node ?? 'not scheduled', zone ?? ''])),
     `  quorate cluster attach ${quoted(address ?? '')} ${quoted(`${namespace}/${name}`)}${resource ? '' : ` --via ${quoted(via)}`}${flags}`,
   ].join('\n')
 }

@@ -17,7 +17,7 @@ describeRows(import.meta.filename, [
       await watched.untilSeen('no fault tolerance', ({ derivation }) => derivation.margin.canLose === 0)
       await watched.untilFiring('postgres.cnpg-operator-stopped')
     },
-    incident: { says: /operator is not running/, severity: 'warning' },
+    incident: { says: /why: .*operator is not running/, severity: 'warning' },
   },
   { name: 'a rolling update', fault: rollingUpdate, incident: null },
 ])

@@ -18,6 +18,8 @@ export interface EngineDiscovery {
   readonly configFileOf?: (control: never) => Promise<string | undefined>
   /** The name of the operator's resource of which a pod is a member. It needs the engine's `resource`. */
   readonly resourceOfPod?: (pod: Pod) => string | undefined
+  /** The kind of that resource. Its list adds the clusters that have no pod, such as hibernated ones. */
+  readonly resourceKind?: { readonly group: string; readonly plural: string }
   readonly tool?: CliTool
   /**
    * Schemes of the engine's application port, which is not the polled one. Only host and credentials are taken from

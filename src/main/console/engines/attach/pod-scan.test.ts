@@ -42,6 +42,17 @@ test('pods are grouped into clusters, and their helpers are left out', async () 
   expect(await found('k8s://test/other')).toHaveLength(1)
 })
 
+test.each([/portforward/, /v1\/(pods|clusters)/])(
+  'an operator’s cluster is found without pods, and without %s',
+  async (forbidden) => {
+    add('pg-1', { image: 'postgresql', labels: { 'cnpg.io/cluster': 'pg', 'cnpg.io/instanceName': 'pg-1' } })
+    for (const name of ['pg', 'asleep']) mock.put('clusters', { metadata: { name, namespace: 'db' } })
+    mock.forbidden = forbidden
+    const asleep = { endpoint: null, workload: { members: [], resource: { address: 'cnpg://test/db/asleep' } } }
+    expect(await scan()).toMatchObject({ value: [{ workload: { name: 'pg' } }, asleep] })
+  },
+)
+
 test('a finding has the nodes and zones of its pods, and names a missing privilege', async () => {
   add('kv-0', { image: 'etcd' })
   const problem = expect.stringContaining('may not get and create pods/portforward in namespace db') as string

@@ -2,10 +2,11 @@
  * Finds engines in pods by image, program and port, groups the pods into clusters, and confirms each cluster by
  * connecting to one of them. Changes nothing, and sends no password.
  */
+import * as v from 'valibot'
 import type { DiscoveredEngine } from '#contract/attaching'
 import { resourceAddressOf, type ConnectionErrorCode } from '#contract/engines'
 import { fail, joined, KUBERNETES_SCHEME, localize, ok, present, t, textOf, type Result, type Text } from '#core/base'
-import { hasEnded, stableHostOf, type Container, type Pod, type Scope } from '#main/kubernetes'
+import { hasEnded, Informer, stableHostOf, type Container, type Pod, type Scope } from '#main/kubernetes'
 import { messageWithHint } from '../connection/errors'
 import type { Engine } from '../engine'
 import { MEMBERS_MAX } from '../limits'
@@ -104,6 +105,25 @@ export function findCandidates(pods: readonly Pod[], parsers: readonly EnginePar
   return [...candidates].sort(([one], [other]) => byName.compare(one, other)).map(([, candidate]) => candidate)
 }
 
+const namedSchema = v.pipe(
+  v.object({ metadata: v.object({ name: v.string(), namespace: v.string() }) }),
+  v.transform(({ metadata }) => metadata),
+)
+
+/** Lists the clusters of an engine's operator, without their pods. Empty if it is not installed, or not readable. */
+async function listResources(
+  { cluster }: Scope,
+  namespace: string | null,
+  { engine, resourceKind }: EngineParser,
+): Promise<Candidate[]> {
+  const listed = resourceKind && (await Informer.listOnce(cluster.client, resourceKind, namespace, namedSchema))
+  const match = { engine, ports: [], isNamed: true, isPortDeclared: false }
+  return listed?.ok ? listed.value.map((each) => ({ ...match, ...each, resourceName: each.name, pods: [] })) : []
+}
+
+const resourceKeyOf = ({ engine, namespace, resourceName }: Candidate): string =>
+  [engine.id, namespace, resourceName].join(' ')
+
 const endpointOf = (pod: Pod, port = 0): string => `${stableHostOf(pod) ?? pod.name}:${port}`
 
 interface Confirmation {
@@ -144,7 +164,7 @@ function findingOf(candidate: Candidate, confirmation: Confirmation, { cluster, 
     return { pod: pod.name, endpoint: endpointOf(pod, ports[portIndex] ?? ports[0]), node, zone }
   })
   const via = `${KUBERNETES_SCHEME}${context}/${namespace}`
-  const endpoint = members.map((each) => each.endpoint).join(',')
+  const endpoint = members.map((each) => each.endpoint).join(',') || null
   const { scheme = '', operator = '' } = engine.resource ?? {}
   const address = resourceAddressOf(engine, { via, options: { [scheme]: resourceName } })
   const workload = {
@@ -155,7 +175,7 @@ function findingOf(candidate: Candidate, confirmation: Confirmation, { cluster, 
     ...(address && { resource: { operator, address } }),
     ...localize({ problem }),
   }
-  return [{ engine: engine.id, endpoint, answers, isSecure, hasProcess: true, file: null, workload }]
+  return [{ engine: engine.id, endpoint, answers, isSecure, hasProcess: members.length > 0, file: null, workload }]
 }
 
 /** Without a namespace in the address, all are searched, or else that of the context if the user may see no others. */
@@ -174,7 +194,10 @@ export async function scanPods(
     const hint = joined(textOf(failure, 'hint'), isRestricted ? narrower : undefined)
     return fail(failure.code, textOf(failure, 'message'), hint)
   }
-  const candidates = findCandidates(pods.value, parsers)
+  const running = findCandidates(pods.value, parsers)
+  const [searched, seen] = [isRestricted ? defaultNamespace : namespace, new Set(running.map(resourceKeyOf))]
+  const declared = await Promise.all(parsers.map((parser) => listResources(scope, searched, parser)))
+  const candidates = [...running, ...declared.flat().filter((each) => !seen.has(resourceKeyOf(each)))]
   const queue = candidates.toSorted((a, b) => Number(a.isNamed) - Number(b.isNamed))
   const confirmations = new Map<Candidate, Confirmation>()
   const deadlineMs = performance.now() + LIMITS.confirmMs

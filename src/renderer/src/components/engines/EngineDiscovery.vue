@@ -70,6 +70,7 @@ const rows = computed(() =>
             translate(textOf(row.workload, 'problem')) ||
             t(`attach.found.podStates.${row.podState}`)
           }}</small>
+          <small v-if="row.workload.members.length === 0" class="pod">{{ t('attach.found.noPods') }}</small>
           <small v-for="{ pod, node, zone } of row.workload.members" :key="pod" class="pod mono">{{
             [pod, node ?? t('attach.found.unscheduled'), zone].filter(Boolean).join(' · ')
           }}</small>

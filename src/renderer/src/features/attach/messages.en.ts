@@ -118,6 +118,7 @@ export default {
       hint: 'Inspects the processes, ports and configuration files of {host}. Changes nothing.',
       podsHint: 'Lists the pods of {host}, and connects to those that may run an engine. Changes nothing.',
       podStates: { answers: 'responding', secure: 'uses TLS', silent: 'no port responds' },
+      noPods: 'no pods found',
       unscheduled: 'not scheduled',
       none: 'No engine was found on {host}.',
       attach: 'Attach…',

@@ -106,6 +106,7 @@ export default {
       attach: '接入…',
       podsHint: '列出 {host} 的 Pod，并连接可能运行引擎的 Pod。不做任何更改。',
       podStates: { answers: '有响应', secure: '使用 TLS', silent: '没有端口响应' },
+      noPods: '未找到 Pod',
       unscheduled: '尚未调度',
       attachOne: '接入位于 {endpoint} 的 {name}',
       states: {

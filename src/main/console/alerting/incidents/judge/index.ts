@@ -30,7 +30,7 @@ const CAUSAL_CODES = [
   'operation-unfinished',
 ]
 
-/** Evidence comes first. Without any, a rule counts only if it states why writes stop, rather than guesses. */
+/** Evidence comes first. Without any, a rule counts only if it states the cause, rather than guesses. */
 function causeOf({ clusterId, head, faultIds, facts }: BaseIncidentRecord, root?: CauseLink): JudgedCause | null {
   if (root !== undefined) return { kind: root.kind, clusterId: root.clusterId, sentence: root.sentence }
   const { cause: kind, sentence, family } = head
@@ -40,6 +40,7 @@ function causeOf({ clusterId, head, faultIds, facts }: BaseIncidentRecord, root?
     return { kind: 'lock', clusterId, sentence: judgementMessage('field.cause.lock', { session }) }
   const rule = engineRuleAdvising(head.advice)
   if (rule?.isSymptom) return null
+  if (rule?.isCause && rule.code === kind) return { kind, clusterId, sentence }
   // That Quorate cannot see a member explains no stop of writes.
   if (kind === 'not-observed' && (facts?.stop || facts?.symptoms.some(rejectsLoginAlone))) return null
   const stopsWrites = head.stopsWrites ?? rule?.stopsSomeWrites

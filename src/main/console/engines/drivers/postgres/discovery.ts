@@ -8,7 +8,7 @@ import {
   type ParsedSetting,
 } from '../../attach/shell-parser'
 import { parsePgpass } from './pgpass'
-import { clusterOfPod } from './cloudnativepg/address'
+import { clusterOfPod, CLUSTERS } from './cloudnativepg/address'
 
 /** libpq's `keyword = value`. The value may be in single quotes, with quotes escaped by a backslash. */
 const PAIR = String.raw`(\w+)\s*=\s*(?:['‘]((?:\\.|[^'\\])*?)(?:'|’(?!\S))|([^\s'‘]\S*))`
@@ -45,6 +45,7 @@ function parseServiceFile(text: string): ParsedSetting[] | null {
 
 export const DISCOVERY: EngineDiscovery = {
   resourceOfPod: clusterOfPod,
+  resourceKind: CLUSTERS,
   traces: {
     programs: ['postgres', 'postmaster'],
     files: [

@@ -8,6 +8,7 @@ import type { KnownMember } from '#console/engines/polling/membership'
 export const MANAGER = 'CloudNativePG'
 export const OPERATOR_NAMESPACE = 'cnpg-system'
 export const PORT = 5432
+export const CLUSTERS = { group: 'postgresql.cnpg.io', plural: 'clusters' } as const
 
 /** The endpoint of such a target is the service of the primary. It only yields the members, and is never dialled. */
 export const RESOURCE: ResourceAddress = { scheme: 'cnpg', operator: MANAGER, seedSuffix: `-rw:${PORT}` }

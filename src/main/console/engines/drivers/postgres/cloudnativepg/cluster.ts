@@ -7,10 +7,10 @@ import { connectionError, DriverError } from '#console/engines/connection/errors
 import { podAtEndpoint } from '#console/engines/connection/pod-addresses'
 import type { ConnectionConfig } from '#console/engines/engine'
 import { findMemberByAddress, type KnownMember } from '#console/engines/polling/membership'
-import { clusterNameIn, clusterOfPod, isSeedName, PORT, referenceIn, type ClusterReference } from './address'
+import { clusterNameIn, clusterOfPod, CLUSTERS, isSeedName, PORT, referenceIn, type ClusterReference } from './address'
 import { Intentions } from './intentions'
 import { OperatorLease, type OperatorState } from './operator-lease'
-import { API_GROUP, clusterSchema, leaseSchema, leasesNamed, objectName } from './resources'
+import { clusterSchema, leaseSchema, leasesNamed, objectName } from './resources'
 import type { ClusterResource, Lease } from './resources'
 import { ServiceReturn } from './service-return'
 import { Sightings } from './sightings'
@@ -61,7 +61,7 @@ export class OperatedCluster {
     const { namespace, cluster: name } = reference
     this.reference = reference
     this.client = api.client
-    this.#resources = new Informer(api.client, { group: API_GROUP, plural: 'clusters', name }, namespace, clusterSchema)
+    this.#resources = new Informer(api.client, { ...CLUSTERS, name }, namespace, clusterSchema)
     this.#resources.onChange = (resource) => this.intentions.onResource(resource, Date.now())
     this.#leases = new Informer(api.client, leasesNamed(name), namespace, leaseSchema)
     this.#pods = api.namespace(namespace).pods

@@ -1,8 +1,9 @@
 /** The operator writes every configuration file, and turns ALTER SYSTEM off. So a fix patches the `Cluster`. Pure. */
-import { t } from '#core/base'
+import { t, type Text } from '#core/base'
 import { named, type Fix, type Member, type Sheet } from '#console/engines/readiness'
 import { requiredCount } from '../operations/sync-names'
 import { kubectl, patchCommand, type ClusterReference } from './address'
+import type { ClusterResource } from './resources'
 
 /** Its webhook rejects these among the parameters. */
 const RESERVED = named(`archive_(mode|*command) cluster_name hot_standby jit_provider listen_addresses port primary_*
@@ -31,17 +32,32 @@ export function patchSetting(reference: ClusterReference, name: string, value: s
   return isStatic ? [t`The operator then restarts every instance, which pauses writes.`, patch] : patch
 }
 
-/** A merge patch would replace the roles that the `Cluster` has. */
-export function monitoringRoleCommands(reference: ClusterReference, hasRoles: boolean): string {
+/** The commands leave the password of the monitoring role in a file. `roles` is undefined if they are unknown. */
+export function loginOffer(
+  reference: ClusterReference,
+  roles: ClusterResource['spec']['managed']['roles'] | undefined,
+): { readonly reason: Text; readonly grant: string } {
   const [secret, file] = [`${reference.cluster}-quorate`, `${reference.cluster}-quorate.password`]
+  const save = (command: string): string => `(umask 077; set -C; ${command} > ${file})`
+  const existing = roles?.find(({ name }) => name === 'quorate')?.passwordSecret?.name
+  if (existing)
+    return {
+      reason: t`Quorate has no database login. Enter the user quorate, with the password from its Secret.`,
+      grant: save(kubectl(reference, 'get', `secret/${existing}`, '--template', '{{base64decode .data.password}}')),
+    }
   const role = { name: 'quorate', login: true, inRoles: ['pg_monitor'], passwordSecret: { name: secret } }
   const contents = ['--from-literal', 'username=quorate', '--from-file', `password=${file}`]
-  return [
-    `(umask 077; set -C; openssl rand -hex 24 | tr -d '\\n' > ${file})`,
-    kubectl(reference, 'create', 'secret', 'generic', secret, '--type', 'kubernetes.io/basic-auth', ...contents),
-    patchCommand(
-      reference,
-      hasRoles ? [{ op: 'add', path: '/spec/managed/roles/-', value: role }] : { spec: { managed: { roles: [role] } } },
-    ),
-  ].join('\n')
+  // A merge patch would replace the roles that the `Cluster` has.
+  const patch =
+    roles?.length === 0
+      ? { spec: { managed: { roles: [role] } } }
+      : [{ op: 'add', path: '/spec/managed/roles/-', value: role }]
+  return {
+    reason: t`Quorate has no database login. Create this role, and enter its user and password.`,
+    grant: [
+      save("openssl rand -hex 24 | tr -d '\\n'"),
+      kubectl(reference, 'create', 'secret', 'generic', secret, '--type', 'kubernetes.io/basic-auth', ...contents),
+      patchCommand(reference, patch),
+    ].join('\n'),
+  }
 }

@@ -105,6 +105,34 @@ test('members keep their ids, a service is no member, and replaced instances are
   await expect.poll(observe((await MockOperator.start()).api, replaced), PATIENT).toMatchObject({ ids: NAMES })
 })
 
+test('under a Role without the Cluster, scaling down is no failure, and the loss of an attached member is', async () => {
+  const operator = await MockOperator.start()
+  operator.api.forbidden = /clusters|leases/
+  const look = observe(operator.api, membershipOf(...NAMES.map((name) => [name, name, `${name}:5432`] as const)))
+  operator.update({ instanceNames: [...NAMES, 'pg-4'] })
+  operator.putPod('pg-4')
+  await expect.poll(look, PATIENT).toMatchObject({ ids: [...NAMES, 'pg-4'], codes: '' })
+  const remove = (name: string): void => {
+    operator.faults.set(name, SHUTTING_DOWN)
+    operator.putPod(name, {}, 'DELETED')
+  }
+  remove('pg-4')
+  await expect.poll(look, PATIENT).toMatchObject({ ids: NAMES, codes: '' })
+  remove('pg-3')
+  await expect.poll(look, PATIENT).toMatchObject({ ids: NAMES, codes: 'node-failed' })
+})
+
+test('neither a failed poll nor a failed scrape ends a lock queue', async () => {
+  const api = await MockApiServer.start()
+  serveRecording(api, 'lock queue')
+  const look = observe(api)
+  await look()
+  api.forbidden = /proxy/
+  await look()
+  api.forbidden = /metrics/
+  await expect.poll(look, PATIENT).toMatchObject({ writes: 'unknown', codes: 'cnpg-lock-waits' })
+})
+
 test.each<[string, (operator: MockOperator) => unknown, object]>([
   [
     'an expired lease',

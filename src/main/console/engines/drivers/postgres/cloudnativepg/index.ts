@@ -17,6 +17,7 @@ import { InstanceReader } from './instance-reader'
 import { withOperator } from './observation'
 import { instanceError } from './proxy'
 import { rosterOf, type Roster } from './roster'
+import { WriteSigns } from './write-signs'
 
 /** A response that has only the members. */
 const listing = ({ cluster }: Instance, { members }: Roster, memberId: string | null): MemberResponse => ({
@@ -27,9 +28,13 @@ const listing = ({ cluster }: Instance, { members }: Roster, memberId: string | 
   report: buildObservation({ rttMs: NOT_REPORTED, version: NOT_REPORTED, groups: [] }),
 })
 
-function openPodSession(transport: MemberConnection, onInstance: (instance: Instance | null) => void): Session {
+function openPodSession(
+  transport: MemberConnection,
+  signs: WriteSigns,
+  onInstance?: (instance: Instance | null) => void,
+): Session {
   const { endpoint, access } = transport
-  const [sql, reader] = [openSession(transport), lacksLogin(access) ? new InstanceReader() : null]
+  const [sql, reader] = [openSession(transport), lacksLogin(access) ? new InstanceReader(signs) : null]
 
   /** A smart shutdown waits for the session of the polls, and rejects only new ones. */
   async function leaveIfStopping({ cluster, name }: Instance): Promise<void> {
@@ -41,7 +46,7 @@ function openPodSession(transport: MemberConnection, onInstance: (instance: Inst
 
   async function read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const [instance, isSeed] = [await instanceAt(endpoint, access, known), isSeedName(endpoint, access.options)]
-    onInstance(isSeed ? null : instance)
+    onInstance?.(isSeed ? null : instance)
     if (instance === null) return sql.read(known)
     const { cluster, name } = instance
     if (isSeed) await cluster.read()
@@ -89,7 +94,8 @@ function withIntent(result: PollResult, instance: Instance): PollResult {
 
 export function connect(endpoint: string, access: ConnectionConfig): MemberClient {
   let instance: Instance | null = null
-  const open = (transport: MemberConnection): Session => openPodSession(transport, (found) => (instance = found))
+  const signs = new WriteSigns()
+  const open = (transport: MemberConnection): Session => openPodSession(transport, signs, (found) => (instance = found))
   const client = createSessionDriver(POSTGRES, open).connect(endpoint, access)
   return {
     async poll(timeoutMs, known) {
@@ -102,7 +108,7 @@ export function connect(endpoint: string, access: ConnectionConfig): MemberClien
   }
 }
 
-const tester = createSessionDriver(POSTGRES, (transport) => openPodSession(transport, () => undefined))
+const tester = createSessionDriver(POSTGRES, (transport) => openPodSession(transport, new WriteSigns()))
 
 /** The resource alone shows no missing privilege and no wrong password, so a ready instance is tested too. */
 export const testConnection: Driver['testConnection'] = async (endpoint, access, ...rest) => {

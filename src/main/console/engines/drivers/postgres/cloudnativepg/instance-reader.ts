@@ -11,7 +11,7 @@ import type { Status } from '../queries'
 import type { Instance } from './cluster'
 import { statusOf, type InstanceStatus } from './instance-status'
 import { readSample, readStatus } from './proxy'
-import { WriteSigns } from './write-signs'
+import type { WriteSigns } from './write-signs'
 
 const METRICS_INTERVAL_MS = { usual: 15_000, inDoubt: 3_000 } as const
 /** They rest on values that only SQL has. */
@@ -26,13 +26,18 @@ const withUnknowns = (group: GroupObservation): GroupObservation => ({
 
 /** Create one per session. */
 export class InstanceReader {
-  readonly #signs = new WriteSigns()
+  readonly #signs: WriteSigns
   readonly #measure = createMetricsCollector()
   readonly #ratesOf = createRates<'postgres.transactions' | 'postgres.block-reads'>()
   #previous: InstanceStatus | undefined
   #firstScrape: Promise<void> | undefined
   /** Infinity while one is in flight. */
   #scrapedAtMs = -Infinity
+
+  /** `signs` outlives the session, so that a failed poll does not make a standstill look idle. */
+  constructor(signs: WriteSigns) {
+    this.#signs = signs
+  }
 
   async read(
     instance: Instance,

@@ -1,12 +1,12 @@
 /** Reads an instance for the readiness checks of PostgreSQL. */
-import { localize, t } from '#core/base'
+import { localize } from '#core/base'
 import type { ControlConfig } from '#console/engines/engine'
 import { ALL_SETTINGS, listOf, type MemberSource, type Sheet } from '#console/engines/readiness'
 import type { PostgresControl } from '../operations/control'
 import { readServer } from '../readiness/read'
 import { lacksLogin, MANAGER } from './address'
 import { instanceAt } from './cluster'
-import { monitoringRoleCommands, noteReference } from './fixes'
+import { loginOffer, noteReference } from './fixes'
 import { isOperatorSlot } from './resources'
 
 /** Any other server is only read. */
@@ -15,8 +15,7 @@ export async function readInstance(source: MemberSource<PostgresControl, Control
   const instance = await instanceAt(endpoint, access)
   const resource = instance?.cluster.view.lastResource
   if (instance && lacksLogin(access)) {
-    const grant = monitoringRoleCommands(instance.cluster.reference, resource?.spec.managed.roles.length !== 0)
-    const reason = t`Quorate has no database login. Create this role, and enter its user and password.`
+    const { reason, grant } = loginOffer(instance.cluster.reference, resource?.spec.managed.roles)
     sheet.gaps.push({ ...ALL_SETTINGS, code: 'no-login', grant, ...localize({ reason }) })
     const [group] = observation.groups
     if (isLeader && !resource?.isReplica && !group?.waitsFor) sheet.note('synchronous_standby_names', '')

@@ -2,8 +2,9 @@
 import * as v from 'valibot'
 import { MEMBERS_MAX } from '#console/engines/limits'
 import { number, text as boundedText } from '../queries'
+import { CLUSTERS } from './address'
 
-export const API_GROUP = 'postgresql.cnpg.io'
+export const API_GROUP = CLUSTERS.group
 export const FENCING = 'cnpg.io/fencedInstances'
 export const HIBERNATION = 'cnpg.io/hibernation'
 
@@ -45,7 +46,10 @@ const specSchema = v.object({
     v.object({ highAvailability: v.nullish(v.object({ slotPrefix: v.nullish(boundedText) })) }),
   ),
   monitoring: v.nullish(v.object({ tls: v.nullish(v.object({ enabled: v.nullish(v.boolean()) })) })),
-  managed: v.nullish(v.object({ roles: list(v.object({ name: text })) }), {}),
+  managed: v.nullish(
+    v.object({ roles: list(v.object({ name: text, passwordSecret: v.nullish(v.object({ name: text })) })) }),
+    {},
+  ),
 })
 
 const statusSchema = v.object({

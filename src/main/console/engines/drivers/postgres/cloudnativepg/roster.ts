@@ -16,12 +16,18 @@ export interface Roster {
   readonly known: readonly KnownMember[]
 }
 
+/**
+ * The note of a standby that only its pod has added, under a Role that hides the `Cluster`. It leaves with that pod,
+ * since nothing tells scaling down from a deletion.
+ */
+const ADDED_BY_POD = 'addedByPod'
+
 const firstLabelOf = (endpoint: string): string => endpoint.replace(/[.:].*/, '')
 
 /** `polled` is at `endpoint`. */
 export function rosterOf(
   { cluster, name: polled }: Instance,
-  { resource, pods, primary }: ClusterView,
+  { resource, lastResource, pods, primary }: ClusterView,
   { endpoint, known, tunnels }: { endpoint: string; known: readonly KnownMember[]; tunnels: Tunnels | undefined },
 ): Roster {
   const { reference } = cluster
@@ -41,9 +47,14 @@ export function rosterOf(
     byInstance.has(name) ||
     isInService(pods?.get(name)) ||
     (known.length === 0 && resource?.initializingPVC.includes(name) !== true)
+  const isAddedByPod = (name: string): boolean => {
+    if (lastResource !== undefined || name === primary) return false
+    const [before] = byInstance.get(name) ?? []
+    return before ? before.notes?.[ADDED_BY_POD] === 'true' : known.length > 0 && name !== polled
+  }
   // An instance whose volume claim is being deleted is no longer listed, and may still run.
   const hasLeft = (name: string): boolean =>
-    listed?.includes(name) === false &&
+    (listed ? !listed.includes(name) : isAddedByPod(name)) &&
     name !== primary &&
     pods !== undefined &&
     (pods.get(name)?.isTerminating ?? true)
@@ -51,7 +62,13 @@ export function rosterOf(
   const memberOf = (name: string): KnownMember => {
     const [before] = byInstance.get(name) ?? []
     const address = cluster.endpointOf(name, podAtEndpoint(tunnels ?? null, endpoint)?.port)
-    const notes = { ...before?.notes, ...reference, managedAs: name, [FIXED_ADDRESS]: address }
+    const notes = {
+      ...before?.notes,
+      ...reference,
+      managedAs: name,
+      [FIXED_ADDRESS]: address,
+      [ADDED_BY_POD]: String(isAddedByPod(name)),
+    }
     return { id: before?.id ?? name, name, voter: true, addresses: [address], notes }
   }
   const members = new Map(

@@ -11,6 +11,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
   {
     ...RULE,
     code: 'postgres.cnpg-operator-stopped',
+    isCause: true,
     isStated: true,
     severity: 'warning',
     pendingForMs: 15_000,
@@ -24,6 +25,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
   {
     ...RULE,
     code: 'postgres.cnpg-operator-blocked',
+    isCause: true,
     isStated: true,
     severity: 'warning',
     pendingForMs: 30_000,
@@ -37,6 +39,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
   {
     ...RULE,
     code: 'postgres.cnpg-volume-full',
+    isCause: true,
     severity: 'critical',
     concernsSpace: true,
     isEffect: true,
@@ -63,6 +66,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
   {
     ...RULE,
     code: 'postgres.cnpg-primary-fenced',
+    isCause: true,
     isStated: true,
     severity: 'warning',
     pendingForMs: 5_000,
@@ -77,6 +81,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
   {
     ...RULE,
     code: 'postgres.cnpg-lock-waits',
+    isStated: true,
     severity: 'warning',
     opens: 'readiness',
     title: t`Sessions wait for a lock`,
@@ -87,6 +92,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
   {
     ...RULE,
     code: 'postgres.cnpg-source-lost',
+    isStated: true,
     severity: 'warning',
     pendingForMs: 30_000,
     opens: 'logs',

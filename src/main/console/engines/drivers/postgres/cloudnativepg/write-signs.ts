@@ -40,6 +40,8 @@ export class WriteSigns {
 
   onSample(sample: MetricsSample | undefined): void {
     if (sample?.stamp !== undefined && sample.stamp === this.#sample?.stamp) return
+    // A failed scrape refutes no obstacle.
+    if (!sample && this.isQuiet && (!this.#isIdle || this.waiting.length > 0 || this.#sample?.isReadOnly)) return
     ;[this.#previous, this.#sample] = [this.#sample, sample]
     const hasRollbacks = (sample?.rollbacks ?? 0) > (this.#previous?.rollbacks ?? Infinity)
     if (!this.isQuiet) this.#areRollbacksUsual = hasRollbacks
