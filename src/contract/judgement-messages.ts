@@ -163,6 +163,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.relieve-heap': t`Reduce the load on {name}, or enlarge its heap.`,
   'step.close-sessions': t`Close the applications’ open connections to {name}, so that its shutdown ends.`,
   'step.check-pod': t`Follow how {manager} restores {name}, in the events and the log of its pod.`,
+  'step.schedule-pod': t`Check that an uncordoned node can take the pod of {name} and its volume.`,
   'step.relieve-node': t`Give the pod of {name} the resource that its eviction names.`,
   'step.reduce-load': t`Reduce the load on {name}.`,
   'step.relieve-replica': t`Find what slows replication on {name}: its disk, its link or a lock.`,

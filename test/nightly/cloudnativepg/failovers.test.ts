@@ -1,5 +1,14 @@
 /** The real operator changes the primary, or cannot. */
-import { deletePrimary, deletePrimaryWithIdleSession, promote, rollingUpdate, stopOperator } from './support/faults'
+import { expect } from 'vitest'
+import {
+  deletePrimary,
+  deletePrimaryWithIdleSession,
+  evictPrimary,
+  hibernate,
+  promote,
+  rollingUpdate,
+  stopOperator,
+} from './support/faults'
 import { describeRows } from './support/rows'
 
 describeRows(import.meta.filename, [
@@ -20,4 +29,14 @@ describeRows(import.meta.filename, [
     incident: { says: /why: .*operator is not running/, severity: 'warning' },
   },
   { name: 'a rolling update', fault: rollingUpdate, incident: null },
+  { name: 'the primary is evicted', fault: evictPrimary, incident: { says: /was evicted/ } },
+  {
+    name: 'hibernation',
+    fault: hibernate,
+    async shows(watched) {
+      await watched.untilSaid(/Stopped by cnpg.io\/hibernation/)
+      expect(await watched.firedSince(0)).toEqual([])
+    },
+    incident: null,
+  },
 ])

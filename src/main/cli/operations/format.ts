@@ -171,16 +171,19 @@ export function formatPlanned(
   return fitting ?? textWith(isFitted() && decisive > 0 && decisive < steps.length ? 'decisive' : 'steps')
 }
 
+function formatExpectedPause({ pause, steps }: Plan): string {
+  if (pause === null) return 'none'
+  const [about, budget] = [`about ${formatDuration(pause.expectedMs)}`, `budget ${formatDuration(pause.budgetMs)}`]
+  if (pauseRollsBack({ steps })) return `${about}; ${budget}, which holds only while the console is connected`
+  const isMoot = pause.budgetMs < pause.expectedMs && !steps.some(({ usesBudget }) => usesBudget)
+  return `${about}; ${isMoot ? '' : `${budget}, but `}the console cannot roll this pause back`
+}
+
 export function formatPlan(plan: Plan, isVerbose?: boolean): string {
-  const { candidate, tolerates, pause } = plan
+  const { candidate, tolerates } = plan
   const count = (failures: number | null): string => String(failures ?? 'unknown')
   const costs = [
-    [
-      'Write pause',
-      pause === null
-        ? 'none'
-        : `about ${formatDuration(pause.expectedMs)}; budget ${formatDuration(pause.budgetMs)}${pauseRollsBack(plan) ? ', which holds only while the console is connected' : ', but the console cannot roll this pause back'}`,
-    ],
+    ['Write pause', formatExpectedPause(plan)],
     ['Data loss', plan.loss?.en ?? 'none'],
     [
       'Tolerates',

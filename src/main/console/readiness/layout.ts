@@ -64,7 +64,7 @@ function missingFailover({ groups }: Prospects): Finding[] {
       members: leaders.map(({ name }) => name),
       title: t`Writes would stop without ${namesOf(leaders)}`,
       consequence: whyNoFailover(group),
-      values: members.map(({ name, ineligible }) => ({
+      values: (group.effect === 'manager-inactive' ? [] : members).map(({ name, ineligible }) => ({
         member: name,
         name: 'excluded by',
         value: ineligible?.setting ?? null,

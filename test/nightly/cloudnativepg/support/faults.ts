@@ -1,8 +1,9 @@
 /** What is done to the cluster. Each returns a function that undoes it, or waits until the operator has. */
 import { execFileSync } from 'node:child_process'
-import { rmSync, statfsSync } from 'node:fs'
+import { rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { expect } from 'vitest'
-import type { PgCluster } from './cluster'
+import { temporaryFolder } from '#test/integration/support/folders'
+import { NAMESPACE, type PgCluster } from './cluster'
 import { OPERATOR } from './operator'
 
 export type Fault = (cluster: PgCluster) => Promise<() => Promise<unknown>>
@@ -19,6 +20,23 @@ export const deletePrimary: Fault = async (cluster) => {
 export const deletePrimaryWithIdleSession: Fault = async (cluster) => {
   await cluster.connect()
   return deletePrimary(cluster)
+}
+
+/** As `kubectl drain` does, where no disruption budget holds it back. */
+export const evictPrimary: Fault = async (cluster) => {
+  const [{ primary }, file] = [await cluster.roles(), `${temporaryFolder()}/eviction.json`]
+  writeFileSync(file, JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: primary } }))
+  await cluster.patch({ spec: { enablePDB: false } })
+  const route = `/api/v1/namespaces/${NAMESPACE}/pods/${primary}/eviction`
+  await cluster.retry('the eviction', () => cluster.kubectl.run('create', '--raw', route, '--filename', file))
+  return () => untilReplaced(cluster, primary)
+}
+
+export const hibernate: Fault = async (cluster) => {
+  const turn = (state: string) => cluster.patch({ metadata: { annotations: { 'cnpg.io/hibernation': state } } })
+  await turn('on')
+  await cluster.retry('no pod', async () => expect((await cluster.get('pods')).items).toEqual([]))
+  return () => turn('off')
 }
 
 /** As `kubectl cnpg promote` does. */

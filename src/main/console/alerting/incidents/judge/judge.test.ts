@@ -297,8 +297,7 @@ test('a card of an older server gets what can be derived', () => {
   ])
 })
 
-test('a rule that states why some writes stop is the cause', () => {
-  const code = 'postgres.read-only-in-part'
+test.each(['postgres.read-only-in-part', 'postgres.cnpg-operator-stopped'])('%s states its own cause', (code) => {
   expect(judge(recordOf({ head: headOf(code, { advice: `advice.${code}` }) }, RUNNING)).whole.cause?.kind).toBe(code)
 })
 

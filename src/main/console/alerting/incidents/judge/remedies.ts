@@ -55,6 +55,7 @@ const REMEDIES: Readonly<Partial<Record<StepCode, Remedy>>> = {
   'shorten-fork': { opens: 'hosts', causes: ['slow-fork'], isPreventive: true },
   'relieve-heap': { opens: 'health', causes: ['gc-pause'], isPreventive: true },
   'relieve-node': { opens: 'logs', causes: ['evicted'], isPreventive: true },
+  'schedule-pod': { opens: 'logs', causes: ['evicted.drained'] },
   'close-sessions': { opens: 'logs', causes: ['shutdown-held'] },
   'reduce-load': { opens: 'health', causes: ['overload'] },
   'relieve-replica': {
@@ -65,7 +66,7 @@ const REMEDIES: Readonly<Partial<Record<StepCode, Remedy>>> = {
 
   'read-log': {
     opens: 'logs',
-    causes: ['watchdog', 'probe-failed', 'evicted.drained'],
+    causes: ['watchdog', 'probe-failed'],
     advice: [
       'progress.stalled',
       'progress.request',

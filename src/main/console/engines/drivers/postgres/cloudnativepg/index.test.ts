@@ -154,6 +154,14 @@ test.each<[string, (operator: MockOperator) => unknown, object]>([
     { writes: 'refused' },
   ],
   [
+    'a ready standby that is silent in a switchover',
+    (it) => {
+      it.update({ phase: 'Switchover in progress', targetPrimary: 'pg-2' })
+      it.faults.set('pg-1', SHUTTING_DOWN).set('pg-3', 'context deadline exceeded')
+    },
+    { codes: expect.not.stringContaining('node-failed') as string },
+  ],
+  [
     'a fenced primary',
     (it) => {
       it.metadata = { annotations: { 'cnpg.io/fencedInstances': '["pg-1"]' } }

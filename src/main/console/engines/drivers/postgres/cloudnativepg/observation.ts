@@ -83,6 +83,23 @@ function serviceDoubt(
     : {}
 }
 
+/** The kubelet is a witness too, where replication tells nothing. In a switchover, no standby streams for a while. */
+function peerStatusOf(
+  { report }: MemberResponse,
+  { cluster }: Instance,
+  { members }: Roster,
+): Record<string, 'up' | 'down'> {
+  const [{ view, sightings, intentions }, nowMs] = [cluster, Date.now()]
+  const status = { ...report.peerStatus }
+  for (const [name, { id }] of members) {
+    const [isReady, isDown] = [isInService(view.pods?.get(name)), sightings.down.has(name)]
+    const isBystander = intentions.isSwitchingOver(nowMs) && !intentions.stopperOf(name, false, nowMs)
+    if (view.pods && isDown && !isReady) status[id] ??= 'down'
+    if (isBystander && isReady && !isDown) status[id] = 'up'
+  }
+  return status
+}
+
 export function withOperator(response: MemberResponse, instance: Instance, roster: Roster): MemberResponse {
   const [{ cluster, name }, { report }] = [instance, response]
   const [{ view, reference, intentions, sightings }, [own], self] = [cluster, report.groups, roster.members.get(name)]
@@ -98,11 +115,6 @@ export function withOperator(response: MemberResponse, instance: Instance, roste
     !NOT_UNDER_OPERATOR.includes(rule) && !(rule === 'postgres.slot-inactive' && isOperatorSlot(lastResource, subject))
   // An instance that joins or leaves is no standby with an unknown address.
   const peers = group.peers.filter((peer) => peer.name?.replace(/-\d+(-join)?$/, '-') !== `${reference.cluster}-`)
-  // The kubelet is a witness too, where replication tells nothing.
-  const unready = [...roster.members].filter(
-    ([each]) => view.pods && sightings.down.has(each) && !isInService(view.pods.get(each)),
-  )
-  const peerStatus = { ...Object.fromEntries(unready.map(([, { id }]) => [id, 'down'] as const)), ...report.peerStatus }
   const notes = { ...self.notes, ...response.members?.[0]?.notes }
   return {
     ...response,
@@ -121,7 +133,7 @@ export function withOperator(response: MemberResponse, instance: Instance, roste
           ...(managerState && { managerState }),
         },
       ],
-      peerStatus,
+      peerStatus: peerStatusOf(response, instance, roster),
       ...(lockHolderId && { lockHolderId }),
       ...(intentions.isSwitchingOver(Date.now()) && { isSwitchingOver: true }),
       readings: [
