@@ -2,30 +2,37 @@
  * Runs a CommonJS bundle from the code that V8 compiled in an earlier run. Unlike Node's compile cache, this works in
  * every supported Electron. Without a usable cache, the program only starts more slowly.
  */
-import { createHash } from 'node:crypto'
+import { isAscii } from 'node:buffer'
 import { readFileSync } from 'node:fs'
 import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import path from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
+import { crc32 } from 'node:zlib'
 
 /** By then the start is over, and the functions that it called are compiled too. */
 const SAVE_AFTER_MS = 5_000
-const DIGEST_BYTES = 32
+const CHECKSUM_BYTES = 4
 
 interface LoadedModule {
   exports: unknown
 }
 
-const digestOf = (data: Buffer): Buffer => createHash('sha256').update(data).digest()
+const checksumOf = (data: Buffer | string): Buffer => Buffer.from(Uint32Array.of(crc32(data)).buffer)
+
+function readSource(file: string): string {
+  const bytes = readFileSync(file)
+  // Latin-1 needs no decoding.
+  return bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8')
+}
 
 /** V8 verifies no checksum, and would run damaged code. */
 function readIntact(file: string): Buffer | undefined {
   try {
     const stored = readFileSync(file)
-    const code = stored.subarray(DIGEST_BYTES)
-    return digestOf(code).equals(stored.subarray(0, DIGEST_BYTES)) ? code : undefined
+    const code = stored.subarray(CHECKSUM_BYTES)
+    return checksumOf(code).equals(stored.subarray(0, CHECKSUM_BYTES)) ? code : undefined
   } catch {
     return undefined
   }
@@ -35,7 +42,7 @@ function readIntact(file: string): Buffer | undefined {
 async function writeWhole(file: string, code: Buffer): Promise<void> {
   const partial = `${file}.${process.pid}`
   try {
-    await writeFile(partial, [digestOf(code), code], { mode: 0o600 })
+    await writeFile(partial, [checksumOf(code), code], { mode: 0o600 })
     await rename(partial, file)
   } finally {
     await rm(partial, { force: true })
@@ -54,12 +61,9 @@ export class CachedProgram {
 
   /** The names of the entry's chunks must change with their contents. `cacheFolder` is for this program alone. */
   constructor(entry: string, cacheFolder: string) {
-    const build = createHash('sha256')
-      .update(`${process.versions.v8} ${process.arch} ${entry}`)
-      .update(readFileSync(entry))
-      .digest()
+    const build = [`${process.versions.v8} ${process.arch} ${entry}`, readFileSync(entry)].map(checksumOf)
     this.#entry = entry
-    this.#folder = path.join(cacheFolder, build.toString('hex', 0, 16))
+    this.#folder = path.join(cacheFolder, Buffer.concat(build).toString('hex'))
   }
 
   /** Returns the entry's exports. */
@@ -103,7 +107,7 @@ export class CachedProgram {
   #compile(file: string): Script {
     const cacheFile = path.join(this.#folder, `${path.basename(file, '.cjs')}.bin`)
     const cachedData = readIntact(cacheFile)
-    const source = `(function (exports, require, module, __filename, __dirname) {${readFileSync(file, 'utf8')}\n})`
+    const source = `(function (exports, require, module, __filename, __dirname) {${readSource(file)}\n})`
     const script = new Script(source, { filename: file, ...(cachedData && { cachedData }) })
     if (cachedData && !script.cachedDataRejected) return script
     if (this.#unsaved.size === 0) setTimeout(() => void this.save(), SAVE_AFTER_MS).unref()
