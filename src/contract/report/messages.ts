@@ -1,4 +1,4 @@
-import { allInLanguage, t, type Language } from '#core/base'
+import { allInLanguage, inLanguage, t, type Language } from '#core/base'
 
 const WORDS = {
   title: t`Availability report`,
@@ -38,3 +38,5 @@ const WORDS = {
 
 export const periodWords = (language: Language): Readonly<Record<keyof typeof WORDS, string>> =>
   allInLanguage(WORDS, language)
+
+export const periodWord = (key: keyof typeof WORDS, language: Language): string => inLanguage(WORDS[key], language)

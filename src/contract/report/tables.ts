@@ -7,7 +7,7 @@ import { boundsMessage, fieldRows } from '../judgement-fields'
 import { judgementMessage } from '../judgement-messages'
 import { sentenceOf } from '../readiness'
 import type { ClusterReport, Report, ReportPart } from './gather'
-import { periodWords } from './messages'
+import { periodWord, periodWords } from './messages'
 import { formatDateTime, zoneAt } from './times'
 
 export interface Wording {
@@ -26,7 +26,7 @@ export const describeAvailability = (span: Availability, { language, duration }:
   [
     ...(span.ratio === null ? [] : [formatRatio(span.ratio)]),
     ...WRITE_STATES.flatMap((state) =>
-      state !== 'up' && span[`${state}Ms`] > 0 ? `${periodWords(language)[state]} ${duration(span[`${state}Ms`])}` : [],
+      state !== 'up' && span[`${state}Ms`] > 0 ? `${periodWord(state, language)} ${duration(span[`${state}Ms`])}` : [],
     ),
   ].join(' · ')
 

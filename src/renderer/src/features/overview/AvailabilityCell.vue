@@ -74,7 +74,6 @@ span {
   contain: size layout;
 }
 .strip > * {
-  position: relative;
   width: 2px;
   height: 2px;
   padding: 0;
@@ -92,6 +91,10 @@ span {
 .strip > [data-state='down'] {
   height: 16px;
   background: var(--state-lost);
+}
+/* Not the other bars: each positioned element is a layer to paint. */
+button {
+  position: relative;
 }
 button::after {
   content: '';

@@ -13,7 +13,8 @@ import MetricCell from './MetricCell.vue'
 import ReadinessCell from './ReadinessCell.vue'
 
 const props = defineProps<{ ranked: RankedCluster }>()
-defineEmits<{ open: [atMs?: number] }>()
+// The table's listeners are new at each key and scroll. Only those of declared events do not render the row again.
+defineEmits<{ open: [atMs?: number]; focusin: [] }>()
 const { t } = useI18n()
 const [format, translate, moments, time] = [useFormat(), useTranslation(), useMoments(), useTime()]
 const ranking = useRanking()
@@ -86,6 +87,7 @@ const cells = useStable((): Record<'margin' | 'traffic' | 'lag', Measured<string
     :class="[state.condition, { old: loadStatus !== 'ready' }]"
     :aria-busy="loadStatus === 'loading'"
     @click="$emit('open')"
+    @focusin="$emit('focusin')"
     @keydown.enter.self="$emit('open')"
   >
     <td>

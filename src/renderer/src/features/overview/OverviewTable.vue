@@ -130,6 +130,7 @@ defineExpose({ walk })
 .board {
   overflow: hidden auto;
   overflow-anchor: none;
+  will-change: scroll-position;
   border: 1px solid var(--line);
   border-radius: var(--radius-l);
   background: var(--surface-2);
