@@ -180,12 +180,12 @@ async function measureFleet(switches, afterSeconds, seconds) {
   const both = await withBuilds([...switches, '--no-sandbox-cluster'], async (apps) => {
     for (const { main } of apps) await inMain(main, CLOSE_WINDOW)
     const primaries = await startFleet(FLEET_CLUSTERS)
-    const counters = await Promise.all(apps.map(({ data }) => attachFleet(data, primaries)))
+    const listUnhealthy = await Promise.all(apps.map(({ data }) => attachFleet(data, primaries)))
     await sleep(afterSeconds * 1000)
     return Promise.all(
       apps.map(async ({ child, main }, at) => {
         if (await inMain(main, `Boolean(${WINDOW})`)) throw new Error('The window did not close.')
-        return { ...(await costOf(child.pid, await namesIn(main), seconds)), healthyClusters: await counters[at]() }
+        return { ...(await costOf(child.pid, await namesIn(main), seconds)), unhealthy: await listUnhealthy[at]() }
       }),
     )
   }).finally(cleanUp)

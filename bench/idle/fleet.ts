@@ -20,8 +20,8 @@ export async function startFleet(count: number): Promise<string[]> {
   return clusters.map(({ leader }) => leader)
 }
 
-/** Returns a function that counts the healthy clusters. */
-export async function attachFleet(data: string, primaries: readonly string[]): Promise<() => Promise<number>> {
+/** Returns a function that gives the summaries of the clusters that are not healthy, and so not quiet. */
+export async function attachFleet(data: string, primaries: readonly string[]): Promise<() => Promise<string[]>> {
   const client = present((await connectToConsole(data)) ?? undefined, 'the console runs')
   atEnd(() => client.close())
   for (const [at, endpoint] of primaries.entries()) {
@@ -29,5 +29,7 @@ export async function attachFleet(data: string, primaries: readonly string[]): P
     await until(`${input.name} to be attached`, TIMEOUT_MS, async () => (await client.call('engines.attach', input)).ok)
   }
   return async () =>
-    value(await client.call('clusters.status', {})).clusters.filter(({ section }) => section === 'well').length
+    value(await client.call('clusters.status', {}))
+      .clusters.filter(({ section }) => section !== 'well')
+      .map(({ summary }) => summary.sentence)
 }
