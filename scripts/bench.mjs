@@ -18,7 +18,7 @@ const root = path.resolve(fileURLToPath(import.meta.url), '../..')
 const folder = path.join(root, 'bench')
 const out = path.join(root, 'out/bench')
 /** These measure both builds themselves, with bench/compare/builds.ts. */
-const COMPARING = ['idle', 'start', 'window', 'observe']
+const COMPARING = ['idle', 'start', 'window', 'observe', 'detection']
 const [name, ...rest] = process.argv.slice(2).flatMap((each) => each.split(/(?<=^--against)=/))
 const against = rest.includes('--against') ? (rest.splice(rest.indexOf('--against'), 2)[1] ?? '') : null
 const names = existsSync(folder)

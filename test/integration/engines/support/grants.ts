@@ -1,11 +1,11 @@
 /** The tests create their users with the statements that an engine's page tells operators to paste. */
 import { readFileSync } from 'node:fs'
-import path from 'node:path'
+import { inRoot } from '#scripts/setup/places.mjs'
 
 const STATEMENT = /^(ACL |CREATE |GRANT |db\.|etcdctl |kafka-acls|permissions: )/
 
 function sectionsOf(engine: string): { monitoring: string; changes: string } {
-  const page = readFileSync(path.join(import.meta.dirname, `../../../../docs/reference/engines/${engine}.md`), 'utf8')
+  const page = readFileSync(inRoot(`docs/reference/engines/${engine}.md`), 'utf8')
   const grants = page.split('\n## ').find((section) => section.startsWith('Grants\n')) ?? ''
   const [monitoring = '', changes = ''] = grants.split('\n### Changes\n')
   return { monitoring, changes }

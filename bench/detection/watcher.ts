@@ -1,0 +1,74 @@
+/** One build's `quorate serve` with default settings. None of these reads ends a cluster's quiet. */
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import path from 'node:path'
+import type { Target } from '#contract/engines'
+import { webSocketChannel } from '#wire/channel'
+import { clientOver } from '#wire/client'
+import { freePorts } from '#test/integration/support/ports'
+import { until } from '#test/integration/support/until'
+import type { Build } from '../compare/builds'
+import { atEnd, startNode, TIMEOUT_MS, value } from '../fleet/stage'
+import { openPageSocket, temporaryFolder } from '../observe/serve-process'
+
+/** They are true of a busy machine. */
+const OF_THE_MACHINE = ['high-latency', 'slow-disk']
+/** Only a quiet cluster has responses that are this old. */
+const RESTED_MS = 1_500
+
+export type Watcher = Awaited<ReturnType<typeof startWatcher>>
+
+async function serveAdmin({ root }: Build) {
+  const [folder, token, [port = 0]] = [temporaryFolder(), randomBytes(32).toString('hex'), await freePorts(1)]
+  const file = path.join(folder, 'quorate.yaml')
+  writeFileSync(path.join(folder, 'token'), token, { mode: 0o600 })
+  writeFileSync(file, 'users: [{ name: bench, role: admin, tokenFile: token }]\n')
+  const flags = ['--config', file, '--data', path.join(folder, 'data'), '--port', String(port)]
+  startNode([path.join(root, 'out/main/cli.js'), 'serve', ...flags], ['ignore', 'ignore', 'inherit'])
+  const channel = await until('the server', TIMEOUT_MS, () => {
+    const socket = openPageSocket(port, token)
+    return once(socket, 'open').then(
+      () => webSocketChannel(socket),
+      () => undefined,
+    )
+  })
+  atEnd(() => channel.close())
+  return clientOver(channel)
+}
+
+export async function startWatcher(build: Build) {
+  const client = await serveAdmin(build)
+
+  async function attach(name: string, target: Target) {
+    const { id: clusterId } = value(await client.call('engines.attach', { name, target }))
+    const view = async () => value(await client.call('clusters.view', { clusterId }))
+    const alerts = async () => value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 100 }))
+    const describe = async (): Promise<string> => (await alerts()).map(({ code, phase }) => `${code} ${phase}`).join()
+    const waitFor = <Value>(what: string, condition: () => Promise<Value | undefined | false>): Promise<Value> =>
+      until(`${what} (${build.name})`, TIMEOUT_MS, condition, describe)
+    return {
+      untilHealthy: () => waitFor('a healthy cluster', async () => (await view()).derivation.need === 'well'),
+      /** Resolves once all members have responded after a rest, and the next rest has begun. */
+      untilQuietPoll() {
+        let restedAtMs = Infinity
+        return waitFor('a quiet cluster', async () => {
+          const { observations } = (await view()).moment
+          if (!observations.every(({ graceMs }) => graceMs)) restedAtMs = Infinity
+          else if (observations.every(({ atMs }) => Date.now() - atMs > RESTED_MS)) restedAtMs = Date.now()
+          return observations.every(({ atMs }) => atMs > restedAtMs)
+        })
+      },
+      firstAlert: (beganAtMs: number) =>
+        waitFor('an alert', async () =>
+          (await alerts())
+            .map(({ code, firedAtMs }) => ({ code, afterMs: (firedAtMs ?? -Infinity) - beganAtMs }))
+            .sort((one, other) => one.afterMs - other.afterMs)
+            .find(({ code, afterMs }) => afterMs >= 0 && !OF_THE_MACHINE.includes(code)),
+        ),
+      [Symbol.asyncDispose]: async () =>
+        void value(await client.call('engines.detach', { clusterId, deleteHistory: true })),
+    }
+  }
+  return { attach }
+}
