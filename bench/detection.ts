@@ -13,7 +13,7 @@ import { asJson, judged, type Figure } from './fleet/stage'
 import { buildApp } from './observe/serve-process'
 
 const LATER_MS_MAX = 2_000
-const WRITE_EVERY_MS = 100
+const WRITE_EVERY_MS = 200
 
 const { values } = parseArgs({
   options: { only: { type: 'string' }, faults: { type: 'string', default: '' }, built: { type: 'boolean' } },

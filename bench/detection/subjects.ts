@@ -73,9 +73,7 @@ function sqlSubject(
       },
       'stalled writes': async ({ leader }, undo) => (await open(leader, undo)).query('begin; lock table load'),
       async 'connection limit'({ leader }, undo) {
-        const client = await open(leader, undo)
-        const { rows } = await client.query<{ max_connections: string }>('show max_connections')
-        await Promise.allSettled(Array.from({ length: Number(rows[0]?.max_connections) }, () => open(leader, undo)))
+        for (let isAccepted = true; isAccepted;) isAccepted = await open(leader, undo).then(Boolean, () => false)
       },
       ...processFaults(cluster.servers),
     },

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Target } from '#contract/engines'
 import { webSocketChannel } from '#wire/channel'
 import { clientOver } from '#wire/client'
@@ -15,7 +16,9 @@ import { openPageSocket, temporaryFolder } from '../observe/serve-process'
 /** They are true of a busy machine. */
 const OF_THE_MACHINE = ['high-latency', 'slow-disk']
 /** Only a quiet cluster has responses that are this old. */
-const RESTED_MS = 1_500
+const RESTED_MS = 1_200
+/** Between two reads, which load the server. An alert carries its own time. */
+const PAUSE_MS = 400
 
 export type Watcher = Awaited<ReturnType<typeof startWatcher>>
 
@@ -46,26 +49,30 @@ export async function startWatcher(build: Build) {
     const alerts = async () => value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 100 }))
     const describe = async (): Promise<string> => (await alerts()).map(({ code, phase }) => `${code} ${phase}`).join()
     const waitFor = <Value>(what: string, condition: () => Promise<Value | undefined | false>): Promise<Value> =>
-      until(`${what} (${build.name})`, TIMEOUT_MS, condition, describe)
+      until(`${what} (${build.name})`, TIMEOUT_MS, () => pause(PAUSE_MS).then(condition), describe)
+    const observations = async () => (await view()).moment.observations
     return {
       untilHealthy: () => waitFor('a healthy cluster', async () => (await view()).derivation.need === 'well'),
       /** Resolves once all members have responded after a rest, and the next rest has begun. */
-      untilQuietPoll() {
-        let restedAtMs = Infinity
-        return waitFor('a quiet cluster', async () => {
-          const { observations } = (await view()).moment
-          if (!observations.every(({ graceMs }) => graceMs)) restedAtMs = Infinity
-          else if (observations.every(({ atMs }) => Date.now() - atMs > RESTED_MS)) restedAtMs = Date.now()
-          return observations.every(({ atMs }) => atMs > restedAtMs)
-        })
-      },
+      untilQuietPoll: () =>
+        waitFor('a quiet cluster', async () => {
+          const [before, nowMs] = [await observations(), Date.now()]
+          if (!before.every(({ atMs, graceMs }) => graceMs && nowMs - atMs > RESTED_MS)) return false
+          const after = await until('the next poll', TIMEOUT_MS, async () => {
+            const all = await pause(PAUSE_MS / 4).then(observations)
+            return all.every(({ atMs }) => atMs > nowMs) && all
+          })
+          return after.every(({ graceMs }) => graceMs)
+        }),
       firstAlert: (beganAtMs: number) =>
-        waitFor('an alert', async () =>
-          (await alerts())
+        waitFor('an alert', async () => {
+          if ((await observations()).some(({ isUntimed }) => isUntimed))
+            throw new Error('The console is starved of CPU, and withholds warnings. Measure on an idle machine.')
+          return (await alerts())
             .map(({ code, firedAtMs }) => ({ code, afterMs: (firedAtMs ?? -Infinity) - beganAtMs }))
             .sort((one, other) => one.afterMs - other.afterMs)
-            .find(({ code, afterMs }) => afterMs >= 0 && !OF_THE_MACHINE.includes(code)),
-        ),
+            .find(({ code, afterMs }) => afterMs >= 0 && !OF_THE_MACHINE.includes(code))
+        }),
       [Symbol.asyncDispose]: async () =>
         void value(await client.call('engines.detach', { clusterId, deleteHistory: true })),
     }
