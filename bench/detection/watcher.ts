@@ -1,17 +1,10 @@
 /** One build's `quorate serve` with default settings. None of these reads ends a cluster's quiet. */
-import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
-import path from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Target } from '#contract/engines'
-import { webSocketChannel } from '#wire/channel'
-import { clientOver } from '#wire/client'
-import { freePorts } from '#test/integration/support/ports'
 import { until } from '#test/integration/support/until'
 import type { Build } from '../compare/builds'
-import { atEnd, startNode, TIMEOUT_MS, value } from '../fleet/stage'
-import { openPageSocket, temporaryFolder } from '../observe/serve-process'
+import { TIMEOUT_MS, value } from '../fleet/stage'
+import { startServe, temporaryFolder } from '../observe/serve-process'
 
 /** They are true of a busy machine. */
 const OF_THE_MACHINE = ['high-latency', 'slow-disk']
@@ -22,26 +15,8 @@ const PAUSE_MS = 400
 
 export type Watcher = Awaited<ReturnType<typeof startWatcher>>
 
-async function serveAdmin({ root }: Build) {
-  const [folder, token, [port = 0]] = [temporaryFolder(), randomBytes(32).toString('hex'), await freePorts(1)]
-  const file = path.join(folder, 'quorate.yaml')
-  writeFileSync(path.join(folder, 'token'), token, { mode: 0o600 })
-  writeFileSync(file, 'users: [{ name: bench, role: admin, tokenFile: token }]\n')
-  const flags = ['--config', file, '--data', path.join(folder, 'data'), '--port', String(port)]
-  startNode([path.join(root, 'out/main/cli.js'), 'serve', ...flags], ['ignore', 'ignore', 'inherit'])
-  const channel = await until('the server', TIMEOUT_MS, () => {
-    const socket = openPageSocket(port, token)
-    return once(socket, 'open').then(
-      () => webSocketChannel(socket),
-      () => undefined,
-    )
-  })
-  atEnd(() => channel.close())
-  return clientOver(channel)
-}
-
 export async function startWatcher(build: Build) {
-  const client = await serveAdmin(build)
+  const { client } = await startServe(temporaryFolder(), [], null, { build, role: 'admin' })
 
   async function attach(name: string, target: Target) {
     const { id: clusterId } = value(await client.call('engines.attach', { name, target }))

@@ -97,12 +97,12 @@ export const openPageSocket = (port: number, token: string): WebSocket =>
     skipUTF8Validation: true,
   })
 
-/** A second start in the same folder is a restart. */
+/** A second start in the same folder is a restart. An interval of null is the build's default. */
 export async function startServe(
   folder: string,
   addresses: readonly string[],
-  intervalMs: number,
-  { build = CURRENT, isProfiled = false, measuresPauses = false } = {},
+  intervalMs: number | null,
+  { build = CURRENT, role = 'viewer', isProfiled = false, measuresPauses = false } = {},
 ) {
   const entry = isProfiled ? await bundleForProfile(build) : path.join(build.root, 'out/main/cli.js')
   const preloads = [...(isProfiled ? ['profiler'] : []), ...(measuresPauses ? ['pauses'] : [])]
@@ -110,8 +110,8 @@ export async function startServe(
   const [port = 0] = await freePorts(1)
   writeFileSync(path.join(folder, 'token'), token, { mode: 0o600 })
   const config = {
-    settings: { pollInterval: `${intervalMs}ms` },
-    users: [{ name: 'viewer', role: 'viewer', tokenFile: 'token' }],
+    ...(intervalMs !== null && { settings: { pollInterval: `${intervalMs}ms` } }),
+    users: [{ name: 'bench', role, tokenFile: 'token' }],
     clusters: addresses.map((address, at) => ({ name: `${address.replace(/:.*/, '')} ${at}`, address })),
   }
   writeFileSync(file, `${JSON.stringify(config)}\n`)

@@ -1,10 +1,13 @@
 /** The CPU time of `quorate serve` with 20 viewers. Each build has members of its own. */
 import { setTimeout as pause } from 'node:timers/promises'
-import { ratioOf, sideBySide, type Build } from '../compare/builds'
-import type { Figure } from '../fleet/stage'
+import { inTurn, ratioOf, sideBySide, type Build } from '../compare/builds'
+import { cleanUp, type Figure } from '../fleet/stage'
 import type { Plan, RoundsSeen } from './members-process'
 import { ask, startServe, temporaryFolder, usedBy } from './serve-process'
 import { startMembers, startViewers, type FleetOptions } from './server'
+
+/** With more clusters, two servers and their members would saturate two cores, and both would miss polls. */
+const SIDE_BY_SIDE_MAX = 150
 
 export async function withViewers(
   recording: Plan['recording'],
@@ -23,7 +26,11 @@ export async function withViewers(
       return { ...used, missed, interrupted, unwell: count - (await serve.countWell()) }
     }
   }
-  const measured = await sideBySide(prepare, () => pause(warmUpMs))
+  async function alone(build: Build) {
+    const measure = await prepare(build)
+    return pause(warmUpMs).then(measure).finally(cleanUp)
+  }
+  const measured = await (count > SIDE_BY_SIDE_MAX ? inTurn(alone) : sideBySide(prepare, () => pause(warmUpMs)))
   const { current, baseline } = measured
   // A build that skips work would seem cheap.
   const inBoth = (key: 'missed' | 'interrupted' | 'unwell') => ({
