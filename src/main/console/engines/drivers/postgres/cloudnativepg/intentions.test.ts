@@ -1,14 +1,14 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
 import { Intentions } from './intentions'
-import { clusterSchema, PHASES } from './resources'
+import { clusterSchema, FENCING, PHASES } from './resources'
 
 const RESTART = { phase: PHASES.upgrade, phaseReason: 'Restarting instance pg-3, because: the image differs' }
 const SWITCHOVER = { phase: PHASES.switchover, targetPrimary: 'pg-2' }
 
 /** Each status comes at the time 0. */
-function after(statuses: readonly object[], intentions = new Intentions()): Intentions {
-  const rest = { metadata: { name: 'pg', namespace: 'db', resourceVersion: '1' }, spec: { instances: 3 } }
+function after(statuses: readonly object[], intentions = new Intentions(), annotations = {}): Intentions {
+  const rest = { metadata: { name: 'pg', namespace: 'db', resourceVersion: '1', annotations }, spec: { instances: 3 } }
   const usual = { currentPrimary: 'pg-1', targetPrimary: 'pg-1', instanceNames: ['pg-1', 'pg-2', 'pg-3'] }
   for (const each of statuses)
     intentions.onResource(v.parse(clusterSchema, { ...rest, status: { ...usual, ...each } }), 0)
@@ -40,4 +40,13 @@ test('a switchover is planned, unless it continues a failover, or its primary ha
   const failed = new Intentions()
   failed.onFailure('pg-1', -10_000)
   expect(after([SWITCHOVER], failed).intentOf('pg-1', false, 1)).toEqual({})
+})
+
+test.each([
+  [1_000, 'CloudNativePG'],
+  [11_000, undefined],
+])('an instance that is first found down %i ms after its fence was lifted is stopped by %s', (atMs, stopper) => {
+  const intentions = after([{}], after([{}], new Intentions(), { [FENCING]: '["pg-2"]' }))
+  intentions.onFailure('pg-2', atMs)
+  expect(intentions.stopperOf('pg-2', false, 30_000)).toBe(stopper)
 })

@@ -13,6 +13,8 @@ const LIMITS = {
   wakingMs: 120_000,
   /** The polls and the watch tell of one event this far apart. */
   skewMs: 3_000,
+  /** A fence that is lifted at once still stops its instance, which a poll may find this much later. */
+  unfencedMs: 10_000,
 } as const
 
 interface Restart {
@@ -36,6 +38,8 @@ export class Intentions {
   /** By instance. */
   readonly #restarts = new Map<string, Restart>()
   readonly #downSinceMs = new Map<string, number>()
+  /** Of those that had not been seen down by then. */
+  readonly #unfencedAtMs = new Map<string, number>()
   #resource: ClusterResource | undefined
   #announced: string | undefined
   /** A failover that changes its target has the phase of a switchover. */
@@ -60,9 +64,12 @@ export class Intentions {
 
     const wakes = before?.isHibernating === true && !resource.isHibernating
     if (wakes || resource.isHibernating) this.#asleepUntilMs = wakes ? nowMs + LIMITS.wakingMs : Infinity
-    for (const each of instanceNames)
-      if (wakes || (isFenced(before, each) && !isFenced(resource, each) && this.#downSinceMs.has(each)))
+    for (const each of instanceNames) {
+      const isUnfenced = isFenced(before, each) && !isFenced(resource, each)
+      if (wakes || (isUnfenced && this.#downSinceMs.has(each)))
         this.#restarts.set(each, { sinceMs: nowMs, isOfPrimary: false })
+      else if (isUnfenced) this.#unfencedAtMs.set(each, nowMs)
+    }
   }
 
   /** `isReady`: by its pod. An instance may respond for a moment in the middle of a restart. */
@@ -74,6 +81,9 @@ export class Intentions {
 
   onFailure(instance: string, nowMs: number): void {
     this.#downSinceMs.set(instance, this.#downSinceMs.get(instance) ?? nowMs)
+    if (nowMs - (this.#unfencedAtMs.get(instance) ?? -Infinity) < LIMITS.unfencedMs)
+      this.#restarts.set(instance, { sinceMs: nowMs, isOfPrimary: false })
+    this.#unfencedAtMs.delete(instance)
   }
 
   /** True while it hibernates, and until it has had the time to wake. */
