@@ -71,19 +71,19 @@ async function start(layout: Parameters<typeof PostgresCluster.start>[0], isPool
 
 /** New sessions of two roles write to two databases. */
 async function tryWrite(cluster: Cluster): Promise<Outcome> {
-  const succeeded = await Promise.all(
-    WRITERS.map(async (login) => {
-      const client = clientOf(cluster, login)
-      return client
-        .connect()
-        .then(() => client.query(`insert into notes values ('x')`))
-        .then(
-          () => true,
-          () => false,
-        )
-        .finally(() => client.end())
-    }),
-  )
+  const errorOf = (login: (typeof WRITERS)[number]) => {
+    const client = clientOf(cluster, login)
+    return client
+      .connect()
+      .then(() => client.query(`insert into notes values ('x')`))
+      .then(() => null, String)
+      .finally(() => client.end())
+  }
+  const errors = await Promise.all(WRITERS.map(errorOf))
+  // A login holds a reserved connection until it is refused, so the others and a probe can crowd out the superuser.
+  for (const [at, login] of WRITERS.entries())
+    if (errors[at]?.includes('too many clients')) errors[at] = await errorOf(login)
+  const succeeded = errors.map((error) => error === null)
   return succeeded.every(Boolean) ? 'accepted' : succeeded.some(Boolean) ? 'partial' : 'refused'
 }
 
