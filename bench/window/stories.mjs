@@ -34,6 +34,7 @@ async function overview(page, open) {
     roundsPerSecond: trace.roundsPerSecond,
     restingCpuPercent: beside(resting.cpuPercent, 25),
     cpuPercent: beside(rounded(trace.cpuPercent * Math.max(1, 2 / trace.roundsPerSecond)), 25),
+    scriptPercent: rounded((100 * sum(trace.scriptByFrame)) / trace.spans('begin', 'end')[0]),
     longestTaskMs: beside(trace.longestTaskMs, 50),
     ...keys(trace),
   }
