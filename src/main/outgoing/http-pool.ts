@@ -1,6 +1,6 @@
 /**
  * HTTP/1.1 to one server, directly on sockets: for the small, frequent requests of polls, node:http takes several times
- * the CPU. No redirect is followed, and no request is repeated.
+ * the CPU, and undici about twice. No redirect is followed, and no request is repeated.
  */
 import type { Socket } from 'node:net'
 import { t, TextError } from '#core/base'
