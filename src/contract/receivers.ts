@@ -70,7 +70,7 @@ export const PAGERDUTY_URL = 'https://events.pagerduty.com/v2/enqueue'
 export const SEVERITIES = ['info', 'warning', 'critical'] as const
 export type Severity = (typeof SEVERITIES)[number]
 
-/** Formats a command for display, with shell quoting. This text is never executed. */
+/** Formats a command with shell quoting. Quorate never executes this text, but a user may paste it. */
 export const commandLine = (argv: readonly string[]): string =>
   argv
     .map((argument) => (/^[\w@%+=:,./-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`))

@@ -84,7 +84,7 @@ export const MESSAGE_PARAMETERS = {
   'margin.places.one': ['places'],
   'margin.places.any': ['places'],
   'trouble.lasting': ['whoKey', 'forMs'],
-  'trouble.lasting.latest': ['whoKey', 'forMs'],
+  'trouble.lasting-apart': ['whoKey', 'forMs'],
   'trouble.refused': ['names', 'count'],
   'trouble.timeout': ['names', 'count'],
   'trouble.auth-failed': ['names', 'count'],

@@ -94,7 +94,7 @@ export const MESSAGES = {
   'margin.places.one': t`Losing {places} stops writes.`,
   'margin.places.any': t`Losing any of these stops writes: {places}.`,
   'trouble.lasting': t`{whoKey} for {forMs}`,
-  'trouble.lasting.latest': t`{whoKey}, the latest for {forMs}`,
+  'trouble.lasting-apart': t`{whoKey}, the latest for {forMs}`,
   'trouble.refused': t`{names} refuses connections | {names} refuse connections`,
   'trouble.timeout': t`{names} is unreachable | {names} are unreachable`,
   'trouble.auth-failed': t`{names} rejects the credentials | {names} reject the credentials`,

@@ -167,7 +167,7 @@ function unreachableClauseWithDuration(
   const haveFailedApart = unreachable.some((each) => lastMs - sinceMs(each) > groupState.thresholds.staleAfterMs)
   return forMs <= 0 || who.key === 'trouble.damaged'
     ? who
-    : message(haveFailedApart ? 'trouble.lasting.latest' : 'trouble.lasting', {
+    : message(haveFailedApart ? 'trouble.lasting-apart' : 'trouble.lasting', {
         ...who.parameters,
         whoKey: who.key,
         forMs,

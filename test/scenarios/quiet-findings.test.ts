@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { leader, NOW, responding } from './cluster.fixture'
-import { ProgressTracker } from '../progress'
+import { leader, NOW, responding } from '#core/observe/cluster.fixture'
+import { ProgressTracker } from '#core/progress'
 
 /** Just after a poll, which is the worst time. */
 const FAULT_MS = 10_100
