@@ -140,5 +140,5 @@ test('a data folder of 6c0e9b00 with downsampled history, evidence, a maintenanc
 
   // A rejoin resumes by itself, if today's steps match those that it has begun.
   const resumed = value(await client.call('operations.continue', { id: 'ec19d944' }))
-  expect(resumed).toHaveProperty('run')
+  expect(resumed, JSON.stringify('refusal' in resumed && resumed.refusal)).toHaveProperty('run')
 })

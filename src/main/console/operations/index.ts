@@ -103,7 +103,7 @@ export class Operations {
   })
   readonly #promotions = new Promotions()
   /** By plan id. A request to continue one of these only follows it. */
-  readonly #resumedUnasked = new Set<string>()
+  readonly #resumedUnasked = new Map<string, Promise<unknown>>()
   #isClosed = false
 
   constructor(ports: OperationsPorts) {
@@ -141,8 +141,8 @@ export class Operations {
           run !== null ? refusals.ALREADY_APPLIED : this.#whyNotApply(plan, cluster, confirm),
         async (restored) => (await this.#preflight(restored)) ?? this.#begin(restored, caller.name, reason ?? null),
       ),
-    'operations.continue': ({ id, waive }) => {
-      const operation = this.#resumedUnasked.has(id) ? this.#store.get(id) : undefined
+    'operations.continue': async ({ id, waive }) => {
+      const operation = (await this.#resumedUnasked.get(id)) ? this.#store.get(id) : undefined
       const run = operation && this.#store.runOf(operation)
       return run?.state === 'running' || run?.state === 'done' ? ok({ run }) : this.#resume(id, 'continue', { waive })
     },
@@ -226,9 +226,10 @@ export class Operations {
     const progress = this.#store.get(id)?.progress
     const run = progress?.toRun(true)
     const isCancelling = progress?.memory.get(CANCELLING) === 'yes' || run?.recovery === 'undo'
-    await this.#resume(id, isCancelling && run?.canUndo ? 'undo' : 'continue', {})
+    const resumed = this.#resume(id, isCancelling && run?.canUndo ? 'undo' : 'continue', {})
+    if (!isCancelling) this.#resumedUnasked.set(id, Promise.allSettled([resumed]))
+    await resumed
     if (isCancelling) this.cancel(id)
-    else this.#resumedUnasked.add(id)
   }
 
   /** Ends an interrupted run as failed. */
