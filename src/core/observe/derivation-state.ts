@@ -3,16 +3,16 @@
  * last seen, and the latest lag readings. It is built from a list of moments, or updated incrementally.
  */
 import type { ClusterMoment, Measured } from '../observation'
-import { isUnknown } from '../observation'
+import { currentUntilMs, isDown, isUnknown } from '../observation'
 import { violatedRules } from './engine-issues'
 import { lagReadings } from './lag-readings'
 import { groupMomentOf, type GroupRanking, type GroupRow } from './group-table'
 import { advanceDataLossState, type DataLossState } from './data-loss'
 import { hasHadLeader, quorumStateOf } from './margin'
 import { startTimesOf, type StartTimes } from './start-times'
-import { groupStateOf } from './group-state'
+import { groupStateOf, type GroupState } from './group-state'
 import { TREND_LIMITS } from './thresholds'
-import type { Thresholds } from './types'
+import type { QuorumState, Thresholds } from './types'
 import { INITIAL_METRIC_ISSUE_STATE, advanceMetricIssueState, type MetricIssueState } from './metric-issues'
 
 export interface LagPoint {
@@ -113,6 +113,30 @@ function withFailureTimes(known: DerivationState['failedAtMs'], moment: ClusterM
     : new Map(failed.map(({ nodeId, atMs }) => [nodeId, known.get(nodeId) ?? atMs]))
 }
 
+/** A console that is cut off loses the members one by one, so a silence counts only once a response follows it. */
+function lastSeenOf(
+  state: QuorumState,
+  { memberStates, thresholds }: GroupState,
+  prior: DerivationState,
+): DerivationState['lastSeen'] {
+  if (state === 'quorate') return state
+  if (state !== 'at-risk' && state !== 'no-quorum') return prior.lastSeen
+  const hasResponseSince = (sinceMs: number): boolean =>
+    memberStates.some(({ observation }) => observation?.reachability === 'ok' && observation.atMs >= sinceMs)
+  const isWitnessed = memberStates.every(({ id, answering, observation }) => {
+    if (answering || observation === null || isDown(observation.reachability)) return true
+    return hasResponseSince(
+      observation.reachability === 'ok'
+        ? currentUntilMs(observation) + thresholds.staleAfterMs
+        : (prior.failedAtMs.get(id) ?? observation.atMs),
+    )
+  })
+  const isSeenDown =
+    memberStates.every(({ answering }) => !answering) &&
+    memberStates.some(({ observation }) => isDown(observation?.reachability))
+  return isWitnessed || isSeenDown ? state : prior.lastSeen
+}
+
 /** Returns the state for the only group of a cluster. */
 export function stateOfOnlyGroup(prior: DerivationState, groupId: string): DerivationState {
   const isSameGroup = prior.ranking === null && [groupId, ''].includes(prior.groupId)
@@ -170,7 +194,7 @@ export function advanceGroupState(
     linked: extendLinked(prior.linked, moment),
     quorumAtMs: groupState.quorum ? moment.atMs : prior.quorumAtMs,
     ...startTimesOf(groupState, state, prior),
-    lastSeen: state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : prior.lastSeen,
+    lastSeen: lastSeenOf(state, groupState, prior),
     strainedSinceMs: isOverThreshold ? (prior.strainedSinceMs ?? moment.atMs) : null,
     everLed: prior.everLed || hasHadLeader(moment),
     metricIssues: advanceMetricIssueState(prior.metricIssues, groupState),

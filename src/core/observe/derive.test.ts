@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, NodeObservation } from '../observation'
 import { unknown } from '../observation'
 import { responding, expectedMembers, leader, link, momentOf, NOW, peer, unreachable } from './cluster.fixture'
-import { derive, eventsBetween, buildDerivationState, renderMessage } from './index'
+import { DEFAULT_THRESHOLDS, derive, eventsBetween, buildDerivationState, renderMessage } from './index'
 
 const quorate = (atMs = NOW): ClusterMoment =>
   momentOf([responding('n1', { atMs }), leader('n2', { atMs }), responding('n3', { atMs })], undefined, atMs)
@@ -681,4 +681,30 @@ test('members that failed apart do not share one duration', () => {
     )
   const prior = [quorate(NOW - 49_000), without(['n1'], NOW - 48_000), without(['n1', 'n3'], NOW - 5_000)]
   expect(spoken(without(['n1', 'n3'], NOW), NOW, prior)).toContain('n1, n3 refuse connections, the latest for 5 s')
+})
+
+describe('a cluster that has gone silent', () => {
+  const START = NOW - 60_000
+  const after = (ms: number, ...changed: NodeObservation[]): ClusterMoment =>
+    momentOf(
+      quorate(START).observations.map((each) => changed.find(({ nodeId }) => nodeId === each.nodeId) ?? each),
+      undefined,
+      START + ms,
+    )
+  const timedOut = (id: string): NodeObservation => unreachable(id, 'timeout', START + 500)
+
+  test.each([
+    ['quorate', 'one poll timed out first', after(500, timedOut('n3'))],
+    ['quorate', 'two polls timed out first', after(500, timedOut('n2'), timedOut('n3'))],
+    [
+      'quorate',
+      'one response went stale first',
+      after(DEFAULT_THRESHOLDS.staleAfterMs, responding('n3', { atMs: START - 100 })),
+    ],
+    ['at risk', 'a member refused', after(500, unreachable('n3', 'refused', START + 500))],
+    ['at risk', 'the leader outlasted a member', after(900, timedOut('n3'), leader('n2', { atMs: START + 900 }))],
+  ])('was last seen %s if %s', (state, _, last) => {
+    const silent = momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id)))
+    expect(spoken(silent, NOW, [quorate(START - 100), last])).toContain(`last seen ${state}.`)
+  })
 })
