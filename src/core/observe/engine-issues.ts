@@ -69,7 +69,7 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         namesConsumer,
         isLayout = false,
       } = definition
-      const { rule: code, value, about = id, subject = '', detail = '' } = reading
+      const { rule: code, wordedAs = code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
       if (reading.presumesDown?.every((each) => groupState.byId.get(each)?.answering)) continue
       const stops = observation.progress?.findings?.find(({ rule }) => rule === code)?.stops
@@ -106,9 +106,9 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         ...(about !== null && { nodeId: about }),
         ...(peerId && { peerId }),
         by,
-        sentence: message(appendsDetail && detail !== '' ? `issue.${code}.detail` : `issue.${code}`, params),
-        cause: `cause.${code}`,
-        advice: `advice.${code}`,
+        sentence: message(appendsDetail && detail !== '' ? `issue.${wordedAs}.detail` : `issue.${wordedAs}`, params),
+        cause: `cause.${wordedAs}`,
+        advice: `advice.${wordedAs}`,
         ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }),
         ...(definition.isEffect && { isEffect: true }),
         ...(definition.isStated && { isStated: true }),
@@ -141,8 +141,11 @@ function withEngineDiagnosis(
   rules: NonNullable<Thresholds['engineRules']>,
 ): HealthIssue {
   const explains = (code: string): boolean => rules[code]?.explains?.includes(issue.code) === true
+  // The key of a finding's cause names the rule that words it.
   const finding = issues.find(
-    ({ code, nodeId }) => explains(code) && (nodeId === undefined || (issue.nodeId ?? nodeId) === nodeId),
+    ({ code, cause, nodeId }) =>
+      [code, cause.slice('cause.'.length)].some(explains) &&
+      (nodeId === undefined || (issue.nodeId ?? nodeId) === nodeId),
   )
   if (finding !== undefined)
     return { ...issue, cause: finding.cause, advice: withoutManagerName(finding.advice), explainedBy: finding.key }

@@ -141,7 +141,10 @@ const link = fields(
 )
 
 const explanation = { subject: name, detail: text, localized }
-const reading = fields({ rule: code }, { ...explanation, value: number, about: v.nullable(id), presumesDown: ids })
+const reading = fields(
+  { rule: code },
+  { ...explanation, value: number, about: v.nullable(id), presumesDown: ids, wordedAs: code },
+)
 const finding = fields(
   { kind: code, sinceMs: number },
   {

@@ -7,10 +7,7 @@ export const CAUSES: CauseTable = {
   shutdownLevel: 'warning',
   symptoms: {
     down: rulesOf('redis', 'went-back loading primary-loading'),
-    leadership: rulesOf(
-      'redis',
-      'no-majority sentinel-no-quorum sentinel-quorum-too-high names-a-replica slots-failed slots-suspected',
-    ),
+    leadership: rulesOf('redis', 'no-majority sentinel-no-quorum names-a-replica slots-failed slots-suspected'),
     writes: rulesOf('redis', 'writes-stalled'),
     replication: rulesOf('redis', 'replica-silent sync-loop beyond-backlog follows-itself'),
     network: rulesOf('redis', 'seen-as-down'),

@@ -197,6 +197,8 @@ describe('Sentinel', () => {
     const { issues } = (await attached(at(27_011), plays)()).derivation
     const advice = 'advice.redis.sentinel-quorum-too-high'
     expect(issues.map((each) => each.advice)).toEqual([advice, advice])
+    // Users' rules, silences and routes name this code.
+    expect(issues.map(({ code }) => code)).toEqual(['quorum-lost', 'redis.sentinel-no-quorum'])
   })
 
   test('a dead sentinel is not to be set to follow the primary', async () => {

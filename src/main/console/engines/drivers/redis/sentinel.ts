@@ -269,7 +269,13 @@ function statusOf(fields: Fields): PeerLiveness {
 /** A sentinel that is the only one known may just not have found the others. */
 const noQuorumReading = (error: string, quorum: number, sentinelCount: number): Reading =>
   sentinelCount > 1 && quorum > sentinelCount
-    ? { rule: 'redis.sentinel-quorum-too-high', about: null, value: quorum, detail: String(sentinelCount) }
+    ? {
+        rule: 'redis.sentinel-no-quorum',
+        wordedAs: 'redis.sentinel-quorum-too-high',
+        about: null,
+        value: quorum,
+        detail: String(sentinelCount),
+      }
     : { rule: 'redis.sentinel-no-quorum', about: null, detail: error }
 
 /** The replica offsets that a sentinel reports are up to 10 s old, and are not used. */
