@@ -74,6 +74,8 @@ const address = computed(() => {
   if (props.cluster.recording) return { text: undefined, note: '' }
   const route = routes.value.find(({ to, group, serveAs }) => to === 'primary' && !group && !serveAs)
   if (route) return { text: route.listen, note: route.host ?? '' }
+  const [service] = moment.value?.observations.flatMap(({ extras }) => extras['primaryService'] ?? []) ?? []
+  if (service) return { text: String(service), note: '' }
   const leaderId = derivation.value && !props.cluster.isManaged && !isDisputed.value && soleLeaderOf(derivation.value)
   return { text: moment.value?.observations.find(({ nodeId }) => nodeId === leaderId)?.clientAddress, note: '' }
 })

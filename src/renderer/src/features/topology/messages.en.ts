@@ -149,6 +149,7 @@ export default {
       pendingRestart: 'Restart is pending',
       synchronousMode: 'Synchronous mode',
       failsafeActive: 'Failsafe mode is active',
+      primaryService: 'Service of the primary',
       replayPaused: 'Replay is paused',
       systemIdentifier: 'System identifier',
       dataDirectory: 'Data directory',

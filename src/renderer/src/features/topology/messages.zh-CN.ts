@@ -142,6 +142,7 @@ export default {
       pendingRestart: '等待重启',
       synchronousMode: '同步模式',
       failsafeActive: '故障保护模式已生效',
+      primaryService: '主库的 Service',
       replayPaused: '回放已暂停',
       systemIdentifier: '系统标识符',
       dataDirectory: '数据目录',

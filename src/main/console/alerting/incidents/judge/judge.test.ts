@@ -297,9 +297,12 @@ test('a card of an older server gets what can be derived', () => {
   ])
 })
 
-test.each(['postgres.read-only-in-part', 'postgres.cnpg-operator-stopped'])('%s states its own cause', (code) => {
-  expect(judge(recordOf({ head: headOf(code, { advice: `advice.${code}` }) }, RUNNING)).whole.cause?.kind).toBe(code)
-})
+test.each(['postgres.read-only-in-part', 'postgres.cnpg-operator-stopped', 'postgres.replay-paused'])(
+  '%s states its own cause',
+  (code) => {
+    expect(judge(recordOf({ head: headOf(code, { advice: `advice.${code}` }) }, RUNNING)).whole.cause?.kind).toBe(code)
+  },
+)
 
 test.each([
   ['before you turn to a failover', recordOf({}, leaderless('advice.promote'))],

@@ -182,6 +182,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.replay-paused',
+    isCause: true,
     isStated: true,
     severity: 'warning',
     limit: null,

@@ -52,3 +52,7 @@ export const patchCommand = (to: ClusterReference, patch: object, ...flags: stri
     ...['patch', 'clusters.postgresql.cnpg.io', to.cluster, ...flags],
     ...['--type', Array.isArray(patch) ? 'json' : 'merge', '-p', JSON.stringify(patch)],
   )
+
+/** Where clients within Kubernetes reach whichever instance is the primary. */
+export const primaryServiceOf = ({ cluster, namespace }: Readonly<Record<'cluster' | 'namespace', string>>): string =>
+  `${cluster}-rw.${namespace}.svc:${PORT}`

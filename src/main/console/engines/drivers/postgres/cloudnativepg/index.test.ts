@@ -42,6 +42,7 @@ function observe(api: MockApiServer, membership = newMembership(['pg-rw:5432']))
         .sort()
         .join(' '),
       text: renderMessage(derived.sentence, messagesOfRules(POSTGRES.rules, 'en')),
+      services: moment.observations.map(({ extras }) => extras?.['primaryService']),
       ids: moment.expected.map(({ id }) => id),
       endpoints: moment.expected.map(({ endpoint }) => endpoint),
     }
@@ -209,4 +210,9 @@ test('an unreachable API server is no outage', async () => {
   await look()
   api.close()
   expect(await look()).toMatchObject({ condition: 'unknown', writes: 'unknown', codes: 'not-observed' })
+})
+
+test('clients are pointed to the service of the primary', async () => {
+  const { services } = await observe((await MockOperator.start()).api)()
+  expect(new Set(services)).toEqual(new Set(['pg-rw.db.svc:5432']))
 })

@@ -2,6 +2,7 @@
 import { localize, t, type Text } from '#core/base'
 import type { EngineRuleCode, GroupObservation, Reading } from '#core/observation'
 import type { MemberResponse } from '#console/engines/engine'
+import { primaryServiceOf } from './address'
 import { isInService, type ClusterView, type Instance } from './cluster'
 import { BLOCKED_PHASE, isFenced, isOperatorSlot, PHASES } from './resources'
 import type { Roster } from './roster'
@@ -146,6 +147,7 @@ export function withOperator(response: MemberResponse, instance: Instance, roste
       ],
       extras: {
         ...report.extras,
+        primaryService: primaryServiceOf(reference),
         ...(resource && { 'cnpg.phase': resource.phase, 'cnpg.currentPrimary': resource.currentPrimary }),
       },
     },

@@ -2,7 +2,7 @@
 import { podAtEndpoint } from '#console/engines/connection/pod-addresses'
 import { FIXED_ADDRESS, type KnownMember } from '#console/engines/polling/membership'
 import type { Tunnels } from '#console/engines/ports'
-import { PORT, RESOURCE } from './address'
+import { primaryServiceOf, RESOURCE } from './address'
 import { isInService, type ClusterView, type Instance } from './cluster'
 
 export interface Roster {
@@ -77,10 +77,7 @@ export function rosterOf(
       .map((name) => [name, memberOf(name)]),
   )
 
-  const services = [
-    reference.cluster + RESOURCE.seedSuffix,
-    `${reference.cluster}-rw.${reference.namespace}.svc:${PORT}`,
-  ]
+  const services = [reference.cluster + RESOURCE.seedSuffix, primaryServiceOf(reference)]
   const aliasesOf = (name: string): string[] => [
     ...(name === polled ? [endpoint] : []),
     ...(name === primary ? services.filter((each) => each !== endpoint) : []),
