@@ -21,6 +21,15 @@ describe('the guide', () => {
     return { blocks, inline: [...new Set(inline)].sort() }
   }
 
+  it('repeats the grants of the engines’ pages exactly, since those are not translated', () => {
+    const codeIn = (file: string): string[] =>
+      tokensOf(read(file)).flatMap((token) => (token.type === 'code' ? token.text.split('\n') : []))
+    const tested = pagesIn('docs/reference/engines').flatMap((page) => codeIn(`docs/reference/engines/${page}`))
+    const grants = codeIn('docs/guide/zh-CN/privileges.md').filter((line) => /^[^#]/.test(line))
+    expect(grants).not.toEqual([])
+    expect(grants.filter((line) => !tested.includes(line))).toEqual([])
+  })
+
   it('has the same pages', () => expect(pagesIn('docs/guide/zh-CN')).toEqual(pagesIn('docs/guide')))
 
   it.each(pagesIn('docs/guide'))('has the same headings, tables, code and links in %s', (page) =>
