@@ -1,5 +1,5 @@
 /** What the watches of this folder share. */
-import { localize, mapText } from '../base'
+import { localize, mapText, truncate } from '../base'
 import type { Finding, FindingKind, ProgressReason } from '../observation'
 
 export const PATIENCE_MS = {
@@ -45,8 +45,7 @@ const TEXT_CHARACTERS_MAX = 300
 
 /** Makes one short line of a peer's text. */
 export function shortened(text: string): string {
-  const line = text
-    .slice(0, 2 * TEXT_CHARACTERS_MAX)
+  const line = truncate(text, 2 * TEXT_CHARACTERS_MAX)
     .replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .trim()
   return line.length > TEXT_CHARACTERS_MAX ? `${line.slice(0, TEXT_CHARACTERS_MAX).replace(/ \S*$/, '')}…` : line

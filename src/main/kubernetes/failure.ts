@@ -1,5 +1,5 @@
 import type { ConnectionErrorCode } from '#contract/engines'
-import type { Failure } from '#core/base'
+import { truncate, type Failure } from '#core/base'
 
 export interface ApiFailure extends Failure<ConnectionErrorCode> {
   /** The HTTP status, if the API server responded. */
@@ -16,8 +16,7 @@ const QUOTED_CHARACTERS_MAX = 300
 
 /** Makes another program's text fit into a sentence. */
 export const quote = (text: string): string =>
-  text
-    .slice(0, QUOTED_CHARACTERS_MAX)
+  truncate(text, QUOTED_CHARACTERS_MAX)
     .replace(/[\p{C}\s]+/gu, ' ')
     .trim()
     .replace(/\.$/, '')

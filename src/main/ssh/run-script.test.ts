@@ -41,6 +41,11 @@ describe.each(['/bin/sh', '/bin/bash'].filter((shell) => existsSync(shell)))('a 
     expect([output.length, output.slice(-5)]).toEqual([OUTPUT_CHARACTERS_MAX, 'last\n'])
   })
 
+  it('returns no line without its start, which tells a secret', async () => {
+    const { output } = await run(`echo password=marzipan; yes | head -c ${OUTPUT_CHARACTERS_MAX - 8}`)
+    expect(output.split('\n', 1)[0]?.trim()).toBe('…')
+  })
+
   it('returns while a daemon holds its output, and the daemon can still write', async () => {
     const file = scratchFile()
     const daemon = `until [ -e ${file} ] || [ ! -d ${path.dirname(file)} ]; do sleep 0.01; done; yes | head -c 1000000 && echo alive >${file}`

@@ -28,6 +28,10 @@ const frame = (script: string, marker: string): string =>
     `{ exec 3<&0; { trap '' PIPE HUP TERM; cat; exec cat >/dev/null; } <&3 2>/dev/null & }`,
   ].join('\n')
 
+/** Blanks the line that the cut splits, since only its start may tell a secret. The length still shows the cut. */
+const tailOf = (output: string, max: number): string =>
+  output.length > max ? output.slice(-max).replace(/^.+/, (rest) => '…'.padStart(rest.length)) : output
+
 export const sshError = (failure: Failure): Error => new TextError(messageWithHint(failure))
 
 /** The SSH server starts each command in a process group of its own. */
@@ -88,7 +92,7 @@ export async function runScript(
       if (start) [processGroup, output] = [start[1], output.slice(start.index + start[0].length)]
       const end = ended.exec(output)
       if (end) {
-        resolve({ exitCode: Number(end[1]), output: output.slice(0, end.index).slice(-charactersMax) })
+        resolve({ exitCode: Number(end[1]), output: tailOf(output.slice(0, end.index), charactersMax) })
         close()
       } else if (start && signal.aborted) abort()
       output = output.slice(-charactersMax - MARKER_CHARACTERS_MAX)

@@ -2,8 +2,8 @@
  * The redactor, which all text from a member or a host passes before it is stored or shown. Of commands, statements and
  * documents it keeps only what it knows to be harmless. In prose it finds those, and named secrets.
  *
- * The input may be truncated, so an open quote runs to the end. Callers bound it, and never cut off its start. Text may
- * pass more than once.
+ * The input may be truncated, so an open quote runs to the end. Callers bound it with `truncate`, and never cut off the
+ * start of a line. Text may pass more than once.
  */
 export { redactCommand } from './command'
 export { isShapeOfDocument, redactDocument, shapeOfDocument } from './document'
@@ -12,3 +12,4 @@ export { redactFields } from './record'
 export { redactSecrets } from './secrets'
 export { redactSetting } from './setting'
 export { redactStatement, type Quoting } from './statement'
+export { truncate } from './truncate'

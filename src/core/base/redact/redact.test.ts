@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { redactCommand, redactDocument, redactFields, redactMessage, redactSetting, redactStatement } from '.'
+import { redactCommand, redactDocument, redactFields, redactMessage, redactSetting, redactStatement, truncate } from '.'
 
 test.each([
   [
@@ -194,3 +194,19 @@ test.each(['"a" ', 'update ', '/a -b ', "' ", '/* ', '\nProcess 1: ', 'a_', 'com
   { timeout: 5_000 },
   (part) => expect(redactMessage(part.repeat(16_000 / part.length)).length).toBeLessThan(40_000),
 )
+
+test.each([
+  'https://c0ffee12@store/a',
+  'db://kim:a/c0ffee@store',
+  `hvs.${'c0ffee'.repeat(4)}`,
+  `md5${'c0ff'.repeat(8)}`,
+])('truncating leaves no part of the secret in %s', (secret) => {
+  const text = `cannot use ${secret} now`
+  for (let max = 0; max <= text.length; max += 1) expect(redactMessage(truncate(text, max))).not.toContain('c0')
+})
+
+test('a URL that its sender has cut loses its password, but not its port', () => {
+  expect(redactMessage('cannot reach db://kim:sesa')).toBe('cannot reach db://kim:?')
+  for (const url of ['db://a:5432.', 'db://[::1]:5432', 'db://a:1,b:2', 'db://HOST:PORT', 'k8s://arn:aws:eks/db'])
+    expect(redactMessage(`cannot reach ${url}`)).toBe(`cannot reach ${url}`)
+})

@@ -12,6 +12,8 @@ const NO_PLACEHOLDER = `(?!['"]?(?:<[A-Z]+>|…))`
 const SECRETS: readonly Rule[] = [
   [/(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^]*?(?=-----END|$)/g, '$1?'],
   [/(:\/\/[^\s:/@]{0,128}:)(?!\d+[/,])[^\s"]{1,256}@/g, '$1?@'],
+  // The text was cut before the `@`.
+  [/(:\/\/[^\s:/@[]{0,128}:)(?!\d{1,5}\b|PORT\b|\?)[^\s"/@]{1,256}$/, '$1?'],
   // These take a token in place of a user, and signatures in the query.
   [/\b((?:https?|tls|wss?):\/\/)[^\s:/@"]+@/g, '$1?@'],
   [/\b(https?:\/\/[^\s?"']+\?)[\w.%-]+=[^\s"']*/g, '$1'],

@@ -1,6 +1,6 @@
 /** The connection to one site. It reconnects with back-off, and carries calls and streams with qualified ids. */
 import { withJudgements } from '#contract/judgement-fallback'
-import { backoff, fail, mapText, ok, redactSecrets, t, textOf, type Failure, type Result } from '#core/base'
+import { backoff, fail, mapText, ok, redactSecrets, t, textOf, truncate, type Failure, type Result } from '#core/base'
 import type { KeyExchange } from '#core/observation'
 import type { Channel } from '#wire/channel'
 import { clientOver, outdatedServer, type CallOptions } from '#wire/client'
@@ -61,7 +61,7 @@ const MALFORMED: Failure = fail(
 ).error
 
 function bounded(failure: Failure): Failure {
-  const cut = (text: string): string => redactSecrets(text.slice(0, LIMITS.failureCharactersMax))
+  const cut = (text: string): string => redactSecrets(truncate(text, LIMITS.failureCharactersMax))
   const hint = textOf(failure, 'hint')
   return fail(cut(failure.code), mapText(textOf(failure, 'message'), cut), hint && mapText(hint, cut)).error
 }

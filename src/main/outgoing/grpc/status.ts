@@ -1,7 +1,7 @@
 /** How a gRPC call ends. */
 import type { IncomingHttpHeaders } from 'node:http2'
 import { unescape } from 'node:querystring'
-import { english, t, TextError, type Text } from '#core/base'
+import { english, t, TextError, truncate, type Text } from '#core/base'
 
 /** The status codes that Quorate tells apart. */
 export const Code = {
@@ -53,7 +53,7 @@ export function statusIn(headers: IncomingHttpHeaders): GrpcError | null | undef
   const { 'grpc-status': code, 'grpc-message': message = '', ':status': status, 'content-type': type } = headers
   if (code === '0') return null
   if (code !== undefined)
-    return new GrpcError(Number(code) || Code.UNKNOWN, unescape(String(message)).slice(0, DETAILS_CHARACTERS_MAX))
+    return new GrpcError(Number(code) || Code.UNKNOWN, truncate(unescape(String(message)), DETAILS_CHARACTERS_MAX))
   if (status === undefined || (Number(status) === 200 && type?.startsWith('application/grpc'))) return undefined
   return new GrpcError(
     BY_HTTP_STATUS[Number(status)] ?? Code.UNKNOWN,

@@ -1,6 +1,6 @@
 /** Reads a member's counters, and presents them as lines, so that they are judged and quoted like its log. */
 import type { LogEntry } from '#contract/logs'
-import { oneLine, redactMessage } from '#core/base'
+import { oneLine, redactMessage, truncate } from '#core/base'
 import type { CauseTable, CounterRule, CounterSource } from '../../engines/cause-table'
 import { metricAtLeast, SLOW_FLUSH_MS } from '../../engines/counters'
 import type { CapturedMember, SavedCounter } from './capture'
@@ -28,7 +28,7 @@ export async function readCounters(
     saved.map((each) => [each.kind, isWhole && each.isPresent ? { ...each, isPresent: false } : each]),
   )
   for (const counter of results.flatMap((each) => (each.status === 'fulfilled' ? each.value : []))) {
-    const text = oneLine(redactMessage(counter.text.slice(0, TEXT_MAX)))
+    const text = oneLine(redactMessage(truncate(counter.text, TEXT_MAX)))
     const first = counters.get(counter.kind) ?? { atMs: source.observation.atMs, ...counter, text }
     counters.set(counter.kind, counter.atMs === undefined ? { ...first, isPresent: true } : first)
   }

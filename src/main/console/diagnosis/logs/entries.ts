@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { entryText, type LogEntry, type LogQuery } from '#contract/logs'
-import { escapeControls, oneLine, redactMessage } from '#core/base'
+import { escapeControls, oneLine, redactMessage, truncate } from '#core/base'
 import { engineOf } from '../../engines'
 import { structured, type EngineLogs, type LogLine, type ParsedEntry } from '../../engines/log-format'
 import { concernsMember } from './kernel'
@@ -38,7 +38,7 @@ interface Draft {
 }
 
 const clip = (text: string, max: number): string =>
-  text.length > max ? `${text.slice(0, max).replace(/\p{Cs}$/u, '')}…` : text
+  text.length > max ? `${truncate(text, max).replace(/[\p{Cs}…]$/u, '')}…` : text
 
 /** Returns the index after the last line of the entry that begins at `start`. */
 function endOfEntry(lines: readonly LogLine[], start: number, format: EngineLogs): number {
@@ -123,7 +123,7 @@ export async function entriesOf(
     pauseAtMs = performance.now() + SLICE_MS
   }
   await pause()
-  const lines = log.lines.map((line) => ({ ...line, text: line.text.slice(0, LINE_BYTES_MAX).replace(COLOURS, '') }))
+  const lines = log.lines.map((line) => ({ ...line, text: truncate(line.text, LINE_BYTES_MAX).replace(COLOURS, '') }))
   const [firstTimed, lastTimed] = [
     lines.findIndex(({ atMs }) => atMs !== null),
     lines.findLastIndex(({ atMs }) => atMs !== null),

@@ -9,7 +9,18 @@ import {
   type LogSource,
 } from '#contract/logs'
 import { commandLine } from '#contract/receivers'
-import { asSentence, bySurface, errorText, localize, mapText, oneLine, redactMessage, t, textOf } from '#core/base'
+import {
+  asSentence,
+  bySurface,
+  errorText,
+  localize,
+  mapText,
+  oneLine,
+  redactMessage,
+  t,
+  textOf,
+  truncate,
+} from '#core/base'
 import type { Engine } from '../../engines/engine'
 import type { EngineLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
@@ -76,7 +87,7 @@ interface Part {
   readonly entries: readonly LogEntry[]
 }
 
-const printable = (text: string): string => oneLine(redactMessage(text.slice(0, 600)))
+const printable = (text: string): string => oneLine(redactMessage(truncate(text, 600)))
 
 const sourceOf = (member: Member, { kind, name, problem, isTruncated }: RawLog): LogSource => ({
   ...member,

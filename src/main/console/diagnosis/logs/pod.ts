@@ -1,7 +1,7 @@
 /** The output of a member's container in a pod, and of the one that ran before it. */
 import type { Readable } from 'node:stream'
 import * as v from 'valibot'
-import { localize, ok, t } from '#core/base'
+import { localize, ok, t, truncate } from '#core/base'
 import { podFateSchema, type ApiClient, type ApiFailure, type PodReference } from '#main/kubernetes'
 import { readText } from '#main/kubernetes/client'
 import type { LogLine } from '../../engines/log-format'
@@ -26,7 +26,7 @@ async function readTail(body: Readable, untilMs: number, bytesMax: number, lines
   let [open, scanned, kept, count] = ['', 0, 0, 0]
   const add = (row: string): boolean => {
     const [, time = '', rest = row] = /^([\d-]{10}T\S+) ([^]*)/.exec(row) ?? []
-    const line = { atMs: Date.parse(time) || null, text: rest.slice(0, LINE_BYTES_MAX) }
+    const line = { atMs: Date.parse(time) || null, text: truncate(rest, LINE_BYTES_MAX) }
     if ((line.atMs ?? 0) > untilMs) return false
     lines.push(line)
     count += 1

@@ -1,6 +1,6 @@
 /** Reads the sessions of a member on demand. */
 import { SESSIONS_TIMEOUT_MS, type MemberSessions, type sessionsContract } from '#contract/sessions'
-import { errorText, fail, mapText, ok, redactMessage, t } from '#core/base'
+import { errorText, fail, mapText, ok, redactMessage, t, truncate } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { ClustersModule } from '../../clusters/module'
 import type { EnginesModule } from '../../engines/module'
@@ -46,7 +46,7 @@ export function sessionsHandlers(modules: Needs): Handlers<typeof sessionsContra
       } catch (error) {
         return fail(
           'unavailable',
-          mapText(errorText(error), (each) => redactMessage(each.slice(0, ERROR_CHARACTERS_MAX))),
+          mapText(errorText(error), (each) => redactMessage(truncate(each, ERROR_CHARACTERS_MAX))),
         )
       } finally {
         reading.delete(key)

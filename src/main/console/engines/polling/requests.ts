@@ -1,5 +1,5 @@
 /** The optional requests to one member. A failure makes only that value unknown, and is kept as evidence. */
-import { errorText, mapText, t, TextError, type Text } from '#core/base'
+import { errorText, mapText, t, TextError, truncate, type Text } from '#core/base'
 import type { RequestOutcome } from '#core/observation'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig } from '../engine'
@@ -78,9 +78,8 @@ export class Requests {
   }
 
   #printable(error: string): string {
-    return this.#secrets
-      .reduce((text, secret) => text.replaceAll(secret, '***'), error)
-      .slice(0, ERROR_CHARACTERS_MAX)
+    const withoutLogins = this.#secrets.reduce((text, secret) => text.replaceAll(secret, '***'), error)
+    return truncate(withoutLogins, ERROR_CHARACTERS_MAX)
       .replace(/[\p{Cc}\s]+/gu, ' ')
       .replace(/[.。]? ?$/, '')
   }

@@ -5,7 +5,7 @@
 import { isValiError } from 'valibot'
 import { isSocketFile } from '#contract/engines'
 import { issueText } from '#contract/issues'
-import { errorText, mapText, t } from '#core/base'
+import { errorText, mapText, t, truncate } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type {
   ConnectionConfig,
@@ -77,7 +77,7 @@ function toConnectionError(
   return badResponseError(
     endpoint,
     spec,
-    mapText(reason, (each) => each.slice(0, REASON_CHARACTERS_MAX).replace(/[.。]$/, '')),
+    mapText(reason, (each) => truncate(each, REASON_CHARACTERS_MAX).replace(/[.。]$/, '')),
   )
 }
 

@@ -8,6 +8,7 @@ import {
   redactMessage,
   redactSecrets,
   redactSetting,
+  truncate,
   type Localized,
   type Text,
   type Translations,
@@ -44,13 +45,13 @@ const UNSET: Setting = { value: '' }
 export const identityOf = ({ value, digest }: Setting): string => digest ?? value
 
 export const reasonOf = (error: unknown): Text =>
-  mapText(errorText(error), (each) => oneLine(redactMessage(each.slice(0, LIMITS.reason))))
+  mapText(errorText(error), (each) => oneLine(redactMessage(truncate(each, LIMITS.reason))))
 
 /** A switch is no secret, whatever its name. */
 const shown = (name: string, raw: string): string =>
   /^(on|off|true|false|yes|no|\d?)$/i.test(raw)
     ? raw
-    : redactSetting(name, raw.slice(0, LIMITS.value)).replace(/\p{Cc}/gu, ' ')
+    : redactSetting(name, truncate(raw, LIMITS.value)).replace(/\p{Cc}/gu, ' ')
 
 export class Sheet {
   /** These are compared between members, and over time. */
@@ -98,7 +99,7 @@ export class Sheet {
   }
 
   note(name: string, value: string | number | boolean): void {
-    this.facts.set(name, oneLine(redactSecrets(String(value).slice(0, LIMITS.value))))
+    this.facts.set(name, oneLine(redactSecrets(truncate(String(value), LIMITS.value))))
   }
 
   /** Runs a read that may fail alone. */

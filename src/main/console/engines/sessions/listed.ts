@@ -1,6 +1,6 @@
 /** A session as users see it: redacted, bounded, and with the verbs that it allows. */
 import { createHash } from 'node:crypto'
-import { redactMessage, t, type Translations } from '#core/base'
+import { redactMessage, t, truncate, type Translations } from '#core/base'
 import type { ListedSession, SessionVerb } from '#contract/sessions'
 import { STATEMENT_CHARACTERS_MAX, type EngineSessions, type RawSession, type SessionIdentity } from './driver'
 
@@ -29,7 +29,7 @@ const printable = (raw: string): string | null => raw.replace(/[\s\p{C}]+/gu, ' 
 
 /** For text that a client has chosen. */
 export const cleanName = (raw: string | null | undefined): string | null =>
-  raw ? printable(redactMessage(raw.slice(0, NAME_CHARACTERS_MAX))) : null
+  raw ? printable(redactMessage(truncate(raw, NAME_CHARACTERS_MAX))) : null
 
 const age = (ms: number | null | undefined): number | null =>
   typeof ms === 'number' ? Math.max(0, Math.round(ms)) : null

@@ -29,6 +29,9 @@ export interface Job<Control> extends Script<Control> {
   readonly progress?: { readonly script: string; readonly totalBytes: number }
 }
 
+/** Only whole lines, since the redactor may know a secret by the start of its line. */
+const LAST_LINES = '{ echo; cat "$job/output"; } | tail -c 2000 | sed 1d'
+
 /**
  * The job's processes hold a lock on its folder, so neither a reboot nor a reused process id misleads. It ends itself
  * before it fills a volume that its effects name.
@@ -39,7 +42,7 @@ export function jobStep<Control>(target: Target, { cleanUp = ':', progress, ...s
   const status = `${common}
 if [ "$(cat "$job/exit")" = 0 ]; then echo state=done
 elif runs; then echo state=running; echo "copied=$(${progress?.script ?? ':'})"
-elif [ -d "$job" ]; then code=$(cat "$job/exit"); tail -c 2000 "$job/output"; printf '\\nstate=ended\\ncode=%s\\n' "$code"
+elif [ -d "$job" ]; then code=$(cat "$job/exit"); ${LAST_LINES}; printf '\\nstate=ended\\ncode=%s\\n' "$code"
 else echo state=none; fi`
   const volumes = (step.effects ?? []).flatMap((effect) =>
     effect.kind === 'takes-space' && effect.bytes >= 0 ? shellQuote(effect.path) : [],

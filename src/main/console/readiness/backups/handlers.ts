@@ -16,6 +16,7 @@ import {
   t,
   TextError,
   textOf,
+  truncate,
   type Result,
 } from '#core/base'
 import type { HealthIssue } from '#core/observe'
@@ -321,7 +322,7 @@ export class ClusterBackups {
       const { exitCode, output } = result.value
       if (output.length >= CHARACTERS_MAX.output) throw new TextError(t`The catalogue is too large to be read.`)
       if (exitCode !== 0)
-        throw new TextError(missingPermission(output) ?? (output.trim().slice(0, 4_096) || `exit ${exitCode}`))
+        throw new TextError(missingPermission(output) ?? (truncate(output.trim(), 4_096) || `exit ${exitCode}`))
       return output
     }
     return { ...source, shell }

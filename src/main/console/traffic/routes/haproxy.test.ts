@@ -21,3 +21,8 @@ test('a port in use is still recognised', async () => {
     'Binding [/route/haproxy.cfg:9] for proxy db: cannot bind socket (Address already in use) for [::1:7000]'
   await expect(failingWith(alert).start('[::1]:7000')).rejects.toThrow('cannot be opened on edge')
 })
+
+test.each(['https://marzipan@store', 'https://kim:marzipan@store'])('no part of %s shows at the cut', async (url) => {
+  const alert = ` ${url}`.padStart(500 + 'an@store'.length, 'a ')
+  await expect(failingWith(alert).write('')).rejects.not.toThrow('marz')
+})

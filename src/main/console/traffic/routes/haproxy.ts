@@ -1,7 +1,7 @@
 /** The HAProxy of one route: a daemon in master-worker mode, with a private folder. Nothing ties it to the console. */
 import { createHash } from 'node:crypto'
 import { isUnspecifiedHost, parseHostPort } from '#contract/discovery'
-import { errorText, redactMessage, t, TextError, type Text } from '#core/base'
+import { errorText, redactMessage, t, TextError, truncate, type Text } from '#core/base'
 import { shellQuote } from '#main/ssh'
 import { retry } from '../../platform/time/wait'
 import { isReason, RouteError, type ProxyHost } from './ports'
@@ -44,7 +44,7 @@ interface Layout {
 /** Returns HAProxy's errors, without its prefixes. They may quote its configuration, so they are redacted. */
 function alertsIn(output: string): string {
   const alerts = Array.from(output.matchAll(/^\[ALERT\].*?\) : (.*)$/gm), ([, text]) => text)
-  return redactMessage((alerts.length > 0 ? alerts.join(' ') : output).trim().slice(0, 500))
+  return redactMessage(truncate((alerts.length > 0 ? alerts.join(' ') : output).trim(), 500))
 }
 
 export class Haproxy {

@@ -1,5 +1,5 @@
 /** Maps the leader's list of managers to observations. Swarm reports neither terms nor log positions. Pure. */
-import { t } from '#core/base'
+import { t, truncate } from '#core/base'
 import { unknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse, PollResult } from '../../engine'
 import { connectionError } from '../../connection/errors'
@@ -70,7 +70,7 @@ export function reportOf(memberId: string, listing: Listing, failure?: string) {
     readings:
       failure === undefined || managers.length > 0
         ? readingsOf(memberId, listing)
-        : [{ rule: 'docker.swarm-failed' as const, detail: failure.slice(0, DETAIL_CHARACTERS_MAX) }],
+        : [{ rule: 'docker.swarm-failed' as const, detail: truncate(failure, DETAIL_CHARACTERS_MAX) }],
     ...locationFromTags(managers.find(({ id }) => id === memberId)?.tags ?? {}),
     ...(hasMajority(managers) && {
       peerStatus: Object.fromEntries(managers.map(({ id, isReachable }) => [id, isReachable ? 'up' : 'down'] as const)),

@@ -1,6 +1,6 @@
 /** The HTTP API of one server. Its callers send the token only after they have identified the server. */
 import * as v from 'valibot'
-import { bySurface, t, type Text } from '#core/base'
+import { bySurface, t, truncate, type Text } from '#core/base'
 import {
   connectionError,
   DriverError,
@@ -123,7 +123,7 @@ export class Api {
   describe(response: HttpResponse): string {
     const text = tryParseBody(errorsSchema, response)?.errors.join(' ') ?? response.text
     const safe = this.#token === '' ? text : text.replaceAll(this.#token, '…')
-    return `status ${response.status} ${safe.slice(0, ERROR_CHARACTERS_MAX).replace(/[\s\p{C}]+/gu, ' ')}`.trim()
+    return `status ${response.status} ${truncate(safe, ERROR_CHARACTERS_MAX).replace(/[\s\p{C}]+/gu, ' ')}`.trim()
   }
 
   /** Throws unless the request succeeded. `grant` is the policy rule that allows `privilege`. */

@@ -1,5 +1,6 @@
 /** The canary's connection: it updates one row. */
 import * as v from 'valibot'
+import { truncate } from '#core/base'
 import type { CanaryConnection, Driver } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import { variableRowsSchema } from './responses'
@@ -48,7 +49,7 @@ export const canaryOf =
         return null
       } catch (error) {
         const { errno = 0, message } = error as MysqlError
-        if (WRITE_REJECTION_ERRNOS.includes(errno)) return message.slice(0, ERROR_CHARACTERS_MAX)
+        if (WRITE_REJECTION_ERRNOS.includes(errno)) return truncate(message, ERROR_CHARACTERS_MAX)
         throw error
       }
     }

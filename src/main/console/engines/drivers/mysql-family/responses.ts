@@ -1,7 +1,7 @@
 /** The queries sent to a server, and the schemas of their results. Every value arrives as text. */
 import * as v from 'valibot'
 import { endpointSchema } from '#contract/engines'
-import { mapText, redactMessage, t, type Text } from '#core/base'
+import { mapText, redactMessage, t, truncate, type Text } from '#core/base'
 import { joinHostPort } from '../../polling/membership'
 
 const TEXT_CHARACTERS_MAX = 4_096
@@ -22,8 +22,7 @@ const flag = v.pipe(
  * Shortens the last error of a replication thread. It omits the statement and the row, which may contain secrets.
  */
 function briefError(full: string): Text {
-  const message = full
-    .slice(0, TEXT_CHARACTERS_MAX)
+  const message = truncate(full, TEXT_CHARACTERS_MAX)
     .replace(/^Worker \d+ failed executing transaction [^;]*; /, '')
     .replace(/\.? Default database: .*/s, '')
     .replace(/entry '.*' for key/s, "entry '…' for key")

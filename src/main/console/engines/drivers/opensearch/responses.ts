@@ -1,5 +1,6 @@
 /** The requests of a poll, each with the schema of its response. `filter_path` omits whatever is empty. */
 import * as v from 'valibot'
+import { truncate } from '#core/base'
 
 export interface Request<Value> {
   readonly path: string
@@ -18,7 +19,7 @@ const under = (prefix: string, fields: string): string => fields.replace(/\S+/g,
 const TEXT_CHARACTERS_MAX = 400
 export const line = v.pipe(
   v.string(),
-  v.transform((text) => text.slice(0, TEXT_CHARACTERS_MAX).replace(/\p{Cc}+/gu, ' ')),
+  v.transform((text) => truncate(text, TEXT_CHARACTERS_MAX).replace(/\p{Cc}+/gu, ' ')),
 )
 const text = v.optional(line)
 const integer = v.pipe(v.number(), v.safeInteger())

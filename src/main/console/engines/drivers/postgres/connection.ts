@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import pg from 'pg'
 import { addressOf, type EngineDescription } from '#contract/engines'
-import { t, TextError, withStatement, type Text } from '#core/base'
+import { t, TextError, truncate, withStatement, type Text } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
   authFailedError,
@@ -310,8 +310,8 @@ function revokedPrivilegeError(transport: MemberConnection, serverMessage: strin
 
 /** Returns the server's error message, truncated and without the password. */
 export function redactedMessage({ access: { auth } }: MemberConnection, { message }: Error): string {
-  return (auth?.password ? String(message).replaceAll(auth.password, '…') : String(message)).slice(
-    0,
+  return truncate(
+    auth?.password ? String(message).replaceAll(auth.password, '…') : String(message),
     MESSAGE_CHARACTERS_MAX,
   )
 }

@@ -2,7 +2,7 @@
  * The session with one node. A cheap request that it serves locally is the liveness check. Everything else is read in
  * the background, because one hung node stalls those requests on all nodes.
  */
-import { errorText, listFirstNames, localize, mapText, t, TextError } from '#core/base'
+import { errorText, listFirstNames, localize, mapText, t, TextError, truncate } from '#core/base'
 import { unknown, type ProgressFacts, type Reading } from '#core/observation'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
@@ -315,7 +315,7 @@ export class NodeSession implements Session {
         : this.#list.latestWithin(MAX_AGE_MS.large) === null
     const reason =
       failure && (latest === null || isLate)
-        ? mapText(errorText(failure), (each) => each.slice(0, DETAIL_CHARACTERS_MAX))
+        ? mapText(errorText(failure), (each) => truncate(each, DETAIL_CHARACTERS_MAX))
         : undefined
     return [
       ...(isLate || reason !== undefined

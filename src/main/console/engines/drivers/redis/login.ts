@@ -1,5 +1,5 @@
 /** Authentication, and the messages for Redis error replies. */
-import { t } from '#core/base'
+import { t, truncate } from '#core/base'
 import type { ConnectionConfig } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
@@ -58,7 +58,7 @@ export function redactedMessage({ auth }: ConnectionConfig, { message }: ErrorRe
   const text = [password, secondPassword]
     .filter(Boolean)
     .reduce((left, secret) => left.replaceAll(secret, '…'), message)
-  return text.slice(0, ERROR_CHARACTERS_MAX).replace(/\.$/, '')
+  return truncate(text, ERROR_CHARACTERS_MAX).replace(/\.$/, '')
 }
 
 export function classifyErrorReply({ endpoint, access }: MemberConnection, errorReply: ErrorReply): ConnectionError {

@@ -3,7 +3,7 @@
  */
 import type { Document } from 'bson'
 import * as v from 'valibot'
-import { errorText, mapText, remedy, t, TextError } from '#core/base'
+import { errorText, mapText, remedy, t, TextError, truncate } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { DriverError } from '#console/engines/connection/errors'
@@ -76,7 +76,7 @@ export class MongoControl {
       const isLogin = error instanceof DriverError && error.connectionError.step === 'auth'
       if (!isLogin && !(error instanceof CommandError)) throw error
       const name = Object.keys(command)[0] ?? ''
-      const reason = mapText(errorText(error), (each) => each.slice(0, 300).replace(/[.。]$/, ''))
+      const reason = mapText(errorText(error), (each) => truncate(each, 300).replace(/[.。]$/, ''))
       const message = t`${this.#endpoint} rejects ${name}: ${reason}.`
       throw new OperationError({ message, ...(isLogin && { advice: SET_LOGIN }) }, { hadNoEffect: true, cause: error })
     }

@@ -1,6 +1,6 @@
 /** The connection of an operation to one member's REST API. Only changes carry the operator login. */
 import type { Explanation } from '#contract/plans'
-import { bySurface, errorText, remedy, t, TextError } from '#core/base'
+import { bySurface, errorText, remedy, t, TextError, truncate } from '#core/base'
 import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import type { HttpClient } from '#console/engines/connection/http-client'
 import { MemberConnection } from '#console/engines/connection/member-connection'
@@ -115,7 +115,7 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
       const request = { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }
       const { status, text: answer } = await clients.changes.get(path, CHANGE_TIMEOUT_MS, request)
       const isPlain = status >= 300 && !answer.trimStart().startsWith('<')
-      return { status, reason: isPlain ? answer.slice(0, ANSWER_CHARACTERS_MAX).replace(/\s+/g, ' ').trim() : '' }
+      return { status, reason: isPlain ? truncate(answer, ANSWER_CHARACTERS_MAX).replace(/\s+/g, ' ').trim() : '' }
     },
     close() {
       isClosed = true

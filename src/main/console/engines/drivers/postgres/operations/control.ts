@@ -1,7 +1,7 @@
 /** The connection for commands to one server. It reads with the monitoring login, and changes with the operator's. */
 import pg from 'pg'
 import * as v from 'valibot'
-import { errorText, mapText, t, TextError, type Text } from '#core/base'
+import { errorText, mapText, t, TextError, truncate, type Text } from '#core/base'
 import { CommandTracker } from '#console/operations/command-tracker'
 import { OperationError } from '#console/operations/verb'
 import { DriverError, messageWithHint } from '#console/engines/connection/errors'
@@ -159,7 +159,7 @@ export class PostgresControl {
         } catch (error) {
           const redacted = (message: string): string =>
             secrets.filter(Boolean).reduce((rest, secret) => rest.replaceAll(secret, '…'), message)
-          if (isRejection(error)) throw this.#rejection(`${redacted(error.message).slice(0, 300)}.`, at === 0)
+          if (isRejection(error)) throw this.#rejection(`${truncate(redacted(error.message), 300)}.`, at === 0)
           throw new TextError(mapText(describe(session, error).text, redacted))
         }
       }

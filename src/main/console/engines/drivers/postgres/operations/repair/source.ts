@@ -1,6 +1,6 @@
 /** How a member's host logs in at the leader, and what it learns there. */
 import * as v from 'valibot'
-import { remedy, t } from '#core/base'
+import { remedy, t, truncate } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Rejoin, Target } from '#console/operations/repair/hook'
 import { directoryOf, fieldsOf, readHost } from '#console/operations/repair/host'
@@ -176,7 +176,7 @@ psql -XwAt -d ${connectionTo(source, { replication: 'true' })} -c IDENTIFY_SYSTE
   const switches = parseSwitches(output)
   if (output.includes(`${systemId}|${timeline}|`) && (timeline === 1 || switches.length > 0))
     return { timeline, switches }
-  const [{ host }, reason] = [target.service, output.replace(/\s+/g, ' ').trim().slice(0, 300)]
+  const [{ host }, reason] = [target.service, truncate(output.replace(/\s+/g, ' ').trim(), 300)]
   throw new OperationError({
     message: t`${host} cannot replicate from ${name}: ${reason}`,
     advice: t`Check pg_hba.conf on ${name}, or set a login${remedy.by('cluster operator', 'CLUSTER --replication-user USER --replication-password-file FILE')}`,
