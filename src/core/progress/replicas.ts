@@ -2,6 +2,9 @@
 import type { Finding, ReplicaFacts, StepFacts } from '../observation'
 import { findingOf, PATIENCE_MS, type Sample } from './sample'
 
+/** A patience is a whole number of polls, so one that comes this early would otherwise cost a further poll. */
+const JITTER_MS = 100
+
 export class StepWatch {
   readonly #kind: 'received' | 'applied' | 'delivered'
   #still: { readonly mark: string; readonly sinceMs: number } | null = null
@@ -30,7 +33,8 @@ export class StepWatch {
     // The engine's age counts only for the time before the first sample: since then, any movement was seen.
     const isFromStart = this.#still.sinceMs === this.#firstAtMs
     const forMs = Math.max(seenMs, isFromStart ? stillForMs : 0)
-    if (forMs >= patienceMs && seenMs >= PATIENCE_MS.confirmation) return findingOf(this.#kind, atMs - forMs, reason)
+    if (forMs >= patienceMs - JITTER_MS && seenMs >= PATIENCE_MS.confirmation)
+      return findingOf(this.#kind, atMs - forMs, reason)
     if (isFromStart && patienceMs - forMs <= PATIENCE_MS.firstLook - seenMs) askAgain()
     return null
   }
