@@ -2,7 +2,7 @@
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { MANAGED_STORIES } from '../e2e.mjs'
 import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
-import { NEEDS, requireNeeds } from '../setup/packages.mjs'
+import { NEEDS, requireNeeds, wishFor } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { areRootTestsWanted, ensureContainerRuntimes } from '../setup/unpacked.mjs'
 import { AGREEMENT_REPORT } from './agreement.mjs'
@@ -312,6 +312,7 @@ export const PARTS = {
       sites: [modules('sites'), main('remote'), 'src/wire'],
       waking: OBSERVING,
     },
+    before: () => wishFor(NEEDS.clockJumps, 'The test of clock jumps cannot run'),
   }),
   upgrade: byFile('upgrade', {
     about: 'From the previous release with its grants, under writers: no loss and no page. Needs the git history',
