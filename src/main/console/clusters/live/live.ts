@@ -29,7 +29,7 @@ import { isHealthy, publishIntervalMs, Quiet } from './quiet'
  */
 const REFRESH_AFTER_MS = 1_050
 /**
- * The same for a healthy, rarely polled cluster. Alerts and incidents treat 5 s without a view as a gap in observation.
+ * The same for a stable, rarely polled cluster. Alerts and incidents treat 5 s without a view as a gap in observation.
  */
 const STABLE_REFRESH_AFTER_MS = 2_600
 /** Up to this age, the view of such a cluster is passed to alerts and incidents unchanged. */
@@ -146,15 +146,22 @@ function deriveUpdate(entry: Entry, options: Omit<LiveOptions, 'onUpdate'>): Clu
 
 const isRarelyPolled = ({ staleAfterMs }: Thresholds): boolean => staleAfterMs > 3 * STABLE_REFRESH_AFTER_MS
 
+/** No member has responded for longer than a short gap. A lost region makes hundreds of clusters so. */
+const staysUnreachable = ({ state, issues }: ClusterDerivation): boolean =>
+  state === 'unknown' &&
+  issues.length > 0 &&
+  issues.every(({ code, severity }) => code === 'not-observed' && severity === 'critical')
+
 /**
- * Returns whether the passage of time cannot change the view: the cluster has no issues, and no observation is about to
- * become stale.
+ * Returns whether the passage of time can change only the view's ages: the cluster has no issues or stays unreachable,
+ * and no observation is about to become stale.
  */
-function isStable({ moment, derivation: { state, issues }, thresholds }: ClusterView, nowMs: number): boolean {
+function isStable({ moment, derivation, thresholds }: ClusterView, nowMs: number): boolean {
+  const { state, issues } = derivation
+  // A large fleet waits seconds for its first polls.
+  const isSilent = (moment.observations.length === 0 && issues.length === 0) || staysUnreachable(derivation)
   return (
-    // A large fleet waits seconds for its first polls.
-    (state === 'quorate' || (moment.observations.length === 0 && isRarelyPolled(thresholds))) &&
-    issues.length === 0 &&
+    ((state === 'quorate' && issues.length === 0) || (isSilent && isRarelyPolled(thresholds))) &&
     moment.observations.every((each) => nowMs + 2 * STABLE_REFRESH_AFTER_MS - each.atMs < thresholds.staleAfterMs)
   )
 }
