@@ -14,6 +14,7 @@ import { responding, expectedMembers, momentOf, NOW, unreachable } from '#core/o
 import { broker, BROKERS, queueReport } from '#core/observe/groups.fixture'
 import { IncidentTracker } from './incident-tracker'
 import { toIncidentCard } from './card'
+import { describeOutcome, LeaderTermTracker } from './leader-terms'
 
 const UNTOLD = unknown('not-reported')
 const epoch = (value: bigint): Epoch => ({ kind: 'redis-epoch', value })
@@ -53,6 +54,27 @@ test('a new primary that does not know its epoch yet is not given that of a stan
       member('n3', 'n1', epoch(0n)),
     ]),
   ).toEqual(['n2 took over.'])
+})
+
+test.each([
+  ['n1', 'n1 became leader again in epoch 1.'],
+  ['n2', 'n2 took over in epoch 1.'],
+])('after a gap in observation, %s is compared with the leader before it', (leader, outcome) => {
+  const [before, during, after] = [
+    allIn(epoch(1n)),
+    [unreachable('n1', 'refused'), ...allIn(epoch(1n)).slice(1)],
+    ['n1', 'n2', 'n3'].map((id) => member(id, leader, epoch(1n))),
+  ]
+    .map((step) => momentOf(step))
+    .map((moment) => ({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null }))
+  const terms = new LeaderTermTracker()
+  terms.step(before, false)
+  terms.reset()
+  terms.step(during, false)
+  terms.step(after, false)
+  const period = terms.leaderlessPeriod
+  const described = period?.filled && describeOutcome(after, period, period.filled.by, 0)
+  expect(described && renderMessage(described, CONSOLE_MESSAGES)).toBe(outcome)
 })
 
 const firing = ({ key, code, severity, nodeId, sentence, cause, advice }: HealthIssue): AlertState =>

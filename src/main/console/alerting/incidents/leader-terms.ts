@@ -18,6 +18,8 @@ interface LeaderTerm {
 export interface LeaderlessPeriod {
   /** The previous term; null if the console did not see it end. */
   readonly from: LeaderTerm | null
+  /** The last leader that the console saw, even if a gap in observation has followed. */
+  readonly formerLeaderId: string | null
   readonly sinceMs: number
   /**
    * When the other members last had contact with the old leader. A hung or partitioned leader is unavailable long
@@ -87,12 +89,14 @@ export const countWritableGroups = ({ totals }: IncidentSnapshot['derivation']):
 export class LeaderTermTracker {
   leaderlessPeriod: LeaderlessPeriod | null = null
   private last: LeaderTerm | null = null
+  private lastBeforeGap: LeaderTerm | null = null
   private unknownSinceMs: number | null = null
   /** When the leader of `last` last responded; null if it has not, or has since failed without hanging. */
   private respondedAtMs: number | null = null
 
   /** Discards the state, because events during a gap in observation are unknown. */
   reset(): void {
+    this.lastBeforeGap = this.last ?? this.lastBeforeGap
     this.leaderlessPeriod = this.last = this.respondedAtMs = null
   }
 
@@ -116,6 +120,7 @@ export class LeaderTermTracker {
       const missedSinceMs = lastSeenMs < atMs || isPlanned ? lastSeenMs : hungSinceMs
       this.leaderlessPeriod = {
         from: before,
+        formerLeaderId: (before ?? this.lastBeforeGap)?.leaderId ?? null,
         sinceMs: atMs,
         missedSinceMs,
         countedMs: 0,
@@ -221,7 +226,7 @@ const isShortOfVoters = ({ derivation: { margin } }: IncidentSnapshot): boolean 
 /** `afterMs` is 0 if the console observed no leaderless period, or only part of it. */
 export function describeOutcome(
   snapshot: IncidentSnapshot,
-  { from, isWait, isPartlySeen }: LeaderlessPeriod,
+  { from, formerLeaderId, isWait, isPartlySeen }: LeaderlessPeriod,
   by: LeaderTerm,
   afterMs: number,
 ): LocalizedMessage {
@@ -229,6 +234,6 @@ export function describeOutcome(
     return incidentMessage(isPartlySeen ? 'incident.went-on.unseen' : 'incident.went-on', { afterMs })
   const parameters = { leader: memberName(snapshot, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
   const how =
-    `${by.leaderId === from?.leaderId ? 'led-again' : 'took-over'}${by.fence === '' ? '.unfenced' : ''}` as const
+    `${by.leaderId === formerLeaderId ? 'led-again' : 'took-over'}${by.fence === '' ? '.unfenced' : ''}` as const
   return incidentMessage(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
 }
