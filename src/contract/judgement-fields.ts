@@ -23,8 +23,16 @@ export function roundedUpMs(atMostMs: number): number {
   return Math.ceil(atMostMs / stepMs) * stepMs
 }
 
+/** Upper bounds that are shown in seconds, because whole minutes would widen them by a tenth to a half. */
+const FEW_MINUTES = { minMs: 119_000, maxMs: 600_000 }
+
 export function boundsMessage({ atLeastMs, atMostMs }: DurationBounds): LocalizedMessage {
   if (atLeastMs === atMostMs) return message('field.duration', { forMs: atMostMs })
+  if (atLeastMs >= 1_000 && atMostMs > FEW_MINUTES.minMs && atMostMs < FEW_MINUTES.maxMs)
+    return message('field.duration.seconds', {
+      atLeast: Math.floor(atLeastMs / 1_000),
+      atMost: Math.ceil(atMostMs / 1_000),
+    })
   const forMs = roundedUpMs(atMostMs)
   if (formatDuration(atLeastMs) === formatDuration(forMs)) return message('field.duration', { forMs })
   return message(atLeastMs === 0 ? 'field.duration.at-most' : 'field.duration.between', { atLeastMs, forMs })

@@ -15,6 +15,7 @@ export const JUDGEMENT_MESSAGES = {
   'field.none': t.context('loss')`None`,
   'field.duration': t`{forMs}`,
   'field.duration.between': t`{atLeastMs} to {forMs}`,
+  'field.duration.seconds': t`{atLeast} s to {atMost} s`,
   'field.duration.at-most': t`At most {forMs}`,
   'field.duration.at-least': t`At least {forMs}`,
   'field.since': t`since {sinceAtMs}`,

@@ -1,6 +1,6 @@
 /** The console itself: its version, status and settings. */
 import * as v from 'valibot'
-import { ok, parseDuration, t, type Result } from '#core/base'
+import { fail, ok, parseDuration, t, textOf, type Result } from '#core/base'
 import { call, notForwarded, stream } from './define'
 import { memberPort } from './fields'
 import { parseSize } from './functions'
@@ -106,8 +106,11 @@ export const isPersonal = (settings: unknown): settings is PersonalSettings => v
 const AUTO_INTERVAL_MS = 500
 type PollSettings = Pick<Settings, 'pollIntervalMs' | 'isPollIntervalFixed'>
 
-export const parsePollInterval = (text: string): Result<number | 'auto'> =>
-  text === 'auto' ? ok(text) : parseDuration(text, { minMs: 200, maxMs: 60_000 })
+export function parsePollInterval(text: string): Result<number | 'auto'> {
+  if (text.trim().toLowerCase() === 'auto') return ok('auto')
+  const parsed = parseDuration(text, { minMs: 200, maxMs: 60_000 })
+  return parsed.ok ? parsed : fail('usage', textOf(parsed.error, 'message'), t`Give auto, or 200ms to 1m.`)
+}
 
 export const pollSettings = (interval: number | 'auto'): PollSettings => ({
   pollIntervalMs: interval === 'auto' ? AUTO_INTERVAL_MS : interval,

@@ -25,6 +25,7 @@ test.each([
   [['observe', 'bootstrap.servers=localhost:9092'], 'paste client settings'],
   [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
   [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is not a valid duration'],
+  [['config', 'poll-interval', 'fast'], 'fast is not a valid duration. Give auto, or'],
   [['serve', '--port', '99999'], '99999 is not a valid port'],
   [['cluster', 'up', ' '], 'name of the cluster is empty'],
   [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],

@@ -125,7 +125,9 @@ function configureCommandTree(command: Command, write: ProgramOptions['write']):
       writeErr: (text) => write.err(fittedHelp(text)),
       outputError: (text, writeError) => {
         const suggestion = suggestSubcommand(command)
-        writeError(`✗ ${text.replace(/^error: /, '')}${suggestion === null ? '' : `  ${suggestion}\n`}`)
+        writeError(
+          `✗ ${text.replace(/^error: (?:command-argument )?/, '')}${suggestion === null ? '' : `  ${suggestion}\n`}`,
+        )
       },
     })
 }
@@ -213,7 +215,11 @@ export async function runProgram(given: readonly string[], options: ProgramOptio
       // Commander has printed the message. Arguments after -- belong to another program.
       flags = { json: argv.find((arg) => arg === '--json' || arg === '--') === '--json' }
       outcome = {
-        ...failed({ code: 'usage', message: error.message.replace(/^error: /, ''), hint: 'See --help.' }),
+        ...failed({
+          code: 'usage',
+          message: error.message.replace(/^error: (?:command-argument )?/, ''),
+          hint: 'See --help.',
+        }),
         stderr: '',
         // For check and probe, exit code 2 is a verdict.
         exitCode: argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage,

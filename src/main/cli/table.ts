@@ -348,7 +348,7 @@ export function observationTable(
   if (unreachable.length > 0)
     lines.push('', ...columnLines(unreachable.map(({ name, reason = '' }) => ['', name, reason])))
   const leader = byName.find(({ nodeId }) => nodeId === soleLeaderOf(derivation))
-  if (leader?.clientAddress !== undefined)
+  if (leader?.clientAddress !== undefined && leader.clientAddress !== leader.name)
     lines.push('', `Applications reach ${leader.name} at ${leader.clientAddress}`)
   const lock = lockLines(byName)
   if (lock.length > 0) lines.push('', 'Lock', ...lock)

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest'
+import { renderMessage } from '#core/observe'
+import { CONSOLE_MESSAGES } from './console-messages'
+import { boundsMessage } from './judgement-fields'
+
+test.each([
+  [30_400, 31_200, '30 s to 32 s'],
+  [118_090, 119_500, '118 s to 120 s'],
+  [118_090, 132_038, '118 s to 133 s'],
+  [0, 132_038, 'At most 3 min'],
+  [610_000, 615_000, '10 min to 11 min'],
+])('the bounds %i and %i ms read %s', (atLeastMs, atMostMs, text) => {
+  expect(renderMessage(boundsMessage({ atLeastMs, atMostMs }), CONSOLE_MESSAGES)).toBe(text)
+})
