@@ -7,7 +7,7 @@ export default {
       more: 'Also:',
     },
     attach: {
-      text: 'Paste the address of one member, and Quorate finds the others. Monitoring is read-only, and installs nothing.',
+      text: 'Paste the address of one member, or of each for PostgreSQL. Monitoring is read-only, and installs nothing.',
     },
     sandbox: {
       action: 'Break the sandbox',
