@@ -308,8 +308,9 @@ export class IncidentTracker {
       if (record.outcome === null || by.leaderId !== leaderless.from?.leaderId || afterMs >= LIMITS.needMs)
         addOutcome(record, describeOutcome(snapshot, leaderless, by, afterMs))
       if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { record, leaderId: by.leaderId, atMs }
-      const fromId = leaderless.from?.leaderId
-      if (fromId && by.leaderId && fromId !== by.leaderId)
+      // Others may have led during a gap in observation, so the leader before it counts only if it is in trouble.
+      const fromId = leaderless.formerLeaderId
+      if (fromId && by.leaderId && fromId !== by.leaderId && (leaderless.from || involvesMembers(incident, [fromId])))
         record.failover = {
           from: record.failover?.from ?? memberName(snapshot, fromId),
           to: memberName(snapshot, by.leaderId),

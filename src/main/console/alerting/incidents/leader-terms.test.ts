@@ -77,6 +77,29 @@ test.each([
   expect(described && renderMessage(described, CONSOLE_MESSAGES)).toBe(outcome)
 })
 
+test('a failover is recorded even if a gap in observation interrupts it', () => {
+  const tracker = new IncidentTracker('c')
+  const withoutN1 = (leader) => [
+    unreachable('n1', 'refused'),
+    ...['n2', 'n3'].map((id) => member(id, leader, epoch(1n))),
+  ]
+  const steps = [
+    [0, allIn(epoch(1n))],
+    [500, withoutN1('n1')],
+    [3_000, withoutN1('n1')],
+    [13_000, withoutN1('n1')],
+    [17_000, withoutN1('n1')],
+    [17_500, withoutN1('n2')],
+  ]
+  for (const [afterMs, observations] of steps) {
+    const atMs = NOW + afterMs
+    const moment = { ...momentOf(observations.map((each) => ({ ...each, atMs }))), atMs }
+    const derivation = derive(moment, atMs)
+    tracker.step({ moment, derivation, events: [], alerts: derivation.issues.map(firing), lab: null })
+  }
+  expect(tracker.incidents.map(({ record }) => record.failover)).toEqual([{ from: 'n1', to: 'n2' }])
+})
+
 const firing = ({ key, code, severity, nodeId, sentence, cause, advice }: HealthIssue): AlertState =>
   ({
     id: key,
