@@ -1,4 +1,5 @@
 /** Turns the state of clusters into alerts and incidents, and notifies people of them. */
+import { controlledServices } from '#contract/operation-settings'
 import type { Evidence } from '#contract/diagnosis'
 import { CONSOLE_ALERTS_ID, type AlertState } from '#contract/health'
 import type { Incident } from '#contract/incidents'
@@ -310,6 +311,8 @@ export class AlertingModule implements Module {
       const offered = await operations.operations.verbs(clusterId)
       return offered.ok ? offered.value : null
     }
+    this.incidents.contexts.controlledIdsOf = (clusterId) =>
+      Object.keys(controlledServices(operations.settings.settings(clusterId).services))
     engines.hooks.isOperating.register((clusterId) => isRunning(this.evaluator.runOf(clusterId) ?? { state: 'done' }))
     engines.idsChanging.subscribe((clusterId) =>
       this.incidents.recordPlannedChange(clusterId, platform.options.nowMs()),

@@ -8,6 +8,7 @@ const VERBS_REFRESH_MS = 3_000
 
 interface Entry {
   verbs: ClusterContext['verbs']
+  controlledIds: readonly string[]
   lastLeaderId: string | null
   askedAtMs: number
 }
@@ -15,16 +16,23 @@ interface Entry {
 export class ClusterContexts {
   /** Resolves to null if the verbs cannot be read now. */
   verbsOf: (clusterId: string) => Promise<ClusterContext['verbs'] | null> = () => Promise.resolve(null)
+  controlledIdsOf: (clusterId: string) => readonly string[] = () => []
   readonly #entries = new Map<string, Entry>()
 
   /** A driver loads its verbs on first use, so they are read only for a cluster in trouble, and known a step later. */
   step({ derivation }: IncidentSnapshot, isInTrouble: boolean): ClusterContext {
     const { clusterId, atMs, state } = derivation
-    const entry = this.#entries.get(clusterId) ?? { verbs: [], lastLeaderId: null, askedAtMs: -Infinity }
+    const entry = this.#entries.get(clusterId) ?? {
+      verbs: [],
+      controlledIds: [],
+      lastLeaderId: null,
+      askedAtMs: -Infinity,
+    }
     this.#entries.set(clusterId, entry)
     entry.lastLeaderId = leaderOf(derivation) ?? entry.lastLeaderId
     if (isInTrouble && state !== 'starting' && Math.abs(atMs - entry.askedAtMs) >= VERBS_REFRESH_MS) {
       entry.askedAtMs = atMs
+      entry.controlledIds = this.controlledIdsOf(clusterId)
       void this.verbsOf(clusterId)
         .catch(() => null)
         .then((verbs) => (entry.verbs = verbs ?? entry.verbs))

@@ -14,6 +14,8 @@ const member = v.object({
   state: v.nullable(v.picklist(REPAIR_STATES)),
   /** It is down, but may still run: nothing has refused a connection. */
   mayRun: v.boolean(),
+  /** Quorate has commands for other members, but none for this one. */
+  lacksHostAccess: v.exactOptional(v.boolean()),
 })
 export type MemberFact = v.InferOutput<typeof member>
 

@@ -22,6 +22,8 @@ const STATE_BY_CODE: Readonly<Record<string, RepairState>> = {
 
 export interface ClusterContext {
   readonly verbs: readonly Pick<OfferedVerb, 'id' | 'whyNot'>[]
+  /** The members that Quorate can start and stop. */
+  readonly controlledIds: readonly string[]
   readonly lastLeaderId: string | null
 }
 
@@ -44,7 +46,11 @@ function controllerIdsOf({ moment }: IncidentSnapshot): string[] {
   })
 }
 
-function membersOf(incident: TrackedIncident, snapshot: IncidentSnapshot, lastLeaderId: string | null): MemberFact[] {
+function membersOf(
+  incident: TrackedIncident,
+  snapshot: IncidentSnapshot,
+  { lastLeaderId, controlledIds }: ClusterContext,
+): MemberFact[] {
   const { head, facts, losses = [], diagnosis } = incident.record
   const known = facts?.members ?? []
   const ids = new Set([
@@ -65,7 +71,8 @@ function membersOf(incident: TrackedIncident, snapshot: IncidentSnapshot, lastLe
       const mayRun = state === 'down' && node.reachability !== 'refused' && node.reachability !== 'ended'
       // A member that has lost its address is listed by its bare ID.
       const named = node.name === nodeId ? known.find((each) => each.nodeId === nodeId) : undefined
-      return [{ nodeId, name: (named ?? node).name, state, mayRun }]
+      const lacksHostAccess = controlledIds.length > 0 && !controlledIds.includes(nodeId)
+      return [{ nodeId, name: (named ?? node).name, state, mayRun, ...(lacksHostAccess && { lacksHostAccess }) }]
     })
 }
 
@@ -153,7 +160,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
   const castsDoubt = ({ code }: SymptomFact): boolean =>
     moment.observations.some(({ groups }) => groups.some(({ writesInDoubt }) => writesInDoubt === code))
   return {
-    members: membersOf(incident, snapshot, context.lastLeaderId),
+    members: membersOf(incident, snapshot, context),
     symptoms,
     severity: SEVERITIES.findLast((each) => each === last?.severity || severities.includes(each)) ?? 'info',
     hasLostData: last?.hasLostData === true || incident.symptoms.some(provesLoss),

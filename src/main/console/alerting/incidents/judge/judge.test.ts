@@ -102,6 +102,12 @@ test.each<[string, IncidentRecord, string?, string?]>([
     'start-by-hand',
     'cluster service orders pg2 --detect',
   ],
+  [
+    'the only one without host access',
+    recordOf({}, { members: [{ ...member('pg2', 'down'), lacksHostAccess: true }] }),
+    'start-by-hand',
+    'cluster service orders pg2 --detect',
+  ],
   ['one that hangs', recordOf({}, HUNG), 'reach-member'],
   [
     'a full disk',

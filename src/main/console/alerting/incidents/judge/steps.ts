@@ -87,6 +87,10 @@ export function causeStep(record: BaseIncidentRecord, cause: CauseLink): NextSte
   )
 }
 
+const lacksHostAccess = ({ facts }: BaseIncidentRecord, { nodeId }: NamedMember): boolean =>
+  facts !== undefined &&
+  (facts.lacksHostAccess || facts.members.some((each) => each.nodeId === nodeId && each.lacksHostAccess))
+
 /** Null while the member is catching up, or has no primary to rejoin. */
 export function repairStep(record: BaseIncidentRecord, member: PendingRepair): NextStep | null {
   const [{ facts, losses = [], failover, cost }, { nodeId, name, state }] = [record, member]
@@ -100,7 +104,7 @@ export function repairStep(record: BaseIncidentRecord, member: PendingRepair): N
   if (facts.members.some((each) => each.nodeId === nodeId && each.mayRun))
     return step(record, 'reach-member', open('member'), member)
   const verb = repairVerbOf({ state, isFormerPrimary, hasUnsavedWrites }, facts.verbs)
-  if (verb === null || (facts.lacksHostAccess && (verb === 'start' || verb === 'rejoin'))) {
+  if (verb === null || (lacksHostAccess(record, member) && (verb === 'start' || verb === 'rejoin'))) {
     const { manager } = record
     if (facts.isInPods && manager !== undefined && !hasUnsavedWrites)
       return step(record, 'check-pod', open('logs'), member, { manager })
@@ -153,7 +157,7 @@ function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: Name
   if (verb === 'confirm-primary') return step(record, verb, operation(verb, { member: member.nodeId }), member)
   if (verb === 'rejoin' && awaitsEvidence(record, symptom, member))
     return step(record, 'read-log', open('logs'), member)
-  if (verb === 'rejoin' && !record.facts?.lacksHostAccess) return repairStep(record, { ...member, state: 'diverged' })
+  if (verb === 'rejoin' && !lacksHostAccess(record, member)) return repairStep(record, { ...member, state: 'diverged' })
   // Only a slot that is already invalid can be dropped without harm.
   if (verb !== 'drop-slot' || rule?.severity !== 'critical') return null
   const slot = String(parameters['subject'])
