@@ -16,6 +16,6 @@ test.each([
   ['500ms', 0.5],
 ])('a duration field takes %s', async (text, seconds) => expect(await enter(text)).toEqual([seconds, false]))
 
-test.each(['soon', '2h', '1m30'])('a duration field refuses %s', async (text) =>
+test.each(['soon', '2h', '7200', '1m30'])('a duration field refuses %s', async (text) =>
   expect(await enter(text)).toEqual([undefined, true]),
 )

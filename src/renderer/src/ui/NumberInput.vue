@@ -40,7 +40,9 @@ function commitDuration(event: Event): void {
   if (timeUnit === undefined || !(input instanceof HTMLInputElement)) return
   if (event instanceof KeyboardEvent && (event.isComposing || !COMMIT_KEYS.includes(event.key))) return
   error.value = null
-  if (/^[\d.,\s]*$/.test(input.value)) return
+  // The number field would clamp it, although it was probably meant in another unit.
+  const isOutOfRange = input.value.trim() !== '' && (Number(input.value) < min || Number(input.value) > max)
+  if (!isOutOfRange && /^[\d.,\s]*$/.test(input.value)) return
   event.stopPropagation()
   const ms = parseDuration(input.value, { bare: timeUnit, minMs: 0 })
   const value = ms.ok ? ms.value / UNIT_MS[timeUnit] : Number.NaN
