@@ -194,7 +194,7 @@ export const CONSOLE_MESSAGES = {
   'incident.cost.none': t`No write waited, none failed.`,
   'incident.cost.waited': t`{count} write waited, none failed. | {count} writes waited, none failed.`,
   'incident.cost.failed': t`{count} write waited, {failed} failed or timed out. | {count} writes waited, {failed} failed or timed out.`,
-  'incident.unseen': t`This console was offline for {forMs} and has no data for that time.`,
+  'incident.unseen': t`This console was offline or paused for {forMs} and has no data for that time.`,
   'incident.cut-short': t`Then the cluster was stopped.`,
   'incident.detached': t`Then the cluster was detached.`,
   'site.connecting': t`Unknown. Connecting to site {site}.`,

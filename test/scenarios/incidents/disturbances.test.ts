@@ -344,7 +344,7 @@ test('a console that restarts goes on with the incident, says what it missed, an
   const cluster = new Cluster().pass(10, { down: { n1: 'refused' } })
   cluster.restart(60_000)
   expect(cluster.pass(10).cards()).toEqual([
-    'open: n1 went down. This console was offline for 60 s and has no data for that time.',
+    'open: n1 went down. This console was offline or paused for 60 s and has no data for that time.',
   ])
   cluster.restart(1_000)
   cluster.pass(10, WELL).restart(1_000)

@@ -100,7 +100,7 @@ export default {
     },
     errors: {
       endpoints: 'At least one endpoint is required.',
-      endpoint: '“{text}” is not host:port.',
+      endpoint: '“{text}” is not host:port, with a port from 1 to 65535.',
       scheme: 'This field accepts only host:port. Paste full URLs above.',
       context: 'Choose a context of the kubeconfig.',
       many: 'At most 64 endpoints.',

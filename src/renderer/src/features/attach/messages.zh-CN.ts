@@ -86,7 +86,7 @@ export default {
     members: { title: '将要监控的成员', member: '成员', address: '地址', role: '角色', version: '版本', time: '延迟' },
     errors: {
       endpoints: '至少需要一个端点。',
-      endpoint: '“{text}”不是 host:port。',
+      endpoint: '“{text}”不是 host:port（端口为 1 到 65535）。',
       scheme: '此字段只接受 host:port。完整地址请粘贴到上方。',
       context: '请选择 kubeconfig 中的一个上下文。',
       many: '最多 64 个端点。',
