@@ -58,6 +58,8 @@ const facts = computed(() => {
     path: onHost?.path,
   }).filter(([, value]) => value)
 })
+/** A path wraps after a slash. */
+const pathParts = computed(() => failover.value?.onHost?.path?.split(/(?<=\/)/) ?? [])
 
 const canList = computed(
   () =>
@@ -89,7 +91,10 @@ useQueryFlag('commits', () => (isListing.value = true))
       <dl class="q-facts">
         <template v-for="[id, value] of facts" :key="id">
           <dt>{{ t(`incidents.loss.${id}`) }}</dt>
-          <dd :class="{ mono: id === 'position' || id === 'path' }">{{ value }}</dd>
+          <dd v-if="id === 'path'" class="mono">
+            <template v-for="(part, at) of pathParts" :key="at">{{ part }}<wbr /></template>
+          </dd>
+          <dd v-else :class="{ mono: id === 'position' }">{{ value }}</dd>
         </template>
       </dl>
     </div>
