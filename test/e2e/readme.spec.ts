@@ -45,7 +45,7 @@ for (const { language, see, captions, dismiss, suffix } of [
     PICTURES,
     async ({ quorate: { page } }) => {
       test.slow()
-      await page.setViewportSize({ width: 1_360, height: 900 })
+      await page.setViewportSize({ width: 1_360, height: 944 })
       await chooseLanguage(page, language)
       await visit(page, '/')
       await page.getByRole('button', { name: see }).click()
