@@ -54,6 +54,12 @@ function judge(observations: readonly NodeObservation[], engineRules: Thresholds
   }
 }
 
+test("a member's own reason is shown before the leader's", () => {
+  const why = (reason, setting) => ({ ineligible: [{ memberId: 'n3', reason, setting }] })
+  const members = trio((id) => (id === 'n3' ? why('unhealthy', 'lame duck mode') : {}), why('disconnected', 'offline'))
+  expect(judge(members).text).toContain('lame duck mode')
+})
+
 describe('a stalled member', () => {
   test.each(['unhealthy', 'replay-stopped', 'syncing'] as const)('is neither successor nor replica: %s', (reason) => {
     const seen = judge(standbys({ ineligible: [stall('n2', reason)] }))

@@ -24,9 +24,12 @@ function precedenceOf(why: Ineligibility): number {
   return why.isStalled ? 4 : why.reason === 'diverged' ? 2 : 0
 }
 
+/** What a member reports about itself comes first, since the others see only the effect. */
 function reportsIn({ memberStates, moment }: GroupState): readonly Ineligibility[] {
   if (moment.ineligible === undefined && memberStates.every(({ group }) => group?.ineligible === undefined)) return []
-  return [...memberStates.flatMap(({ group }) => group?.ineligible ?? []), ...(moment.ineligible ?? [])]
+  const reported = (isOwn: boolean): Ineligibility[] =>
+    memberStates.flatMap(({ id, group }) => group?.ineligible?.filter((why) => (why.memberId === id) === isOwn) ?? [])
+  return [...reported(true), ...reported(false), ...(moment.ineligible ?? [])]
 }
 
 /** Returns the deciding reason for each member but the leader. */
