@@ -27,6 +27,7 @@ import { parseInteger } from './parse-values'
 import { clockOf } from './running-console'
 import { bySeverity } from './tones'
 import type { Watcher } from './watch'
+import { pasteableHint } from './pasteable'
 
 interface Flags {
   readonly data: string
@@ -87,7 +88,7 @@ function notesOf({ sources }: LogPage): string[] {
   const members = new Map<string, Set<string>>()
   for (const { member, kind, problem, isTruncated } of sources) {
     const note = problem
-      ? `${kind === 'kernel' ? 'No kernel messages. ' : ''}${problem.message} ${problem.hint ?? ''}`.trim()
+      ? `${kind === 'kernel' ? 'No kernel messages. ' : ''}${problem.message} ${pasteableHint(problem.hint)}`.trim()
       : isTruncated && 'Older entries were left out. Read them with --until, or raise --limit.'
     if (note) members.set(note, (members.get(note) ?? new Set<string>()).add(member))
   }

@@ -12,6 +12,9 @@ const BEFORE_OPERANDS = /^(?:'[^']*'|\\.|[^'\\])*?(?= -- |$)/
 export const withConsoleFlags = (command: string): string =>
   oneLine(command.replace(BEFORE_OPERANDS, (start) => `${start} ${commandLine(consoleFlags())}`.trimEnd()))
 
+/** For a hint of the console that may end in a command. */
+export const pasteableHint = (hint = ''): string => hint.replace(/(?<=: )quorate .+$/, withConsoleFlags)
+
 export const pasteable = (command: string): string => paint('action', verbatim(withConsoleFlags(command)))
 
 /** `pasteable` adds those of the console, and the cluster is among the arguments. */

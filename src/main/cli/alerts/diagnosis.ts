@@ -15,6 +15,7 @@ import { formatTimeOfDay } from '#core/observe'
 import { formatInEnglish } from '#console/engines/messages'
 import { paint } from '../../terminal/screen'
 import { wrapped } from '../../terminal/wrap'
+import { pasteableHint } from '../pasteable'
 
 const indented = (lines: readonly string[]): string[] =>
   lines.flatMap((line) => wrapped(`     ${oneLine(line).trimEnd()}`, 7))
@@ -45,7 +46,9 @@ export const formatDiagnosis = (
   ...paragraph(
     'Could not be read',
     indented(
-      diagnosis.unread.map((each) => `${formatInEnglish(unreadMessage(each))} ${each.message} ${each.hint ?? ''}`),
+      diagnosis.unread.map(
+        (each) => `${formatInEnglish(unreadMessage(each))} ${each.message} ${pasteableHint(each.hint)}`,
+      ),
     ),
   ),
 ]
