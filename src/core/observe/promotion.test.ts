@@ -56,7 +56,10 @@ function judge(observations: readonly NodeObservation[], engineRules: Thresholds
 
 test("a member's own reason is shown before the leader's", () => {
   const why = (reason, setting) => ({ ineligible: [{ memberId: 'n3', reason, setting }] })
-  const members = trio((id) => (id === 'n3' ? why('unhealthy', 'lame duck mode') : {}), why('disconnected', 'offline'))
+  const members = trio((id) => ({ role: 'follower', ...(id === 'n3' && why('unhealthy', 'lame duck mode')) }), {
+    role: 'leader',
+    ...why('disconnected', 'offline'),
+  })
   expect(judge(members).text).toContain('lame duck mode')
 })
 
