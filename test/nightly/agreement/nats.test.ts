@@ -125,6 +125,10 @@ const OF_CURRENT: Situation<Nats>[] = [
       for (const name of SPARES) cluster.run(name)
       await create(cluster, 'OUTER', { placement: { tags: ['outer'] } })
       await cluster.request('$JS.API.STREAM.UPDATE.OUTER', { name: 'OUTER', subjects: ['outer'], num_replicas: 3 })
+      await until('three current replicas', PATIENCE_MS, async () => {
+        const { replicas = [] } = (await cluster.request('$JS.API.STREAM.INFO.OUTER')).cluster ?? {}
+        return replicas.filter(({ current }) => current).length === 2
+      })
       await untilSeen('five servers', ({ moment }) => moment.observations.length === 5)
       for (const name of SPARES) await cluster.servers.kill(name)
       await untilFiring('quorum-lost')
