@@ -30,7 +30,7 @@ async function completedOn(page: Page): Promise<number> {
 
 async function pictureOf(page: Page, name: string): Promise<void> {
   await page.mouse.move(0, 0)
-  await page.screenshot({ path: screenshotPath(`readme-${name}`) })
+  await page.screenshot({ path: screenshotPath(`readme-${name}`), animations: 'disabled' })
 }
 
 // The pictures are taken in a browser, which would else ask for it on the Incidents page.
@@ -45,7 +45,7 @@ for (const { language, see, captions, dismiss, suffix } of [
     PICTURES,
     async ({ quorate: { page } }) => {
       test.slow()
-      await page.setViewportSize({ width: 1_360, height: 944 })
+      await page.setViewportSize({ width: 1_360, height: 900 })
       await chooseLanguage(page, language)
       await visit(page, '/')
       await page.getByRole('button', { name: see }).click()

@@ -13,7 +13,8 @@ import { run } from '../../integration/support/quorate'
 import { SCENES } from './scenes'
 import { PACE, stage } from './stage'
 
-const TARGET = inRoot(process.env['RECORDINGS'] === 'update' ? 'resources' : 'test-results', 'recordings')
+const IS_UPDATE = process.env['RECORDINGS'] === 'update'
+const TARGET = inRoot(IS_UPDATE ? 'resources' : 'test-results', 'recordings')
 const BYTES_MAX = 1_000_000 / SHIPPED_RECORDINGS.length
 const OF_THIS_MACHINE = /\/(tmp|root|run\/(data|home|services))\/|quorate-(bed|bundle|engines)/
 /** The writer learns of a recovery only at its next attempt. */
@@ -28,9 +29,8 @@ async function quorate(data: string, ...argv: readonly string[]) {
 }
 
 describe.runIf(canBoot())('recordings', () => {
-  test.concurrent.for(SHIPPED_RECORDINGS)('stage %s', { timeout: 900_000 }, (name, context) =>
-    stage(SCENES[name], folderOf(name), context.expect),
-  )
+  // One at a time: three stacks starve their consoles on two cores.
+  test.for(SHIPPED_RECORDINGS)('stage %s', { timeout: 900_000 }, (name) => stage(SCENES[name], folderOf(name)))
 
   test.for(SHIPPED_RECORDINGS)('export %s', async (name) => {
     const [data, file] = [temporaryFolder(), path.join(temporaryFolder(), name + RECORDING_EXTENSION)]
@@ -53,6 +53,7 @@ describe.runIf(canBoot())('recordings', () => {
     const text = gunzipSync(content).toString()
     expect(OF_THIS_MACHINE.exec(text)?.[0]).toBeUndefined()
     expect([inRoot(), cacheDirectory(), PASSWORD].filter((each) => text.includes(each))).toEqual([])
+    if (IS_UPDATE) expect(text.includes('"isUntimed"'), 'the console was starved').toBe(false)
     expect(content.length).toBeLessThan(BYTES_MAX)
     mkdirSync(TARGET, { recursive: true })
     writeFileSync(path.join(TARGET, path.basename(file)), content)

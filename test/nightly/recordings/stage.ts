@@ -1,7 +1,7 @@
 /** Plays a scene under a writer, and keeps the console's data directory with what the writer saw. */
 import { cpSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import type { ExpectStatic } from 'vitest'
+import { expect } from 'vitest'
 import type { Incident } from '#contract/incidents'
 import { Bed, PATIENCE_MS, type BedConsole } from '../../bed'
 import { isHealthy } from '../../bed/causes/prepare'
@@ -28,7 +28,7 @@ async function repair(stack: Stack): Promise<string[]> {
   return left
 }
 
-async function play(stack: Stack, scene: Scene, expect: ExpectStatic): Promise<WriteReport> {
+async function play(stack: Stack, scene: Scene): Promise<WriteReport> {
   const { db, quorate } = stack
   const writer = new Writer(db.store(), PACE)
   const writeFor = (durationMs: number) =>
@@ -52,12 +52,12 @@ async function play(stack: Stack, scene: Scene, expect: ExpectStatic): Promise<W
 }
 
 /** Replaces `folder` with `data` and `writer.json`. */
-export async function stage(scene: Scene, folder: string, expect: ExpectStatic): Promise<void> {
+export async function stage(scene: Scene, folder: string): Promise<void> {
   const cgroup = new Cgroup()
   try {
     await using bed = await Bed.start([...HOSTS, 'app', 'console'], { sshUser: 'plain' })
     const stack = await deployStack(bed, cgroup, scene.cluster)
-    const report = await play(stack, scene, expect)
+    const report = await play(stack, scene)
     await stack.quorate.host.stop('quorate')
     rmSync(folder, { recursive: true, force: true })
     const filter = (file: string): boolean => !statSync(file).isSocket()
