@@ -121,7 +121,7 @@ function reference(ticks: readonly Tick[]): string[] {
       if (tick.seen) [phase, from] = ['pending', i]
     } else if (phase === 'pending') {
       if (!tick.seen) phase = 'none'
-      else if (sum(from, i, true) >= RULE.pendingForMs) phase = 'firing'
+      else if (sum(from, i, true) > RULE.pendingForMs - ALERT_LIMITS.jitterMs) phase = 'firing'
     } else if (!tick.seen) {
       const lastSeen = ticks.slice(0, i).findLastIndex((each) => each.tells && each.seen)
       if (sum(lastSeen, i, false) >= RULE.resolveAfterMs) phase = 'none'

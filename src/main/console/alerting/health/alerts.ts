@@ -14,6 +14,8 @@ export const ALERT_LIMITS = {
   gapMs: 5_000,
   /** The grace period after a gap, while connections are re-established. This time does not count. */
   settleMs: 3_000,
+  /** A step that ends a pending time less than this too early still fires, or the alert would wait a whole poll. */
+  jitterMs: 50,
   /** The values in the message of a firing alert are refreshed at most this often. */
   refreshMs: 1_000,
   /** An alert turns critical once some writes have been stopped for this long. */
@@ -131,8 +133,8 @@ function stepPresent(
   const texts = (alert.phase === 'pending' || isDue || isReworded) && { by, sentence, cause, advice }
   const updated: AlertState = { ...tracked.alert, ...texts, ...about(issue), severity, acknowledged, seenAtMs: atMs }
   const { pendingForMsMin = 0, pendingForMsMax = Infinity } = issue
-  const fires =
-    updated.phase === 'pending' && heldMs >= Math.max(Math.min(rule.pendingForMs, pendingForMsMax), pendingForMsMin)
+  const pendingForMs = Math.max(Math.min(rule.pendingForMs, pendingForMsMax), pendingForMsMin)
+  const fires = updated.phase === 'pending' && heldMs > pendingForMs - ALERT_LIMITS.jitterMs
   return {
     alert: fires ? { ...updated, phase: 'firing', firedAtMs: atMs } : updated,
     present: true,
