@@ -13,7 +13,6 @@ import {
 } from '#core/observation'
 import { DEFAULT_THRESHOLDS } from '#core/observe'
 import { ProgressTracker } from '#core/progress'
-import { yieldToEventLoop } from '../../platform/time/slices'
 import { withPodManager } from '../managers/pod-marks'
 import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
@@ -77,9 +76,6 @@ export interface ObservedClusterOptions {
  * two are for facts that are fetched in the background, and so are older than their poll.
  */
 const SAMPLE_PAUSES_MS = [120, 400, 600, 600, 1_400, 1_000, 2_000]
-
-/** Responses with more groups are judged one at a time, since those of all members may arrive together. */
-const GROUPS_AT_ONCE_MAX = 1_000
 
 const buildRoster = (membership: Membership, { forgetsMembers }: Engine) => ({
   expected: expectedMembersOf(membership, forgetsMembers),
@@ -416,7 +412,6 @@ export class ObservedCluster {
     )
     const ending = outcome.ok ? 'ok' : outcome.connectionError.reachability === 'timeout' ? 'timeout' : 'failed'
     const isSuspected = learnt.record(fromMs, performance.now(), ending)
-    if (outcome.ok && outcome.response.report.groups.length > GROUPS_AT_ONCE_MAX) await yieldToEventLoop()
     const own = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
     const reported = isSuspected ? { ...own, isSuspected } : own
     const pod = podAtEndpoint(this.#options.tunnels, target.endpoint)

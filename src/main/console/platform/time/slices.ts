@@ -1,12 +1,10 @@
-/** For long work on the thread that polls. */
+/** For calls that visit every cluster, on the thread that polls. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 
 const SLICE_MS = 10
 
-let queue = Promise.resolve()
-
 /** Callers queue up, so that each turn of the event loop resumes only one. */
-export const yieldToEventLoop = (): Promise<void> => (queue = queue.then(() => nextTurn()))
+let queue = Promise.resolve()
 
 /** Like `Array.from`, but yields to the event loop every few milliseconds. */
 export async function mapInSlices<Item, Value>(items: Iterable<Item>, map: (item: Item) => Value): Promise<Value[]> {
@@ -15,7 +13,8 @@ export async function mapInSlices<Item, Value>(items: Iterable<Item>, map: (item
   for (const item of items) {
     values.push(map(item))
     if (performance.now() - startedAtMs < SLICE_MS) continue
-    await yieldToEventLoop()
+    queue = queue.then(() => nextTurn())
+    await queue
     startedAtMs = performance.now()
   }
   return values
