@@ -172,6 +172,7 @@ export class Incidents {
         : (latest.get(record.partOf) ?? this.loadRecord(record.partOf) ?? withoutParent(record)),
     )
     return [...new Map(parentRecords.map((record) => [record.id, record])).values()]
+      .filter((record) => clusterId === null || record.clusterId === clusterId || record.dependents !== undefined)
       .map(toIncidentCard)
       .filter(
         (card) =>

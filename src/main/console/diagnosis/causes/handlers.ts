@@ -1,5 +1,5 @@
 /** Joins the capture of evidence to the other modules. */
-import { visibleIncident, type incidentsContract } from '#contract/incidents'
+import { affectedClusterIds, visibleIncident, type incidentsContract } from '#contract/incidents'
 import { ok } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { seenBy } from '../../access/seen-by'
@@ -57,7 +57,10 @@ export function openCauses(modules: Needs, logs: Logs): Causes {
         : readSessions(modules, clusterId, nodeId, signal)
     },
     inspect: (...request) => engines.inspect(...request),
-    alertsOf: ({ alertIds }) => alerting.health.open().filter(({ id }) => alertIds.includes(id)),
+    alertsOf: (incident) =>
+      affectedClusterIds(incident)
+        .flatMap((clusterId) => alerting.health.open(clusterId))
+        .filter(({ id }) => incident.alertIds.includes(id)),
     previousEndMs: ({ clusterId, sinceMs }, fromMs) => {
       const ends = alerting.incidents
         .list({ clusterId, fromMs, toMs: sinceMs, limit: 20 })

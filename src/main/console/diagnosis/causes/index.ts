@@ -52,6 +52,8 @@ const LIMITS = {
   bystanderMs: 10_000,
   /** The pause between rounds is a quarter of the time since the last news, within these limits. */
   pauseMs: { min: 2_000, whileDown: 20_000, whilePresent: 60_000, max: 600_000 },
+  /** The pause is at least this for each open incident, so that hundreds of them leave time for the polls. */
+  pauseMsPerIncident: 400,
   /** For this long after the last news, a member that is down or a host that is away is read often. */
   vigilMs: 1_800_000,
 } as const
@@ -266,7 +268,8 @@ export class Causes {
     const isDown =
       quietMs < LIMITS.vigilMs && (isPresent || capture.members.some(({ downtime }) => downtime?.isOver === false))
     const { min, whileDown, whilePresent, max } = LIMITS.pauseMs
-    const pauseMs = Math.min(Math.max(min, quietMs / 4), isAway || isDown ? whileDown : isPresent ? whilePresent : max)
+    const wantedMs = Math.min(Math.max(min, quietMs / 4), isAway || isDown ? whileDown : isPresent ? whilePresent : max)
+    const pauseMs = Math.max(wantedMs, this.#jobs.size * LIMITS.pauseMsPerIncident)
     Object.assign(job, { isRunning: false, dueAtMs: Math.min(job.dueAtMs, performance.now() + pauseMs) })
   }
 

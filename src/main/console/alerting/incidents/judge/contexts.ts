@@ -21,7 +21,7 @@ export class ClusterContexts {
 
   /** A driver loads its verbs on first use, so they are read only for a cluster in trouble, and known a step later. */
   step({ derivation }: IncidentSnapshot, isInTrouble: boolean): ClusterContext {
-    const { clusterId, atMs, state } = derivation
+    const { clusterId, atMs, state, issues } = derivation
     const entry = this.#entries.get(clusterId) ?? {
       verbs: [],
       controlledIds: [],
@@ -30,7 +30,10 @@ export class ClusterContexts {
     }
     this.#entries.set(clusterId, entry)
     entry.lastLeaderId = leaderOf(derivation) ?? entry.lastLeaderId
-    if (isInTrouble && state !== 'starting' && Math.abs(atMs - entry.askedAtMs) >= VERBS_REFRESH_MS) {
+    // No step for a cluster that is out of sight is a verb, and a lost region makes hundreds so.
+    const isOutOfSight = state === 'unknown' && issues.every(({ code }) => code === 'not-observed')
+    const isNeeded = isInTrouble && state !== 'starting' && (entry.askedAtMs === -Infinity || !isOutOfSight)
+    if (isNeeded && Math.abs(atMs - entry.askedAtMs) >= VERBS_REFRESH_MS) {
       entry.askedAtMs = atMs
       entry.controlledIds = this.controlledIdsOf(clusterId)
       void this.verbsOf(clusterId)
