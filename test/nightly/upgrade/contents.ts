@@ -102,13 +102,16 @@ async function addRecords({ expect }: Installation, server: BedConsole): Promise
     members: (await server.call('history.moment', { clusterId, atMs: toMs })).observations
       .map(({ name }) => name)
       .sort(),
-    metrics: await server.call('history.series', { ...period, metrics: ['rtt-ms'] }),
+    // The step, beyond which a chart draws a gap, is not stored: each release derives its own.
+    series: (await server.call('history.series', { ...period, metrics: ['rtt-ms'] })).series.map(
+      ({ key, atMs, minimum, maximum, last }) => ({ key, atMs, minimum, maximum, last }),
+    ),
   })
   const idsOf = async (list: string) => ((await run(server, list)).json[list] as { id: unknown }[]).map(({ id }) => id)
   const lists = new Map<string, unknown[]>()
   for (const list of ['events', 'incidents', 'operations']) lists.set(list, await idsOf(list))
   const before = await read()
-  expect.soft(before.metrics.series).not.toEqual([])
+  expect.soft(before.series).not.toEqual([])
   const { head } = (await run(server, 'audit verify')).json
   return async () => {
     expect.soft(await read()).toMatchObject(before)
