@@ -60,7 +60,8 @@ async function serve(): Promise<void> {
   for (let at = 0; at < PODS; at += 1) mock.put('pods', podAt(at))
   const reply = (changes: number): void => {
     for (let at = 0; at < changes; at += 1) mock.put('pods', podAt(at, NODES - 1))
-    const lists = mock.requests.filter((url) => url.includes('?limit=')).length
+    // Each scan lists the operators' few resources anew.
+    const lists = mock.requests.filter((url) => /\/(pods|nodes)\?limit=/.test(url)).length
     const podBytes = JSON.stringify(podAt(0)).length
     process.send?.({ kubeconfig: mock.kubeconfig(), sentBytes: mock.sentBytes, lists, podBytes } satisfies Counters)
   }
@@ -112,7 +113,7 @@ async function measure(): Promise<Figure[]> {
       atMost: 80,
       from: { beforeMb: rssBefore / MB },
     },
-    { what: 'lists after the first picture', value: last.lists - first.lists, atMost: 0 },
+    { what: 'lists of pods or nodes after the first picture', value: last.lists - first.lists, atMost: 0 },
     {
       what: `read for ${CHANGES} changed pods, MB`,
       value: (last.sentBytes - first.sentBytes) / MB,
