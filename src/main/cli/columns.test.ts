@@ -4,7 +4,7 @@ import { paint, PIPE, rendered, useScreen, verbatim } from '../terminal/screen'
 import { fitted, widthOf } from '../terminal/wrap'
 import { formatTable } from './columns'
 import { createProgressBar, openStepStatus } from './operations/progress-bar'
-import { endingPasteably, pasteable } from './pasteable'
+import { endingPasteably, pasteable, pasteableHint } from './pasteable'
 import { useServer } from './running-console'
 
 afterEach(() => {
@@ -61,6 +61,8 @@ test('the flags of the console stay options', () => {
   useServer(null, ['--data', 'my data'])
   expect(pasteable("quorate logs 'a -- b'")).toBe("quorate logs 'a -- b' --data 'my data'")
   expect(pasteable("quorate logs -- a '-b'")).toBe("quorate logs --data 'my data' -- a '-b'")
+  expect(pasteableHint('Set it up: quorate hosts')).toBe("Set it up: quorate hosts --data 'my data'")
+  expect(pasteableHint('Let the user quorate read it.')).toBe('Let the user quorate read it.')
 })
 
 test('a copy shows its rate and time left, and no time once it has stalled', () => {
