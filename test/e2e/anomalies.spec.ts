@@ -5,7 +5,7 @@ import { expect, screenshotPath, test } from './support'
 import { command } from './support/command'
 import { accessibilityOf, leaderOf, openIncident, startLocalCluster } from './support/story'
 
-test('an incident shows what changed first', async ({ quorate }) => {
+test('an incident shows what changed first @variant', async ({ quorate }) => {
   const { page, dataDirectory } = quorate
   await startLocalCluster(page)
   const leader = await leaderOf(page)

@@ -12,7 +12,7 @@ const LOOKS = [
   ['zh-CN', 'light'],
 ] as const satisfies readonly (readonly [Language, string])[]
 
-base('every component is shown with its states', async () => {
+base('every component is shown with its states @variant', async () => {
   base.setTimeout(180_000)
   const errors = await inMadeUpConsole('?fake#/gallery', async (shown) => {
     for (const [language, theme] of LOOKS) {

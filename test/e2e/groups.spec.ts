@@ -4,7 +4,7 @@ import { screenshotPath } from './support'
 import { inMadeUpConsole } from './support/made-up'
 import { accessibilityOf, inBothThemes, sentence } from './support/story'
 
-test('the worst of thousands of queues stand first, and any other is found, opened and followed into the past', async () => {
+test('the worst of thousands of queues stand first, and any other is found, opened and followed into the past @variant', async () => {
   test.setTimeout(180_000)
   const errors = await inMadeUpConsole('?fake=queues#/clusters/events/topology', async (page) => {
     await expect(sentence(page)).toContainText('Writes go on. 2 of 4,180 queues cannot lose another member.')

@@ -15,7 +15,7 @@ async function paste(page: Page, link: string): Promise<void> {
   await page.getByRole('searchbox').fill(link)
 }
 
-test('a student guesses, takes an assumption away, forks, and runs it on real processes', async ({
+test('a student guesses, takes an assumption away, forks, and runs it on real processes @variant', async ({
   quorate: { page, complaints },
 }) => {
   await goToLearn(page, 'Theory')
