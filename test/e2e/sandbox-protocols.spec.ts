@@ -16,7 +16,9 @@ import {
   startLocalCluster,
 } from './support/story'
 
-test('a PBFT cluster: views and a primary, a liar that the others expose, and its undo @variant', async ({ quorate }) => {
+test('a PBFT cluster: views and a primary, a liar that the others expose, and its undo @variant', async ({
+  quorate,
+}) => {
   test.setTimeout(180_000)
   const { page } = quorate
   await page.getByRole('radio', { name: 'PBFT' }).click()
