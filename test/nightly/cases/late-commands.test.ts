@@ -29,7 +29,8 @@ describe.concurrent('an operation', { timeout: 300_000 }, () => {
     const writer = await site.startWriter()
     const plan = await quorate.readyPlan('switchover', '--to', db.endpoint('n2'))
     const lead = bed.nameOf(plan.members[plan.steps.find(({ id }) => id === 'promote')?.memberId ?? ''] ?? '')
-    quorate.atStep({ phase: 'before', stepId: 'promote' }, () =>
+    // Loading this filter during the write pause could use up its budget.
+    quorate.atStep({ phase: 'after', stepId: 'catch-up' }, () =>
       bed.dropFromPayload(sender, lead, 'failover', { port: SENTINEL_PORT }),
     )
     await quorate.call('operations.apply', { id: plan.id })
