@@ -72,6 +72,14 @@ describe('incidents at a moment', () => {
     expect(visibleAtMs(incident({ untilMs: 1_200 }))).toBe(1_200)
   })
 
+  it.each([
+    ['member', [part(9_000, 'member', 'event.node-up'), part(9_000, 'link', 'event.link-down')]],
+    ['link', [part(9_000, 'link', 'event.link-up')]],
+  ])('do not open at the return of a %s that failed just before their start', (_, recovery) => {
+    const parts = [part(1_000, 'fault', 'kill'), part(1_400, 'election', 'elected'), ...recovery]
+    expect(visibleAtMs(incident({ parts }))).toBe(1_400)
+  })
+
   const alert = (id: string, given: Partial<AlertState> = {}) =>
     ({
       id,

@@ -15,11 +15,17 @@ export type IncidentStatus = Incident['judgement']['severity'] | 'silenced' | 'o
 export const incidentStatusAt = (incident: Incident, viewMs: number | null): IncidentStatus =>
   !isOpenAt(incident, viewMs) ? 'over' : incident.isSilenced ? 'silenced' : incident.judgement.severity
 
+const MEMBER_UP_KEYS = ['event.node-up', 'event.node-answers']
+const LINK_UP_KEYS = ['event.link-up', 'event.link-made']
+
 /**
  * Returns when the topology first shows the failure. At the very start of an incident no member has detected it yet.
+ * A member may also go down just before that start, so that the timeline has only its return.
  */
 export function visibleAtMs({ sinceMs, untilMs, parts }: Incident): number {
-  const early = parts.filter(({ atMs }) => atMs >= sinceMs && atMs <= sinceMs + LIMITS.noticedWithinMs)
+  const noticed = parts.filter(({ atMs }) => atMs >= sinceMs && atMs <= sinceMs + LIMITS.noticedWithinMs)
+  const backAtMs = noticed.find(({ sentence }) => MEMBER_UP_KEYS.includes(sentence.key))?.atMs ?? Infinity
+  const early = noticed.filter(({ atMs, sentence }) => atMs < backAtMs && !LINK_UP_KEYS.includes(sentence.key))
   const [first] = ['member', 'link', 'election', 'alert'].flatMap((wanted) =>
     early.filter(({ kind }) => kind === wanted),
   )
