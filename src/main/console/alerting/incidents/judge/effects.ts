@@ -24,8 +24,14 @@ export function memberOf({ clusterId, facts }: BaseIncidentRecord, nodeId?: stri
   return found ? { clusterId, nodeId: found.nodeId, name: found.name } : null
 }
 
-function writesOf(record: BaseIncidentRecord): WriteImpact {
-  const { cost, refusal, facts, blindness, stoppedGroups, isDetached, isCutShort } = record
+/** An election can fall into a gap in observation, so that only the members' logs show it. */
+const mayHaveMissedStop = ({ clusterId, blindness, facts }: BaseIncidentRecord, chain: readonly CauseLink[]): boolean =>
+  blindness?.isWhole === true ||
+  facts?.wasInDoubt === true ||
+  chain.some((link) => link.kind === 'promoted' && link.clusterId === clusterId)
+
+function writesOf(record: BaseIncidentRecord, chain: readonly CauseLink[]): WriteImpact {
+  const { cost, refusal, facts, stoppedGroups, isDetached, isCutShort } = record
   const [stop, isOpen] = [facts?.stop, record.untilMs === null]
   const outageSinceMs = cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null
   const common = {
@@ -40,7 +46,7 @@ function writesOf(record: BaseIncidentRecord): WriteImpact {
     return { ...common, state: 'stopped', sinceMs: outageSinceMs ?? stop?.sinceMs ?? null, untilMs: null }
   if (isUnresolved || (isOpen && facts?.writes === 'unknown')) return { ...common, state: 'unknown' }
   if (stop === undefined && common.downtime === null && stoppedGroups === undefined)
-    return { ...common, state: blindness?.isWhole || facts?.wasInDoubt ? 'unknown' : 'unaffected' }
+    return { ...common, state: mayHaveMissedStop(record, chain) ? 'unknown' : 'unaffected' }
   return { ...common, state: stop === undefined && (isDetached || isCutShort) ? 'unknown' : 'resumed' }
 }
 
@@ -69,8 +75,9 @@ function lostWritesOf(record: BaseIncidentRecord): JudgedLoss | null {
   return other ? judgedLossOf(record, other) : null
 }
 
-function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, causes: readonly CauseLink[]): PendingRepair[] {
+function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, chain: readonly CauseLink[]): PendingRepair[] {
   if (untilMs !== null || facts === undefined) return []
+  const causes = chain.filter(({ isCause }) => isCause)
   return facts.members
     .flatMap(({ nodeId, name, state: seen }) => {
       const isAiling = seen === 'down' || facts.symptoms.some(({ nodeIds }) => nodeIds.includes(nodeId))
@@ -84,8 +91,8 @@ function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, causes: re
     .sort((one, other) => Number(one.state === 'catching-up') - Number(other.state === 'catching-up'))
 }
 
-export const effectsOf = (record: BaseIncidentRecord, causes: readonly CauseLink[]): Effects => ({
-  writes: writesOf(record),
+export const effectsOf = (record: BaseIncidentRecord, chain: readonly CauseLink[]): Effects => ({
+  writes: writesOf(record, chain),
   lostWrites: lostWritesOf(record),
-  toRepair: repairsOf(record, causes),
+  toRepair: repairsOf(record, chain),
 })

@@ -59,7 +59,7 @@ function partialCauseOf(chain: readonly CauseLink[]): JudgedCause | null {
 
 function judgeCluster(record: BaseIncidentRecord, chain: readonly CauseLink[]): Judgement {
   const causes = chain.filter(({ isCause }) => isCause)
-  const effects = effectsOf(record, causes)
+  const effects = effectsOf(record, chain)
   return {
     severity: severityOf(record, effects),
     title: titleOf(record, effects),

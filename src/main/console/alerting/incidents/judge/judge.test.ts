@@ -247,6 +247,14 @@ test('a process that is gone is all that is known of the cause', () => {
 test('writes that were in doubt are not called unaffected', () =>
   expect(judge(recordOf(OVER, { wasInDoubt: true })).whole.writes.state).toBe('unknown'))
 
+test.each([
+  ['its own cluster', 'c1', 'unknown'],
+  ['another cluster', 'c2', 'unaffected'],
+])('after an election that only the logs of %s (%s) show, writes are %s', (_, clusterId, state) => {
+  const record = recordOf(diagnosed('promoted', { isCause: false, clusterId }))
+  expect(judge(record).whole.writes.state).toBe(state)
+})
+
 test('an incident begins with its stop of writes', () => {
   const noticedAtMs = SINCE_MS + 15_000
   expect(toIncidentCard(recordOf({ sinceMs: noticedAtMs }, STOPPED))).toMatchObject({ sinceMs: SINCE_MS, noticedAtMs })
