@@ -1,4 +1,5 @@
 import { patroni, type Database } from '../../bed'
+import { until } from '../../integration/support/until'
 import { elected, predict, prove } from './experiment'
 import { grant, TIMEOUT } from './postgres-support'
 
@@ -24,12 +25,15 @@ prove({
       set: (db, member) => apply(db, member, 'patronictl edit-config --force -s postgresql.use_pg_rewind=false'),
       // A write that the new primary lacks.
       async trigger(db) {
-        await db.bed
-          .host('n1')
-          .run(
-            `rm -f pg/postmaster.pid; echo 'create table lost ()' | runuser -u postgres -- $(cut -d' ' -f1 pg/postmaster.opts) --single -D pg postgres`,
-          )
-        await db.bed.host('n1').boot()
+        const host = db.bed.host('n1')
+        await host.run(
+          `rm -f pg/postmaster.pid; echo 'create table lost ()' | runuser -u postgres -- $(cut -d' ' -f1 pg/postmaster.opts) --single -D pg postgres`,
+        )
+        const logged = host.log('patroni').length
+        await host.boot()
+        await until('Patroni to start PostgreSQL', 90_000, () =>
+          host.log('patroni').includes('postmaster pid=', logged),
+        )
       },
       probe: async (db) => db.bed.host('n1').log('patroni'),
       harm: /forked off current database system timeline|not in this server's history/,
