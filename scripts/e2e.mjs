@@ -21,12 +21,20 @@ function projectsFor(electron, missing) {
   return projects
 }
 
+/** The failed tests of a suite in Playwright's report, each with its error. */
+function failuresOf({ specs = [], suites = [] }) {
+  const own = specs
+    .filter(({ ok }) => !ok)
+    .map(({ file, title, tests }) => `${file} ${title}\n${tests[0].results[0]?.errors[0]?.message ?? ''}`)
+  return [...own, ...suites.flatMap(failuresOf)]
+}
+
 /** Playwright's own numbers. A run that ended before it could count is one failure. */
 function countsOf(reportFile, exitCode) {
   if (!existsSync(reportFile)) return { passed: 0, failed: 1, skipped: 0 }
-  const { stats } = JSON.parse(readFileSync(reportFile, 'utf8'))
+  const { stats, suites } = JSON.parse(readFileSync(reportFile, 'utf8'))
   const failed = stats.unexpected === 0 && exitCode !== 0 ? 1 : stats.unexpected
-  return { passed: stats.expected + stats.flaky, failed, skipped: stats.skipped }
+  return { passed: stats.expected + stats.flaky, failed, skipped: stats.skipped, failures: suites.flatMap(failuresOf) }
 }
 
 async function runPlaywright(projects, electron, extra) {

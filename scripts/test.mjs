@@ -1,7 +1,7 @@
 // npm test: the checks to run before a commit, in minutes and without database engines.
 // npm run test:full (--full): all other tests. Each sets up what it needs, and ends with a line that says how many
 // passed, failed and were skipped. With CI set, what cannot be set up is a failure.
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { MANAGED_STORIES, runEndToEnd } from './e2e.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
@@ -134,6 +134,7 @@ const longTests = ({ endToEnd, canTestPackage }) => ({
  * lanes of its own, and gets the time that is left while real clusters are waited for.
  */
 const QUICK = {
+  name: 'quick',
   needs: NEEDS.quickTests,
   engines: [],
   lanes: (tools) => [
@@ -142,6 +143,7 @@ const QUICK = {
   ],
 }
 const FULL = {
+  name: 'full',
   needs: NEEDS.tests,
   engines: CI_ENGINES,
   lanes: (tools) => [
@@ -181,11 +183,19 @@ async function runSuite({ needs, engines, lanes }) {
   return parts
 }
 
+/** Repeats the failures at the end of the output, and keeps them in a file. */
+function reportFailures(parts, file) {
+  const text = parts
+    .filter(({ failed }) => failed > 0)
+    .flatMap(({ title, failures = [] }) => (failures.length > 0 ? failures : title))
+    .map((failure) => `\nFAILED: ${failure.slice(0, FAILURE_CHARACTERS_MAX)}\n`)
+    .join('')
+  process.stdout.write(text)
+  writeFileSync(file, text)
+}
+
 function summarise(parts) {
   const sum = { passed: 0, failed: 0, skipped: 0 }
-  // Whoever sees only the end of the output still learns what failed.
-  for (const text of parts.flatMap(({ failures = [] }) => failures))
-    console.log(`\nFAILED: ${text.slice(0, FAILURE_CHARACTERS_MAX)}`)
   console.log('\n=== Summary')
   for (const title of new Set(parts.map((each) => each.title))) {
     const mine = parts.filter((each) => each.title === title)
@@ -200,7 +210,9 @@ await runStep(async () => {
   await ensureDependencies()
   await ensureNode(import.meta.url)
   const suite = process.argv.includes('--full') ? FULL : QUICK
-  const { passed, failed, skipped } = summarise(await runSuite(suite))
+  const parts = await runSuite(suite)
+  reportFailures(parts, results(`failures-${suite.name}.txt`))
+  const { passed, failed, skipped } = summarise(parts)
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`)
   process.exitCode = failed === 0 ? 0 : 1
 })
