@@ -23,9 +23,11 @@ function projectsFor(electron, missing) {
 
 /** The failed tests of a suite in Playwright's report, each with its error. */
 function failuresOf({ specs = [], suites = [] }) {
-  const own = specs
-    .filter(({ ok }) => !ok)
-    .map(({ file, title, tests }) => `${file} ${title}\n${tests[0].results[0]?.errors[0]?.message ?? ''}`)
+  const own = specs.flatMap(({ file, title, tests }) =>
+    tests
+      .filter(({ status }) => status === 'unexpected')
+      .map(({ results }) => `${file} ${title}\n${results[0]?.errors[0]?.message ?? ''}`),
+  )
   return [...own, ...suites.flatMap(failuresOf)]
 }
 
