@@ -7,7 +7,7 @@ import { present } from '#core/base'
 import { canRun, MEMBERS, PATIENCE_MS, type Database, type Engine, type Host, type Site } from '../../bed'
 import { isHealthy, prepare, SLOW_PACE } from '../../bed/causes/prepare'
 import { REMEDIES, type Scene } from '../../bed/causes/remedies'
-import { hostOf, incidentsOf, operate } from '../../bed/causes/steps'
+import { hostOf, incidentsOf as allIncidentsOf, operate } from '../../bed/causes/steps'
 import { describeIncidents, longestPauseMs, severitiesAfter } from '../../bed/causes/verdict'
 import { until } from '../../integration/support/until'
 
@@ -33,6 +33,10 @@ export interface Row {
   readonly lingersMs?: number
   begin(stage: Stage): Promise<unknown>
 }
+
+/** A new console reconstructs the faults of earlier rows from the logs. */
+const incidentsOf = async (site: Site): Promise<Incident[]> =>
+  (await allIncidentsOf(site)).filter(({ reconstructed, untilMs }) => !reconstructed || untilMs === null)
 
 /** Stops the follower, changes something, and starts it. */
 export const restartAfter =
