@@ -315,7 +315,7 @@ export class AlertingModule implements Module {
   }
 
   #register(): void {
-    const { platform, clusters, operations, engines } = this.#modules
+    const { platform, clusters, operations, engines, diagnosis } = this.#modules
     platform.hooks.judged.register(() => this.#judged(clusters.live.latestView))
     platform.metricSources.push(this.receivers)
     clusters.lists.subscribe(() => this.badge.listChanged())
@@ -340,6 +340,7 @@ export class AlertingModule implements Module {
     this.incidents.contexts.isReadOnly = (clusterId) => operations.settings.settings(clusterId).mode === 'read-only'
     this.incidents.contexts.latestRunOf = (clusterId) => operations.operations.latestRun(clusterId)
     this.incidents.contexts.situationOf = (snapshot) => knownSituation(clusters, operations, snapshot)
+    this.incidents.contexts.positionsOf = (clusterId) => diagnosis.positions.of(clusterId)
     engines.hooks.isOperating.register((clusterId) => isRunning(this.evaluator.runOf(clusterId) ?? { state: 'done' }))
     engines.idsChanging.subscribe((clusterId) =>
       this.incidents.recordPlannedChange(clusterId, platform.options.nowMs()),

@@ -15,6 +15,7 @@ import { openChanges } from './changes/open'
 import type { Logs } from './logs'
 import { logHandlers, openLogs } from './logs/handlers'
 import { Past } from './past'
+import { StoppedPositions } from './past/positions'
 import { sessionsHandlers } from './sessions/handlers'
 
 interface Needs {
@@ -30,6 +31,7 @@ export class DiagnosisModule implements Module {
   readonly causes: Causes
   readonly clientErrors: ClientErrors
   readonly past: Past
+  readonly positions: StoppedPositions
   readonly changes: Changes
   readonly #modules: Needs
 
@@ -37,6 +39,7 @@ export class DiagnosisModule implements Module {
     this.#modules = modules
     this.logs = openLogs(modules)
     this.past = new Past(modules, this.logs)
+    this.positions = new StoppedPositions(modules.hosts.members, modules.engines)
     this.clientErrors = new ClientErrors({
       logs: this.logs,
       engines: modules.engines,
@@ -62,6 +65,7 @@ export class DiagnosisModule implements Module {
 
   forget(clusterId: string): void {
     this.clientErrors.forget(clusterId)
+    this.positions.forget(clusterId)
     this.causes.forget(clusterId)
     this.changes.forget(clusterId)
   }

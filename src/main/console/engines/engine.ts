@@ -15,6 +15,7 @@ import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
 import type { EngineLogs } from './log-format'
+import type { PositionReader } from './stored-position'
 import type { PrometheusMapping } from './prometheus-series'
 import type { MemberSource, ReadinessRules, Sheet } from './readiness'
 import type { EngineDiscovery } from './attach/discovery'
@@ -162,7 +163,12 @@ export interface EngineSpec extends EngineDescription {
    * How a cluster is recovered once all its members are down. `compare` finds the newest data, where the order of the
    * starts matters. Default: start all members, which elect a leader.
    */
-  readonly recovery?: { readonly compare?: Text; readonly restart: Text }
+  readonly recovery?: {
+    readonly compare?: Text
+    readonly restart: Text
+    /** Lets Quorate make that comparison itself. */
+    readonly loadPosition?: () => Promise<{ readonly POSITION: PositionReader }>
+  }
   /** Alias schemes for `id://`. */
   readonly otherSchemes?: readonly string[]
   /**

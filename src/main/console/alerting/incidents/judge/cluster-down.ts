@@ -1,8 +1,9 @@
-/** The steps for a cluster that was down before its first poll, so that no member's role or position is known. */
+/** The steps for a cluster that was down before its first poll, so that only the members' files tell their positions. */
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
-import { joined, t } from '#core/base'
+import { joined, listed, t, type Text } from '#core/base'
 import { messageText } from '#core/observe'
 import { engineOf } from '#console/engines/driver-table'
+import type { Facts } from './facts'
 import { causeStep, open, step, symptomStep, type Choice } from './steps'
 
 const BY_ELECTION = t`Start every member with its data intact. They elect a leader once a majority is back.`
@@ -21,20 +22,27 @@ export const askHosts: Choice = ({ record, facts }) => {
   }
 }
 
-/** It names no member to start: the wrong one may discard the writes that only another holds. */
+function comparisonOf({ members, newest }: NonNullable<Facts['positions']>): Text {
+  const all = listed(members.map(({ name, label }) => t`${name} at ${label}`))
+  return newest === undefined
+    ? t`The members’ histories may have diverged: ${all}. Back up every data directory, and decide which history to keep.`
+    : t`Treat ${newest} as the most advanced member, since no other has newer data: ${all}.`
+}
+
+/** It names a member only once all positions are known: the wrong one may discard writes that only another holds. */
 export const recoverCluster: Choice = ({ record, facts, causes }) => {
   if (facts.downEngine === undefined || (facts.isInPods && record.manager !== undefined)) return null
   const { compare, restart = BY_ELECTION } = engineOf({ engine: facts.downEngine })?.recovery ?? {}
   const removal = causes.flatMap((each) => (each.isPresent === false ? [] : (causeStep(record, each) ?? [])))[0]
   const text = joined(
     facts.members.length === 1 ? ONLY_ONE : undefined,
-    compare,
+    facts.positions ? comparisonOf(facts.positions) : compare,
     removal && messageText(removal.sentence, JUDGEMENT_MESSAGES),
     restart,
   )
   return {
     ...(removal ?? step(record, 'restore-members', open('topology'))),
-    ...(compare && { code: 'compare-positions' }),
+    ...(compare && facts.positions?.newest === undefined && { code: 'compare-positions' }),
     sentence: judgementMessage('step.reworded', { text }),
   }
 }

@@ -3,6 +3,7 @@ import type { Run } from '#contract/plans'
 import { leaderOf } from '#core/observe'
 import type { Situation } from '#console/operations/gate/situation'
 import type { IncidentSnapshot } from '../symptoms'
+import type { Facts } from './facts'
 import type { ClusterContext } from './gather'
 
 /** Host access and modes change during an incident. */
@@ -23,6 +24,8 @@ export class ClusterContexts {
   isReadOnly: (clusterId: string) => boolean = () => false
   latestRunOf: (clusterId: string) => Run | null = () => null
   situationOf: (snapshot: IncidentSnapshot) => Situation | null = () => null
+  isCatchingUp: (clusterId: string) => boolean = () => false
+  positionsOf: (clusterId: string) => Facts['positions'] = () => undefined
   readonly #entries = new Map<string, Entry>()
 
   /** A driver loads its verbs on first use, so they are read only for a cluster in trouble, and known a step later. */
@@ -55,6 +58,8 @@ export class ClusterContexts {
       isReadOnly: this.isReadOnly(clusterId),
       latestRun: this.latestRunOf(clusterId),
       situation: this.situationOf(snapshot),
+      isCatchingUp: this.isCatchingUp(clusterId),
+      positions: () => this.positionsOf(clusterId),
     }
   }
 

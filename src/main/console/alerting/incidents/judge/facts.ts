@@ -103,6 +103,12 @@ export const factsSchema = v.object({
   isReadOnly: v.optional(v.boolean()),
   /** The id of the engine, while all members are down and none has ever responded. */
   downEngine: optionalText,
+  /** With `downEngine`, once the files of every member have been read. */
+  positions: v.optional(
+    v.object({ members: v.array(v.object({ name: v.string(), label: v.string() })), newest: optionalText }),
+  ),
+  /** The logs of the time before the first poll are being read. */
+  isCatchingUp: v.exactOptional(v.boolean()),
   /** A console that has recorded the incident had seen a member respond. */
   wasObserved: v.optional(v.boolean()),
   storeId: optionalText,

@@ -34,6 +34,9 @@ export interface ClusterContext {
   readonly isReadOnly?: boolean
   /** Without it, no repair is vetted. */
   readonly situation?: Situation | null
+  readonly isCatchingUp?: boolean
+  /** A call has the members' files read, so it is only for a cluster that is down. */
+  readonly positions?: () => Facts['positions']
 }
 
 function stateOf(node: TopologyNode, { record, symptoms }: TrackedIncident): RepairState | null {
@@ -200,6 +203,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     moment.observations.some(({ groups }) => groups.some(({ writesInDoubt }) => writesInDoubt === code))
   const { situation, isReadOnly, latestRun = null } = context
   const offer = offerOf(context, last)
+  const downEngine = downEngineOf(last, snapshot, context)
   const isAiling = ({ nodeId, state }: MemberFact): boolean =>
     state !== null || symptoms.some(({ nodeIds }) => nodeIds.includes(nodeId))
   return {
@@ -218,7 +222,9 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     stop: stopOf(incident, symptoms, snapshot),
     hasLeader: leaderOf(derivation) !== null || ownWritesOf(derivation) === 'accepted',
     wasObserved: last?.wasObserved === true || context.hasResponded,
-    downEngine: downEngineOf(last, snapshot, context),
+    downEngine,
+    positions: downEngine === undefined ? undefined : context.positions?.(),
+    ...(context.isCatchingUp && { isCatchingUp: true }),
     storeId: moment.observations.find(({ dependency }) => dependency)?.dependency?.clusterId,
     ...(moment.observations[0]?.source.path === 'port-forward' && { isInPods: true }),
     ...offer,

@@ -17,6 +17,7 @@ export const REDIS: EngineSpec = {
   options: [{ name: 'master', label: t`Name of the primary at the sentinels`, usual: '' }],
   secondPassword: t`Password of the sentinels, if it differs`,
   recovery: {
+    loadPosition: () => import('./stored-position'),
     compare: t`Before starting any member, back up and compare their RDB and AOF files: a primary that starts empty erases its replicas.`,
     restart: t`Then start the member with the newest data as primary, followed by its replicas and any sentinels.`,
   },
