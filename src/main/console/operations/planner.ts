@@ -28,6 +28,7 @@ import { electionConditions } from './shared'
 import { snapshotOf } from './snapshot'
 import { stallWarnings, successorConditions } from './stalled-members'
 import {
+  argumentFor,
   OperationError,
   type ClusterSnapshot,
   type Condition,
@@ -69,8 +70,6 @@ export async function freshSnapshot(
 }
 
 type Named = Pick<ClusterSnapshot['info'], 'id' | 'name'>
-
-const argumentFor = ({ id, name }: Named): string => (/^[\w.-]+$/.test(name) ? name : id)
 
 /** Returns why the settings of a cluster allow no run now, or null. */
 export function whyNotAllowed(

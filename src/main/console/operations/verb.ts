@@ -208,3 +208,7 @@ export interface Verb<Control, Facts = unknown> extends VerbDescription {
 
 export const memberName = ({ moment }: Pick<ClusterSnapshot, 'moment'>, memberId: string): string =>
   moment.expected.find(({ id }) => id === memberId)?.name ?? memberId
+
+/** Names a cluster in a suggested command: by its id, if a shell would need the name quoted. */
+export const argumentFor = ({ id, name }: Pick<ClusterSnapshot['info'], 'id' | 'name'>): string =>
+  /^[\w.-]+$/.test(name) ? name : id

@@ -4,7 +4,7 @@ import { isUnknown, type GroupObservation } from '#core/observation'
 import { ofKind } from '../effects'
 import { groupsLedBy, responds } from '../restart/readiness'
 import { bySurface, joined, t } from '#core/base'
-import { memberName, type ClusterSnapshot } from '../verb'
+import { argumentFor, memberName, type ClusterSnapshot } from '../verb'
 import { replicasOf } from './replication'
 import type { Rule } from './situation'
 
@@ -37,7 +37,7 @@ export function whyNotFollow(cluster: ClusterSnapshot, memberId: string, leaderI
     !succession?.abandonedIds.includes(memberId)
   if (isAccepted && replicas.length === 0 && !isDisputed) return null
   const names = replicas.map((id) => memberName(cluster, id)).join(', ')
-  const confirm = `quorate resolve ${/^[\w.-]+$/.test(info.name) ? info.name : info.id} --confirm ${leader}`
+  const confirm = `quorate resolve ${argumentFor(info)} --confirm ${leader}`
   const mayLead = names !== '' || ledLast(cluster, memberId) !== undefined
   return {
     message: joined(

@@ -3,7 +3,7 @@ import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { remedy, t } from '#core/base'
 import { lacksCommands } from '../restart'
-import { memberName, type ClusterSnapshot, type VerbRequest } from '../verb'
+import { argumentFor, memberName, type ClusterSnapshot, type VerbRequest } from '../verb'
 import { rateOf } from './replace-data'
 import type { Repair } from './hook'
 import { leaderFor } from './leader'
@@ -30,6 +30,6 @@ export function repairOf(cluster: ClusterSnapshot, request: VerbRequest): Repair
 }
 
 export function useRejoin({ cluster: { info }, member }: Repair): Explanation['message'] {
-  const cluster = /^[\w.-]+$/.test(info.name) ? info.name : info.id
+  const cluster = argumentFor(info)
   return t`Rejoin it instead, which saves its lost writes first${remedy.by('plan', cluster, 'rejoin', member.name)}`
 }

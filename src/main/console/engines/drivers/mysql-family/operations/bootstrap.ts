@@ -11,7 +11,14 @@ import { leftOutKey } from '#console/operations/repair/left-out'
 import { repairOf } from '#console/operations/repair/request'
 import type { Preparation } from '#console/operations/repair/start-role'
 import { mergeConditions } from '#console/operations/restart/hand-over'
-import { memberName, OperationError, type ClusterSnapshot, type Verb, type VerbRequest } from '#console/operations/verb'
+import {
+  argumentFor,
+  memberName,
+  OperationError,
+  type ClusterSnapshot,
+  type Verb,
+  type VerbRequest,
+} from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { SqlContext, SqlControl } from './control'
 import type { SqlStep } from './dialect'
@@ -63,7 +70,7 @@ export function repairFor(cluster: ClusterSnapshot, { id }: Member): Repair {
 }
 
 export function needsBootstrap({ info }: ClusterSnapshot): Explanation {
-  const cluster = /^[\w.-]+$/.test(info.name) ? info.name : info.id
+  const cluster = argumentFor(info)
   return {
     message: t`No group runs that it could join.`,
     advice: t`Restart the group from its most advanced member${remedy.by('plan', cluster, 'bootstrap')}`,
