@@ -1,6 +1,6 @@
 /** Starts that would discard writes, or undo what an operator has set. */
 import { describe, test } from 'vitest'
-import { canRun, deploy, PATIENCE_MS, postgres, type Site } from '../../bed'
+import { canRun, DATA, deploy, PATIENCE_MS, postgres, type Site } from '../../bed'
 import { REPAIRABLE } from '../../bed/engines/repairable'
 import { REPAIR_LAYOUT } from '../../bed/rejoin'
 import { blockersOf, outputOf } from '../../integration/engines/support/operations'
@@ -123,5 +123,25 @@ describe.concurrent('a pause', () => {
     expect.soft(await blockers(site, 'restart', n3)).toEqual(INTENT)
     await bed.host('n3').run(String.raw`printf '\n[mysqld]\nreplicate-ignore-db=audit\n' >>my.cnf`)
     expect(await blockers(site, 'restart', n3)).toEqual([])
+  })
+})
+
+describe.concurrent('a member that would bootstrap a second cluster is not restarted', () => {
+  test.runIf(canRun(REPAIRABLE.galera))('Galera', async ({ expect }) => {
+    await using site = await deploy(REPAIRABLE.galera, REPAIR_LAYOUT)
+    expect((await blockers(site, 'restart', '--all')).sort()).toEqual(LOSS)
+    expect(await blockers(site, 'restart', 'n2')).toEqual([])
+    await site.db.query('n2', 'SET GLOBAL wsrep_desync = ON')
+    expect(await blockers(site, 'restart', 'n2')).toEqual(INTENT)
+  })
+
+  const configFile = `${DATA}/etcd.yaml`
+  const etcd = { ...REPAIRABLE.etcd, serviceOptions: { ...REPAIRABLE.etcd.serviceOptions, configFile } }
+  test.runIf(canRun(etcd))('etcd', async ({ expect }) => {
+    await using site = await deploy(etcd, REPAIR_LAYOUT)
+    await site.bed.host('n1').run(`echo 'force-new-cluster: true' >${configFile}`)
+    await site.bed.host('n2').run(`echo 'force-new-cluster: false' >${configFile}`)
+    expect((await blockers(site, 'restart', 'n1')).sort()).toEqual(LOSS)
+    expect(await blockers(site, 'restart', 'n2')).toEqual([])
   })
 })

@@ -91,3 +91,11 @@ test('a start is judged at the last step that can prevent it', () => {
   expect(starts({ command: 'up' }, clusterOf([DOWN]))).toBe(true)
   expect(starts({ command: 'down' }, running, 'failover')).toBe(false)
 })
+
+test('a member with a bootstrap option is not restarted while another member runs', () => {
+  const reading = { bootstrapsBy: '--force-new-cluster' }
+  const n1 = responding('n1')
+  const beside = (other) => verdict(STARTS_WITH_DATA, clusterOf([n1, other]), reading)
+  expect(beside(responding('n2'))).toMatch(/^n1 starts with --force-new-cluster/)
+  expect(beside(unreachable('n2', 'refused'))).toBe('sound')
+})

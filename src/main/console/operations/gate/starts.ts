@@ -6,14 +6,13 @@ import { ofKind, type EffectOf } from '../effects'
 import { lastReports } from '../repair/start-role'
 import type { StartReading } from '../restart/hook'
 import { groupsLedBy, responds } from '../restart/readiness'
-import { memberName, type ClusterSnapshot } from '../verb'
+import { argumentFor, memberName, type ClusterSnapshot } from '../verb'
 import type { GateFinding, Rule, Situation } from './situation'
 
 const lastReport = (cluster: ClusterSnapshot, memberId: string): NodeObservation | undefined =>
   lastReports(cluster).find(({ nodeId }) => nodeId === memberId)
 
-const planCommand = ({ info }: ClusterSnapshot, ...words: string[]) =>
-  remedy.by('plan', /^[\w.-]+$/.test(info.name) ? info.name : info.id, ...words)
+const planCommand = ({ info }: ClusterSnapshot, ...words: string[]) => remedy.by('plan', argumentFor(info), ...words)
 
 function formatAmount({ count, unit }: DiscardedAmount): Translations {
   if (unit === 'bytes') return t`${formatBytes(count)} of writes`
@@ -98,6 +97,21 @@ function whyNotRestart(
   return { message: joined(message, why), advice }
 }
 
+/** A bootstrap is legitimate only while no other member runs. */
+function whyNotBootstrap(
+  cluster: ClusterSnapshot,
+  memberId: string,
+  { bootstrapsBy }: StartReading,
+): GateFinding | null {
+  const { moment } = cluster
+  if (!bootstrapsBy || !moment.expected.some(({ id }) => id !== memberId && responds(moment, id))) return null
+  const name = memberName(cluster, memberId)
+  return {
+    message: t`${name} starts with ${bootstrapsBy}, so it would fail to start or form a second cluster, whose writes are later lost.`,
+    advice: t`Change that option first, so that ${name} joins the other members.`,
+  }
+}
+
 export const STARTS_WITH_DATA: Rule = {
   code: 'starts-with-data',
   text: t`No start discards acknowledged writes`,
@@ -106,7 +120,8 @@ export const STARTS_WITH_DATA: Rule = {
   whyNot: (effects, { cluster, starts }) =>
     ofKind(effects, 'starts').flatMap((effect) => {
       const whyNot = responds(cluster.moment, effect.memberId) ? whyNotRestart : whyNotStart
-      return whyNot(cluster, effect, starts.get(effect.memberId) ?? {}) ?? []
+      const reading = starts.get(effect.memberId) ?? {}
+      return whyNotBootstrap(cluster, effect.memberId, reading) ?? whyNot(cluster, effect, reading) ?? []
     }),
 }
 

@@ -41,6 +41,8 @@ export interface StartReading extends StartFiles {
   readonly why?: Translations
   /** It would start as the primary, with a log that ends before that of this replica. */
   readonly lacks?: { readonly replicaId: string; readonly amount?: DiscardedAmount }
+  /** The start option with which the member would form a new cluster, instead of joining its own. */
+  readonly bootstrapsBy?: string
   /** The safeguards and locks that were set at run time, and that a start undoes. In the engine's spelling. */
   readonly resets?: readonly string[]
 }

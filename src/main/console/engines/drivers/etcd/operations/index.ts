@@ -5,11 +5,12 @@ import { EtcdControl } from './control'
 import { DEFRAGMENT } from './defragment'
 import { FREE_SPACE } from './free-space'
 import { REMOVE } from './remove'
-import { repairHook } from './repair'
+import { readStart, repairHook } from './repair'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<EtcdControl> = {
   openControl: (endpoint, access) => new EtcdControl(endpoint, access),
   repairHook,
+  readStart,
   verbs: [SWITCHOVER, ADD, PROMOTE, REMOVE, DEFRAGMENT, FREE_SPACE, BACKUP],
 }

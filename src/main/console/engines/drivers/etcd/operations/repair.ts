@@ -4,9 +4,10 @@ import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { planCopy } from '#console/operations/repair/replace-data'
 import type { Rejoin, RejoinPart, Repair, RepairHook, StartPart, Target } from '#console/operations/repair/hook'
 import { directoryOf, fieldsOf, readHost, survey, type Survey } from '#console/operations/repair/host'
-import { useRejoin } from '#console/operations/repair/request'
+import { repairOf, useRejoin } from '#console/operations/repair/request'
 import { foreignConfiguration, unknownConfiguration } from '#console/operations/repair/start-role'
 import { HOST_TIMEOUT_MS, provenCondition, replacesData, startStep, stopStep } from '#console/operations/repair/steps'
+import type { StartReader } from '#console/operations/restart/hook'
 import { responds } from '#console/operations/restart/readiness'
 import { joined, t } from '#core/base'
 import { OperationError } from '#console/operations/verb'
@@ -32,6 +33,13 @@ interface Facts {
 
 const readFlags = async (context: EtcdContext, repair: Repair): Promise<Flags> =>
   parseFlags((await context.shell(repair.member.id, `${PRIVILEGES}\n${flagsScript(repair)}`)).output)
+
+export const readStart: StartReader<EtcdControl> = async (context, cluster, { memberId, rejoins }) => {
+  const repair = repairOf(cluster, { member: memberId, waive: [] })
+  if (rejoins || 'code' in repair) return {}
+  const flags = await readFlags(context, repair)
+  return flags['force-new-cluster'] === 'true' ? { bootstrapsBy: '--force-new-cluster' } : {}
+}
 
 function targetOf(repair: Repair, flags: Flags, proof: string): Target {
   const folder = repair.service.binDir ?? /(\/[^\s'"]*)\/etcd['"]?\s+['"]?--/.exec(repair.service.start)?.[1]

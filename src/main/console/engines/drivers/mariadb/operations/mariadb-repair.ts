@@ -14,6 +14,7 @@ import { addressProof, isSet } from '../../mysql-family/operations/installation'
 import { isGalera } from '../../mysql-family/operations/layout'
 import { MARIADB_REPLICATION, optionGroups, positionOf } from './mariadb-dialect'
 import type { GtidRange, RepairDialect, StoredOptions } from '../../mysql-family/operations/repair-dialect'
+import { BOOTSTRAP_COMMAND } from '../../mysql-family/operations/start-options'
 import { queryColumn } from '../../mysql-family/operations/state'
 
 /** Undefined if no member has been heard. */
@@ -32,7 +33,7 @@ export const seedsOf = (options: StoredOptions): string[] | undefined =>
     .filter(Boolean)
 
 export const whyStartsAlone = ({ member: { name }, service }: Repair, options: StoredOptions): Explanation | null =>
-  seedsOf(options)?.length === 0 || /(galera|wsrep)[_-]new[_-]cluster/.test(service.start)
+  seedsOf(options)?.length === 0 || BOOTSTRAP_COMMAND.test(service.start)
     ? {
         message: t`${name} would start a cluster of its own.`,
         advice: t`List the other nodes in its wsrep_cluster_address, and start it without --wsrep-new-cluster.`,

@@ -41,6 +41,9 @@ interface LaunchSources {
   readonly pidFile: string | null
 }
 
+/** In a start command, this forms a new Galera cluster. */
+export const BOOTSTRAP_COMMAND = /(galera|wsrep)[_-]new[_-]cluster/
+
 const READ_TIMEOUT_MS = 4_000
 /** The shell truncates longer output. */
 const OUTPUT_CHARACTERS_MAX = 16_000

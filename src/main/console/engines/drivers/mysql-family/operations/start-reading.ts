@@ -9,8 +9,8 @@ import { memberIn, readInstallation, targetOf } from './installation'
 import { isGalera } from './layout'
 import { parseScan, scanner } from './lost-writes'
 import type { GtidRange, RepairDialect } from './repair-dialect'
-import { readOnHost } from './start-options'
-import { readColumn, respondsIn } from './state'
+import { BOOTSTRAP_COMMAND, isOn, readOnHost, type Options } from './start-options'
+import { observationOf, readColumn, respondsIn } from './state'
 
 /** Variables that keep clients or load away from a server. */
 const SWITCHES = ['offline_mode', 'wsrep_desync', 'wsrep_reject_queries']
@@ -24,6 +24,20 @@ const readEnabled = (control: SqlControl, table: string, names: readonly string[
     control,
     `SELECT LOWER(VARIABLE_NAME) FROM ${table} WHERE VARIABLE_NAME IN ('${names.join("', '")}') AND VARIABLE_VALUE NOT IN ('OFF', 'NONE')`,
   )
+
+function bootstrapIn(options: Options): StartReading {
+  const address = options.get('wsrep_cluster_address')
+  if (address && /^gcomm:\/\/(\?|$)/.test(address.value))
+    return { bootstrapsBy: `wsrep_cluster_address=gcomm:// (${address.origin})` }
+  const flag = options.get('group_replication_bootstrap_group')
+  return flag && isOn(flag) ? { bootstrapsBy: `group_replication_bootstrap_group=ON (${flag.origin})` } : {}
+}
+
+/** Where the option files cannot be read, a running Galera node is taken to start as it last did. */
+async function readRunningBootstrap(control: SqlControl): Promise<StartReading> {
+  const [value = ''] = await readColumn(control, 'SELECT @@wsrep_cluster_address')
+  return bootstrapIn(new Map([['wsrep_cluster_address', { value, origin: 'SHOW VARIABLES' }]]))
+}
 
 /** Only the transactions that the member wrote itself count, since a replica may have errant ones. */
 async function readStopped(
@@ -64,14 +78,19 @@ export const startReaderOf =
         ? await readEnabled(control, 'performance_schema.persisted_variables', names).catch((): string[] => [])
         : []
     const switches = enabled.filter((name) => !persisted.includes(name))
-    const { sources } = await replication.readState(context, member)
+    // A Galera node is known by its address, so `readState` would reject its server ID.
+    const sources = isGalera(cluster) ? [] : (await replication.readState(context, member)).sources
     const channel = sources.find(({ Connection_name }) => Connection_name === '')
     const filters = VOLATILE_FILTERS.flatMap((column) => (channel?.[column] ? column.toLowerCase() : []))
-    if (switches.length + filters.length === 0) return {}
+    const isInGroup = observationOf(cluster, member)?.groups[0]?.rule !== 'primary'
+    if (switches.length + filters.length === 0 && !isInGroup) return {}
     const optionGroups = (series: string): string[] => dialect.optionGroups(series)
-    const unsaved = await readOnHost(context, cluster, member, optionGroups, (options) =>
-      [...switches, ...filters].filter((name) => OFF.test(options.get(name)?.value ?? '')),
-    )
+    const reading = await readOnHost(context, cluster, member, optionGroups, (options) => ({
+      resets: [...switches, ...filters].filter((name) => OFF.test(options.get(name)?.value ?? '')),
+      ...(isInGroup && bootstrapIn(options)),
+    }))
+    const [bootstrapsBy] = BOOTSTRAP_COMMAND.exec(cluster.services[memberId]?.start ?? '') ?? []
+    const running = reading === null && isGalera(cluster) ? await readRunningBootstrap(control) : {}
     // Filters usually come from an option file, and switches from a statement.
-    return { resets: unsaved ?? switches }
+    return { resets: switches, ...running, ...reading, ...(bootstrapsBy && { bootstrapsBy }) }
   }
