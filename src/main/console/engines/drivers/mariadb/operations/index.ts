@@ -5,6 +5,7 @@ import { failoverOf } from '../../mysql-family/operations/failover'
 import { BOOTSTRAP } from './galera-bootstrap'
 import { isGalera } from '../../mysql-family/operations/layout'
 import { MARIADB_REPLICATION } from './mariadb-dialect'
+import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MARIADB_REPAIR } from './mariadb-repair'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { mayBeFailedPrimary, restartHookOf, restartReplica } from '../../mysql-family/operations/restart'
@@ -14,7 +15,7 @@ import { switchoverOf } from '../../mysql-family/operations/switchover'
 export const OPERATIONS: EngineOperations<SqlControl> = {
   openControl: (endpoint, access) => new SqlControl(endpoint, access),
   verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION), BOOTSTRAP],
-  repairHook: repairHookOf(MARIADB_REPAIR, MARIADB_COPIER),
+  repairHook: withUnpolledMembers(MARIADB_REPAIR, (dialect) => repairHookOf(dialect, MARIADB_COPIER)),
   readStart: startReaderOf(MARIADB_REPAIR),
   restartHook: restartHookOf(MARIADB_REPAIR, (follower) => {
     if (isGalera(follower.cluster)) return {}

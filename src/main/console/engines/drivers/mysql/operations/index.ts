@@ -5,6 +5,7 @@ import { startReaderOf } from '../../mysql-family/operations/start-reading'
 import { DIALECT } from '../dialect'
 import { MYSQL_COPIER } from './clone'
 import { BOOTSTRAP } from './group-bootstrap'
+import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MYSQL_REPAIR } from './repair'
 import { restartHook } from './restart'
 import { FAILOVER, SWITCHOVER } from './verbs'
@@ -12,7 +13,7 @@ import { FAILOVER, SWITCHOVER } from './verbs'
 export const OPERATIONS: EngineOperations<SqlControl> = {
   openControl: (endpoint, access) => new SqlControl(endpoint, access, DIALECT),
   verbs: [SWITCHOVER, FAILOVER, BOOTSTRAP],
-  repairHook: repairHookOf(MYSQL_REPAIR, MYSQL_COPIER),
+  repairHook: withUnpolledMembers(MYSQL_REPAIR, (dialect) => repairHookOf(dialect, MYSQL_COPIER)),
   restartHook,
   readStart: startReaderOf(MYSQL_REPAIR),
 }
