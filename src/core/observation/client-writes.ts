@@ -37,6 +37,8 @@ export interface ClientFailure {
 
 export interface ClientWrites {
   readonly failure?: ClientFailure
+  /** Writes have failed since the first poll and hardly any has succeeded, but it is too early for a `failure`. */
+  readonly isInDoubt?: true
   /** Steady writes have ended. */
   readonly silence?: { readonly sinceMs: number; readonly earlierPerSecond: number }
   /** Logins keep failing while nothing is written. */

@@ -51,3 +51,8 @@ test('a member does not show the issue of a disabled rule', () => {
     'client-writes-failing',
   ])
 })
+
+test('a doubt is neither health nor an issue', () => {
+  const derivation = seen({ isInDoubt: true })
+  expect(derivation).toMatchObject({ writes: 'unknown', ownWrites: 'accepted', need: 'watch', issues: seen({}).issues })
+})

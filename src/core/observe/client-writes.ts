@@ -67,6 +67,20 @@ function idleNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
   ]
 }
 
+/** It raises no issue, since a single failed write suffices. */
+function withDoubt(derived: ClusterDerivation, members: readonly NodeObservation[]): ClusterDerivation {
+  const { writes, need, sentence } = derived
+  if (writes !== 'accepted' || sentence.key === 'writes.split') return derived
+  const doubt = message('clients.in-doubt', { names: formatNames(members) })
+  return {
+    ...derived,
+    writes: 'unknown',
+    ownWrites: writes,
+    need: need === 'well' ? 'watch' : need,
+    sentence: { ...message('writes.unknown'), rest: [doubt, ...(sentence.rest ?? [])] },
+  }
+}
+
 export function withClientWrites(
   derived: ClusterDerivation,
   { observations }: ClusterMoment,
@@ -82,7 +96,10 @@ export function withClientWrites(
   const failing = members.flatMap((each) =>
     each.clientWrites?.failure ? { ...each, failure: each.clientWrites.failure } : [],
   )
-  if (failing[0] === undefined || thresholds.rulesOff?.includes(CLIENT_WRITES_FAILING))
+  const doubted = members.filter(({ clientWrites }) => clientWrites?.isInDoubt)
+  const isOff = thresholds.rulesOff?.includes(CLIENT_WRITES_FAILING)
+  if (failing.length === 0 && doubted.length > 0 && !isOff) return withDoubt(derived, doubted)
+  if (failing[0] === undefined || isOff)
     return { ...derived, sentence: { ...headline, rest: [...rest, ...idleNotes(members)] } }
   const issue = issueOf(failing[0], failing, thresholds)
   const others = rest.filter(({ key }) => key !== 'writes.confirmed')

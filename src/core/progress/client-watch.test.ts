@@ -153,6 +153,30 @@ describe('a console that attaches during the fault', () => {
     })
   })
 
+  test.each<[string, Phase[], true | undefined]>([
+    ['the first counted error casts doubt', [[62, { failed: 1 }]], true],
+    [
+      'a logged error from before the first poll casts doubt',
+      [
+        [58, { logged: 1 }],
+        [4, {}],
+      ],
+      true,
+    ],
+    [
+      'the doubt ends with the errors',
+      [
+        [62, { failed: 1 }],
+        [15, {}],
+      ],
+      undefined,
+    ],
+    ['errors beside writes cast no doubt', [[62, { failed: 1, logged: 1, writes: 9 }]], undefined],
+  ])('%s', (_, phases, isInDoubt) => {
+    const found = play(phases, { ...WITH_LOG, attachAt: 60 })
+    expect([found.isInDoubt, found.failures]).toEqual([isInDoubt, 0])
+  })
+
   test('the log dates the failure', () => {
     expect(play([BUSY, [68, { failed: 4, logged: 4 }]], { ...WITH_LOG, attachAt: 120 }).failure).toMatchObject({
       sinceMs: 60_500,

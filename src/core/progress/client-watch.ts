@@ -28,6 +28,8 @@ const COLLAPSE = { periods: 3, share: 0.4, writesMin: 5 } as const
 const LOG_READS = { quick: 2, quickCount: 10, slow: 40, firstLookBackMs: 3_600_000 } as const
 /** A longer pause separates two runs of the same logged error. */
 const RUN_GAP_MS = 30_000
+/** A failed write casts doubt for this long, during the first periods of a watch. */
+const DOUBT = { forMs: 10_000, periods: 12 } as const
 const LIFETIME_WRITES_MIN = 100
 const TOLERATED_MAX = 128
 /** After this long, an idle member is no news, and a time of day is ambiguous. */
@@ -56,6 +58,11 @@ interface OpenFailure {
 
 const rounded = (rate: number): number => Number(rate.toPrecision(2))
 
+function failedWritesIn({ counted, ownErrors }: Period): number {
+  const counts = [...counted.values()].map(({ kind, count }) => (kind === 'write' ? count - ownErrors : 0))
+  return Math.max(0, ...counts)
+}
+
 /** Returns when the latest run of each error began, if the reading reaches back to before that. */
 function onsetsIn({ errors, sinceMs }: LogReading): Map<string, number> {
   const onsets = new Map<string, number>()
@@ -79,7 +86,10 @@ export class ClientWatch {
   #failure: OpenFailure | undefined
   #isSuspended = false
   #hadCommits: boolean | undefined
-  #reads = { count: 0, periodsAgo: 0 }
+  #reads = { count: 0, periodsAgo: Infinity }
+  #periodCount = 0
+  /** When the log last showed a failed write, which may be before the first poll. */
+  #loggedFailureAtMs = -Infinity
   /** From the first reading of the log. */
   #onsets: ReadonlyMap<string, number> | undefined
   #logHasAllErrors = false
@@ -90,6 +100,7 @@ export class ClientWatch {
     this.#hadCommits ??= (counters.lifetimeWrites ?? counters.writes) >= LIFETIME_WRITES_MIN
     const period = this.#cutter.add(counters, atMs, own)
     if (period === null) return false
+    this.#periodCount += 1
     this.writesPerSecond = rounded(rateOf([period], writesIn))
     if (this.#isSuspended) return false
     if (this.#periods.push(period) > RETAINED_PERIODS) this.#periods.shift()
@@ -121,7 +132,7 @@ export class ClientWatch {
   takeLogRanges(): LogRange[] {
     const periods = this.#periods
     const { hasCollapsed } = this
-    const isSuspect = this.#allSurges.length > 0 || this.#failure !== undefined
+    const isSuspect = this.#allSurges.length > 0 || this.#failure !== undefined || this.verdict?.isInDoubt
     const isIdleFromStart = this.#onsets === undefined && periods.length <= PERIODS.earlier && !periods.some(writesIn)
     if (hasCollapsed || !isSuspect) this.#reads.count = 0
     const isQuick = this.#reads.count < LOG_READS.quickCount || this.#failure?.surge.source === 'logged'
@@ -143,6 +154,7 @@ export class ClientWatch {
   addLog(readings: readonly LogReading[]): void {
     for (const reading of readings) {
       this.#onsets ??= onsetsIn(reading)
+      this.#loggedFailureAtMs = reading.errors.findLast(({ kind }) => kind === 'write')?.atMs ?? this.#loggedFailureAtMs
       this.#logHasAllErrors = reading.hasAllErrors ?? this.#logHasAllErrors
       for (const period of this.#periods)
         if (period.toMs > reading.sinceMs && period.toMs <= reading.untilMs)
@@ -162,7 +174,18 @@ export class ClientWatch {
       this.#surges[source] = surgesIn(this.#periods, source).filter((each) => !this.#tolerates(each))
       if (this.#failure?.surge.earlierRate === undefined) this.#findFailure()
     }
-    this.verdict = this.#failure ? { failure: this.#describe(this.#failure) } : this.#describeIdleness()
+    if (this.#failure) this.verdict = { failure: this.#describe(this.#failure) }
+    else this.verdict = this.#isInDoubt() ? { isInDoubt: true } : this.#describeIdleness()
+  }
+
+  /** A watch that begins during a fault must not vouch for writes while it waits for a surge to be sustained. */
+  #isInDoubt(): boolean {
+    const periods = this.#periods
+    if (this.#periodCount > DOUBT.periods || periods.length < this.#periodCount) return false
+    const sinceMs = (periods.at(-1)?.toMs ?? 0) - DOUBT.forMs
+    const hasFailed =
+      this.#loggedFailureAtMs > sinceMs || periods.some((each) => each.toMs > sinceMs && failedWritesIn(each) > 0)
+    return hasFailed && areDisplaced(rateOf(periods, writesIn), rateOf(periods, failedWritesIn))
   }
 
   #tolerates({ key, source, rate, usualRate, earlierRate, isTolerated, isSustained }: Surge): boolean {

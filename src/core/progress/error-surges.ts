@@ -47,7 +47,9 @@ export const FAILED_WRITES = ''
 /** In periods: what counts as now, as the time before a surge, and as the same moment. */
 export const PERIODS = { recent: 5, earlier: 20, coincident: 3 } as const
 const STEADY = { writesMin: 10, periodsMin: 3 } as const
-const SUSTAINED = { errorsMin: 10, periodsMin: 3, forMs: 16_000, fromStartMs: 4_000 } as const
+const SUSTAINED = { errorsMin: 10, periodsMin: 3, forMs: 16_000 } as const
+/** Errors that were there at the first poll have already lasted for an unknown time. */
+const SUSTAINED_FROM_START = { errorsMin: 5, periodsMin: 3, forMs: 4_000 } as const
 const ERRORS_MIN = 3
 /** A lesser rise suffices if it makes up for a share of the missing writes, as beside steady duplicate keys. */
 const RISE = { factor: 10, lesserFactor: 2.5, shareOfMissing: 0.25 } as const
@@ -137,6 +139,7 @@ function surgeOf(
   const lastedMs = (failing.at(-1)?.toMs ?? 0) - (failing[0]?.fromMs ?? 0)
   // Some counters take two samples to move.
   const isFromStart = before.length < PERIODS.coincident
+  const sustained = isFromStart ? SUSTAINED_FROM_START : SUSTAINED
   return {
     source,
     key,
@@ -152,9 +155,9 @@ function surgeOf(
     isTolerated:
       isUsual || !areDisplaced(writeRate, rate, steadyRate) || wentOn.some((each, at) => each && wentOn[at + 1]),
     isSustained:
-      sumOf(run, errors) >= SUSTAINED.errorsMin &&
-      failing.length >= SUSTAINED.periodsMin &&
-      lastedMs >= (isFromStart ? SUSTAINED.fromStartMs : SUSTAINED.forMs),
+      sumOf(run, errors) >= sustained.errorsMin &&
+      failing.length >= sustained.periodsMin &&
+      lastedMs >= sustained.forMs,
   }
 }
 

@@ -81,6 +81,10 @@ export class ClientErrors {
     }
   }
 
+  isInDoubt(clusterId: string): boolean {
+    return [...(this.#members.get(clusterId)?.values() ?? [])].some(({ watch }) => watch.verdict?.isInDoubt)
+  }
+
   forget(clusterId: string): void {
     this.#members.delete(clusterId)
   }

@@ -182,6 +182,7 @@ const clientWrites = fields(
     ),
     silence: fields({ sinceMs: time, earlierPerSecond: number }),
     hasFailingLogins: flag,
+    isInDoubt: flag,
   },
 )
 
