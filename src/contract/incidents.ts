@@ -343,11 +343,13 @@ export const incidentsContract = {
     [],
     CATCH_UP_TIMEOUT_MS,
   ),
-  /** Returns when a poll last showed a sign that becomes an issue if it lasts, such as a rising count of rejections. */
-  'incidents.suspicion': call<{ readonly atMs: number | null }>('read', { scope: 'cluster' })(
-    v.object({ clusterId }),
-    [],
-  ),
+  /**
+   * Returns when a poll last showed a sign that becomes an issue if it lasts, such as a rising count of rejections,
+   * and whether the files of stopped members are being read.
+   */
+  'incidents.suspicion': call<{ readonly atMs: number | null; readonly isReading: boolean }>('read', {
+    scope: 'cluster',
+  })(v.object({ clusterId }), []),
   /** Adds a note under the caller's name, also to a resolved incident. */
   'incidents.note': call<IncidentNote>('operate', { scope: 'cluster' })(
     v.object({

@@ -128,6 +128,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.await-failover': t`Wait for the automatic failover.`,
   'step.await-writes': t`Wait for the cluster to accept writes again.`,
   'step.await-catch-up': t`Wait until {name} has caught up.`,
+  'step.await-logs': t`Do not start {name} yet: Quorate is reading the logs to find out whether it was replaced as primary.`,
   'step.await-end': t`Watch the cluster: the incident closes once no fault is seen any more.`,
   'step.check-directly': t`Check {name} from another machine: Quorate cannot see whether the fault is over.`,
   'step.isolate-copy': t`Keep clients away from {name}, and save what they wrote there. Then stop it, so that it can be rejoined.`,

@@ -173,7 +173,10 @@ export class AlertingModule implements Module {
     const suspicion: Handlers<typeof incidentsContract>['incidents.suspicion'] = ({ clusterId }) =>
       registry.get(clusterId) === null
         ? fail('not-found', t`There is no such cluster.`)
-        : ok({ atMs: this.#modules.engines.engines.attached(clusterId)?.observed.suspectedAtMs ?? null })
+        : ok({
+            atMs: this.#suspectedAtMs(clusterId),
+            isReading: this.#modules.diagnosis.positions.isPending(clusterId),
+          })
     return {
       ...this.health.handlers,
       ...this.incidents.handlers,
@@ -265,6 +268,12 @@ export class AlertingModule implements Module {
     this.receivers.close()
   }
 
+  #suspectedAtMs(clusterId: string): number | null {
+    const { diagnosis, engines, platform } = this.#modules
+    if (diagnosis.clientErrors.isInDoubt(clusterId)) return platform.options.nowMs()
+    return engines.engines.attached(clusterId)?.observed.suspectedAtMs ?? null
+  }
+
   *#judged(viewOf: (clusterId: string) => ScrapeInput['view']): Iterable<Required<ScrapeInput>> {
     const { registry } = this.#modules.clusters
     const judge = createStatusJudge({ alerting: this, isLive: true }, this.#modules.platform.options.nowMs())
@@ -340,6 +349,7 @@ export class AlertingModule implements Module {
     this.incidents.contexts.isReadOnly = (clusterId) => operations.settings.settings(clusterId).mode === 'read-only'
     this.incidents.contexts.latestRunOf = (clusterId) => operations.operations.latestRun(clusterId)
     this.incidents.contexts.situationOf = (snapshot) => knownSituation(clusters, operations, snapshot)
+    this.incidents.contexts.isCatchingUp = (clusterId, seenAtMs) => this.#catchUp.isUnread(clusterId, seenAtMs)
     this.incidents.contexts.positionsOf = (clusterId) => diagnosis.positions.of(clusterId)
     engines.hooks.isOperating.register((clusterId) => isRunning(this.evaluator.runOf(clusterId) ?? { state: 'done' }))
     engines.idsChanging.subscribe((clusterId) =>

@@ -84,6 +84,11 @@ export interface PastLines {
   /** The lines from which `countDiscarded` reads what a former leader gave up when it rejoined. */
   readonly discards?: RegExp
   readonly countDiscarded?: (lines: readonly LogEntry[]) => Discarded | null
+  /** For an engine that can start without its data: a start has loaded it. */
+  readonly loads?: RegExp
+  /** A member has sent a full copy to a replica, and a replica has dropped its data for one. */
+  readonly seeds?: RegExp
+  readonly flushes?: RegExp
   /** No crash or election loses an acknowledged write. */
   readonly isLossless?: true
 }

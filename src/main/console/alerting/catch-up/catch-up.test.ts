@@ -77,6 +77,12 @@ test('a member that is found down learns of its failover, and is not simply star
   expect(cards[0]?.isStartUnknown).toBeUndefined()
 })
 
+test('no start is advised until the logs have been read', () => {
+  const record = foundDown()
+  Object.assign(record.facts!, { isCatchingUp: true })
+  expect(toIncidentCard(record).judgement.nextStep).toMatchObject({ code: 'await-logs', action: { kind: 'wait' } })
+})
+
 test('catching up again improves the incident, and makes no second one', () => {
   const first = caughtUp([], {})
   const cards = caughtUp(caughtUp(first, { former: REWINDS }), { former: REWINDS }).map(toIncidentCard)
@@ -96,6 +102,11 @@ test('a checkpoint at the start of a segment only bounds the loss', () => {
 test('a past loss alerts only if it followed the last record, and only on the active server', () => {
   const mayAlert = (given: Given) => caughtUp([], { former: REWINDS, ...given })[0]?.losses?.[0]?.alertId === undefined
   expect([{}, { reason: 'unattached' as const }, { isStandby: true }].map(mayAlert)).toEqual([true, false, false])
+})
+
+test('a server that has become active alerts on the loss that it found as a standby', () => {
+  const [record] = caughtUp(caughtUp([], { former: REWINDS, isStandby: true }), { former: REWINDS })
+  expect(record?.losses?.map(({ alertId }) => alertId)).toEqual([undefined])
 })
 
 test('a gap ends with the first full round, opens again without responses, and survives a restart', () => {

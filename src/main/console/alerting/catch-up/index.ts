@@ -5,6 +5,7 @@ import type { Gap } from '#contract/incidents'
 import type { ClusterMoment } from '#core/observation'
 import type { ClustersModule } from '../../clusters/module'
 import type { DiagnosisModule } from '../../diagnosis/module'
+import type { PastFindings } from '../../diagnosis/past'
 import type { Episode } from '../../diagnosis/past/episodes'
 import type { ClusterUpdate } from '../../module'
 import type { OperationsModule } from '../../operations/module'
@@ -25,6 +26,8 @@ const LIMITS = {
   checkMs: 2_000,
   /** A host that was unreachable is tried again after the age of its gap, or at least this time. */
   retryMs: 10_000,
+  /** A server that becomes active this soon after a gap may have waited for the lease of one that had it too. */
+  takeoverMs: 30_000,
 } as const
 
 interface Needs {
@@ -44,6 +47,10 @@ interface Watched {
   readonly retryAtMs: WeakMap<EndedGap, number>
   readonly stop: AbortController
   checkedAtMs: number
+  /** The host access with which the latest gap has been read. */
+  readWith: string | null
+  /** It has left the alerts of its latest findings to the active server. */
+  isMuted: boolean
   /** The last reading that was started. */
   reading: Promise<void>
   unread: readonly UnreadSource[]
@@ -68,6 +75,7 @@ export class CatchUp {
     // A console that runs for one command leaves its gap open for the next that stays.
     if (watched === null || runsForCommand(this.#modules.platform.options.mode)) return
     const ended = watched.gaps.observe(update, this.#modules.clusters.thresholds(clusterId).staleAfterMs)
+    if (ended !== null) watched.readWith = null
     if (ended !== null && update.derivation.issues.length > 0) {
       const { gap } = ended
       const findings = this.#modules.diagnosis.past.compare(gap, this.#before(clusterId, gap), update.moment)
@@ -94,6 +102,18 @@ export class CatchUp {
     this.#readDue(watched, nowMs)
     await watched.reading
     return watched.unread
+  }
+
+  /** True if a fault that was first seen at `seenAtMs` may have begun in a gap whose logs are yet to be read. */
+  isUnread(clusterId: string, seenAtMs: number): boolean {
+    const watched = this.#watched.get(clusterId)
+    const { mode, nowMs } = this.#modules.platform.options
+    if (watched === undefined || runsForCommand(mode)) return false
+    const { open, ended } = watched.gaps.stored
+    const endMs = open ? nowMs() : (ended.at(-1)?.gap.toMs ?? -Infinity)
+    if (seenAtMs > endMs || nowMs() - endMs >= LOOK_BACK_MS) return false
+    const access = this.#modules.diagnosis.past.accessTo(clusterId)
+    return access !== '' && (open !== null || watched.readWith !== access)
   }
 
   forget(clusterId: string): void {
@@ -137,6 +157,8 @@ export class CatchUp {
       queued: new Set<EndedGap>(),
       stop: new AbortController(),
       checkedAtMs: platform.options.nowMs(),
+      readWith: null,
+      isMuted: false,
       reading: Promise.resolve(),
       unread: [],
     }
@@ -158,6 +180,10 @@ export class CatchUp {
     watched.checkedAtMs = nowMs
     const recent = gaps.ended.filter(({ gap }) => nowMs - gap.toMs < LOOK_BACK_MS)
     if (recent.length === 0 || stop.signal.aborted) return
+    if (watched.isMuted && this.#modules.platform.ha.mayNotify()) {
+      watched.isMuted = false
+      for (const each of recent) if (nowMs - each.gap.toMs < LIMITS.takeoverMs) each.access = null
+    }
     const access = this.#modules.diagnosis.past.accessTo(clusterId)
     for (const ended of recent.filter((each) => each.access !== access || nowMs >= (retryAtMs.get(each) ?? Infinity))) {
       ended.access = access
@@ -174,6 +200,7 @@ export class CatchUp {
         .then(() => this.#read(watched, ended))
         .catch((error: unknown) => {
           retryAtMs.delete(ended)
+          watched.readWith = access
           this.#modules.platform.options.log.error(`Catching up on ${clusterId} failed: ${String(error)}`)
         })
       this.#lanes.push(watched.reading)
@@ -182,24 +209,27 @@ export class CatchUp {
 
   async #read(watched: Watched, ended: EndedGap): Promise<void> {
     const { clusterId, retryAtMs, stop } = watched
-    const { gap } = ended
+    const { gap, access } = ended
     if (stop.signal.aborted) return
+    const place = (found: PastFindings): void => {
+      if (stop.signal.aborted) return
+      if (ended === watched.gaps.ended.at(-1)) watched.readWith = access
+      this.#place(watched, ended, { ...found, gap, isProvisional: false })
+    }
     watched.queued.delete(ended)
     const polls = {
       before: this.#before(clusterId, gap),
       first: this.#momentAt(clusterId, gap.toMs),
       settled: this.#momentAt(clusterId, gap.toMs + LIMITS.settleMs),
     }
-    const findings = await this.#modules.diagnosis.past.read(clusterId, gap, polls, stop.signal, (early) => {
-      if (!stop.signal.aborted) this.#place(watched, ended, { ...early, gap, isProvisional: false })
-    })
+    const findings = await this.#modules.diagnosis.past.read(clusterId, gap, polls, stop.signal, place)
     if (stop.signal.aborted) return
     watched.unread = findings.unread
     const nowMs = this.#modules.platform.options.nowMs()
     const isAway = findings.unread.some(({ source, code }) => source !== 'engine' && code === 'unreachable')
     if (isAway) retryAtMs.set(ended, nowMs + Math.max(LIMITS.retryMs, nowMs - gap.toMs))
     else retryAtMs.delete(ended)
-    this.#place(watched, ended, { ...findings, gap, isProvisional: false })
+    place(findings)
   }
 
   /** An operation can outlast the console that started it, or run from the command line. */
@@ -214,14 +244,15 @@ export class CatchUp {
     )
   }
 
-  #place({ clusterId, placements }: Watched, ended: EndedGap, findings: Findings): void {
+  #place(watched: Watched, ended: EndedGap, findings: Findings): void {
+    const { clusterId, placements } = watched
     const { platform, clusters, diagnosis } = this.#modules
     const episodes = findings.episodes.filter((each) => !this.#wasOperated(clusterId, each))
     const placement = new Placement(
       { ...findings, episodes },
       {
         records: () => this.#incidents.recordsSince(clusterId, findings.gap.fromMs),
-        mayAlert: () => platform.ha.role() !== 'standby',
+        mayAlert: platform.ha.mayNotify,
         save: (record, capture) => {
           if (capture !== undefined && record.keys.length === 0)
             clusters.recorder.history?.incidents.saveCapture(record, capture)
@@ -242,6 +273,7 @@ export class CatchUp {
           ),
       },
     )
+    watched.isMuted ||= !platform.ha.mayNotify()
     placements.set(ended, placement)
     placement.step(platform.options.nowMs())
   }

@@ -92,10 +92,12 @@ function ruleAdviceOf(record: BaseIncidentRecord): string {
   return manager !== undefined && advice === 'advice.promote' ? 'advice.manager.unnamed' : withoutManagerName(advice)
 }
 
-const lostWritesOf = ({ losses }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> =>
-  losses === undefined
-    ? {}
-    : { lostWrites: losses.map(({ finding, onHost }) => ({ ...finding, ...(onHost && { onHost }) })) }
+function lostWritesOf({ losses = [] }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> {
+  const lostWrites = losses.flatMap(({ finding, onHost, isWipe }) =>
+    isWipe ? [] : { ...finding, ...(onHost && { onHost }) },
+  )
+  return lostWrites.length === 0 ? {} : { lostWrites }
+}
 
 const dependentsByCluster = ({ dependents = [] }: IncidentRecord) =>
   [...new Set(dependents.map(({ kept: record }) => record.clusterId))].map(

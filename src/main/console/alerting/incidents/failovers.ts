@@ -261,14 +261,11 @@ const lostInFiles = ({ onHost }: RecordedLoss): number => (onHost?.unit === 'tra
 
 export const hasLostWrites = (loss: RecordedLoss): boolean => wasLossPolled(loss) || lostInFiles(loss) > 0
 
-export const adviceOnLoss = ({ formerPrimary, onHost }: RecordedLoss): string =>
-  onHost?.state === 'saved'
-    ? 'advice.loss-saved'
-    : onHost?.state === 'on-disk'
-      ? 'advice.loss-on-disk'
-      : formerPrimary === undefined
-        ? 'advice.save-former-primary'
-        : `advice.loss-${formerPrimary}`
+export function adviceOnLoss({ formerPrimary, onHost, isWipe }: RecordedLoss): string {
+  if (isWipe) return 'advice.loss-wiped'
+  if (onHost?.state === 'saved' || onHost?.state === 'on-disk') return `advice.loss-${onHost.state}`
+  return formerPrimary === undefined ? 'advice.save-former-primary' : `advice.loss-${formerPrimary}`
+}
 
 /** The count from the former primary's files replaces what the polls saw. */
 function countedMessage(loss: RecordedLoss): HealthIssue['sentence'] {
@@ -284,7 +281,7 @@ export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue 
   clusterId,
   by: [loss.finding.newPrimaryId],
   sentence: lostInFiles(loss) > 0 ? countedMessage(loss) : loss.sentence,
-  cause: 'cause.failover-loss',
+  cause: loss.isWipe ? 'cause.unobserved' : 'cause.failover-loss',
   advice: adviceOnLoss(loss),
 })
 

@@ -57,6 +57,22 @@ function lossOf({ from, to, atMs, before, after, discarded }: PastFailover): Rec
   return { atMs, finding, sentence, isReconstructed: true }
 }
 
+const lossOfWipe = ({ nodeId, name }: NonNullable<Episode['wipedBy']>, atMs: number): RecordedLoss => ({
+  atMs,
+  finding: {
+    groupId: '',
+    formerPrimaryId: null,
+    newPrimaryId: nodeId,
+    verdict: 'lost',
+    atLeast: null,
+    unit: null,
+    seenBeforeMs: null,
+  },
+  sentence: incidentMessage('incident.loss.wiped', { name }),
+  isReconstructed: true,
+  isWipe: true,
+})
+
 /** What is already known of the same failover stays: its alert, what its files hold, and a proven amount. */
 function addLoss(record: IncidentRecord, loss: RecordedLoss, mayAlert: boolean): void {
   const { losses = [] } = record
@@ -69,11 +85,14 @@ function addLoss(record: IncidentRecord, loss: RecordedLoss, mayAlert: boolean):
   if (known === undefined)
     record.losses = [...losses, { ...loss, ...(!mayAlert && { alertId: null }) }].slice(0, INCIDENT_LIMITS.lossesMax)
   else if (!wasLossPolled(known)) Object.assign(known, { ...loss, isIdle: false })
+  // This server has become the active one since.
+  if (mayAlert && known?.isReconstructed && known.alertId === null) delete known.alertId
 }
 
 /** Adding an episode again, with better evidence, replaces what it added before. */
 export function addFailovers(record: IncidentRecord, episode: Episode, mayAlert: boolean): void {
-  const { failovers, mayLoseWrites } = episode
+  const { failovers, mayLoseWrites, wipedBy, untilMs, period } = episode
+  if (wipedBy) addLoss(record, lossOfWipe(wipedBy, untilMs ?? period.toMs), mayAlert)
   const last = failovers.at(-1)
   if (last === undefined) return
   const from = failovers[0]?.from?.name

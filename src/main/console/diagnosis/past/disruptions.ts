@@ -5,6 +5,7 @@ import { isOfClient, type Line } from '../causes/lines'
 import { isCleanRestart, RESTART_MS_MAX, type Absence } from './absences'
 import { correctedMs, groupOf, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
 import { Leadership, polledLeader, type Promotion } from './leadership'
+import { isWipe } from './wipes'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
 /** A leader that hands over while it shuts down has a successor within this time. */
@@ -30,6 +31,8 @@ export interface Disruption {
   /** Another member led, and did not wait for this one. */
   readonly isHarmless?: boolean
   readonly isPlanned?: boolean
+  /** The leader came back empty, and its replicas copied that. */
+  readonly isWipe?: boolean
 }
 
 interface Group extends Period {
@@ -90,10 +93,32 @@ function wasRequested({ atMs, member }: Promotion, sinceMs: number, { members }:
 }
 
 /** True if a clean stop was part of a switchover or a restart, rather than detected as a failure. */
-function wasHandedOver(absence: Absence, { atMs, source }: Promotion, isManual: boolean): boolean {
+function wasHandedOver(absence: Absence, { atMs, source }: Promotion): boolean {
   const afterMs = atMs - (absence.stoppedAtMs ?? absence.downAtMs ?? 0)
   const isRestart = isCleanRestart(absence) && (source === 'comparison' || (absence.backAtMs ?? 0) <= atMs + slackMs)
-  return isRestart || afterMs <= (isManual ? RESTART_MS_MAX : HANDOVER_MS)
+  return isRestart || afterMs <= HANDOVER_MS
+}
+
+const hasTimeouts = (members: readonly Witness[], atMs: number): boolean =>
+  linesOf(members, atMs - faultMs, atMs + togetherMs).some(({ isTimeout }) => isTimeout)
+
+/**
+ * A promotion by hand logs the same whether it was planned or not. It counts as planned only if the former primary took
+ * part: it shut down just before and came back, or it began to follow at once, without a restart.
+ */
+function wasSwitchedByHand(
+  former: Witness,
+  absence: Absence | undefined,
+  promotion: Promotion,
+  { members }: Group,
+): boolean {
+  const atMs = promotion.source === 'comparison' ? signsOf(promotion.member, 'follows').at(-1)?.atMs : promotion.atMs
+  if (atMs === undefined || hasTimeouts(members, atMs)) return false
+  const stoppedAtMs = absence?.stoppedAtMs ?? absence?.downAtMs ?? 0
+  if (absence && stoppedAtMs <= atMs + slackMs && (absence.backAtMs ?? atMs) >= atMs - togetherMs)
+    return absence.ending === 'clean' && absence.backAtMs !== null && atMs - stoppedAtMs <= RESTART_MS_MAX
+  const [follows] = between(signsOf(former, 'follows'), atMs - togetherMs, atMs + togetherMs)
+  return follows !== undefined && !between(former.lines, atMs, follows.atMs).some(({ kind }) => kind === 'starting')
 }
 
 /** A cluster elects its first leader, too. Without a predecessor, only the engine's own history proves a change. */
@@ -123,12 +148,12 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
     if (absence && (absence.ending === 'abrupt' || absence.hasFailedToStart)) return false
     if (wasRequested(promotion, sinceMs, group)) return true
     if (stepDown) return false
-    if (absence) return absence.ending === 'clean' && wasHandedOver(absence, promotion, isManual)
-    if (linesOf(members, atMs - faultMs, atMs + togetherMs).some(({ isTimeout }) => isTimeout)) return false
-    const isFollowed = groupOf(member?.after)?.leaderId === successor.nodeId
-    const isUneventful = member?.logSpan ? member.before === undefined : source === 'log' && !noticed
-    // Without the former primary's log, a failover after which it rejoined looks the same as a switchover.
-    return (isManual && isFollowed && Boolean(member?.logSpan)) || isUneventful
+    // Log files alone do not tell whether anything would have promoted a replica automatically.
+    const mayBeManual = successor.after === undefined && !absence && successor.table?.past?.resumes !== undefined
+    if (isManual || mayBeManual) return member !== undefined && wasSwitchedByHand(member, absence, promotion, group)
+    if (absence) return absence.ending === 'clean' && wasHandedOver(absence, promotion)
+    if (hasTimeouts(members, atMs)) return false
+    return member?.logSpan ? member.before === undefined : source === 'log' && !noticed
   }
 
   const proofs = [absence?.downAtMs ?? Infinity, stepDown?.atMs ?? Infinity].filter((each) => each <= atMs)
@@ -182,20 +207,16 @@ function isLostLeader({ member, downAtMs }: Absence, { members, leadership }: Gr
 function failureOf(absence: Absence, group: Group): Disruption[] {
   const { members, leadership, toMs } = group
   const { member, ending, upAtMs, downAtMs, backAtMs, hasFailedToStart } = absence
+  const vacancy = { workedAtMs: upAtMs, stoppedAtMs: downAtMs, lastedUntilMs: backAtMs, resumedAtMs: backAtMs }
+  const failure = { atMs: downAtMs, member, absence }
+  if (isWipe(absence, members)) return [{ ...failure, vacancy, isWipe: true }]
   if (ending === 'observed' || isCleanRestart(absence)) return []
   if (ending === 'presumed' && !isLostLeader(absence, group)) return []
   const leader = ending === 'presumed' ? member : leadership.leaderBefore(downAtMs ?? toMs)
   const areOthersReplicas =
     !polledLeader(members, 'after') &&
     members.every((each) => each === member || groupOf(each.after)?.rule === 'primary')
-  const failure = { atMs: downAtMs, member, absence }
-  if (leader ? leader === member : areOthersReplicas)
-    return [
-      {
-        ...failure,
-        vacancy: { workedAtMs: upAtMs, stoppedAtMs: downAtMs, lastedUntilMs: backAtMs, resumedAtMs: backAtMs },
-      },
-    ]
+  if (leader ? leader === member : areOthersReplicas) return [{ ...failure, vacancy }]
   if (ending === 'clean' && !hasFailedToStart && backAtMs !== null) return []
   const led = groupOf(leader?.before ?? leader?.after)
   const isWatcher = groupOf(member.after ?? member.before)?.kind === 'watchers'

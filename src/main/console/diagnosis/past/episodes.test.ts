@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { rootCauseOf } from '#contract/diagnosis'
+import { CAUSES as REDIS } from '../../engines/drivers/redis/causes'
 import { findEpisodes } from './episodes'
 import { findOnsets } from './onset'
 import {
@@ -118,7 +119,7 @@ test('the clean restart just before a lasting fault is not its cause', () => {
   expect(onset?.explain({ codes: ['postgres.setting-too-low'], nodeIds: [] })?.sinceMs).toBe(at(700))
 })
 
-test('a manual change of primary passes for a switchover only if the former primary’s log was read', () => {
+test('a manual change of primary passes for a switchover only if the former primary took part', () => {
   const after = (nodeId: string, role: 'primary' | 'standby') => {
     const polled = poll(nodeId, END, role)
     return {
@@ -130,11 +131,15 @@ test('a manual change of primary passes for a switchover only if the former prim
     findEpisodes(
       evidenceOf({
         n1: { log, before: poll('n1', 0, 'primary'), after: after('n1', 'standby') },
-        n2: { before: poll('n2', 0, 'standby'), after: after('n2', 'primary') },
+        n2: { log: [...STANDBY, [500, PROMOTED]], before: poll('n2', 0, 'standby'), after: after('n2', 'primary') },
       }),
     )
   expect(episodesWith([])).toMatchObject([{ kind: 'failover', mayLoseWrites: true }])
-  expect(episodesWith(PRIMARY)).toMatchObject([{ kind: 'switchover' }])
+  const stoppedAt = (second: number): Log => [...PRIMARY, [second, STOPPING], [510, STARTING], [511, READY_TO_READ]]
+  const followsAt = (second: number): Log => [...PRIMARY, [second, 'started streaming WAL']]
+  const kindsIn = (...logs: Log[]) => logs.flatMap(episodesWith).map(({ kind }) => kind)
+  expect(kindsIn(PRIMARY, stoppedAt(505), followsAt(600))).toEqual(['failover', 'failover', 'failover'])
+  expect(kindsIn(stoppedAt(495), followsAt(502))).toEqual(['switchover', 'switchover'])
 })
 
 test('a primary whose log ends is down if its standby is refused from then on', () => {
@@ -143,4 +148,26 @@ test('a primary whose log ends is down if its standby is refused from then on', 
   expect(episodesIn(PRIMARY, refused)).toMatchObject([{ kind: 'outage', sinceMs: at(900), writes: 'stopped' }])
   expect(episodesIn(PRIMARY, closed)).toEqual([])
   expect(episodesIn(PRIMARY, [...refused, [905, 'started streaming WAL from primary at 0/3000000']])).toEqual([])
+})
+
+test('a primary that restarts empty has wiped the replicas that copy it', () => {
+  const ready = 'Ready to accept connections'
+  const replica: Log = [
+    [500, 'Connection with master lost.'],
+    [507, 'MASTER <-> REPLICA sync: Flushing old data'],
+  ]
+  const wipedBy = (start: Log) => {
+    const log: Log = [
+      [10, ready],
+      [500, 'User requested shutdown...'],
+      [501, 'oO0OoO0OoO0Oo Redis is starting'],
+      ...start,
+      [502, ready],
+      [507, 'Synchronization with replica n2:6379 succeeded'],
+    ]
+    return findEpisodes({ ...evidenceOf({ n1: { log }, n2: { log: replica } }), table: REDIS })[0]?.wipedBy?.name
+  }
+  expect(wipedBy([])).toBe('n1')
+  expect(wipedBy([[501, 'DB loaded from disk: 0.1 seconds']])).toBeUndefined()
+  expect(wipedBy([[501, 'Connecting to MASTER n3:6379']])).toBeUndefined()
 })

@@ -54,6 +54,8 @@ export interface Episode {
   readonly downtime: DurationBounds | null
   /** False if the leader stayed, or the engine's protocol keeps every acknowledged write. */
   readonly mayLoseWrites: boolean
+  /** The leader that came back empty, and whose replicas copied that. */
+  readonly wipedBy: Named | null
   readonly capture: Capture
   readonly diagnosis: Diagnosis
 }
@@ -172,6 +174,7 @@ function episodeOf(
   const isHarmless = members.length === 1 && run.every((each) => each.isHarmless)
   const isStopped = vacancies.length > 0 && resumedAtMs === null
   const lostLeader = run.findLast(({ vacancy }) => vacancy?.resumedAtMs === null)?.member
+  const wipedBy = run.find(({ isWipe }) => isWipe)?.member
   return {
     kind: kindOf(run, failovers),
     period: { fromMs, toMs },
@@ -186,6 +189,7 @@ function episodeOf(
     resumedAtMs,
     downtime,
     mayLoseWrites: !isHarmless && !isLossless(evidence),
+    wipedBy: wipedBy ? named(wipedBy) : null,
     capture,
     diagnosis,
   }

@@ -52,8 +52,17 @@ export const witnessesOf = ({ clusterId, engine, table, fromMs, toMs, members }:
       .sort(byTime),
   }))
 
-const SIGNS = ['leads', 'follows', 'closed', 'handsOver', 'discards'] as const satisfies (keyof PastLines)[]
-type Sign = (typeof SIGNS)[number]
+const SIGNS = [
+  'leads',
+  'follows',
+  'closed',
+  'handsOver',
+  'discards',
+  'loads',
+  'seeds',
+  'flushes',
+] as const satisfies (keyof PastLines)[]
+export type Sign = (typeof SIGNS)[number]
 
 const isSign = (entry: LogEntry, sign: Sign, table: CauseTable | undefined): boolean =>
   isOwn(entry) && !entry.isClientText && table?.past?.[sign]?.test(entry.message) === true

@@ -24,7 +24,7 @@ export class ClusterContexts {
   isReadOnly: (clusterId: string) => boolean = () => false
   latestRunOf: (clusterId: string) => Run | null = () => null
   situationOf: (snapshot: IncidentSnapshot) => Situation | null = () => null
-  isCatchingUp: (clusterId: string) => boolean = () => false
+  isCatchingUp: (clusterId: string, seenAtMs: number) => boolean = () => false
   positionsOf: (clusterId: string) => Facts['positions'] = () => undefined
   readonly #entries = new Map<string, Entry>()
 
@@ -58,7 +58,7 @@ export class ClusterContexts {
       isReadOnly: this.isReadOnly(clusterId),
       latestRun: this.latestRunOf(clusterId),
       situation: this.situationOf(snapshot),
-      isCatchingUp: this.isCatchingUp(clusterId),
+      isCatchingUp: (seenAtMs) => this.isCatchingUp(clusterId, seenAtMs),
       positions: () => this.positionsOf(clusterId),
     }
   }

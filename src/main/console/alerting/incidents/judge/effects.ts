@@ -59,6 +59,7 @@ export const UNCOUNTED = { count: null, unit: null, isLowerBound: false, state: 
 /** Adds up the failovers and shards that count in the same unit. */
 function lostWritesOf(record: BaseIncidentRecord): JudgedLoss | null {
   const { losses = [], facts } = record
+  if (losses.some(({ isWipe }) => isWipe)) return { verdict: 'lost', ...UNCOUNTED }
   const lost = losses.filter(hasLostWrites).map((each) => judgedLossOf(record, each))
   const first = lost.find(({ unit }) => unit === 'transactions') ?? lost[0]
   if (first !== undefined)

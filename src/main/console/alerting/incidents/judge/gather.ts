@@ -34,7 +34,7 @@ export interface ClusterContext {
   readonly isReadOnly?: boolean
   /** Without it, no repair is vetted. */
   readonly situation?: Situation | null
-  readonly isCatchingUp?: boolean
+  readonly isCatchingUp?: (seenAtMs: number) => boolean
   /** A call has the members' files read, so it is only for a cluster that is down. */
   readonly positions?: () => Facts['positions']
 }
@@ -224,7 +224,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     wasObserved: last?.wasObserved === true || context.hasResponded,
     downEngine,
     positions: downEngine === undefined ? undefined : context.positions?.(),
-    ...(context.isCatchingUp && { isCatchingUp: true }),
+    ...(context.isCatchingUp?.(incident.record.sinceMs) && { isCatchingUp: true }),
     storeId: moment.observations.find(({ dependency }) => dependency)?.dependency?.clusterId,
     ...(moment.observations[0]?.source.path === 'port-forward' && { isInPods: true }),
     ...offer,

@@ -211,6 +211,9 @@ const CHOICES = [
 function withPrerequisites(chosen: NextStep, { record, facts }: Case): NextStep {
   const { code, action, member, clusterId } = chosen
   if (clusterId !== record.clusterId) return chosen
+  // The logs may show that the member was the primary, and holds the only copy of some writes.
+  const isStart = code === 'start-by-hand' || (action.kind === 'operation' && action.verb === 'start')
+  if (isStart && facts.isCatchingUp) return step(record, 'await-logs', { kind: 'wait' }, member)
   if (action.kind === 'operation' && facts.run?.blocks.includes(action.verb)) {
     const { sentence } = precededBy('step.first.operation', chosen, personOf(facts.run.by))
     return { ...chosen, code: 'await-operation', sentence, action: { kind: 'wait', runId: facts.run.id } }

@@ -1,0 +1,35 @@
+/** Recognises a primary that came back without its data, and whose replicas then copied that state. Pure. */
+import { TIMING } from '../causes/capture'
+import { between } from '../causes/finding'
+import type { Absence } from './absences'
+import { groupOf, signsOf, type Sign, type Witness } from './evidence'
+import { polledLeader } from './leadership'
+
+/** Undefined unless the member's log has its start. */
+function isLoggedWipe({ member, backAtMs }: Absence, members: readonly Witness[]): boolean | undefined {
+  const start = member.lines.findLast(({ kind, atMs }) => kind === 'starting' && atMs <= (backAtMs ?? 0))
+  if (start === undefined || backAtMs === null) return undefined
+  const since = (of: Witness, sign: Sign): boolean =>
+    between(signsOf(of, sign), start.atMs, backAtMs + TIMING.faultMs).length > 0
+  if (since(member, 'loads') || since(member, 'follows') || !since(member, 'seeds')) return false
+  // The first copy of a new replica replaces nothing.
+  const hadCopy = (of: Witness): boolean => signsOf(of, 'closed').some(({ atMs }) => atMs <= backAtMs + TIMING.slackMs)
+  return members.some((each) => each !== member && hadCopy(each) && since(each, 'flushes'))
+}
+
+/** A server that has loaded its data reports where its earlier history ends. */
+function isPolledWipe({ member }: Absence, members: readonly Witness[]): boolean {
+  const { before, after } = member
+  return (
+    (before?.persistence?.keys ?? 0) > 0 &&
+    after?.persistence?.kind === 'snapshot' &&
+    polledLeader(members, 'after') === member &&
+    groupOf(after)?.forkedAt === undefined &&
+    members.every((each) => each.after?.persistence?.keys === 0)
+  )
+}
+
+export const isWipe = (absence: Absence, members: readonly Witness[]): boolean =>
+  absence.backAtMs !== null &&
+  absence.member.before?.persistence?.keys !== 0 &&
+  (isLoggedWipe(absence, members) ?? isPolledWipe(absence, members))
