@@ -54,6 +54,7 @@ export function diagnoseCommand({ environment, simulator, write, version }: Opti
   })
     .argument('[target...]', 'HOST:PORT, an address or an attached cluster; with --logs, each FILE or MEMBER=FILE')
     .option('--hosts <names>', 'the SSH hosts on which Quorate may find the members and read their logs: db1,db2,db3')
+    .option('--config <file>', 'the configuration file that declares the named cluster, if its server is not running')
     .option('--since <time>', 'how far to look back: 2h, or a date and time; default: 24h, or the whole of the logs')
     .addOption(new Option('--for <time>', 'how long to watch the members').default('10s'))
     .option('--save <file>', 'also write a recording, which `quorate open` plays')

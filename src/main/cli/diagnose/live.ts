@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs'
 import { VIA_SSH_TIMEOUT_MS } from '#contract/attaching'
 import { SILENT_CODES } from '#contract/engines'
-import { withoutCommands } from '#contract/operation-settings'
 import { RECORDING_LIMITS } from '#contract/recordings'
 import { ok, parseDuration, splitAddresses, UNIT_MS } from '#core/base'
 import { defaultNameOf, requiresPassword, withAbsolutePaths } from '../attached-clusters'
@@ -11,9 +10,10 @@ import { NAME_THE_ENGINE, withDetectedEngine } from '../detect-address'
 import { findCluster } from '../find-cluster'
 import { abort, must, type Outcome } from '../outcome'
 import { sshOptions } from '../ssh-options'
+import { hasDeclaredClusters } from '../status-command'
 import { EXAMPLE_ADDRESS, readTarget, type AddressTarget } from '../target'
 import { useTunnels, withNamedContext } from '../tunnels'
-import { allowHosts, withPeersOn, type AllowedHosts } from './hosts'
+import { allowHosts, findHosts, reuseServices, withPeersOn, type AllowedHosts, type Unread } from './hosts'
 import { withOwnConsole } from './own-console'
 import { report } from './report'
 import type { Request } from './request'
@@ -30,14 +30,17 @@ const EXAMPLES = `For example: quorate diagnose ${EXAMPLE_ADDRESS}, or quorate d
 
 async function examine(request: LiveRequest, calls: Calls, clusterId: string, isStored = false): Promise<Outcome> {
   const { hosts, watchMs, sinceMs, progress } = request
-  const untilMs = performance.now() + watchMs
+  async function readPast(): Promise<Unread[]> {
+    const ofHosts = hosts.names.length > 0 ? await allowHosts(calls, clusterId, hosts) : []
+    return [...ofHosts, ...(await calls.call('incidents.catchUp', { clusterId, sinceMs }, PATIENTLY)).unread]
+  }
   progress('Finding the members and their logs')
-  const ofHosts = hosts.names.length > 0 ? await allowHosts(calls, clusterId, hosts) : []
-  const [past] = await Promise.all([
-    calls.call('incidents.catchUp', { clusterId, sinceMs }, PATIENTLY),
-    isStored ? null : watch(calls, clusterId, untilMs, progress),
+  const reading = readPast()
+  const [unread] = await Promise.all([
+    reading,
+    isStored ? null : watch(calls, clusterId, { watchMs, reading, progress }),
   ])
-  return report(request, calls, { clusterId, sinceMs, isStored, unread: [...ofHosts, ...past.unread] })
+  return report(request, calls, { clusterId, sinceMs, isStored, unread })
 }
 
 async function attach(calls: Calls, { target: given, ifAsked }: AddressTarget, hosts: AllowedHosts): Promise<string> {
@@ -51,23 +54,34 @@ async function attach(calls: Calls, { target: given, ifAsked }: AddressTarget, h
   return (await calls.call('engines.attach', { name, target: widened, allowDown: true }, PATIENTLY)).id
 }
 
+async function examineDeclared(request: LiveRequest, name: string, file: string): Promise<Outcome> {
+  const declared = await (await import('./declared')).readDeclared(file, name, request.environment)
+  const services = new Map(declared.members.flatMap(([key, { service }]) => (service ? [[key, service] as const] : [])))
+  return withOwnConsole(request, null, async (calls) => {
+    const input = { name: declared.name, target: declared.target, allowDown: true }
+    const { id } = await calls.call('engines.attach', input, PATIENTLY)
+    await reuseServices(calls, id, services)
+    return examine(request, calls, id)
+  })
+}
+
 /** A running console has watched already, and holds the passwords. */
 async function examineNamed(request: LiveRequest, name: string): Promise<Outcome> {
   const { context, hosts } = request
   const found = findCluster(await context.call('clusters.list', {}), name, 'attached')
+  const { isEmbedded } = await context.connect()
   if (!found.ok && existsSync(name)) abort('usage', `${name} is a file.`, 'To read it as a log, add --logs.')
-  const { id: clusterId, isDeclared } = must(found)
-  if (!(await context.connect()).isEmbedded && hosts.names.length === 0)
-    return examine(request, context, clusterId, true)
-  if (isDeclared) abort('usage', `${name} is declared in a server’s configuration file.`, 'Give its address instead.')
-  const saved = await context.call('operations.settings', { clusterId })
-  const services = Object.entries(saved.services).map(([nodeId, each]) => ({ nodeId, service: withoutCommands(each) }))
+  if (!found.ok && isEmbedded && hasDeclaredClusters(context.flags.data))
+    abort('not-found', found.error.message, 'If a configuration file declares it, add --config FILE.')
+  const { id: clusterId, name: fullName, isDeclared } = must(found)
+  if (!isEmbedded && hosts.names.length === 0) return examine(request, context, clusterId, true)
+  const { configFile } = await context.call('system.status', {})
+  if (isDeclared && configFile !== undefined) return examineDeclared(request, fullName, configFile)
+  const { services } = await context.call('operations.settings', { clusterId })
   return withOwnConsole(request, clusterId, async (calls) => {
     // This call waits for the first polls.
     await calls.call('clusters.status', {}, PATIENTLY)
-    const { expected } = (await calls.call('clusters.view', { clusterId })).moment
-    const current = services.filter(({ nodeId }) => expected.some(({ id }) => id === nodeId))
-    await calls.call('operations.setServices', { clusterId, services: current })
+    await reuseServices(calls, clusterId, new Map(Object.entries(services)))
     return examine(request, calls, clusterId)
   })
 }
@@ -79,7 +93,7 @@ export async function diagnoseLive(given: Request, [text, another]: readonly str
     abort('usage', 'Name one cluster, or log files after --logs.', EXAMPLES)
   const { sshConfig } = sshOptions(flags)
   const config = sshConfig === undefined ? {} : { sshConfig }
-  const hosts = { names: [...new Set(splitAddresses(flags.hosts ?? ''))], ...config }
+  const hosts = await findHosts([...new Set(splitAddresses(flags.hosts ?? ''))], sshConfig)
   const watchMs = must(parseDuration(flags.for, { bare: 's', minMs: UNIT_MS.s, maxMs: UNIT_MS.h }))
   const request = { ...given, hosts, watchMs, sinceMs: given.sinceMs ?? Date.now() - UNIT_MS.d }
   progress('Connecting')
@@ -90,6 +104,10 @@ export async function diagnoseLive(given: Request, [text, another]: readonly str
   // A first connection records the key. The console reports any failure.
   for (const via of flags.acceptNew ? [...hosts.names, flags.via ?? []].flat() : [])
     await useTunnels({ via, ...config }, flags, undefined, () => Promise.resolve(ok(null)))
+  if (flags.config !== undefined) {
+    if (target.kind !== 'named') abort('usage', '--config takes the name of a cluster, not an address.')
+    return examineDeclared(request, target.name, flags.config)
+  }
   if (target.kind === 'named') return examineNamed(request, target.name)
   return withOwnConsole(request, null, async (calls) => examine(request, calls, await attach(calls, target, hosts)))
 }

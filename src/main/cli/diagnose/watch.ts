@@ -9,36 +9,55 @@ const CHECK_EVERY_MS = 250
 const CONFIRMED_AFTER_MS = 5_000
 /** After a change, the hosts are read again within this time. */
 const SETTLED_AFTER_MS = 3_000
+/** What has been read reaches an incident's judgement with the next poll. */
+const NEXT_POLL_MS = 1_000
 const OVERTIME_MS_MAX = 15_000
+/** The command's own searches can keep a host's processors busy for that long. */
+const UNHASTENED_RULES = ['host-cpu']
 
-const awaitsEvidence = ({ diagnosis }: Incident): boolean =>
-  diagnosis?.unread.some(({ code }) => code === 'pending') === true
-
-/** Rejections and stalls become an issue only after a time that is longer than the default watch. */
-async function isSuspect(calls: Calls, clusterId: string): Promise<boolean> {
-  const { atMs } = await calls.call('incidents.suspicion', { clusterId })
-  return atMs !== null && Date.now() - atMs < SETTLED_AFTER_MS
+interface WatchOptions {
+  readonly watchMs: number
+  /** The reading of the hosts and of the past, which the watch outlasts. */
+  readonly reading: Promise<unknown>
+  readonly progress: (text: string) => void
 }
 
-/** It changes rules, so the console must be the command's own. `untilMs` is on the monotonic clock. */
-export async function watch(calls: Calls, clusterId: string, untilMs: number, progress: (text: string) => void) {
+const awaitsEvidence = ({ diagnosis, judgement }: Incident): boolean =>
+  judgement.nextStep?.code === 'await-logs' || diagnosis?.unread.some(({ code }) => code === 'pending') === true
+
+/** It changes rules, so the console must be the command's own. */
+export async function watch(calls: Calls, clusterId: string, { watchMs, reading, progress }: WatchOptions) {
   const hastened = new Set<string>()
-  const limitMs = Math.max(untilMs, performance.now()) + OVERTIME_MS_MAX
+  const untilMs = performance.now() + watchMs
+  const read = { atMs: Infinity }
+  void Promise.allSettled([reading]).then(() => (read.atMs = performance.now()))
   let last = { state: '', atMs: 0 }
-  for (; performance.now() < limitMs; await sleep(CHECK_EVERY_MS)) {
+  for (; performance.now() < Math.max(untilMs, read.atMs) + OVERTIME_MS_MAX; await sleep(CHECK_EVERY_MS)) {
     const alerts = await calls.call('health.list', { clusterId, resolvedSinceMs: null, limit: 100 })
-    const pending = alerts.filter(({ phase, code }) => phase === 'pending' && !hastened.has(code))
+    const pending = alerts.filter(
+      ({ phase, code }) => phase === 'pending' && !hastened.has(code) && !UNHASTENED_RULES.includes(code),
+    )
     for (const { code } of pending.filter(({ sinceMs }) => Date.now() - sinceMs >= CONFIRMED_AFTER_MS)) {
       hastened.add(code)
       await calls.attempt('health.setRule', { clusterId, code, pendingForMs: 0 })
     }
     const open = await incidentsBetween(calls, clusterId, Date.now())
-    const state = JSON.stringify([hastened.size, open.map(({ id, judgement }) => [id, judgement.cause?.kind])])
+    const suspicion = await calls.call('incidents.suspicion', { clusterId })
+    // Rejections and stalls become an issue only after a time that is longer than the default watch.
+    const isSuspect = open.length === 0 && Date.now() - (suspicion.atMs ?? 0) < SETTLED_AFTER_MS
+    const state = JSON.stringify([
+      hastened.size,
+      suspicion.isReading,
+      open.map(({ id, judgement }) => [id, judgement.cause?.kind]),
+    ])
     const nowMs = performance.now()
     if (state !== last.state) last = { state, atMs: nowMs }
     const isSettled = nowMs - last.atMs >= SETTLED_AFTER_MS && !open.some(awaitsEvidence)
-    const mayEnd = nowMs >= untilMs && isSettled && pending.every(({ severity }) => severity !== 'critical')
-    if (mayEnd && (open.length > 0 || !(await isSuspect(calls, clusterId)))) return
+    const mayEnd =
+      nowMs >= Math.max(untilMs, read.atMs + NEXT_POLL_MS) &&
+      isSettled &&
+      pending.every(({ severity }) => severity !== 'critical')
+    if (mayEnd && !isSuspect && !suspicion.isReading) return
     progress(nowMs < untilMs ? `Watching for ${Math.ceil((untilMs - nowMs) / 1_000)} s more` : 'Reading the evidence')
   }
 }

@@ -125,6 +125,7 @@ export async function listFiles(run: RunScript, directories: readonly string[]):
 /**
  * Searches the usual places for recently written logs, and for files whose path ends in `marker`. Newest first. It
  * skips directories that anyone may write to, and prints unbuffered, so that a timeout loses nothing that was found.
+ * The roots are searched at once, so each line is written whole.
  */
 export async function searchFiles(run: RunScript, marker: string | undefined): Promise<HostFile[]> {
   const wanted = ['*.log', '*.err', '*.out', ...(marker ? [`*/${marker}`] : [])].map((each) => `-path '${each}'`)
@@ -134,7 +135,8 @@ q_become root find
 for root in ${SEARCH.roots}; do
   timeout ${SEARCH.seconds} $q_as find -H $root -maxdepth ${SEARCH.depth} \
     -type d \( -perm -o+w -o -name docker -o -name containerd -o -name node_modules -o -name share \) -prune -o \
-    \( ${wanted.join(' -o ')} \) -type f -mtime -${SEARCH.days} -fprintf /dev/stderr ${FILE_FORMAT} 2>&1 | sort -rnk 2 | head -n 300
-done`),
+    \( ${wanted.join(' -o ')} \) -type f -mtime -${SEARCH.days} -fprintf /dev/stderr ${FILE_FORMAT} 2>&1 | sort -rnk 2 | head -n 300 |
+    while read -r line; do printf '%s\n' "$line"; done &
+done; wait`),
   )
 }
