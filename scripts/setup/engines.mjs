@@ -68,8 +68,8 @@ function cloudNativePgFromGo(_name, version, prefix) {
   ]
 }
 
-/** Not among `CURRENT_VERSIONS`, so that only its own nightly part builds it. */
-const OPERATOR_VERSIONS = { cloudnativepg: '1.30.2' }
+/** Not among `CURRENT_VERSIONS`, so that only their own nightly parts install them. */
+const TOOL_VERSIONS = { cloudnativepg: '1.30.2', 'docker-compose': '5.5.1' }
 
 export const CURRENT_VERSIONS = {
   etcd: '3.7.4',
@@ -98,7 +98,7 @@ export const PREVIOUS_VERSIONS = { etcd: '3.5.37', kafka: '3.9.2', 'mysql-server
 
 const SELECTED_VERSIONS = {
   ...CURRENT_VERSIONS,
-  ...OPERATOR_VERSIONS,
+  ...TOOL_VERSIONS,
   ...(process.env.ENGINE_VERSIONS === 'previous' && PREVIOUS_VERSIONS),
 }
 

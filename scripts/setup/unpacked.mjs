@@ -8,6 +8,17 @@ import { say, withProgress } from './say.mjs'
 
 const DOWNLOAD_TIMEOUT_MS = 600_000
 const PACKAGES = ['containerd', 'runc', 'containernetworking-plugins', 'busybox-static', 'docker.io']
+/** Docker's embedded DNS server needs iptables. */
+export const DOCKER_PACKAGES = [
+  'docker.io',
+  'containerd',
+  'runc',
+  'iptables',
+  'libip4tc2',
+  'libip6tc2',
+  'libnetfilter-conntrack3',
+  'libnfnetlink0',
+]
 
 const folderOf = (name) => path.join(cacheDirectory(), 'debian', name)
 
@@ -35,7 +46,11 @@ async function unpack(name) {
 export async function ensureContainerRuntimes() {
   if (!areRootTestsWanted())
     return say.note('SKIPPED: the tests with kubelets and Docker Swarm, which need root and ROOT_TESTS=1.')
-  for (const name of PACKAGES.filter((one) => unpackedRoot(one) === null)) {
+  await ensureUnpacked(PACKAGES)
+}
+
+export async function ensureUnpacked(names) {
+  for (const name of names.filter((one) => unpackedRoot(one) === null)) {
     const { code, text } = await withProgress(`Unpacking Debian's ${name}`, () => unpack(name))
     if (code !== 0) say.note(`${name} was not unpacked: ${text.trim().split('\n').at(-1)}`)
   }

@@ -1,4 +1,5 @@
 /** A cluster on a bed, as its administrator and its applications reach it. Quorate has no part in this. */
+import type { Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Store, WriteConnection } from '../integration/engines/support/operations-writer'
 import { until } from '../integration/support/until'
@@ -24,6 +25,30 @@ export interface SessionOptions {
   readonly as?: 'admin' | 'app'
   /** A statement that takes longer closes the session. */
   readonly timeoutMs?: number
+}
+
+/** A login or a statement that takes longer than `timeoutMs` closes the socket. */
+export async function logInOver(
+  socket: Socket,
+  peer: string,
+  logIn: () => Promise<Query>,
+  timeoutMs: number,
+): Promise<Session> {
+  const close = (): void => void socket.destroy()
+  const closed = new Promise<never>((_, reject) =>
+    socket.once('close', () => reject(new Error(`${peer} refused, closed or timed out.`))),
+  )
+  function bounded<Value>(work: Promise<Value>): Promise<Value> {
+    const timer = setTimeout(close, timeoutMs)
+    return Promise.race([work, closed]).finally(() => clearTimeout(timer))
+  }
+  try {
+    const query = await bounded(logIn())
+    return { query: (statement) => bounded(query(statement)), close }
+  } catch (error) {
+    close()
+    throw error
+  }
 }
 
 export class Database {
@@ -61,21 +86,7 @@ export class Database {
     { port = this.engine.port, from = this.bed.switch, as = 'admin', timeoutMs = TIMEOUT_MS[as] }: SessionOptions = {},
   ): Promise<Session> {
     const socket = await from.dial(this.bed.host(name).address, port)
-    const close = (): void => void socket.destroy()
-    const closed = new Promise<never>((_, reject) =>
-      socket.once('close', () => reject(new Error(`${name}:${port} refused, closed or timed out.`))),
-    )
-    function bounded<Value>(work: Promise<Value>): Promise<Value> {
-      const timer = setTimeout(close, timeoutMs)
-      return Promise.race([work, closed]).finally(() => clearTimeout(timer))
-    }
-    try {
-      const query = await bounded(this.engine.logIn(socket, as))
-      return { query: (statement) => bounded(query(statement)), close }
-    } catch (error) {
-      close()
-      throw error
-    }
+    return logInOver(socket, `${name}:${port}`, () => this.engine.logIn(socket, as), timeoutMs)
   }
 
   async inSession<Value>(

@@ -58,6 +58,8 @@ export class Host {
   readonly name: string
   readonly address: string
   readonly services = new Set<string>()
+  /** Further variables for the programs and services that start from now on. */
+  readonly environment: Record<string, string> = {}
   readonly #directory: string
   readonly #keeper: ChildProcessWithoutNullStreams
   readonly #ended: Promise<unknown>
@@ -274,7 +276,10 @@ export class Host {
 
   /** Linux shares the processor among sessions. In this process's, a busy command would delay the writers. */
   spawn(argv: readonly string[]): ChildProcessWithoutNullStreams {
-    return spawn('nsenter', [`--target=${this.pid}`, ...NAMESPACES, ...argv], { env: ENVIRONMENT, detached: true })
+    return spawn('nsenter', [`--target=${this.pid}`, ...NAMESPACES, ...argv], {
+      env: { ...ENVIRONMENT, ...this.environment },
+      detached: true,
+    })
   }
 
   #signal(signal: NodeJS.Signals, program: string | undefined): number[] {
