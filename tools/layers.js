@@ -35,14 +35,14 @@ export const FLOORS = [
   floor(
     'hosts',
     ['platform', 'clusters'],
-    ['src/main/installed', 'src/main/kubernetes', 'src/main/ssh', 'src/main/terminal'],
+    ['src/main/docker', 'src/main/installed', 'src/main/kubernetes', 'src/main/ssh', 'src/main/terminal'],
   ),
   floor('access', ['platform', 'clusters']),
   floor('operations', [...BASE, 'access'], ['src/main/ssh']),
   floor(
     'engines',
     [...BASE, 'operations'],
-    ['src/main/kubernetes', 'src/main/ssh', 'src/main/text-file', 'src/trust'],
+    ['src/main/docker', 'src/main/kubernetes', 'src/main/ssh', 'src/main/text-file', 'src/trust'],
     [...CLIENTS, 'croner'],
   ),
   floor('foresight', [...BASE, 'engines']),
@@ -96,7 +96,7 @@ const floorRow = ({ name, needs, outside, pkg }) =>
   ])
 /** A folder of the top, which spans the modules. */
 const topRow = (name, pkg = []) =>
-  row(`${CONSOLE}/${name}`, [...GROUND, CONSOLE, 'src/main/config'], true, ['valibot', ...pkg])
+  row(`${CONSOLE}/${name}`, [...GROUND, CONSOLE, 'src/main/config', 'src/main/docker'], true, ['valibot', ...pkg])
 /** Quorate's own clusters. Whatever is no insider imports only the entry; an insider's row says what else it may. */
 export const WING = {
   dir: 'src/managed',
@@ -235,6 +235,13 @@ export const LAYERS = [
     'ssh2',
     'valibot',
   ]),
+  // How a Docker daemon and its containers are reached.
+  row(
+    'src/main/docker',
+    ['src/contract', 'src/core', 'src/main/outgoing', 'src/main/ssh', 'src/main/text-file'],
+    true,
+    ['valibot'],
+  ),
   // How a Kubernetes cluster is reached: kubeconfig, API, port-forward. It shares the socket files of SSH tunnels.
   row(
     'src/main/kubernetes',
@@ -258,6 +265,7 @@ export const LAYERS = [
       'src/wire',
       'src/main/config',
       'src/main/console',
+      'src/main/docker',
       'src/main/kubernetes',
       'src/main/outgoing',
       'src/main/ssh',
@@ -295,6 +303,7 @@ export const LAYERS = [
       'src/managed/core',
       'src/managed/sim',
       'src/managed/theory',
+      'src/main/docker',
       'src/main/kubernetes',
       'src/main/programs',
       'src/main/ssh',

@@ -8,6 +8,7 @@ import { canaryContract } from './canary'
 import { clustersContract } from './clusters'
 import { configContract } from './config'
 import { conflictsContract } from './conflicts'
+import { containersContract } from './containers'
 import { dependenciesContract } from './dependencies'
 import { discoveryContract } from './discovery'
 import { drainGuardContract } from './drain-guard'
@@ -66,6 +67,7 @@ export const consoleContract = {
   ...consistencyTestContract,
   ...enginesContract,
   ...attachingContract,
+  ...containersContract,
   ...routesContract,
   ...meshContract,
   ...canaryContract,

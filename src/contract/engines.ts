@@ -322,7 +322,22 @@ export const TOKEN_USER = 'token'
 export const passwordFile = v.exactOptional(marked(v.pipe(v.string(), v.maxLength(4_096)), 'secret'))
 const passwordFilesSchema = v.object({ password: passwordFile, secondPassword: passwordFile, dbPassword: passwordFile })
 export type PasswordFiles = v.InferOutput<typeof passwordFilesSchema>
-const passwordFiles = v.exactOptional(passwordFilesSchema)
+export const passwordFiles = v.exactOptional(passwordFilesSchema)
+
+const passwordSource = v.exactOptional(hostText)
+/** The containers in which a cluster's members run. Its endpoints are then services, with their ports inside. */
+export const composeSchema = v.object({
+  /** Empty for containers without a project. */
+  project: marked(v.pipe(v.string(), v.regex(/^[\w.-]{0,255}$/)), 'audited', 'address', 'local'),
+  /** As in DOCKER_HOST. With `via`, it is a socket on that host, and defaults to the host's own. */
+  daemon: v.exactOptional(marked(hostText, 'audited', 'address', 'local')),
+  /** Consent to temporary relay containers from this local image, for ports that nothing else reaches. */
+  relay: v.exactOptional(marked(hostText, 'audited', 'local')),
+  /** Where the passwords were found, as `SERVICE/VARIABLE`. They are read again if they could not be stored. */
+  passwords: v.exactOptional(
+    marked(v.object({ password: passwordSource, secondPassword: passwordSource, dbPassword: passwordSource }), 'local'),
+  ),
+})
 
 /** How to connect to a cluster. Files are given as PEM text, or as a path that the console may read. */
 export const targetSchema = v.object({
@@ -356,13 +371,14 @@ export const targetSchema = v.object({
   via: v.exactOptional(marked(hostText, 'audited', 'address')),
   /** An SSH configuration file other than the user's own, as in `ssh -F`. */
   sshConfig: v.exactOptional(marked(hostText, 'local')),
+  compose: v.exactOptional(composeSchema),
   /** Kubeconfig files other than the console's own, separated as in KUBECONFIG. */
   kubeconfig: v.exactOptional(marked(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(16 * 1024)), 'local')),
 })
 export type Target = v.InferOutput<typeof targetSchema>
 
 /** The part of a target that decides how its members are reached. */
-export type Route = Pick<Target, 'engine' | 'options' | 'via' | 'sshConfig' | 'kubeconfig'>
+export type Route = Pick<Target, 'engine' | 'options' | 'via' | 'sshConfig' | 'compose' | 'kubeconfig'>
 
 /** True for the API servers of a Kubernetes context, which is named by the option `context`. */
 export const isControlPlane = ({ engine = '' }: Route): boolean => isKubernetesAddress(`${engine}://`)

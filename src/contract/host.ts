@@ -43,7 +43,7 @@ export type ToHost =
       readonly id: number
       readonly line: string
       readonly host?: string | undefined
-      readonly purpose?: 'function' | 'secret' | undefined
+      readonly purpose?: 'function' | 'secret' | 'containers' | undefined
     }
   | ({ readonly kind: 'badge' } & Badge)
   | ({ readonly kind: 'appearance' } & Appearance)

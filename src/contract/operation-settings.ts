@@ -66,7 +66,13 @@ export const serviceSchema = marked(
   }),
   'local',
 )
-export type Service = v.InferOutput<typeof serviceSchema>
+export type Service = v.InferOutput<typeof serviceSchema> & {
+  /**
+   * Set if the member is reached through its Docker daemon. `host` is then the address of its container. Such a service
+   * follows from the cluster's target, and is never stored.
+   */
+  readonly daemon?: string
+}
 export type ControlledService = Service & { readonly stop: string; readonly start: string }
 
 export const dataDirectoryOf = ({ pgdata, dataDir }: Service): string | undefined => pgdata ?? dataDir

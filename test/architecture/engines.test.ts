@@ -8,9 +8,11 @@ const IDS = ENGINES.map(({ id }) => id).filter((id) => id !== 'k8s')
 const NAMES = new RegExp(`(?<![a-z])(${IDS.join('|')})`, 'i')
 /**
  * Words of published formats: an alert's code, the kind of an epoch, a field of old files, an option of HAProxy, a
- * network interface, a host's container client, and the library whose specification the simulator follows.
+ * network interface, a host's container client, the library whose specification the simulator follows, and
+ * the import of the Engine API's client.
  */
-const FORMATS = /discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
+const FORMATS =
+  /\/docker(?=['/])|discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 /** The tables of engines and of their managers, tests, and the made-up console, which plays a user's clusters. */
@@ -24,7 +26,8 @@ const DISCOVERY =
   /^src\/(contract|main\/(cli|config|console\/traffic|serve\/api))\/discovery\b|features\/services\/|resolver[-/]messages\.ts$/
 
 /** A member of any engine may run in a container. */
-const CONTAINERS = /console\/(hosts\/detection\/|diagnosis\/logs\/host-script|operations\/repair\/host)/
+const CONTAINERS =
+  /main\/(docker\/|cli\/(containers|target)|desktop\/messages)|console\/(hosts\/|engines\/containers\/|cluster-spec\/compose|diagnosis\/logs\/host-script|operations\/repair\/host)/
 
 /** The shipped recordings are of particular engines. */
 const RECORDING_TITLES = /components\/first-steps\/messages\./

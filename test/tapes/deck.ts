@@ -1,6 +1,6 @@
 /** What the adapters need of the recorder and the player. Each adapter serves both, so their keys cannot differ. */
 import type { Service } from '#contract/operation-settings'
-import type { Selection } from '#console/diagnosis/logs/source'
+import type { Selection } from '#console/hosts/places/log-source'
 import type { Outcome, Sample } from './tape'
 
 export interface Playback {

@@ -1,7 +1,7 @@
 /** A tape holds whole logs, and serves any range of them. */
 import { execFileSync } from 'node:child_process'
 import { SELECT } from '#console/diagnosis/logs/awk'
-import type { Selection } from '#console/diagnosis/logs/source'
+import type { Selection } from '#console/hosts/places/log-source'
 import type { LogLine } from './tape'
 
 export type Growth = readonly (readonly [atMs: number, bytes: number])[]

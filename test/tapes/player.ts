@@ -1,6 +1,6 @@
 /** Responds to requests from a tape, by peer, request and time, and never by their order. */
 import type { Service } from '#contract/operation-settings'
-import type { Selection } from '#console/diagnosis/logs/source'
+import type { Selection } from '#console/hosts/places/log-source'
 import { sleep } from '#console/platform/time/wait'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { PUSHED, retime, type Deck, type Exchange, type Listener } from './deck'

@@ -16,3 +16,16 @@ export const splitAddresses = (text: string): string[] =>
 export const KUBERNETES_SCHEME = 'k8s://'
 export const isKubernetesAddress = (text: string | undefined): boolean =>
   text?.toLowerCase().startsWith(KUBERNETES_SCHEME) === true
+
+export const isContainerAddress = (text: string | undefined): boolean =>
+  /^\s*(compose|container):\/\//i.test(text ?? '')
+
+/** `compose://PROJECT`, `compose://PROJECT/SERVICE`, or `container://NAME` for a container without a project. */
+export const containerAddressOf = (project: string, name = ''): string =>
+  project === '' ? `container://${name}` : `compose://${project}${name && `/${name}`}`
+
+/** A part that the address lacks is empty. */
+export function parseContainerAddress(text: string): { readonly project: string; readonly name: string } | null {
+  const match = /^(?:compose:\/\/(\w[\w.-]*)(?:\/(\w[\w.-]*))?|container:\/\/(\w[\w.-]*))\/?$/i.exec(text.trim())
+  return match && { project: match[1]?.toLowerCase() ?? '', name: match[2] ?? match[3] ?? '' }
+}

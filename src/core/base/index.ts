@@ -1,4 +1,12 @@
-export { ADDRESS_SEPARATOR, isKubernetesAddress, KUBERNETES_SCHEME, splitAddresses } from './addresses'
+export {
+  ADDRESS_SEPARATOR,
+  containerAddressOf,
+  isContainerAddress,
+  isKubernetesAddress,
+  KUBERNETES_SCHEME,
+  parseContainerAddress,
+  splitAddresses,
+} from './addresses'
 export { AssertionError, assert, present, unreachable } from './assert'
 export { backoff, nextBackoff } from './backoff'
 export { ByteReader, ByteWriter, fromHex, readWhole, toHex, utf8Decode, utf8Encode } from './bytes'

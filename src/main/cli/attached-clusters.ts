@@ -42,7 +42,7 @@ export function withAbsolutePaths({ tls, ...target }: Target): Target {
   return { ...target, tls: tls && { ...tls, ca: full(tls.ca), certificate: full(tls.certificate), key: full(tls.key) } }
 }
 
-const passwordFilesOf = ({
+export const passwordFilesOf = ({
   tokenFile,
   passwordFile = tokenFile,
   secondPasswordFile,

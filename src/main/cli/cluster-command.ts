@@ -9,7 +9,7 @@ import {
   SHARDS_MAX,
   THREE_PHASE_WARNING,
 } from '#contract/shards'
-import { isSameName, present, splitAddresses } from '#core/base'
+import { isContainerAddress, isSameName, present, splitAddresses } from '#core/base'
 import {
   checkShape,
   OPTION_NAMES,
@@ -49,6 +49,7 @@ import { NAME_THE_ENGINE, withDetectedEngine } from './detect-address'
 import { backupsCommand } from './backups-command'
 import { placeCommand } from './place-command'
 import { listCommand } from './status-command'
+import { attachContainers } from './containers'
 
 const NODE_COUNTS = [...new Set(PROTOCOL_NAMES.flatMap((name) => PROTOCOLS[name].sizes))].sort(
   (left, right) => left - right,
@@ -286,6 +287,7 @@ const attachCommands = (environment: NodeJS.ProcessEnv): Command[] => [
       options: hostOptions,
       async run(context: Context<Flags & AttachFlags>, typed: string, name?: string) {
         const { flags } = context
+        if (isContainerAddress(typed)) return attachContainers(context, typed, name, environment)
         const detected = await withDetectedEngine(typed, flags, flags.data, environment)
         if (!detected.ok && flags.allowDown) return failed({ ...detected.error, hint: NAME_THE_ENGINE })
         const text = detected.ok ? detected.value : typed

@@ -1,6 +1,7 @@
 /** `quorate observe TARGET` */
 import type { Command } from 'commander'
-import { parseDuration } from '#core/base'
+import { isContainerAddress, parseDuration } from '#core/base'
+import { observeContainers } from './containers'
 import type { Context } from './context'
 import { defineCommand } from './define-command'
 import { EXIT_CODES_HELP } from './exit-codes'
@@ -31,8 +32,6 @@ export function observeCommand(environment: NodeJS.ProcessEnv, watcher: () => Wa
       const { flags } = context
       const { acceptNew = false, allowCommands = false } = sshOptions(flags)
       const timeoutMs = must(parseDuration(flags.timeout, { bare: 'ms', minMs: 50, maxMs: TIMEOUT_MS_MAX }))
-      const address = must(await withDetectedEngine(text, flags, flags.data, environment))
-      const target = must(await readTarget(address, flags, environment))
       const options = {
         json: flags.json === true,
         group: flags.group ?? null,
@@ -42,6 +41,9 @@ export function observeCommand(environment: NodeJS.ProcessEnv, watcher: () => Wa
         acceptNew,
         allowCommands,
       }
+      if (isContainerAddress(text)) return observeContainers(text, flags, options, environment)
+      const address = must(await withDetectedEngine(text, flags, flags.data, environment))
+      const target = must(await readTarget(address, flags, environment))
       if (target.kind !== 'address') return observeNamed(context, target.name, options)
       return isRemote() ? failed(localOnly('Observing an address')) : observe(target, options)
     },

@@ -64,7 +64,7 @@ export function observe(address: AddressTarget, options: ObserveOptions): Promis
   })
 }
 
-async function observeMembers(
+export async function observeMembers(
   { target, ifAsked }: AddressTarget,
   options: ObserveOptions,
   tunnels: Tunnels | null,

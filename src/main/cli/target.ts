@@ -68,7 +68,8 @@ const CREDENTIALS_IN_TARGET_ERROR = usageError(
   'Use --user with --password-file or QUORATE_PASSWORD, or --token-file.',
 )
 
-export const ADDRESSES_HELP = `Addresses (one member is enough; separate several with commas):\n${formatColumns(ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]))}`
+const CONTAINERS_HELP = ['  Containers', 'compose://PROJECT[/SERVICE], container://NAME']
+export const ADDRESSES_HELP = `Addresses (one member is enough; separate several with commas):\n${formatColumns([...ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]), CONTAINERS_HELP])}`
 
 function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
   const overHttp = /^https?$/.test(scheme)
@@ -188,6 +189,9 @@ export interface TargetFlags
   extends SshFlags, Omit<TargetOptions, 'password' | 'secondPassword' | 'dbPassword' | 'sshConfig'> {
   readonly passwordFile?: string
   readonly tokenFile?: string
+  readonly envPasswords?: true
+  readonly daemon?: string
+  readonly relay?: string
   readonly secondPasswordFile?: string
   readonly dbPasswordFile?: string
 }
@@ -216,6 +220,9 @@ export const withTargetOptions = (command: Command): Command =>
       '--via <host>',
       'reach all members through this host of your SSH configuration, or through port-forward with k8s://CONTEXT/NAMESPACE; their addresses are resolved there',
     )
+    .option('--env-passwords', 'with compose://: log in with the passwords that the containers were given')
+    .option('--daemon <address>', 'with compose://: the Docker daemon; default: DOCKER_HOST, or the current context')
+    .option('--relay <image>', 'with compose://: allow temporary containers from this local image to reach ports')
     .addOption(kubeconfigOption())
 
 function hasLonePassword(text: string): boolean {
@@ -233,6 +240,8 @@ export async function readTarget(
   environment: NodeJS.ProcessEnv,
 ): Promise<Result<ObserveTarget, 'usage'>> {
   const { ca, cert, key, serverName, user, dbUser, via, secondPasswordFile, dbPasswordFile } = options
+  if (options.envPasswords ?? options.daemon ?? options.relay)
+    return usageError('--env-passwords, --daemon and --relay apply only to containers.', 'Write compose://PROJECT.')
   if (hasLonePassword(text)) return CREDENTIALS_IN_TARGET_ERROR
   const { engine, via: implied = '' } = parseAddress(text, ENGINES) ?? {}
   const passwordFile = secretFileOf(engine, options)

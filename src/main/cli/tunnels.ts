@@ -11,6 +11,7 @@ import {
 } from '#contract/engines'
 import { KUBERNETES_SCHEME, ok, type Result } from '#core/base'
 import { engineOf, tunnelsTo, type Tunnels } from '#console/engines'
+import { Daemons } from '../docker'
 import { Kubernetes } from '../kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels as SshTunnels } from '../ssh'
 import { failed, type Outcome } from './outcome'
@@ -56,16 +57,19 @@ export async function useTunnels<Value>(
   dataDirectory: string | undefined,
   use: (tunnels: Tunnels | null) => Promise<Result<Value>>,
 ): Promise<Result<Value>> {
-  if (route.via === undefined && !usesKubeconfig(route)) return use(null)
+  if (route.via === undefined && !route.compose && !usesKubeconfig(route)) return use(null)
   removeStaleTunnels()
   const questions = createTerminalPrompts(allowCommands, dataDirectory)
   const network = openConnectionPool({ config: route.sshConfig ?? null, questions, acceptNew })
   const kubernetes = new Kubernetes({ mayRun: (prompt) => questions.mayRun(prompt) })
+  // The user has named the daemon in this command.
+  const daemons = new Daemons({ isAllowed: () => true, tunnels: (via) => new SshTunnels(network, via) })
   try {
-    const tunnels = tunnelsTo(route, { tunnels: (via) => new SshTunnels(network, via), kubernetes })
+    const tunnels = tunnelsTo(route, { tunnels: (via) => new SshTunnels(network, via), kubernetes, daemons })
     const connected = await tunnels?.connectHost()
     return connected?.ok === false ? connected : await use(tunnels)
   } finally {
+    daemons.close()
     network.close()
     kubernetes.close()
   }

@@ -2,6 +2,7 @@
 import '#contract/chinese'
 import { addCatalogues } from '#core/base'
 import configFile from '#main/config/zh-CN.json' with { type: 'json' }
+import containers from '#main/docker/zh-CN.json' with { type: 'json' }
 import kubernetes from '#main/kubernetes/zh-CN.json' with { type: 'json' }
 import ssh from '#main/ssh/zh-CN.json' with { type: 'json' }
 import main from '#main/zh-CN.json' with { type: 'json' }
@@ -48,6 +49,7 @@ import zookeeper from './engines/drivers/zookeeper/zh-CN.json' with { type: 'jso
 
 addCatalogues(
   configFile,
+  containers,
   kubernetes,
   ssh,
   main,

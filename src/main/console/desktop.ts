@@ -200,7 +200,7 @@ export function desktopProxy(desktop: Desktop): (url: string) => Promise<string>
 /** Returns a function that prompts in a native dialog, which no page can control. A timeout counts as refusal. */
 export function desktopConsent(
   desktop: Desktop,
-): (line: string, host?: string, purpose?: 'function' | 'secret') => Promise<boolean> {
+): (line: string, host?: string, purpose?: 'function' | 'secret' | 'containers') => Promise<boolean> {
   const request = createRequester(desktop, ['consent'], RECEIVER_LIMITS.consentTimeoutMs)
   return (line, host, purpose) =>
     request((id) => ({ kind: 'may-run', id, line, host, purpose })).then(

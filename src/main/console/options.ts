@@ -59,7 +59,7 @@ export interface ConsoleOptions {
    * Prompts the user, outside any page, to allow a command as an alert receiver or a function, or a member's commands
    * on `host`. Without it, only the CLI can add them.
    */
-  readonly mayRun?: (line: string, host?: string, purpose?: 'function' | 'secret') => Promise<boolean>
+  readonly mayRun?: (line: string, host?: string, purpose?: 'function' | 'secret' | 'containers') => Promise<boolean>
   readonly log: Log
   /** Console clock, in milliseconds since the Unix epoch. */
   readonly nowMs: () => number

@@ -279,7 +279,7 @@ export class Desktop {
     else app.quit()
   }
 
-  async #confirmCommand(line: string, host?: string, purpose?: 'function' | 'secret'): Promise<boolean> {
+  async #confirmCommand(line: string, host?: string, purpose?: 'function' | 'secret' | 'containers'): Promise<boolean> {
     const { mayRun, mayRunDetail, mayRunOnHost, mayRunOnHostDetail, refuse, allow } = this.#messages
     const response = await this.#ask({
       type: 'warning',
@@ -288,6 +288,10 @@ export class Desktop {
       ...(purpose === 'secret' && {
         message: this.#messages.mayReadSecret,
         detail: `${line}\n\n${this.#messages.mayReadSecretDetail}`,
+      }),
+      ...(purpose === 'containers' && {
+        message: this.#messages.mayUseContainers,
+        detail: `${line}\n\n${this.#messages.mayUseContainersDetail}`,
       }),
       buttons: [refuse, allow],
       cancelId: 0,

@@ -71,6 +71,8 @@ const WORDS = {
   newerData: t`This data directory needs a newer Quorate. Nothing was changed.`,
   unusableData: t`This data directory cannot be used. Nothing was changed.`,
   startAgain: t.context('desktop')`Restart`,
+  mayUseContainers: t`Allow Quorate to use Docker?`,
+  mayUseContainersDetail: t`Access to Docker amounts to root access on its machine. Quorate lists containers, reads their logs, and runs commands in them to reach their ports. Only operations change them.`,
   mayRun: t`Run this command for each alert?`,
   mayRunDetail: t`It runs on this computer with your privileges. Allow it only if you have just entered it.`,
   mayReadSecret: t`Read these secrets, and send them to this cluster?`,

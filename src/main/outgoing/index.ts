@@ -1,6 +1,6 @@
 /** The one client for outgoing HTTP and WebSockets, and the authorities that all outgoing TLS trusts. */
 export { secureContextOf, withAuthorities } from './authorities'
-export { destinationOf, endpointOf, openConnection, startTls, type Destination } from './connect'
+export { connectDirectly, destinationOf, endpointOf, openConnection, startTls, type Destination } from './connect'
 export { abortError, DeadlineError, ProxyError, reasonOf, TooLargeError } from './errors'
 export { agentOf, exchange, readBody } from './exchange'
 export { HttpPool } from './http-pool'
@@ -8,4 +8,5 @@ export { download, Origin, send } from './origin'
 export { pollLookup } from './poll-lookup'
 export { basicAuthorization, parseProxy, proxyFor, useSystemProxy } from './proxy'
 export { NotHttpError } from './response-parser'
+export { upgrade } from './upgrade'
 export { openWebSocket } from './web-socket'

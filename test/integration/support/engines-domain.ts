@@ -48,6 +48,11 @@ export function testDomain(
     log: { info: log, warn: log, error: log },
     clusters: createRegistry(new Collection(clusterCollection, document), () => undefined),
     kubernetes: new Kubernetes({ mayRun: async () => false }),
+    daemons: {
+      tunnels: () => {
+        throw new Error('No test of this domain uses containers.')
+      },
+    },
     tunnels: () => {
       throw new Error('No test of this domain goes through another host.')
     },

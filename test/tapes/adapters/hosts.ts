@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { Transform } from 'node:stream'
 import type { Service } from '#contract/operation-settings'
 import { fail, ok, type Result } from '#core/base'
-import type { Selection } from '#console/diagnosis/logs/source'
+import type { Selection } from '#console/hosts/places/log-source'
 import { runScript, shellQuote, type Connection, type ScriptResult } from '#main/ssh'
 import type { Deck } from '../deck'
 

@@ -12,9 +12,13 @@ import type { Request } from './request'
 
 const registrySchema = v.looseObject({ clusters: v.array(v.looseObject({ id: v.string() })) })
 
-/** Takes over the SSH commands that the user has approved, and the record of one attached cluster. */
+/** Takes over the SSH commands and daemons that the user has approved, and the record of one attached cluster. */
 function seed(directory: string, from: string, clusterId: string | null): void {
-  for (const name of ['allowed-commands.json', ...(clusterId === null ? [] : [MARKER_FILE, LEGACY_RECORDS_FILE])])
+  for (const name of [
+    'allowed-commands.json',
+    'allowed-daemons.json',
+    ...(clusterId === null ? [] : [MARKER_FILE, LEGACY_RECORDS_FILE]),
+  ])
     if (existsSync(path.join(from, name))) copyFileSync(path.join(from, name), path.join(directory, name))
   if (clusterId === null) return
   const stored = v.parse(registrySchema, JSON.parse(readFileSync(path.join(from, CLUSTERS_FILE), 'utf8')))

@@ -4,7 +4,7 @@ import type { TargetDraft } from '#contract/attaching'
 import { givenEndpointSchema } from '#contract/engines'
 import { messageWithHint } from '#contract/failure'
 import { marked, type Marker } from '#contract/marks'
-import { bySurface, joined, t, TextError } from '#core/base'
+import { bySurface, isContainerAddress, joined, t, TextError } from '#core/base'
 import { draftFromAddress, exampleAddress, parseAddress } from '../engines/attach/address'
 import { isPemText } from '../engines/connection/tls'
 import { ENGINES } from '../engines/driver-table'
@@ -25,6 +25,10 @@ export interface ClusterAddress {
 }
 
 function parse(text: string): ClusterAddress | Error {
+  if (isContainerAddress(text))
+    return new TextError(
+      t`Name the services in the address, as in ENGINE://SERVICE:PORT, and the project under compose.`,
+    )
   const address = parseAddress(text, ENGINES)
   if (address === null) return new TextError(t`Give an address with a scheme, such as ${exampleAddress(ENGINES[0])}.`)
   const { credentials, parameters, scheme } = address

@@ -4,10 +4,11 @@ import * as v from 'valibot'
 import { targetOfDraft } from '#contract/attaching'
 import { addressOf, TOKEN_USER, loginSchema, targetSchema, usesKubeconfig, type Target } from '#contract/engines'
 import { saying } from '#contract/issues'
-import { marked } from '#contract/marks'
+import { hasFields, marked } from '#contract/marks'
 import { bySurface, joined, t } from '#core/base'
 import { PEM_BYTES_MAX } from '../engines/limits'
 import type { ClusterAddress } from './address'
+import { composeKey } from './compose'
 import {
   ANY_REQUEST,
   filePath,
@@ -86,6 +87,7 @@ export const connectionKeys = (source: Source) => ({
     'The SSH host through which all members are reached, or k8s://CONTEXT/NAMESPACE.',
   ),
   sshConfig: optional(marked(filePath(source), 'address'), "An SSH configuration other than the user's own."),
+  compose: composeKey,
   kubeconfig: optional(
     marked(targetSchema.entries.kubeconfig.wrapped, 'address'),
     "The kubeconfig for k8s:// addresses, or several as in KUBECONFIG. Default: the server's own, or its service account.",
@@ -112,7 +114,9 @@ export const addressIn = ({ address }: Readonly<Record<string, unknown>>): Clust
 /** Finds the keys that do not fit each other or the engine. */
 export function* connectionMistakes(entries: Readonly<Record<string, unknown>>): Iterable<KeyMistake> {
   const given = (name: string): string | undefined => [name, `${name}File`, `${name}Env`].find((key) => key in entries)
-  if (given('sshConfig') && !given('via')) yield ['sshConfig', t`It requires via.`]
+  const { compose } = entries
+  if (hasFields(compose) && !('daemon' in compose) && !given('via')) yield ['compose', t`It requires daemon or via.`]
+  if (given('sshConfig') && !given('via') && !compose) yield ['sshConfig', t`It requires via.`]
   const address = addressIn(entries)
   if (address === null) return
   const { engine, draft } = address
@@ -188,6 +192,7 @@ export function targetOf({ engine, draft }: ClusterAddress, keys: ConnectionKeys
     ...targetOfDraft({ ...draft, ...defined }, engine.defaultUser),
     ...(via !== undefined && { via }),
     ...(sshConfig !== undefined && { sshConfig }),
+    ...(keys.compose && { compose: { project: '', ...keys.compose } }),
     ...(kubeconfigFiles && { kubeconfig: kubeconfigFiles.join(path.delimiter) }),
   }
 }

@@ -72,7 +72,7 @@ export function specOf(cluster: ClusterEntry, clusters: Pick<Clusters, 'nameOf'>
   const listing = { group, critical: critical || null, approval: (critical && approval) || null }
   if (settings === undefined) return compact({ name, ...listing })
   const { engine, record, operations, dependsOn, canary, prometheus, rules } = settings
-  const { tls, auth, dbAuth, via, sshConfig, kubeconfig } = record.target
+  const { tls, auth, dbAuth, via, sshConfig, compose, kubeconfig } = record.target
   const secret = (key: string, holder: SecretHolder | undefined): Spec => {
     if (holder === undefined || !hasSecret(holder)) return {}
     const file = passwordFileOf(storedSecretOf(holder))
@@ -105,7 +105,8 @@ export function specOf(cluster: ClusterEntry, clusters: Pick<Clusters, 'nameOf'>
     serverName: tls?.serverName || null,
     verify: 'scheme' in engine.tls ? tls?.verify : null,
     via: resourceAddressOf(engine, record.target) ? null : via,
-    sshConfig: via && sshConfig,
+    sshConfig: (via ?? compose) && sshConfig,
+    compose: compose && { project: compose.project, ...compact({ daemon: compose.daemon, relay: compose.relay }) },
     kubeconfig,
     ...listing,
     mode: operations?.mode === 'operate' ? operations.mode : null,

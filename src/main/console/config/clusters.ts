@@ -2,6 +2,7 @@
 import { kubernetesAddressesOf } from '#contract/engines'
 import { nameKey } from '#core/base'
 import type { Config } from '#main/config'
+import { daemonOf } from '#main/docker'
 import { declaredClusters } from '../cluster-spec'
 import { declareSettings } from '../cluster-spec/declared'
 import type { DeclaredCluster } from '../cluster-spec/schema'
@@ -22,6 +23,9 @@ export async function prepareClusters(config: Config, modules: Modules): Promise
           ? kubernetesAddressesOf(target).map((address) => [address, target.kubeconfig ?? null] as const)
           : [],
       ),
+    )
+    modules.hosts.daemonConsent.declare(
+      clusters.flatMap(({ target }) => (target.compose ? daemonOf(target, target.compose.daemon) : [])),
     )
     modules.alerting.evaluator.batch(prepared.commit)
     modules.alerting.health.rules.declare(

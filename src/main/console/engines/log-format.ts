@@ -1,15 +1,9 @@
 /** What a driver says about its engine's log, and the parsers that engines share. Times are the reader's concern. */
 import type { LogEntry, LogSeverity } from '#contract/logs'
 import type { Quoting } from '#core/base'
+import type { LogLine } from '../hosts/places/log-source'
 
-export interface LogLine {
-  /** On the clock of its writer. Null: it has none. */
-  readonly atMs: number | null
-  readonly text: string
-  /** Set where the source vouches for it, and it is not the engine. */
-  readonly program?: string
-  readonly pid?: number
-}
+export type { LogLine }
 
 /** The reader applies the shared redactor to all texts. A parser removes the data that only it can recognise. */
 export interface ParsedEntry {

@@ -8,6 +8,7 @@ import { annotated, type Annotator } from '../clusters/annotator'
 import { isHealthy } from '../clusters/live'
 import type { ClustersModule } from '../clusters/module'
 import type { HostsModule } from '../hosts/module'
+import { containerServices } from '../hosts/places/container'
 import type { ClusterUpdate, Lifecycle, Module } from '../module'
 import type { OperationsModule } from '../operations/module'
 import { operationSettingsCollection } from '../operations/settings'
@@ -20,6 +21,7 @@ import { declaredManager, engineOf, Engines } from '.'
 import { ConfirmedDown } from './attach/confirmed-down'
 import { Canaries, canaryCollection } from './canary'
 import { DeniedError } from './connection/denial'
+import { containerHandlers } from './containers/handlers'
 import { inspect, type Inspection } from './control'
 import { Dependencies, dependencyCollection } from './dependencies'
 import type { Engine } from './engine'
@@ -64,7 +66,7 @@ export class EnginesModule implements Module {
     const { platform, hosts, clusters } = modules
     const { options, resources } = platform
     const { secrets, nowMs, log } = options
-    const { tunnels, kubernetes } = hosts
+    const { tunnels, kubernetes, daemons } = hosts
     const { registry, placements, live, recorder } = clusters
     const attached: Engines['attached'] = (clusterId) => this.engines.attached(clusterId)
     const targetOf: Engines['targetOf'] = (clusterId) => this.engines.targetOf(clusterId)
@@ -83,6 +85,7 @@ export class EnginesModule implements Module {
       stored: resources.of(prometheusCollection),
       tunnels,
       kubernetes,
+      daemons,
       targetOf,
       viewOf: live.lastPublishedView,
       recorded: (query) => recorder.series(query),
@@ -106,6 +109,7 @@ export class EnginesModule implements Module {
       clusters: registry,
       tunnels,
       kubernetes,
+      daemons,
       isStarved: clusters.sight.isStarved,
       paceOf: clusters.paceOf,
       onSuspicion: live.wake,
@@ -163,6 +167,12 @@ export class EnginesModule implements Module {
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
       ...this.prometheus.handlers,
+      ...containerHandlers({
+        ...this.#modules,
+        engines: this.engines,
+        dependencies: this.dependencies,
+        loaded: () => this.loaded(),
+      }),
       ...hostAccessHandlers({ ...this.#modules, engines: this }),
     }
   }
@@ -282,6 +292,14 @@ export class EnginesModule implements Module {
       Math.max(this.engines.slowdownOf(clusterId), clusters.sight.isStarved(clusterId) ? OVERLOAD_TIMEOUT_FACTOR : 1),
     )
     hosts.hooks.targetOf.register((clusterId) => this.engines.targetOf(clusterId))
+    hosts.hooks.podOf.register((clusterId, nodeId) => {
+      const observed = this.engines.attachment(clusterId)?.observed
+      const [pod, client] = [observed?.podOf(nodeId), observed?.apiClient]
+      return pod && client ? { ...pod, client } : null
+    })
+    operations.hooks.impliedServices.register((clusterId) =>
+      containerServices(this.engines.targetOf(clusterId), this.engines.attachment(clusterId)?.observed.expected ?? []),
+    )
     hosts.hooks.signatureOf.register(
       async (clusterId) => (await this.engineOf(clusterId)?.loadDiscovery?.())?.DISCOVERY.traces,
     )

@@ -5,6 +5,7 @@ import { isControlPlane, type ConnectionErrorCode, type Route } from '#contract/
 import type { Log, SecretStore } from '#contract/ports'
 import { isKubernetesAddress, ok, type Failure, type Result } from '#core/base'
 import type { ExpectedMember, NodeObservation, ProgressFacts } from '#core/observation'
+import type { ContainerTunnels, Daemons } from '#main/docker'
 import type { Kubernetes, Login, PodReference, Scope } from '#main/kubernetes'
 import type { Pace } from '../clusters/cadence'
 
@@ -55,7 +56,7 @@ export interface Shell {
 
 export type Destination = { readonly host: string; readonly port: number } | { readonly path: string }
 
-/** All tunnels through one SSH host, or into one Kubernetes namespace. */
+/** All tunnels through one SSH host, or into one Kubernetes namespace or Compose project. */
 export interface Tunnels {
   /** Connects to the host, unless it is already connected. Kubernetes offers no shell. */
   connectHost(): Promise<Result<Shell | null, ConnectionErrorCode>>
@@ -65,12 +66,20 @@ export interface Tunnels {
   podAt?(to: { readonly host: string; readonly port: number }): PodReference | null
   /** Through port-forward: the context and namespace, once `connectHost` has resolved them. */
   readonly scope?: Scope | null
+  /** Every address that leads to the same port now, first the one that lasts. Absent where addresses do not change. */
+  aliasesOf?(endpoint: string): readonly string[]
+  /** Set if the members run in containers. */
+  readonly containers?: ContainerTunnels
   /** For a Kubernetes control plane: the settings and credentials of its context. */
   readonly login?: Login
 }
 
 /** Chooses the way to a target's members. Returns null if they are connected to directly. */
-export function tunnelsTo(route: Route, ports: Pick<EnginesPorts, 'tunnels' | 'kubernetes'>): Tunnels | null {
+export function tunnelsTo(
+  route: Route,
+  ports: Pick<EnginesPorts, 'tunnels' | 'kubernetes' | 'daemons'>,
+): Tunnels | null {
+  if (route.compose) return ports.daemons.tunnels(route, route.compose)
   const { via, sshConfig = null, kubeconfig = null, options } = route
   const open = (to: string): Tunnels =>
     isKubernetesAddress(to) ? ports.kubernetes.tunnels(to, kubeconfig) : ports.tunnels(to, sshConfig)
@@ -97,6 +106,7 @@ export interface EnginesPorts {
   /** A null `sshConfig` means the user's own SSH configuration. */
   readonly tunnels: (via: string, sshConfig: string | null) => Tunnels
   readonly kubernetes: Pick<Kubernetes, 'contexts' | 'login' | 'tunnels'>
+  readonly daemons: Pick<Daemons, 'tunnels'>
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number
   readonly log: Log

@@ -1,13 +1,19 @@
 /** The approved host of each member of an attached cluster, and the one way to read from it. */
 import type { Service } from '#contract/operation-settings'
-import { errorText, fail, mapText, ok, redactMessage, t, type Result } from '#core/base'
+import { errorText, fail, mapText, parseContainerAddress, redactMessage, t, type Result } from '#core/base'
 import type { MemberHostState } from '#core/host'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf } from '#core/observe'
-import { PRIVILEGES, runScript, type Connection, type ScriptResult, type SshConnectionPool } from '#main/ssh'
+import type { Daemons } from '#main/docker'
+import { PRIVILEGES, type Connection, type ScriptResult, type SshConnectionPool } from '#main/ssh'
 import { intercept } from '../platform/seam'
+import { ContainerPlace } from './places/container'
+import { hostPlace } from './places/host'
+import type { Place } from './places/place'
+import { podPlace } from './places/pod'
+import type { MemberPod } from './places/pod-log'
 
-export type HostName = Pick<Service, 'host' | 'sshConfig'>
+export type HostName = Pick<Service, 'host' | 'sshConfig' | 'daemon'>
 
 export interface HostedMember {
   readonly clusterId: string
@@ -27,18 +33,37 @@ export interface MemberHostsPorts {
   readonly clusterIds: () => readonly string[]
   readonly servicesOf: (clusterId: string) => Readonly<Record<string, Service>>
   readonly state: (clusterId: string, nodeId: string, signal?: AbortSignal) => Promise<Result<MemberHostState>>
+  readonly podOf: (clusterId: string, nodeId: string) => MemberPod | null
+  readonly daemons: Pick<Daemons, 'project'>
   readonly network: (sshConfig: string | null) => Pick<SshConnectionPool, 'connect'>
 }
 
 export class MemberHosts {
-  /** Reads the member's process and volumes now. Fails without host access, or if the host does not respond. */
-  readonly state: MemberHostsPorts['state']
   readonly #ports: MemberHostsPorts
 
   constructor(ports: MemberHostsPorts) {
     this.#ports = ports
-    this.state = ports.state
   }
+
+  placeAt(service: Service): Place {
+    const { daemon, host, sshConfig } = service
+    const address = parseContainerAddress(host)
+    return daemon === undefined || address === null
+      ? hostPlace(service, (name) => this.connect(name), this.#ports.state)
+      : new ContainerPlace(this.#ports.daemons.project({ daemon, sshConfig }, address.project), address.name)
+  }
+
+  /** Empty without access. A member in a pod may also have an SSH host, which then comes first. */
+  placesOf(clusterId: string, nodeId: string): Place[] {
+    const service = this.serviceOf(clusterId, nodeId)
+    const pod = this.#ports.podOf(clusterId, nodeId)
+    return [...(service ? [this.placeAt(service)] : []), ...(pod ? [podPlace(pod)] : [])]
+  }
+
+  /** Reads the member's process and volumes now. Fails without host access, or if the host does not respond. */
+  readonly state: MemberHostsPorts['state'] = async (clusterId, nodeId, signal) =>
+    this.placesOf(clusterId, nodeId)[0]?.state(clusterId, nodeId, signal) ??
+    fail('no-host-access', t`The member has no host access.`)
 
   /** Null without host access. */
   serviceOf(clusterId: string, nodeId: string): Service | null {
@@ -58,7 +83,7 @@ export class MemberHosts {
    * addresses only controls them from afar.
    */
   residents(clusterId: string, members: readonly ExpectedMember[]): HostedMember[] {
-    const hosted = this.inCluster(clusterId)
+    const hosted = this.inCluster(clusterId).filter(({ service }) => service.daemon === undefined)
     if (hosted.length === 0) return hosted
     const addresses = new Map(members.map(({ id, endpoint }) => [id, addressHostOf(endpoint)]))
     const current = hosted.filter(({ nodeId }) => addresses.has(nodeId))
@@ -93,10 +118,8 @@ export class MemberHosts {
     const ended = AbortSignal.any([deadline.signal, ...(signal ? [signal] : [])])
     const late = fail('timeout', t`${name.host} did not respond in time.`)
     const run = async (): Promise<Result<ScriptResult>> => {
-      const connection = ended.aborted ? late : await this.connect(name)
-      if (!connection.ok) return connection
       const whole = `export LC_ALL=C; cd /\n${PRIVILEGES}\n${script}`
-      return ok(await runScript(connection.value, whole, ended, { charactersMax }))
+      return ended.aborted ? late : this.placeAt(name).read(whole, ended, charactersMax)
     }
     return new Promise<Result<ScriptResult>>((resolve) => {
       ended.addEventListener('abort', () => resolve(late), { once: true })

@@ -1,5 +1,6 @@
-/** Reaches other machines, over SSH and through Kubernetes, and monitors the hosts that are in use. */
+/** Reaches other machines, over SSH, Docker and Kubernetes, and monitors the hosts that are in use. */
 import { parseFromAgent } from '#contract/agent'
+import { Daemons } from '#main/docker'
 import { Kubernetes } from '#main/kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '#main/ssh'
 import type { ClusterUpdate } from '../clusters/live'
@@ -11,6 +12,7 @@ import type { PlatformModule } from '../platform/module'
 import { Hosts, localHost, watchNetworkChanges, type Roaming } from '.'
 import { openAllowedCommands } from './allowed-commands'
 import { createConnectionTraces } from './connection-traces'
+import { openDaemonConsent, type DaemonConsent } from './daemon-consent'
 import { MemberProcesses, type ProcessPorts } from './detection/processes'
 import { hostHandlers } from './handlers'
 import { MemberHosts, type MemberHostsPorts } from './member-hosts'
@@ -26,6 +28,7 @@ interface Needs {
 export class HostsModule implements Module {
   readonly hooks = {
     servicesOf: createHook<MemberHostsPorts['servicesOf']>(),
+    podOf: createHook<MemberHostsPorts['podOf']>(),
     signatureOf: createHook<ProcessPorts['signatureOf']>(),
     targetOf: createHook<UsedHostsOptions['targetOf']>(),
     stateOf: createHook<UsedHostsOptions['stateOf']>(),
@@ -38,6 +41,8 @@ export class HostsModule implements Module {
   readonly kubernetes = new Kubernetes({ mayRun: (prompt) => this.prompts.questions.mayRun(prompt) })
   readonly network = (sshConfig: string | null): ReturnType<Hosts['network']> => this.hosts.network(sshConfig)
   readonly tunnels = (via: string, sshConfig: string | null): Tunnels => new Tunnels(this.network(sshConfig), via)
+  readonly daemonConsent: DaemonConsent
+  readonly daemons = new Daemons({ isAllowed: (name) => this.daemonConsent.isAllowed(name), tunnels: this.tunnels })
   readonly #traces = createConnectionTraces()
   readonly #roaming: Roaming
 
@@ -46,6 +51,7 @@ export class HostsModule implements Module {
     const { log, nowMs } = options
     const placed = (clusterId: string) => modules.clusters.placements.membersOf(clusterId)
     this.prompts = createPromptBroker(openAllowedCommands(document), openSavedSecrets(document, options.secrets, log))
+    this.daemonConsent = openDaemonConsent(document, options.mayRun)
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
       network: (config, { acceptNew, allowCommands }) =>
@@ -65,6 +71,8 @@ export class HostsModule implements Module {
       clusterIds: () => modules.clusters.registry.list().map(({ id }) => id),
       state: (...args) => this.processes.state(...args),
       servicesOf: this.hooks.servicesOf,
+      podOf: this.hooks.podOf,
+      daemons: this.daemons,
       network: this.network,
     })
     this.processes = new MemberProcesses({
@@ -132,6 +140,7 @@ export class HostsModule implements Module {
   }
 
   close(): void {
+    this.daemons.close()
     this.hosts.close()
     this.kubernetes.close()
   }

@@ -34,6 +34,7 @@ export class OperationsModule implements Module {
   readonly hooks = {
     declaredManager: createHook<OperationSettingsPorts['declaredManager']>(),
     ownManager: createHook<Required<OperationSettingsPorts>['ownManager']>(),
+    impliedServices: createHook<Required<OperationSettingsPorts>['impliedServices']>(),
     members: createHook<OperationSettingsPorts['members']>(),
     cluster: createHook<OperationsPorts['cluster']>(),
   }
@@ -59,6 +60,7 @@ export class OperationsModule implements Module {
       polled,
       cluster: registry.get,
       members: this.hooks.members,
+      impliedServices: this.hooks.impliedServices,
       network: modules.hosts.network,
     })
     modules.platform.resources.of(operationSettingsCollection).watch(() => placements.refresh())

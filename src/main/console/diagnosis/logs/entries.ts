@@ -7,7 +7,7 @@ import { engineOf } from '../../engines'
 import { structured, type EngineLogs, type LogLine, type ParsedEntry } from '../../engines/log-format'
 import { concernsMember } from './kernel'
 import { redactLogFields } from './redact'
-import { LINE_BYTES_MAX, type RawLog } from './source'
+import { LINE_BYTES_MAX, type RawLog } from '../../hosts/places/log-source'
 import { continuesTrace, exceptionFields } from './stack-traces'
 
 /** Shorter than any line that a source has cut, after which quotes no longer pair up. */

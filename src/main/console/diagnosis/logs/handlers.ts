@@ -31,11 +31,6 @@ export function openLogs(modules: Needs): Logs {
     storeOf: (clusterId) => engines.dependencies.dependencyOf(clusterId),
     engineOf: (clusterId) => engines.engineOf(clusterId),
     inspect: (...args) => engines.inspect(...args),
-    podOf: (clusterId, nodeId) => {
-      const observed = engines.engines.attachment(clusterId)?.observed
-      const [pod, client] = [observed?.podOf(nodeId), observed?.apiClient]
-      return pod && client ? { ...pod, client } : null
-    },
     clockOffsetMs: (clusterId, nodeId) => {
       const observations = clusters.live.lastPublishedView(clusterId)?.moment.observations
       return Math.round(

@@ -6,7 +6,7 @@ import path from 'node:path'
 import type { Service } from '#contract/operation-settings'
 import { shellQuote } from '#main/ssh/shell'
 import { BLOCK_BYTES, SEEK, SELECT, SKEW } from './awk'
-import { LINE_BYTES_MAX, type Selection } from './source'
+import { LINE_BYTES_MAX, type Selection } from '../../hosts/places/log-source'
 
 const MIB = 1024 * 1024
 /** How much of a range is examined, from its end. */

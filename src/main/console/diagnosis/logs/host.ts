@@ -7,7 +7,14 @@ import { intercept } from '../../platform/seam'
 import type { LogLine } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
 import { hostScript } from './host-script'
-import { LINE_BYTES_MAX, shifted, terminationLine, unreadable, type RawLog, type Selection } from './source'
+import {
+  LINE_BYTES_MAX,
+  shifted,
+  terminationLine,
+  unreadable,
+  type RawLog,
+  type Selection,
+} from '../../hosts/places/log-source'
 
 const CLOCK_TIMEOUT_MS = 6_000
 const SCRIPT_TIMEOUT_MS = 20_000

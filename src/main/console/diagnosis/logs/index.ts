@@ -26,9 +26,9 @@ import type { EngineLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
 import { entriesOf } from './entries'
 import { HostReader } from './host'
-import { readPod, type MemberPod } from './pod'
-import { shifted, unreadable, type RawLog, type Selection } from './source'
+import { shifted, unreadable, type RawLog, type Selection } from '../../hosts/places/log-source'
 import { isDenial } from '../../engines/connection/denial'
+import type { LogRequest } from '../../hosts/places/place'
 
 const SOURCE_BYTES = { min: 256 * 1024, max: 1024 * 1024, perEntry: 512 }
 /** An excerpt fits one message between processes. */
@@ -61,12 +61,11 @@ const MANAGED: LogProblem = {
 
 export interface LogsPorts {
   readonly nowMs: () => number
-  readonly hosts: Pick<MemberHosts, 'serviceOf' | 'read'>
+  readonly hosts: Pick<MemberHosts, 'placesOf' | 'read'>
   readonly membersOf: (clusterId: string) => readonly { readonly id: string; readonly name: string }[]
   readonly nameOf: (clusterId: string) => string
   readonly storeOf: (clusterId: string) => string | null
   readonly engineOf: (clusterId: string) => Pick<Engine, 'id' | 'loadLogs'> | null
-  readonly podOf: (clusterId: string, nodeId: string) => MemberPod | null
   /** As its polls measure it, or else 0. */
   readonly clockOffsetMs: (clusterId: string, nodeId: string) => number
   readonly inspect: <Value>(
@@ -153,7 +152,7 @@ export class Logs {
   }
 
   async #readMember(member: Member, query: LogQuery, reader: HostReader, signal: AbortSignal): Promise<Part[]> {
-    const { hosts, nowMs, engineOf, podOf, clockOffsetMs } = this.#ports
+    const { hosts, nowMs, engineOf, clockOffsetMs } = this.#ports
     const { clusterId, nodeId } = member
     const { sinceMs, untilMs = nowMs() + FUTURE_MS_MAX, grep = '', limit = LOG_LIMITS.entries } = query
     const engine = engineOf(clusterId)
@@ -176,16 +175,21 @@ export class Logs {
         { clusterId, sinceMs, untilMs, grep, limit },
       ),
     })
-    const [service, pod] = [hosts.serviceOf(clusterId, nodeId), podOf(clusterId, nodeId)]
-    const inPod = pod && readPod(pod, selection, clockOffsetMs(clusterId, nodeId), signal)
-    const logs = [...(service ? await reader.read(service, selection) : []), ...((await inPod) ?? [])]
-    if (!service && !pod) logs.push(unreadable('host', '', this.noHostProblem(clusterId)))
+    const places = hosts.placesOf(clusterId, nodeId)
+    const request: LogRequest = {
+      selection,
+      signal,
+      offsetMs: clockOffsetMs(clusterId, nodeId),
+      readOnHost: (service) => reader.read(service, selection),
+    }
+    const logs = (await Promise.all(places.map((place) => place.readLogs(request)))).flat()
+    if (places.length === 0) logs.push(unreadable('host', '', this.noHostProblem(clusterId)))
     // A unit's journal may hold nothing but what systemd says about it.
     const hasOwnLog = logs.some(
       ({ kind, problem, lines }) => (kind === 'file' && !problem) || lines.some(({ program }) => !program),
     )
     if (!hasOwnLog) logs.push(...(await this.#readServed(member, format, { ...selection, untilMs }, signal)))
-    if (logs.every(({ kind }) => kind === 'kernel')) logs.push(unreadable('host', service?.host ?? '', NO_SOURCE))
+    if (logs.every(({ kind }) => kind === 'kernel')) logs.push(unreadable('host', places[0]?.name ?? '', NO_SOURCE))
     const parts: Part[] = []
     for (const log of logs) parts.push(await toPart(log))
     return parts

@@ -13,11 +13,15 @@ import { MockApiServer, podOf } from '#main/kubernetes/mock.fixture'
 import { PRIVILEGES } from '#main/ssh/shell'
 import { engineOf } from '../../engines/driver-table'
 import { Logs, type LogsPorts } from '.'
+import { hostPlace } from '../../hosts/places/host'
+import { podPlace } from '../../hosts/places/pod'
 
 const NOON = Date.parse('2025-07-01T12:00:00Z')
 const iso = (seconds: number): string => new Date(NOON + seconds * 1_000).toISOString()
 const pg = (seconds: number, text: string): string =>
   `${iso(seconds).replace('T', ' ').replace('Z', ' UTC')} [7] ${text}\n`
+
+const unused = () => Promise.reject(new Error('unused'))
 
 function member(engine: string, service: Partial<Service> = {}, ports: Partial<LogsPorts> = {}) {
   const folder = mkdtempSync(path.join(tmpdir(), "quorate logs'"))
@@ -35,7 +39,9 @@ function member(engine: string, service: Partial<Service> = {}, ports: Partial<L
     nameOf: (id) => id,
     nowMs: Date.now,
     hosts: {
-      serviceOf: () => ({ host: 'db1', ...service, logFiles: (service.logFiles ?? ['db.log']).map(at) }),
+      placesOf: () => [
+        hostPlace({ host: 'db1', ...service, logFiles: (service.logFiles ?? ['db.log']).map(at) }, unused, unused),
+      ],
       read: async (_host, script) =>
         ok({
           exitCode: 0,
@@ -48,7 +54,6 @@ function member(engine: string, service: Partial<Service> = {}, ports: Partial<L
     membersOf: () => [{ id: 'n1', name: 'n1' }],
     storeOf: () => null,
     engineOf: () => engineOf({ engine }),
-    podOf: () => null,
     clockOffsetMs: () => 0,
     inspect: () => Promise.reject(new Error('It is down.')),
     ...ports,
@@ -220,7 +225,7 @@ describe.runIf(process.platform === 'linux')('on a host', () => {
     const { read, messages } = member(
       'postgres',
       { logFiles: [] },
-      { podOf: () => ({ client, namespace: 'db', name: 'db-0', port: 5432 }) },
+      { hosts: { read: unused, placesOf: () => [podPlace({ client, namespace: 'db', name: 'db-0', port: 5432 })] } },
     )
     expect(await messages()).toEqual(['before', 'Container terminated', 'after'])
     mock.forbidden = /\/log/

@@ -14,6 +14,7 @@ import { isPemText, loadTls, type TlsMaterial } from '../connection/tls'
 import { tunnelsTo, type EnginesPorts } from '../ports'
 import { passwordFilesOf, unsealSecrets, withSecrets, type EngineRecord, type PlaintextSecrets } from './stored-record'
 import { missingSecretError, type ConnectionError } from '../connection/errors'
+import { withContainerPasswords } from '../containers/passwords'
 
 /** Issuers renew certificate files in place, so certificates given as paths are reloaded at this interval. */
 const CERTIFICATE_RELOAD_INTERVAL_MS = 60_000
@@ -84,7 +85,7 @@ export class Attachment {
     info: ClusterInfo,
     record: EngineRecord,
   ): Promise<Attachment> {
-    return Attachment.open(ports, engine, info, record, await unsealSecrets(ports.secrets, record))
+    return Attachment.open(ports, engine, info, record, await loadSecrets(ports, record))
   }
 
   get info(): ClusterInfo {
@@ -121,7 +122,7 @@ export class Attachment {
     const stored = [password, secondPassword, dbPassword, key]
     if (stored.every((secret) => secret === undefined || secret.kind === 'none')) return 'none'
     if (this.#secrets === null || (dbPassword !== undefined && this.#secrets.dbPassword === null)) return 'missing'
-    return stored.some(isUnsaved) ? 'memory' : 'kept'
+    return stored.some(isUnsaved) && !this.#record.target.compose?.passwords ? 'memory' : 'kept'
   }
 
   get waitedMs(): number {
@@ -161,10 +162,12 @@ export class Attachment {
     const lacksFile =
       this.#secrets === null &&
       !this.#info.isDeclared &&
-      ('whyUnusable' in this.#ports.secrets || Object.keys(passwordFilesOf(this.#record)).length > 0)
+      ('whyUnusable' in this.#ports.secrets ||
+        this.#record.target.compose?.passwords !== undefined ||
+        Object.keys(passwordFilesOf(this.#record)).length > 0)
     if ((!fromFiles && !lacksFile) || Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS) return
     this.#certificatesReadMs = now
-    const secrets = lacksFile ? await unsealSecrets(this.#ports.secrets, this.#record) : this.#secrets
+    const secrets = lacksFile ? await loadSecrets(this.#ports, this.#record) : this.#secrets
     if (secrets === null) return
     const read = await loadTls(withSecrets(this.#record.target, secrets).tls, now)
     // If the cluster was detached meanwhile, nothing would close new connections.
@@ -216,6 +219,9 @@ export class Attachment {
     this.#ports.onExpected(this.#info.id, expectedMembersOf(membership, this.engine.forgetsMembers))
   }
 }
+
+const loadSecrets = async (ports: EnginesPorts, record: EngineRecord): Promise<PlaintextSecrets | null> =>
+  withContainerPasswords(ports, record.target, await unsealSecrets(ports.secrets, record))
 
 interface TlsState {
   readonly tls: TlsMaterial | null

@@ -1,12 +1,14 @@
 /** Recognises a cluster that is attached a second time. */
 import type { ClusterInfo } from '#contract/clusters'
-import { isSameName, type Result } from '#core/base'
+import type { Route } from '#contract/engines'
+import { containerAddressOf, isSameName, type Result } from '#core/base'
 import type { EngineRecord } from './stored-record'
 
 /** Identifies a cluster. Contains no login and no secret. */
 export interface AttachedIdentity {
   /** The cluster id that the engine assigns; null if it has none. */
   readonly engineClusterId: string | null
+  /** See `networkOf`. */
   readonly via?: string
   readonly addresses: readonly string[]
 }
@@ -20,14 +22,18 @@ export interface DetachedList {
   detach(clusterId: string, identity: AttachedIdentity): Result<readonly string[]>
 }
 
-export const identityOf = ({
-  target: { via, endpoints },
-  membership: { engineClusterId, members },
-}: EngineRecord): AttachedIdentity => ({
-  engineClusterId,
-  ...(via !== undefined && { via }),
-  addresses: [...new Set([...endpoints, ...members.flatMap(({ addresses }) => addresses)])],
-})
+/** Names the network in which a route's addresses apply. Undefined for the console's own. */
+export const networkOf = ({ via, compose }: Route): string | undefined =>
+  compose ? [via, compose.daemon, containerAddressOf(compose.project)].filter(Boolean).join(' ') : via
+
+export function identityOf({ target, membership: { engineClusterId, members } }: EngineRecord): AttachedIdentity {
+  const via = networkOf(target)
+  return {
+    engineClusterId,
+    ...(via !== undefined && { via }),
+    addresses: [...new Set([...target.endpoints, ...members.flatMap(({ addresses }) => addresses)])],
+  }
+}
 
 /**
  * The engine's cluster id alone is not enough: some engines have none, and others derive it from names that two

@@ -12,7 +12,13 @@ import { newMembership, type Membership } from '../polling/membership'
 import { tunnelsTo, type EnginesPorts } from '../ports'
 import { withActualEngine } from './actual-engine'
 import { Attachment } from './attachment'
-import { findPreviousClusterId, identityOf, type AttachedIdentity, type DetachedList } from './cluster-identity'
+import {
+  findPreviousClusterId,
+  identityOf,
+  networkOf,
+  type AttachedIdentity,
+  type DetachedList,
+} from './cluster-identity'
 import { runConnectionTest, type ConnectionTestResult } from './connection-test'
 import { sealSecrets, secretsOf, withoutSecrets, type EngineRecord } from './stored-record'
 import { ANOTHER_CLUSTER, membershipAfter } from './target-change'
@@ -63,9 +69,10 @@ export class Connector {
     const tested = await this.#requireAttachable(target, allowDown)
     if (!tested.ok) return tested
     const { report, engine } = tested.value
+    const via = networkOf(target)
     const identity = {
       engineClusterId: report.clusterId,
-      ...(target.via !== undefined && { via: target.via }),
+      ...(via !== undefined && { via }),
       addresses: [...target.endpoints, ...report.membersFound.map((member) => member.endpoint)],
     }
     const info: ClusterInfo = {
@@ -105,7 +112,7 @@ export class Connector {
     if (!membership.ok) return membership
     const attachment = await this.#open(current, target, files, membership.value)
     // Clusters that overlap already must still be able to change their logins.
-    const known = before.target.via === target.via ? identityOf(before).addresses : []
+    const known = networkOf(before.target) === networkOf(target) ? identityOf(before).addresses : []
     const addresses = target.endpoints.filter((each) => !known.includes(each))
     return ok({ attachment, identity: { ...identityOf(attachment.record), addresses }, isNew: false })
   }

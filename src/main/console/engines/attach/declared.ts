@@ -10,7 +10,7 @@ import { engineOf } from '../driver-table'
 import type { Engine } from '../engine'
 import { canonicalEndpoint, newMembership, type Membership } from '../polling/membership'
 import { asFork } from './actual-engine'
-import { identityOf } from './cluster-identity'
+import { identityOf, networkOf } from './cluster-identity'
 import { recordSchema, secretsOf, withoutSecrets, type EngineRecord } from './stored-record'
 
 export interface DeclaredTarget extends Pick<ClusterInfo, 'name' | 'critical' | 'approval' | 'group'> {
@@ -55,9 +55,9 @@ const idOf = (kind: string, name: string): string =>
   `${kind}-${createHash('sha256').update(nameKey(name)).digest('hex').slice(0, 12)}`
 
 /** Returns the members that were discovered earlier. Null if the target may be another cluster. */
-function knownMembership(record: unknown, { endpoints, via }: Target): Membership | null {
+function knownMembership(record: unknown, { endpoints, ...route }: Target): Membership | null {
   const parsed = v.safeParse(recordSchema, record)
-  if (!parsed.success || parsed.output.target.via !== via) return null
+  if (!parsed.success || networkOf(parsed.output.target) !== networkOf(route)) return null
   const { membership, target } = parsed.output
   if (isDeepStrictEqual(target.endpoints, endpoints)) return membership
   const addresses = identityOf(parsed.output).addresses.map(canonicalEndpoint)
@@ -71,8 +71,8 @@ function knownMembership(record: unknown, { endpoints, via }: Target): Membershi
 
 /** Returns a function that finds the clusters with an address of a target. Options tell apart those that share one. */
 function indexByAddress(clusters: readonly KnownCluster[]): (kind: string, target: Target) => KnownCluster[] {
-  const placeOf = (kind: string, { via, options = {}, kubeconfig }: Target, address: string): string =>
-    JSON.stringify([kind, via, Object.entries(options).sort(), kubeconfig, canonicalEndpoint(address)])
+  const placeOf = (kind: string, { options = {}, kubeconfig, ...route }: Target, address: string): string =>
+    JSON.stringify([kind, networkOf(route), Object.entries(options).sort(), kubeconfig, canonicalEndpoint(address)])
   const index = new Map<string, KnownCluster[]>()
   for (const cluster of clusters) {
     const parsed = v.safeParse(recordSchema, cluster.record)

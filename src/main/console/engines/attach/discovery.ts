@@ -12,8 +12,29 @@ export interface HostSignature extends ProcessSignature {
   readonly socketFile?: RegExp
 }
 
+/** A login that an image creates from its environment. */
+export interface ImageLogin {
+  /** Applies if none of the `userVariables` is set. */
+  readonly user: string
+  readonly userVariables?: readonly string[]
+  /** Variables, each also with the suffix _FILE, or flags of the command. */
+  readonly passwords: readonly string[]
+  /** The user is also tried without a password, in place of no login. */
+  readonly mayBeEmpty?: true
+}
+
+/** The conventions of an engine's popular container images. */
+export interface ImageConventions {
+  /** The most privileged first. */
+  readonly logins?: readonly ImageLogin[]
+  readonly dbLogins?: readonly ImageLogin[]
+  /** The ports to poll, best first. Empty if the container has none; undefined leaves it to `traces.port`. */
+  readonly ports?: (environment: ReadonlyMap<string, string>, command: string) => readonly number[] | undefined
+}
+
 export interface EngineDiscovery {
   readonly traces: HostSignature
+  readonly image?: ImageConventions
   /** Asks a member for its configuration file, where its process does not show that. It takes the driver's control. */
   readonly configFileOf?: (control: never) => Promise<string | undefined>
   /** The name of the operator's resource of which a pod is a member. It needs the engine's `resource`. */

@@ -16,7 +16,7 @@ import type { EngineParser } from './parse-input'
 
 const LIMITS = { portsPerContainer: 3, podsTried: 2, parallel: 16, confirmMs: 20_000, clusters: 500 } as const
 /** Images that have an engine's name, but do not run it. */
-const HELPERS =
+export const HELPERS =
   /operator|exporter|proxy|backup|injector|controller|client|bouncer|reloader|express|insight|commander|k8s|dataplane|\b(ui|box|cli)\b/
 /** Labels by which operators and charts name a cluster, most specific first. */
 const CLUSTER_LABELS = [

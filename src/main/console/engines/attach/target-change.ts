@@ -5,7 +5,7 @@ import { withForm } from '#contract/failure'
 import { isLoopbackHost } from '#contract/loopback'
 import { bySurface, fail, ok, t, type Result, type Text } from '#core/base'
 import { canonicalEndpoint, canonicalHost, newMembership, type Membership } from '../polling/membership'
-import { identityOf } from './cluster-identity'
+import { identityOf, networkOf } from './cluster-identity'
 import type { EngineRecord } from './stored-record'
 
 export interface TargetChange {
@@ -43,7 +43,8 @@ const knownAddresses = (record: EngineRecord): string[] => identityOf(record).ad
 const newEndpoints = (before: EngineRecord, { endpoints }: Target): string[] =>
   endpoints.filter((each) => !knownAddresses(before).includes(canonicalEndpoint(each)))
 const hasOtherRoute = (before: Target, target: Target): boolean =>
-  (['via', 'sshConfig', 'kubeconfig'] as const).some((key) => before[key] !== target[key])
+  networkOf(before) !== networkOf(target) ||
+  (['sshConfig', 'kubeconfig'] as const).some((key) => before[key] !== target[key])
 const trustOf = ({ tls }: Target): unknown => tls && [tls.ca, tls.serverName || null, tls.verify ?? 'full']
 
 /** True if a login that is sent to the new target may reach somebody else. */

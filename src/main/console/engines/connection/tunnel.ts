@@ -3,6 +3,7 @@ import { withLoginBackoff } from '../polling/login-backoff'
 import { sanitizePollResult } from '../polling/sanitize'
 import type { ConnectionConfig, PollResult, Engine, MemberClient } from '../engine'
 import type { RouteFailure, Tunnel, Tunnels } from '../ports'
+import { withContainerAddresses } from './container-addresses'
 import { withPodAddresses } from './pod-addresses'
 import { destinationOf } from './transport'
 import { fromRouteBreak, fromTunnelFailure } from './errors'
@@ -56,7 +57,9 @@ export function connectMember(
         { mayRename: !verifiesAddress, forgetsMembers: engine.forgetsMembers === true },
         pollSanitized,
       )
-    : pollSanitized
+    : tunnels?.containers
+      ? withContainerAddresses(tunnels.containers, endpoint, engine.forgetsMembers === true, pollSanitized)
+      : pollSanitized
   return {
     poll: tunnel === null ? pollMember : withRouteCheck(tunnel, endpoint, pollMember),
     close: () => {

@@ -148,7 +148,9 @@ export class Dependencies {
     const driver = await own?.engine.driver()
     const addresses = own?.observed.moment().observations.flatMap((each) => driver?.storeEndpoints?.(each) ?? []) ?? []
     for (const { id } of addresses.length === 0 ? [] : this.#ports.clusters.list()) {
-      const membership = id === clusterId ? undefined : this.#ports.attached(id)?.observed.membership
+      const other = id === clusterId ? null : this.#ports.attached(id)
+      // Projects use the same names for their services.
+      const membership = other?.target.compose?.project === own?.target.compose?.project && other?.observed.membership
       if (membership && addresses.some((each) => findMemberByAddress(knownMembersOf(membership), each))) return id
     }
     const storeKey = driver?.storeKeys?.(own?.observed.membership.engineClusterId ?? '')

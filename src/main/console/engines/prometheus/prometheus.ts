@@ -35,7 +35,7 @@ export const prometheusCollection = defineCollection<StoredSource>({
   onDetach: 'remove',
 })
 
-export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'kubernetes' | 'nowMs'> {
+export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'kubernetes' | 'daemons' | 'nowMs'> {
   readonly secrets: SecretStore
   readonly stored: Collection<StoredSource>
   /** Null if the cluster is not attached. */

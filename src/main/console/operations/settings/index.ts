@@ -61,6 +61,8 @@ export const operationSettingsCollection = defineCollection<StoredSettings>({
 export interface OperationSettingsPorts extends ManagerPorts {
   /** The cluster's engine, if that is a manager itself. Operations go through it, so they need no waiver. */
   readonly ownManager?: (clusterId: string) => ManagerStatus['manager']
+  /** The services that follow from the cluster's route. They take the place of stored ones. */
+  readonly impliedServices?: (clusterId: string) => Readonly<Record<string, Service>>
   /** Resolves once every cluster has been polled, or has had its time. */
   readonly polled: () => Promise<void>
   readonly stored: Collection<StoredSettings>
@@ -208,7 +210,10 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       replicationUser: replication?.user ?? null,
       lacksSecret: logins.some(({ password }) => isMissing(password)),
       isInMemory: logins.some(({ password }) => isUnsaved(password)),
-      services: Object.fromEntries(services.map(({ nodeId, service }) => [nodeId, service])),
+      services: {
+        ...Object.fromEntries(services.map(({ nodeId, service }) => [nodeId, service])),
+        ...this.#ports.impliedServices?.(clusterId),
+      },
     }
   }
 

@@ -23,6 +23,7 @@ export const DOCUMENTS = [
   'acknowledgements.json',
   'alert-rules.json',
   'allowed-commands.json',
+  'allowed-daemons.json',
   'approvals.json',
   'backup-records.json',
   'backup-sources.json',

@@ -55,6 +55,7 @@ export default {
       services: { register: 'Register instance', deregister: 'Deregister instance', heartbeat: 'Renew instance' },
       drainGuard: { evict: 'Evict pod' },
       config: { export: 'Export configuration' },
+      containers: { list: 'List containers', attach: 'Attach a Compose project' },
       engines: {
         locate: 'Look up members',
         recognise: 'Detect engine',

@@ -50,6 +50,7 @@ export default {
       services: { register: '注册实例', deregister: '注销实例', heartbeat: '续期实例' },
       drainGuard: { evict: '驱逐 Pod' },
       config: { export: '导出配置' },
+      containers: { list: '列出容器', attach: '接入 Compose 项目' },
       engines: {
         locate: '查找成员',
         recognise: '识别引擎',

@@ -2,7 +2,7 @@ import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 import { RULES } from './rules'
-import { DEFAULT_SOCKET } from './socket'
+import { DEFAULT_SOCKET } from '#main/docker/socket'
 
 export const DOCKER: EngineSpec = {
   id: 'docker',

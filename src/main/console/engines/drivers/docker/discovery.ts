@@ -8,7 +8,7 @@ import {
   type CliTool,
   type ParsedSetting,
 } from '../../attach/shell-parser'
-import { DEFAULT_SOCKET } from './socket'
+import { DEFAULT_SOCKET } from '#main/docker/socket'
 
 const TOOL: CliTool = {
   programs: ['docker'],

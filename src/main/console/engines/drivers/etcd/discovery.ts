@@ -13,6 +13,7 @@ const mapKeys = (table: Readonly<Record<string, string>>, nameOf: (flag: string)
   Object.fromEntries(Object.entries(table).map(([flag, meaning]) => [nameOf(flag), meaning]))
 
 export const DISCOVERY: EngineDiscovery = {
+  image: { logins: [{ user: 'root', passwords: ['ETCD_ROOT_PASSWORD'] }] },
   traces: {
     programs: ['etcd'],
     files: ['/etc/default/etcd', '/etc/etcd/*.conf', '/etc/etcd/*.yml', '/etc/etcd/*.yaml'],

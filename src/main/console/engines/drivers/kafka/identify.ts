@@ -91,7 +91,8 @@ export async function identify(client: KafkaClient, known: readonly KnownMember[
   const { brokers, clusterId } = list
   // Redpanda commits by a majority, and lists dead replicas as in sync.
   if (clusterId?.startsWith('redpanda.')) connection.untested = untestedProduct('Redpanda', 'quorum')
-  const [advertiser, rival] = advertisersOf(brokers, endpoint)
+  const aliases = [endpoint, ...(access.tunnels?.aliasesOf?.(endpoint) ?? [])]
+  const [advertiser, rival] = new Set(aliases.flatMap((each) => advertisersOf(brokers, each)))
   if (rival !== undefined)
     throw new DriverError(
       connectionError(

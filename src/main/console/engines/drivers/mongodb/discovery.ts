@@ -27,6 +27,20 @@ function expandSetting([name, value]: ParsedSetting): readonly ParsedSetting[] {
 }
 
 export const DISCOVERY: EngineDiscovery = {
+  image: {
+    logins: [
+      {
+        user: 'root',
+        userVariables: ['MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER'],
+        passwords: [
+          'MONGO_INITDB_ROOT_PASSWORD',
+          'MONGODB_INITDB_ROOT_PASSWORD',
+          'MONGODB_ROOT_PASSWORD',
+          'MONGODB_INITIAL_PRIMARY_ROOT_PASSWORD',
+        ],
+      },
+    ],
+  },
   traces: {
     programs: ['mongod'],
     files: ['/etc/mongod.conf', '/etc/mongodb.conf'],

@@ -31,6 +31,15 @@ function readFile(text: string): ParsedSetting[] | null {
 }
 
 export const DISCOVERY = {
+  image: {
+    logins: [
+      {
+        user: 'root',
+        passwords: ['MARIADB', 'MYSQL'].flatMap((name) => [`${name}_ROOT_PASSWORD`, `${name}_MASTER_ROOT_PASSWORD`]),
+        mayBeEmpty: true,
+      },
+    ],
+  },
   traces: {
     programs: ['mariadbd', 'mysqld'],
     files: ['/etc/mysql/mariadb.conf.d/*server.cnf', '/etc/my.cnf.d/*server.cnf', '/etc/my.cnf'],

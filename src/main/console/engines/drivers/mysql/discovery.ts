@@ -3,6 +3,7 @@ import { DISCOVERY as MARIADB } from '../mysql-family/discovery'
 import { PUBLIC_KEY } from './spec'
 
 export const DISCOVERY: EngineDiscovery = {
+  image: MARIADB.image,
   traces: {
     ...MARIADB.traces,
     programs: ['mysqld'],

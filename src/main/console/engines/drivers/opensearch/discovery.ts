@@ -121,6 +121,12 @@ function expandSetting([name, value]: ParsedSetting): ParsedSetting[] {
 }
 
 export const DISCOVERY: EngineDiscovery = {
+  image: {
+    logins: [
+      { user: 'admin', passwords: ['OPENSEARCH_INITIAL_ADMIN_PASSWORD', 'OPENSEARCH_PASSWORD'] },
+      { user: 'elastic', passwords: ['ELASTIC_PASSWORD', 'ELASTICSEARCH_PASSWORD'] },
+    ],
+  },
   traces: {
     programs: ['java'],
     command: /-D(opensearch|es)\.networkaddress|-Dopensearch\.path\.home|\.bootstrap\.(OpenSearch|Elasticsearch)\b/,

@@ -231,6 +231,17 @@ async function locate(
 }
 
 export const DISCOVERY: EngineDiscovery = {
+  image: {
+    logins: [{ user: 'admin', userVariables: ['PATRONI_RESTAPI_USERNAME'], passwords: ['PATRONI_RESTAPI_PASSWORD'] }],
+    dbLogins: [
+      {
+        user: 'postgres',
+        userVariables: ['PATRONI_SUPERUSER_USERNAME', 'PGUSER_SUPERUSER'],
+        passwords: ['PATRONI_SUPERUSER_PASSWORD', 'PGPASSWORD_SUPERUSER'],
+      },
+    ],
+    ports: (environment) => environment.get('PATRONI_RESTAPI_LISTEN')?.match(/\d+$/)?.map(Number),
+  },
   traces: {
     programs: ['patroni', 'python*'],
     command: /[/ ]patroni(\.py)?( |$)/,

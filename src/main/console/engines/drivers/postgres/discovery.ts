@@ -44,6 +44,17 @@ function parseServiceFile(text: string): ParsedSetting[] | null {
 }
 
 export const DISCOVERY: EngineDiscovery = {
+  image: {
+    logins: [
+      { user: 'postgres', passwords: ['POSTGRESQL_POSTGRES_PASSWORD', 'POSTGRES_POSTGRES_PASSWORD'] },
+      {
+        user: 'postgres',
+        userVariables: ['POSTGRES_USER', 'POSTGRESQL_USERNAME', 'POSTGRESQL_USER'],
+        passwords: ['POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD'],
+        mayBeEmpty: true,
+      },
+    ],
+  },
   resourceOfPod: clusterOfPod,
   resourceKind: CLUSTERS,
   traces: {

@@ -1,6 +1,12 @@
 import type { EngineDiscovery } from '../../attach/discovery'
 
 export const DISCOVERY: EngineDiscovery = {
+  image: {
+    logins: [
+      { user: 'guest', userVariables: ['RABBITMQ_DEFAULT_USER'], passwords: ['RABBITMQ_DEFAULT_PASS'] },
+      { user: 'user', userVariables: ['RABBITMQ_USERNAME'], passwords: ['RABBITMQ_PASSWORD'] },
+    ],
+  },
   traces: {
     programs: ['beam.smp', 'beam'],
     command: /rabbit/,

@@ -2,6 +2,20 @@ import type { EngineDiscovery } from '../../attach/discovery'
 import type { RedisControl } from './operations/control'
 
 export const DISCOVERY: EngineDiscovery = {
+  image: {
+    logins: [
+      {
+        user: 'default',
+        passwords: [
+          '--requirepass',
+          ...['REDIS', 'VALKEY'].flatMap((name) => [`${name}_SENTINEL_PASSWORD`, `${name}_PASSWORD`]),
+        ],
+      },
+    ],
+    // A running server has its port in its title. A sentinel that is down has only its command.
+    ports: (_environment, command) =>
+      /sentinel/.test(command) && !/:\d+ \[|--port/.test(command) ? [26379] : undefined,
+  },
   // A server replaces its process title with its address.
   traces: {
     programs: ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'],

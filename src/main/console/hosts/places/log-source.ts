@@ -1,8 +1,16 @@
 /** What every source of logs is asked, and what it returns. */
 import type { LogProblem, LogSource, LogSourceKind } from '#contract/logs'
-import type { LogLine } from '../../engines/log-format'
 
 export const LINE_BYTES_MAX = 16_384
+
+export interface LogLine {
+  /** On the clock of its writer. Null: it has none. */
+  readonly atMs: number | null
+  readonly text: string
+  /** Set where the source vouches for it, and it is not the engine. */
+  readonly program?: string
+  readonly pid?: number
+}
 
 export interface Selection {
   readonly sinceMs: number
@@ -47,3 +55,7 @@ export const terminationLine = (atMs: number, exitCode: number, reason: string):
   program: 'runtime',
   text: JSON.stringify({ level: exitCode === 0 ? 'info' : 'error', msg: 'Container terminated', reason, exitCode }),
 })
+
+/** What the runtime says about a member; nothing if the time is 0. */
+export const runtimeLines = (atMs: number, entry: object): LogLine[] =>
+  atMs ? [{ atMs, program: 'runtime', text: JSON.stringify({ level: 'warning', ...entry }) }] : []

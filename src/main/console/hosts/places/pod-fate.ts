@@ -2,8 +2,7 @@
 import * as v from 'valibot'
 import { t } from '#core/base'
 import type { ApiClient, PodFate, PodReference } from '#main/kubernetes'
-import type { LogLine } from '../../engines/log-format'
-import { terminationLine } from './source'
+import { runtimeLines, terminationLine, type LogLine } from './log-source'
 
 const EVENTS_MAX = 200
 const text = v.nullish(v.string(), '')
@@ -19,9 +18,6 @@ const eventsSchema = v.object({
   ),
 })
 
-const lineAt = (atMs: number, entry: object): LogLine[] =>
-  atMs ? [{ atMs, program: 'runtime', text: JSON.stringify({ level: 'warning', ...entry }) }] : []
-
 /** The time is in whole seconds, and the end follows the last line. */
 export const endOf = ({ finishedAtMs }: PodFate['terminations'][number]): number => finishedAtMs + 999
 
@@ -31,8 +27,8 @@ export function fateLines({ deletedAtMs, eviction, terminations, containers }: P
   const ends = terminations.filter((each) => each.container === container?.name)
   return [
     ...(eviction
-      ? lineAt(eviction.atMs || Math.max(0, ...ends.map(endOf)), { msg: 'Pod evicted', reason: eviction.reason })
-      : lineAt(deletedAtMs, { msg: 'Pod deleted' })),
+      ? runtimeLines(eviction.atMs || Math.max(0, ...ends.map(endOf)), { msg: 'Pod evicted', reason: eviction.reason })
+      : runtimeLines(deletedAtMs, { msg: 'Pod deleted' })),
     ...ends.map((each) => terminationLine(endOf(each), each.exitCode, each.reason)),
   ]
 }
@@ -48,7 +44,7 @@ export async function eventLines(
   return (listed.ok ? listed.value.items : [])
     .filter(({ involvedObject }) => involvedObject.name === name)
     .flatMap(({ type, reason, message, lastTimestamp, eventTime }) =>
-      lineAt(Date.parse(lastTimestamp || eventTime), {
+      runtimeLines(Date.parse(lastTimestamp || eventTime), {
         ...(type === 'Normal' && { level: 'info' }),
         msg: `Event ${reason}: ${message}`,
       }),

@@ -1,0 +1,17 @@
+/** A member that runs directly on a machine with a shell. */
+import type { Service } from '#contract/operation-settings'
+import { ok } from '#core/base'
+import { runScript } from '#main/ssh'
+import type { MemberHosts } from '../member-hosts'
+import type { Place } from './place'
+
+export const hostPlace = (service: Service, connect: MemberHosts['connect'], state: Place['state']): Place => ({
+  name: service.container ?? service.host,
+  state,
+  async read(script, signal, charactersMax) {
+    const connection = await connect(service)
+    return connection.ok ? ok(await runScript(connection.value, script, signal, { charactersMax })) : connection
+  },
+  readLogs: ({ readOnHost }) => readOnHost(service),
+  peerName: () => Promise.resolve(ok(null)),
+})

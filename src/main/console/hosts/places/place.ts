@@ -1,0 +1,28 @@
+/** Where a member runs: on an SSH host, on this machine, in a container or in a pod. `MemberHosts` chooses. */
+import type { Service } from '#contract/operation-settings'
+import type { Result } from '#core/base'
+import type { MemberHostState } from '#core/host'
+import type { ScriptResult } from '#main/ssh'
+import type { RawLog, Selection } from './log-source'
+
+export interface LogRequest {
+  readonly selection: Selection
+  /** How far the member's clock is ahead, as its polls measure it. */
+  readonly offsetMs: number
+  readonly signal: AbortSignal
+  /** Reads files and the journal with a script. One query's members take turns on each host. */
+  readonly readOnHost: (service: Service) => Promise<RawLog[]>
+}
+
+export interface Place {
+  /** What sentences about the member's process call it: the host, the service or the pod. */
+  readonly name: string
+  /** Runs a script that changes nothing, where the member's files have the paths that the member reports. */
+  read(script: string, signal: AbortSignal, charactersMax: number): Promise<Result<ScriptResult>>
+  /** Reads the state of the member's process and volumes now. */
+  state(clusterId: string, nodeId: string, signal?: AbortSignal): Promise<Result<MemberHostState>>
+  /** The member's log, with what its supervisor says about its fate. Never rejects. */
+  readLogs(request: LogRequest): Promise<RawLog[]>
+  /** The host name that peers must be given, because the member's address changes. Null if the address lasts. */
+  peerName(): Promise<Result<string | null>>
+}

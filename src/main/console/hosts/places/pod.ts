@@ -1,0 +1,14 @@
+/** A member in a Kubernetes pod. Quorate asks for no right to run commands there. */
+import { fail, ok, t } from '#core/base'
+import type { Place } from './place'
+import { readPod, type MemberPod } from './pod-log'
+
+const noAccess = () => Promise.resolve(fail('no-host-access', t`The member has no host access.`))
+
+export const podPlace = (pod: MemberPod): Place => ({
+  name: pod.name,
+  read: noAccess,
+  state: noAccess,
+  readLogs: ({ selection, offsetMs, signal }) => readPod(pod, selection, offsetMs, signal),
+  peerName: () => Promise.resolve(ok(pod.stableHost ?? null)),
+})

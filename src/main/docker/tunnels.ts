@@ -1,0 +1,184 @@
+/** Tunnels to the containers of one project. They lead nowhere else, so its passwords stay inside it. */
+import { isIPv4 } from 'node:net'
+import { hostname } from 'node:os'
+import type { Duplex } from 'node:stream'
+import type { ConnectionErrorCode } from '#contract/engines'
+import {
+  bySurface,
+  containerAddressOf,
+  fail,
+  joined,
+  localize,
+  ok,
+  t,
+  textOf,
+  type Failure,
+  type Text,
+} from '#core/base'
+import { sshHostOf } from '#core/observe'
+import { endpointOf } from '../outgoing'
+import { awaitWithin } from '../ssh'
+import type { Destination } from '../ssh/connection'
+import { listenOnSocketFile } from '../ssh/tunnels'
+import { aliasesOf, resolve } from './addresses'
+import type { Container } from './container'
+import type { Dialer } from './dialer'
+import { parseEndpoint } from './endpoint'
+import { subnetOf, type Attempt } from './machine'
+import type { Project } from './project'
+
+interface DialFailure extends Failure<ConnectionErrorCode> {
+  /** Docker responds, but the member does not. */
+  readonly isBehindHost: boolean
+  /** Nothing runs at the address. */
+  readonly isRefused?: boolean
+}
+
+const down = (message: Text, isRefused = true): DialFailure => ({
+  code: 'unreachable',
+  ...localize({ message, hint: t`Check the container’s state and log.` }),
+  isBehindHost: true,
+  isRefused,
+})
+/** Says nothing about the member's state. */
+const noWay = (message: Text, hint: Text): DialFailure => ({
+  ...fail('unreachable', message, hint).error,
+  isBehindHost: false,
+})
+
+function whyDown(name: string, container: Container | undefined): DialFailure | null {
+  if (container === undefined) return down(t`${name} has no container.`)
+  const { status, exitCode } = container
+  if (status === 'running') return null
+  if (status === 'paused') return down(t`The container of ${name} is paused.`, false)
+  if (status === 'created') return down(t`The container of ${name} has not started.`)
+  return down(t`The container of ${name} exited with code ${exitCode}.`)
+}
+
+export class ContainerTunnels {
+  readonly project: Project
+  readonly containers = this
+  /** The failure domain that all of the containers share. */
+  readonly machineName: string
+  readonly #dialer: Dialer
+  readonly #via: string
+  /** By endpoint, for one list of containers. Every poll asks for those of every member. */
+  #aliases = { containers: [] as readonly Container[], known: new Map<string, readonly string[]>() }
+
+  constructor(project: Project, dialer: Dialer) {
+    this.project = project
+    this.#dialer = dialer
+    const daemon = parseEndpoint(project.client.endpoint)
+    this.machineName = daemon.ok && 'host' in daemon.value ? sshHostOf(daemon.value.host) : hostname()
+    this.#via = project.name === '' ? 'Docker' : containerAddressOf(project.name)
+  }
+
+  connectHost(): Attempt<null> {
+    return this.project.current().then((listed) => (listed.ok ? listed : this.project.refresh()))
+  }
+
+  aliasesOf(endpoint: string): readonly string[] {
+    const { containers } = this.project
+    if (containers !== this.#aliases.containers) this.#aliases = { containers, known: new Map() }
+    const known = this.#aliases.known.get(endpoint)
+    if (known) return known
+    const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(endpoint) ?? []
+    const found = host === undefined ? null : resolve(this.project, { host, port: Number(port) })
+    const aliases = found ? aliasesOf(this.project, found) : []
+    this.#aliases.known.set(endpoint, aliases)
+    return aliases
+  }
+
+  /** Returns the same port of the service's other running containers. */
+  replicasOf(endpoint: string): string[] {
+    const [name = '', port] = endpoint.split(':')
+    const service = this.project.named(name)?.service
+    return this.project.containers
+      .filter((each) => each.service === service && each.name !== name && each.status === 'running')
+      .map((each) => `${each.name}:${port}`)
+  }
+
+  /** True for an IP address that Docker may give to one of the containers. */
+  isInNetwork(host: string): boolean {
+    return (
+      isIPv4(host) &&
+      [...this.project.lastRunning.values()]
+        .flatMap(({ networks }) => networks)
+        .some(
+          ({ IPAddress, IPPrefixLen: length }) => length > 0 && subnetOf(host, length) === subnetOf(IPAddress, length),
+        )
+    )
+  }
+
+  open(to: Destination) {
+    let refusal: DialFailure | null = null
+    const dial = async (): Attempt<Duplex> => {
+      const dialled = await this.#dial(to)
+      refusal = 'code' in dialled ? dialled : null
+      return 'code' in dialled ? fail(dialled.code, textOf(dialled, 'message'), textOf(dialled, 'hint')) : ok(dialled)
+    }
+    const listening = listenOnSocketFile(dial)
+    const failure = (): DialFailure | null => {
+      if (!listening.ok) return { ...listening.error, isBehindHost: false }
+      // An open connection to a container that has ended may just hang.
+      const name = 'path' in to ? undefined : resolve(this.project, to)?.name
+      return refusal ?? (name === undefined ? null : whyDown(name, this.project.named(name)))
+    }
+    return {
+      via: this.#via,
+      ...(listening.ok ? listening.value : { file: '', close: (): void => undefined }),
+      dial,
+      findBrokenHop: (ms: number) => this.#findBreak(ms),
+      get failure() {
+        return failure()
+      },
+    }
+  }
+
+  /** Inspecting a container blocks while Docker starts or removes it, so only a silent daemon is a broken route. */
+  async #findBreak(ms: number): Promise<(Failure<ConnectionErrorCode> & { readonly host: string }) | null> {
+    const { client } = this.project
+    const ping = client.stream({ path: '/_ping' }, () => Promise.resolve(null))
+    const [pinged] = await Promise.all([awaitWithin(ping, ms), awaitWithin(this.project.refresh(), ms)])
+    const result = pinged ?? fail('unreachable', t`${client.endpoint} did not respond within ${Math.round(ms)} ms.`)
+    return result.ok ? null : { ...result.error, host: this.#via }
+  }
+
+  async #dial(to: Destination): Promise<Duplex | DialFailure> {
+    const listed = await this.project.refresh()
+    if (!listed.ok) return { ...listed.error, isBehindHost: false }
+    const found = 'path' in to ? null : resolve(this.project, to)
+    if (found === null) return this.#unresolved(to)
+    const { name, port } = found
+    const container = this.project.named(name)
+    const dialled = container?.status === 'running' ? await this.#dialer.dial(container, port) : 'refused'
+    if (typeof dialled !== 'string') return dialled
+    if (dialled !== 'refused') await this.project.find(name)
+    const now = this.project.named(name)
+    const ended = whyDown(name, now)
+    if (ended) return ended
+    if (dialled === 'refused' || now?.startedAtMs !== container?.startedAtMs)
+      return down(t`Nothing is listening on port ${port} in the container of ${name}.`)
+    if (dialled === 'silent') return down(t`Port ${port} of ${name} does not respond.`, false)
+    const { relayFailure } = this.#dialer
+    return noWay(
+      joined(
+        t`Port ${port} of ${name} is not reachable from here.`,
+        relayFailure ? textOf(relayFailure, 'message') : '',
+      ),
+      joined(
+        t`Publish it with \`ports: ["127.0.0.1::${port}"]\`.`,
+        bySurface('Or attach with --relay IMAGE, naming a local image that has bash or BusyBox.', ''),
+      ),
+    )
+  }
+
+  /** A name without a domain is that of a service whose container was removed. */
+  #unresolved(to: Destination): DialFailure {
+    if ('host' in to && /^(?!localhost$)[\w-]+$/.test(to.host)) return down(t`${to.host} has no container.`)
+    return noWay(
+      t`No container of ${this.#via} has the address ${'path' in to ? to.path : endpointOf(to)}.`,
+      t`If the cluster has members elsewhere, attach it by their addresses.`,
+    )
+  }
+}
