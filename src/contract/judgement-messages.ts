@@ -78,6 +78,7 @@ export const JUDGEMENT_MESSAGES = {
   'title.cluster-down': t`Cluster down: none of its {count} members is running`,
   'title.logged-errors': t`Errors in the log of {names}`,
   'title.down': t`{names} down`,
+  'title.crash-loop': t`{names} in a crash loop ({count} restarts)`,
   'title.went-down': t`{names} went down`,
   'title.silent': t`{names} not responding`,
   'title.lying': t`{names} violating the protocol`,

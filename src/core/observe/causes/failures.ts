@@ -72,6 +72,18 @@ export const FAILURES = [
     step: STEPS.readLog,
   },
   {
+    kind: 'recreated',
+    ending: 'imposed',
+    text: t`The container of {names} was recreated.`,
+    variants: {
+      compose: { text: t`The container of {names} was recreated by Compose.` },
+      image: { text: t`The container of {names} was recreated from a different image.` },
+    },
+  },
+  { kind: 'removed', ending: 'imposed', text: t`The container of {names} was removed.` },
+  { kind: 'unhealthy', text: t`The container of {names} failed its health check.`, step: STEPS.readLog },
+  { kind: 'crash-loop', text: t`{names} entered a crash loop, and has been restarted {count} times.` },
+  {
     kind: 'bad-setting',
     prevents: 'start',
     text: t`{names} could not start because of an invalid setting in its configuration.`,

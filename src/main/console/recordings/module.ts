@@ -93,7 +93,9 @@ export class RecordingsModule implements Module {
         runsOf: (clusterId) => operations.operations.runsOf(clusterId),
         hostsOf: (clusterId) => [
           ...hosts.used.statusesFor(clusterId).map(({ name }) => name),
-          ...hosts.members.inCluster(clusterId).map(({ service }) => service.host),
+          ...hosts.members
+            .inCluster(clusterId)
+            .flatMap(({ service }) => [service.host, hosts.members.placeAt(service).name]),
         ],
       })
       return file.ok ? ok({ content: file.value.toString('base64') }) : file

@@ -35,7 +35,15 @@ const SYSTEM_LINES: Readonly<Record<string, readonly LineRule[]>> = {
     ['probe-failed', /Event Killing: .*failed (liveness|startup) probe/],
     ['out-of-memory', /Container terminated/, { field: /^reason=OOMKilled/ }],
     ['killed', /Container terminated/, { field: /^exitCode=137$/ }],
+    ['crashed', /Container terminated/, { field: /^exitCode=13[24569]$/ }],
     ['exited', /Container terminated/],
+    ['stopped', /Container asked to stop/],
+    ['recreated', /Container recreated/],
+    ['removed', /Container removed/],
+    ['crash-loop', /Container in a crash loop/],
+    ['unhealthy', /Health check failed/],
+    ['routine', /Health check passed/],
+    ['port-in-use', /Container failed to start: .*(port is already allocated|address already in use)/],
   ],
 }
 
