@@ -33,12 +33,13 @@ const MAIN_JOB = '\\b(sandbox|night)\\.spec\\.ts'
 /** Real clusters get the processor first, then unit tests, some of which have deadlines, then what only computes. */
 const NICE = { unit: 10, computing: 19 }
 
-/** With their imports, these decide the outcome of the simulator's campaigns. */
-const CAMPAIGN_SOURCES = [
-  '{src/managed,src/main/cli/managed/sim,test/simulation/planted}/**/!(*.test).ts',
-  'test/simulation/{command,worker}.ts',
+/** With their imports, these decide the outcome of the simulator's tests and campaigns. */
+const SIMULATOR_SOURCES = [
+  '{src/managed,src/main/cli/managed/sim}/**/!(*.test).{ts,json}',
+  'test/simulation/**',
+  'test/{properties,texts}.ts',
   'scripts/{sim,test}.mjs',
-  'package-lock.json',
+  '{package-lock.json,vitest.config.ts}',
 ]
 
 const SKIPPED = { passed: 0, failed: 0, skipped: 1 }
@@ -114,11 +115,13 @@ async function campaigns(share) {
   return counts
 }
 
-async function longCampaigns() {
+/** The simulator is deterministic, so a pass holds until its sources change. */
+const simulation = (name, work) => async () => {
   const { digestOf, unlessUnchanged } = await import('./unchanged.mjs')
-  const readDigest = () => digestOf(CAMPAIGN_SOURCES, inRoot())
-  return unlessUnchanged('campaigns', readDigest, () => campaigns([CAMPAIGN.quickShare, 1]))
+  return unlessUnchanged(name, () => digestOf(SIMULATOR_SOURCES, inRoot()), work)
 }
+const shortCampaigns = simulation('short-campaigns', () => campaigns([0, CAMPAIGN.quickShare]))
+const longCampaigns = simulation('campaigns', () => campaigns([CAMPAIGN.quickShare, 1]))
 
 const STATIC_CHECKS = {
   'Format, lint and types': () =>
@@ -128,7 +131,7 @@ const STATIC_CHECKS = {
 const COMPONENTS = {
   'Types and lint of the window': () => check('components', 'npm', ['run', '--silent', 'components']),
 }
-const SIMULATOR = { Simulator: () => vitest('simulation', ['simulation'], NICE.computing) }
+const SIMULATOR = { Simulator: simulation('simulator', () => vitest('simulation', ['simulation'], NICE.computing)) }
 const replay = (name, ...flags) => check(name, process.execPath, [inRoot('scripts', 'replay.mjs'), ...flags])
 const ALL_TAPES = {
   'All tapes': async () => [await replay('all tapes'), await replay('planted bugs on tapes', '--planted')],
@@ -158,7 +161,7 @@ const QUICK = {
   lanes: (tools) => [
     {
       ...STATIC_CHECKS,
-      'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]),
+      'Short simulations': shortCampaigns,
       'One tape of each engine': () => replay('tapes', '--quick', '--mode=watched'),
     },
     quickTests(tools),
