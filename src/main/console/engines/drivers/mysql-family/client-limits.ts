@@ -58,6 +58,17 @@ export const serverLimitsOf = (server: CommonStatus): LimitFacts[] => [
   },
 ]
 
+/**
+ * Neither engine counts rejections by user. MySQL counts them by error, and MariaDB only failed logins as a whole, less
+ * the checks of load balancers. NaN if unknown.
+ */
+function failedLogins(server: CommonStatus, counts: readonly LimitFacts[]): number {
+  const { aborted_connects = NaN, aborted_connects_preauth = NaN } = server
+  const ofUsers = counts.filter(({ setting }) => setting.includes('_USER_'))
+  if (ofUsers.length === 0) return aborted_connects - aborted_connects_preauth
+  return ofUsers.reduce((sum, { rejections = 0 }) => sum + rejections, 0)
+}
+
 export class AccountLimits {
   readonly #engineId: EngineId
   readonly #reads: OptionalReads
@@ -74,15 +85,16 @@ export class AccountLimits {
   async read(server: CommonStatus, isCalm: boolean): Promise<readonly LimitFacts[]> {
     if (server.read_only) return []
     if (isCalm && performance.now() - this.#last.atMs >= INTERVAL_MS) {
-      const [usage, counts] = [await this.#usage(server), await this.#rejections()]
+      const counts = await this.#rejections()
+      const usage = await this.#usage(server, failedLogins(server, counts))
       const mayBePool = server.aborted_connects_preauth !== undefined || counts.some(({ scope }) => scope === undefined)
       this.#last = { limits: [...usage.map((each) => ({ ...each, mayBePool })), ...counts], atMs: performance.now() }
     }
     return this.#last.limits
   }
 
-  async #usage(server: CommonStatus): Promise<LimitFacts[]> {
-    const { max_user_connections: usual = 0, aborted_connects = NaN, aborted_connects_preauth = NaN } = server
+  async #usage(server: CommonStatus, failed: number): Promise<LimitFacts[]> {
+    const { max_user_connections: usual = 0 } = server
     const accounts = await this.#reads.read('mysql.user', accountsSchema, LIMIT_QUERIES.accounts, DENIED_RETRY_MS)
     const users = (accounts?.length ?? usual) > 0 ? await this.#processes.users() : null
     return (users ?? []).map(({ client: scope, sessions: used }) => {
@@ -95,8 +107,7 @@ export class AccountLimits {
         stopsWriters: false,
         used,
         max: max === usual && used > max ? undefined : max,
-        // MariaDB counts only failed logins as a whole, without the checks of load balancers.
-        rejections: used === max ? aborted_connects - aborted_connects_preauth : undefined,
+        rejections: used === max ? failed : undefined,
       }
     })
   }
