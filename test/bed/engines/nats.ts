@@ -18,7 +18,7 @@ export const nats: Engine = {
   name: 'nats',
   port: 4222,
   service: 'nats-server',
-  users: { monitor: 'quorate' },
+  users: { monitor: 'quorate', operator: 'operator' },
   connectionLimit: ['max_connections: 40'],
   isInstalled: hasNats,
   address: (db) => `nats://${db.endpoints()}`,
@@ -32,7 +32,8 @@ export const nats: Engine = {
         cluster: { name: 'bed', listen: db.endpoint(host.name, ROUTE_PORT), peers },
         settings: [
           `accounts { APP { jetstream: enabled, users: [{ user: app, password: "${PASSWORD}" }] }`,
-          `$SYS { users: [{ user: quorate, password: "${PASSWORD}", ${MONITOR_GRANT} }] } }`,
+          `$SYS { users: [{ user: quorate, password: "${PASSWORD}", ${MONITOR_GRANT} },`,
+          `{ user: operator, password: "${PASSWORD}" }] } }`,
           ...settings(host.name),
         ],
       })

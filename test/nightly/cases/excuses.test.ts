@@ -2,8 +2,12 @@
 import { describe, expect, it } from 'vitest'
 import { CONSOLE_ALERTS_ID } from '#contract/health'
 import { canRun, deploy, mongodb, patroni, PATIENCE_MS, postgres, type Site } from '../../bed'
+import { consul } from '../../bed/engines/hashicorp'
+import { kafka } from '../../bed/engines/kafka'
+import { nats } from '../../bed/engines/nats'
 import { FOLDERS } from '../../bed/engines/postgres'
 import { REPAIRABLE } from '../../bed/engines/repairable'
+import { zookeeper } from '../../bed/engines/zookeeper'
 import { REPAIR_LAYOUT } from '../../bed/rejoin'
 import { until } from '../../integration/support/until'
 
@@ -100,8 +104,18 @@ describe.concurrent('on a sound cluster', () => {
     )
 })
 
+/** The bed leaves the first node with the address that bootstraps a cluster, and writable only until a restart. */
+const GALERA = {
+  ...REPAIRABLE.galera,
+  async start(db, settings) {
+    await REPAIRABLE.galera.start(db, settings)
+    for (const host of db.hosts) await host.run(`echo wsrep-cluster-address=gcomm://${db.endpoints(4567)} >>my.cnf`)
+    await db.bed.host('n1').run('echo read_only=0 >>my.cnf')
+  },
+}
+
 describe.concurrent('a stop and a rolling restart page nobody', () => {
-  for (const engine of [mongodb])
+  for (const engine of [mongodb, GALERA, REPAIRABLE.mysqlGroup, nats, consul, zookeeper, kafka])
     it.runIf(canRun(engine))(`on ${engine.name}`, { timeout: 480_000 }, async () => {
       await using site = await deploy(engine, { hasRoute: false })
       const { db, quorate } = site

@@ -129,7 +129,8 @@ describe.concurrent('a pause', () => {
 describe.concurrent('a member that would bootstrap a second cluster is not restarted', () => {
   test.runIf(canRun(REPAIRABLE.galera))('Galera', async ({ expect }) => {
     await using site = await deploy(REPAIRABLE.galera, REPAIR_LAYOUT)
-    expect((await blockers(site, 'restart', '--all')).sort()).toEqual(LOSS)
+    // The bed also makes n1 writable only at run time.
+    expect((await blockers(site, 'restart', '--all')).sort()).toEqual([...INTENT, ...LOSS])
     expect(await blockers(site, 'restart', 'n2')).toEqual([])
     await site.db.query('n2', 'SET GLOBAL wsrep_desync = ON')
     expect(await blockers(site, 'restart', 'n2')).toEqual(INTENT)

@@ -9,7 +9,7 @@ import { memberIn, readInstallation, targetOf } from './installation'
 import { isGalera } from './layout'
 import { parseScan, scanner } from './lost-writes'
 import type { GtidRange, RepairDialect } from './repair-dialect'
-import { BOOTSTRAP_COMMAND, isOn, readOnHost, type Options } from './start-options'
+import { BOOTSTRAP_COMMAND, isOn, modeBy, readOnHost, type Options } from './start-options'
 import { observationOf, readColumn, respondsIn } from './state'
 
 /** Variables that keep clients or load away from a server. */
@@ -84,9 +84,13 @@ export const startReaderOf =
     const filters = VOLATILE_FILTERS.flatMap((column) => (channel?.[column] ? column.toLowerCase() : []))
     const isInGroup = observationOf(cluster, member)?.groups[0]?.rule !== 'primary'
     if (switches.length + filters.length === 0 && !isInGroup) return {}
+    const isWritableNode = isGalera(cluster) && !enabled.includes('read_only')
     const optionGroups = (series: string): string[] => dialect.optionGroups(series)
     const reading = await readOnHost(context, cluster, member, optionGroups, (options) => ({
-      resets: [...switches, ...filters].filter((name) => OFF.test(options.get(name)?.value ?? '')),
+      resets: [
+        ...[...switches, ...filters].filter((name) => OFF.test(options.get(name)?.value ?? '')),
+        ...(isWritableNode && modeBy(options, 'read_only').isReadOnly ? ['read_only=OFF'] : []),
+      ],
       ...(isInGroup && bootstrapIn(options)),
     }))
     const [bootstrapsBy] = BOOTSTRAP_COMMAND.exec(cluster.services[memberId]?.start ?? '') ?? []
