@@ -41,6 +41,7 @@ import { routesContract } from './routes'
 import { meshContract } from './mesh'
 import { managedContract, sandboxContract } from './managed'
 import { sessionsContract } from './sessions'
+import { setupContract } from './setup'
 import { shardsContract } from './shards'
 import { theoryContract } from './theory'
 import { transactionsContract } from './transactions'
@@ -68,6 +69,7 @@ export const consoleContract = {
   ...enginesContract,
   ...attachingContract,
   ...containersContract,
+  ...setupContract,
   ...routesContract,
   ...meshContract,
   ...canaryContract,

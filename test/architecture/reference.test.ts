@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { configJsonSchema } from '#main/config/json-schema'
 import { openApiFile, withRoutes } from '../docs/api-pages'
+import { documentedGrants, ENGINES_WITH_GRANTS, withGrants } from '../docs/grants-pages'
 import { withSchemas } from '../docs/json-page'
 import { commandsOf } from '../docs/markdown'
 import { withParts } from '../docs/nightly-page'
@@ -22,6 +23,17 @@ it.each([
   ['high-availability', () => withSharing(read('docs/reference/high-availability.md'))],
 ])('docs/reference/%s.md is up to date (run `npm run docs`)', async (name, generate) => {
   await expect(await generate()).toMatchFileSnapshot(`../../docs/reference/${name}.md`)
+})
+
+it.each(ENGINES_WITH_GRANTS)('the grants of $id are up to date (run `npm run docs`)', async (engine) => {
+  const page = `docs/reference/engines/${engine.id}.md`
+  await expect(withGrants(read(page), await documentedGrants(engine))).toMatchFileSnapshot(`../../${page}`)
+})
+
+it('the guide quotes only grants that a driver has', async () => {
+  const grants = (await Promise.all(ENGINES_WITH_GRANTS.map(documentedGrants))).flat()
+  const quoted = read('docs/guide/privileges.md').match(/^(ACL |CREATE |GRANT |db\.|etcdctl ).*/gm)
+  expect(quoted?.filter((line) => !grants.some(({ statements }) => statements.includes(line)))).toEqual([])
 })
 
 it('docs/internals/testing.md is up to date (run `npm run docs`)', async () => {

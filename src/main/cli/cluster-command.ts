@@ -48,6 +48,7 @@ import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions } from '
 import { NAME_THE_ENGINE, withDetectedEngine } from './detect-address'
 import { backupsCommand } from './backups-command'
 import { placeCommand } from './place-command'
+import { setupCommand } from './setup/command'
 import { listCommand } from './status-command'
 import { attachContainers } from './containers'
 
@@ -58,7 +59,19 @@ const LOCAL_CLUSTER = 'Local cluster'
 
 /** In the order of the help. Hidden subcommands are old spellings. */
 const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
-  'Observe:': ['list', 'status', 'attach', 'detach', 'add-address', 'forget', 'canary', 'depends', 'place', 'backups'],
+  'Observe:': [
+    'list',
+    'status',
+    'setup',
+    'attach',
+    'detach',
+    'add-address',
+    'forget',
+    'canary',
+    'depends',
+    'place',
+    'backups',
+  ],
   'Operate:': [
     'up',
     'start',
@@ -331,6 +344,7 @@ export function clusterCommand(options: ClusterCommandOptions): Command {
     upCommand(options),
     ...lifeCycleCommands(),
     ...attachCommands(environment),
+    setupCommand(environment),
     listCommand(),
     placeCommand(),
     backupsCommand(),
@@ -370,6 +384,7 @@ Examples:
   $ quorate cluster fault kill demo n1
   $ quorate cluster up west --hosts db1,db2,db3 --port 7400
   $ quorate cluster adopt db1
+  $ quorate cluster setup db1 --operations --canary
   $ quorate cluster attach ${EXAMPLE_ADDRESS} orders
   $ quorate cluster canary orders on --user canary --password-file canary.txt
   $ quorate cluster depends shop --on orders

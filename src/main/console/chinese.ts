@@ -25,6 +25,7 @@ import operations from './operations/zh-CN.json' with { type: 'json' }
 import platform from './platform/zh-CN.json' with { type: 'json' }
 import readiness from './readiness/zh-CN.json' with { type: 'json' }
 import recordings from './recordings/zh-CN.json' with { type: 'json' }
+import setup from './setup/zh-CN.json' with { type: 'json' }
 import sites from './sites/zh-CN.json' with { type: 'json' }
 import traffic from './traffic/zh-CN.json' with { type: 'json' }
 import consul from './engines/drivers/consul/zh-CN.json' with { type: 'json' }
@@ -72,6 +73,7 @@ addCatalogues(
   platform,
   readiness,
   recordings,
+  setup,
   sites,
   traffic,
   consul,

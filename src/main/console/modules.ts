@@ -14,6 +14,7 @@ import type { OperationsModule } from './operations/module'
 import type { PlatformModule } from './platform/module'
 import type { ReadinessModule } from './readiness/module'
 import type { RecordingsModule } from './recordings/module'
+import type { SetupModule } from './setup/module'
 import type { SitesModule } from './sites/module'
 import type { TrafficModule } from './traffic/module'
 
@@ -35,4 +36,5 @@ export interface Modules {
   readonly diagnosis: DiagnosisModule
   readonly readiness: ReadinessModule
   readonly recordings: RecordingsModule
+  readonly setup: SetupModule
 }

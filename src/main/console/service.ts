@@ -9,6 +9,7 @@ import type { Config } from '#main/config'
 import { localCaller } from './access'
 import { AccessModule } from './access/module'
 import { AlertingModule } from './alerting/module'
+import { callAs } from './call-as'
 import { clusterResource } from './cluster-spec'
 import { ClusterController } from './cluster-spec/controller'
 import './chinese'
@@ -55,6 +56,7 @@ import { ReadinessModule } from './readiness/module'
 import { RecordingsModule } from './recordings/module'
 import { withRecordings } from './recordings/router'
 import { RESOURCES } from './resources'
+import { SetupModule } from './setup/module'
 import { ownsSites, withGrantedSites, withSites } from './sites'
 import { SitesModule } from './sites/module'
 import type { Discovery } from './traffic/discovery/handlers'
@@ -145,6 +147,7 @@ function openModules(options: ConsoleOptions, directory: DataDirectory, lifecycl
     lifecycle,
   })
   const recordings = new RecordingsModule({ platform, clusters, hosts, operations, diagnosis, alerting })
+  const setup = new SetupModule({ platform, clusters, hosts, operations, engines })
   return {
     lifecycle,
     platform,
@@ -163,6 +166,7 @@ function openModules(options: ConsoleOptions, directory: DataDirectory, lifecycl
     maintenance,
     readiness,
     recordings,
+    setup,
   }
 }
 
@@ -201,7 +205,11 @@ function configurationHandlers({ platform, engines }: Modules, guard: Guard) {
   }
 }
 
-const handlersOf = (modules: Modules, guard: Guard): Handlers<ConsoleContract> => ({
+const handlersOf = (
+  modules: Modules,
+  guard: Guard,
+  all: () => Handlers<ConsoleContract>,
+): Handlers<ConsoleContract> => ({
   ...modules.platform.handlers(),
   ...configurationHandlers(modules, guard),
   ...modules.hosts.handlers(),
@@ -219,6 +227,7 @@ const handlersOf = (modules: Modules, guard: Guard): Handlers<ConsoleContract> =
   ...modules.diagnosis.handlers(),
   ...modules.readiness.handlers(),
   ...modules.recordings.handlers(),
+  ...modules.setup.handlersWith((context) => callAs(all(), guard, context)),
   ...doctorHandlers(modules),
 })
 
@@ -294,7 +303,7 @@ export class ConsoleService {
     this.ha = platform.ha
     this.discovery = traffic.discovery
     this.drainGuard = maintenance.drainGuard
-    this.handlers = handlersOf(this.modules, this.guard)
+    this.handlers = handlersOf(this.modules, this.guard, () => this.handlers)
     this.handlersWithSites = withSites(sites.sites, this.handlers)
     this.reloader = new Reloader(this.modules, (config) =>
       this.inOrder('configure').forEach((each) => each.configure?.(config)),

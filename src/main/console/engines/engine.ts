@@ -21,6 +21,7 @@ import type { MemberSource, ReadinessRules, Sheet } from './readiness'
 import type { EngineDiscovery } from './attach/discovery'
 import type { KnownMember, Membership } from './polling/membership'
 import type { EngineSessions } from './sessions/driver'
+import type { EngineSetup } from './setup'
 import type { TlsMaterial } from './connection/tls'
 import type { Tunnel, Tunnels } from './ports'
 import type { ConnectionError } from './connection/errors'
@@ -184,6 +185,8 @@ export interface EngineSpec extends EngineDescription {
   isSeedName?(endpoint: string, options: Target['options']): boolean
   /** Loads the code that parses pasted text and finds the engine on a host. */
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
+  /** Loads its grants, and what else `quorate cluster setup` needs. */
+  loadSetup?(): Promise<{ readonly SETUP: EngineSetup }>
   /** Loads the formats of its log. Default: JSON lines and plain text. */
   loadLogs?(): Promise<{ readonly LOGS: EngineLogs }>
   /** Loads the readers of its backup tools. */

@@ -1,4 +1,4 @@
-/** The tests create their users with the statements that an engine's page tells operators to paste. */
+/** The tests create their users with the statements that an engine's page shows, and its driver supplies. */
 import { readFileSync } from 'node:fs'
 import { inRoot } from '#scripts/setup/places.mjs'
 
@@ -7,7 +7,7 @@ const STATEMENT = /^(ACL |CREATE |GRANT |db\.|etcdctl |kafka-acls|permissions: )
 function sectionsOf(engine: string): { monitoring: string; changes: string } {
   const page = readFileSync(inRoot(`docs/reference/engines/${engine}.md`), 'utf8')
   const grants = page.split('\n## ').find((section) => section.startsWith('Grants\n')) ?? ''
-  const [monitoring = '', changes = ''] = grants.split('\n### Changes\n')
+  const [monitoring = '', changes = ''] = grants.split(/\n### (?:Changes|Setup)\n/)
   return { monitoring, changes }
 }
 

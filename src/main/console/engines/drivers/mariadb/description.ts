@@ -13,6 +13,7 @@ export const MARIADB: EngineSpec = {
   },
   loadLogs: () => import('../mysql-family/logs'),
   loadDiscovery: () => import('../mysql-family/discovery'),
+  loadSetup: () => import('./setup'),
   loadSessions: () => import('../mysql-family/sessions'),
   loadCauses: () => import('../mysql-family/causes'),
   loadReadiness: () => import('../mysql-family/readiness'),

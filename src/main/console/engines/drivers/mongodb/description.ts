@@ -66,6 +66,7 @@ export const MONGODB: EngineSpec = {
   },
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
+  loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),

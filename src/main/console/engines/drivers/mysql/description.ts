@@ -13,6 +13,7 @@ export const MYSQL: EngineSpec = {
   },
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
+  loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),

@@ -73,6 +73,7 @@ export const PATRONI: EngineSpec = {
   authorityCheck,
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
+  loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),

@@ -25,7 +25,7 @@ const DCS_HOSTS_MAX = 3
 const MEMBER_ADDRESS_HINT = t`Or specify the address of one member’s REST API.`
 
 /** Returns the first value that is set; list items are joined with commas. */
-function firstValue(file: Document, ...paths: readonly string[]): string | undefined {
+export function firstValue(file: Document, ...paths: readonly string[]): string | undefined {
   const nodes = paths.map((path) => file.getIn(path.split('.'), true))
   return nodes
     .map((node) =>

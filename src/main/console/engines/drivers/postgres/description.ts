@@ -54,6 +54,7 @@ export const POSTGRES: EngineSpec = {
   roleCheck,
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
+  loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),

@@ -67,6 +67,7 @@ export const REDIS: EngineSpec = {
   },
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
+  loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),

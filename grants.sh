@@ -1,0 +1,8 @@
+quorate
+cluster
+setup
+db1
+--yes
+--operations
+--canary
+--script

@@ -1,0 +1,52 @@
+/** `quorate cluster setup`: from a host's name to a fully connected cluster. */
+import { InvalidArgumentError, Option, type Command } from 'commander'
+import { DEFAULT_LOGIN_PREFIX, LOGIN_PREFIX } from '#contract/setup'
+import type { Context } from '../context'
+import { defineCommand } from '../define-command'
+import { sshConnectOptions } from '../ssh-options'
+import { withTargetOptions } from '../target'
+import type { SetupFlags } from './request'
+
+function parsePrefix(text: string): string {
+  if (LOGIN_PREFIX.test(text)) return text
+  throw new InvalidArgumentError('Use up to 20 lower-case letters, digits and underscores, starting with a letter.')
+}
+
+export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
+  withTargetOptions(
+    defineCommand({
+      name: 'setup',
+      description: 'attach a cluster with its store, logs, host commands and logins, or complete an attached one',
+      intent: 'saves',
+      options: sshConnectOptions,
+      run: async (context: Context<SetupFlags>, target: string, name?: string) =>
+        (await import('./run')).runSetup(context, target, name, environment),
+    }),
+  )
+    .argument('<target>', 'an SSH host, an address, compose://PROJECT, k8s://CONTEXT, or an attached cluster')
+    .argument('[name]', 'name of a new cluster')
+    .option('--operations', 'also allow operations, with a login for changes')
+    .option('--canary', 'also turn on the canary, with its own login')
+    .option('--yes', 'approve the hosts, the findings and the plan without asking')
+    .option('--pick <choice>', 'which cluster to set up, if the target has several')
+    .option('--admin-user <name>', "create the logins as this administrator; default: the engine's usual one")
+    .option('--admin-password-file <file>', 'file with the password of the administrator, which is not stored')
+    .option('--login-prefix <name>', 'what the names of new logins begin with', parsePrefix, DEFAULT_LOGIN_PREFIX)
+    .option(
+      '--password-dir <directory>',
+      'keep a file for each new login there; an existing file supplies the password',
+    )
+    .addOption(
+      new Option('--script', 'print the grants script instead of applying anything').conflicts(['json', 'yaml']),
+    )
+    .addOption(new Option('--yaml', 'print the result as a configuration file').conflicts('json'))
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ quorate cluster setup db1
+  $ quorate cluster setup db1 --yes --operations --canary --admin-password-file admin.txt
+  $ quorate cluster setup orders --yes --canary --script > grants.sh
+
+Exit codes: 0 done, 1 something remains, 2 usage error, 3 no response, 5 no login works, 6 another failure.`,
+    )

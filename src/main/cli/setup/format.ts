@@ -1,0 +1,63 @@
+/** The texts and the JSON of `cluster setup`. */
+import { parse, stringify } from 'yaml'
+import { serviceArguments } from '#contract/operation-settings'
+import { commandLine } from '#contract/receivers'
+import type { GrantsPlan, Setup } from '#contract/setup'
+import { english } from '#core/base'
+import { verbatim } from '#main/terminal/screen'
+import { publicIdentity } from '../attached-clusters'
+import { formatColumns } from '../columns'
+
+const MARKS = { done: '✓', partial: '!', missing: '✗', off: '-' } as const
+
+export const paragraphs = (...parts: readonly (string | false)[]): string => parts.filter(Boolean).join('\n\n')
+
+export const formatChecklist = ({ clusters, checklist }: Setup): string =>
+  paragraphs(
+    clusters.map(({ name, engine }) => `${name} is attached: ${engine}.`).join('\n'),
+    checklist.length > 0 &&
+      formatColumns(checklist.map(({ state, title, text }) => [`${MARKS[state]} ${english(title)}`, english(text)])),
+  )
+
+export const formatProblems = ({ problems, notes }: Setup): string =>
+  [
+    ...problems.map(({ message, hint }) => `! ${message}${hint ? `\n  What to do: ${hint}` : ''}`),
+    ...notes.map(english),
+  ].join('\n')
+
+export const formatHosts = ({ hosts }: Setup): string =>
+  formatColumns(
+    hosts.map(({ host, members, presumed }) => [
+      `  ${host}`,
+      [...members, ...presumed.map((each) => `possibly ${each}, where the monitoring login is tried`)].join(', '),
+    ]),
+  )
+
+export const formatFindings = ({ findings }: Setup): string =>
+  findings
+    .flatMap(({ cluster, hosts, fields }) => [
+      `${cluster} on ${hosts.join(', ')}:`,
+      ...serviceArguments({ host: '', ...fields })
+        .slice(1)
+        .map((each) => `  ${verbatim(commandLine(each))}`),
+    ])
+    .join('\n')
+
+export const formatSteps = (steps: GrantsPlan['steps']): string =>
+  steps.map(({ title, command }, at) => `${at + 1}. ${english(title)}:\n${command.replace(/^/gm, '   ')}`).join('\n')
+
+export const publicSetup = ({ clusters, checklist, hosts, problems }: Setup, isComplete: boolean): object => ({
+  complete: isComplete,
+  clusters: clusters.map(publicIdentity),
+  checklist: checklist.map(({ id, state, text }) => ({ id, state, text: english(text) })),
+  hostsToApprove: hosts.map(({ host }) => host),
+  problems: problems.map(({ code, message, hint = null }) => ({ code, message, hint })),
+})
+
+/** Cuts an exported configuration down to the clusters of the setup. */
+export function yamlOf({ clusters: [own] }: Setup, exported: string): string {
+  const { clusters = [] } = parse(exported) as { clusters?: { name: string; dependsOn?: string }[] }
+  const names = new Set([own?.name])
+  for (const each of names) names.add(clusters.find(({ name }) => name === each)?.dependsOn)
+  return stringify({ clusters: clusters.filter(({ name }) => names.has(name)) }, { lineWidth: 0 })
+}

@@ -1,0 +1,218 @@
+/** Leads through the steps of a setup in a terminal. */
+import path from 'node:path'
+import type { Login } from '#contract/engines'
+import { commandLine } from '#contract/receivers'
+import { SETUP_TIMEOUT_MS, type GrantsPlan, type Setup, type SetupWishes } from '#contract/setup'
+import { processTerminal } from '#main/terminal/prompts'
+import { verbatim } from '#main/terminal/screen'
+import { fitted } from '#main/terminal/wrap'
+import type { Context } from '../context'
+import { EXIT } from '../exit-codes'
+import { abort, exitCodeOf, must, printed, type Outcome } from '../outcome'
+import { readPassword } from '../password-file'
+import { pasteable } from '../pasteable'
+import {
+  formatChecklist,
+  formatFindings,
+  formatHosts,
+  formatProblems,
+  formatSteps,
+  paragraphs,
+  publicSetup,
+  yamlOf,
+} from './format'
+import { keepPasswords } from './password-files'
+import { requestOf, type SetupFlags } from './request'
+
+const PATIENTLY = { timeoutMs: SETUP_TIMEOUT_MS }
+/** These say that something is missing which no permission would bring. */
+const REMARKS = ['no-commands', 'unsupported']
+
+class SetupRun {
+  readonly #context: Context<SetupFlags>
+  readonly #target: string
+  readonly #asks: boolean
+  /** The hosts that the user has named or approved. */
+  readonly #hosts: Set<string>
+  readonly #wishes: SetupWishes
+  /** Null once the user has declined to give one. */
+  #admin: Login | null | undefined
+  #passwordDirectory: string | undefined
+
+  constructor(context: Context<SetupFlags>, target: string) {
+    const { yes, json, via = target, operations = false, canary = false, loginPrefix } = context.flags
+    this.#context = context
+    this.#target = target
+    this.#asks = !yes && !json && processTerminal().answers
+    this.#hosts = new Set([target, via])
+    this.#wishes = { operations, canary, prefix: loginPrefix }
+  }
+
+  async run(name: string | undefined, environment: NodeJS.ProcessEnv): Promise<Outcome> {
+    const { call, flags } = this.#context
+    const adminPassword = must(await readPassword(flags.adminPasswordFile))
+    await this.#answerPrompts()
+    const request = await requestOf(this.#context, this.#target, environment)
+    let setup = await call('setup.start', { ...request, ...(name !== undefined && { name }) }, PATIENTLY)
+    const { setupId } = setup
+    if (setup.stage === 'choose')
+      setup = await call('setup.choose', { setupId, choice: await this.#choose(setup) }, PATIENTLY)
+
+    if (setup.hasContainerPassword && request.target.auth === null) {
+      if (!(await this.#confirms('Log in with the passwords that the containers were given?')))
+        abort('auth-failed', 'The cluster needs a login.', 'Add --env-passwords, or use --user and --password-file.')
+      setup = await call('setup.logIn', { setupId, wishes: this.#wishes, usePasswords: true }, PATIENTLY)
+    }
+    if (setup.stage === 'login') {
+      if (flags.script) return this.#script(setup)
+      if (request.target.auth !== null) return this.#result(setup)
+      const wishes = { ...this.#wishes, operations: false, canary: false }
+      const plan = await call('setup.plan', { setupId, wishes })
+      const admin = await this.#administrator(plan, adminPassword)
+      if (admin && !(await this.#approves(formatSteps(plan.steps), `Create the monitoring login as ${admin.user}?`)))
+        return this.#result(setup)
+      setup = await call(
+        'setup.logIn',
+        { setupId, wishes: await this.#kept(setup, plan), ...(admin && { admin }) },
+        PATIENTLY,
+      )
+      if (setup.stage === 'login') return this.#result(setup)
+    }
+
+    while (setup.stage === 'hosts') {
+      const listing = paragraphs(this.#asks && formatChecklist(setup), `Hosts to read:\n${formatHosts(setup)}`)
+      if (!(await this.#approves(listing, 'Read these hosts? Nothing is changed there.'))) return this.#result(setup)
+      for (const { host } of setup.hosts) this.#hosts.add(host)
+      const hosts = setup.hosts.map(({ host }) => ({ host, as: host }))
+      setup = await call('setup.readHosts', { setupId, hosts }, PATIENTLY)
+    }
+    return flags.script ? this.#script(setup) : this.#result(await this.#review(setup, adminPassword))
+  }
+
+  async #review(setup: Setup, adminPassword: string | undefined): Promise<Setup> {
+    const { call } = this.#context
+    const { setupId, checklist, operated } = setup
+    const plan = await call('setup.plan', { setupId, wishes: this.#wishes })
+    const admin = await this.#administrator(plan, adminPassword)
+    const turnsOn = (id: 'operations' | 'canary'): boolean =>
+      this.#wishes[id] && checklist.some((each) => each.id === id && each.state === 'off')
+    const changes = paragraphs(
+      formatFindings(setup),
+      admin !== null && `As ${admin.user}:\n${formatSteps(plan.steps)}`,
+      turnsOn('operations') && `Operations will be allowed on ${operated.join(' and ')}.`,
+      turnsOn('canary') && 'The canary will write every 5 seconds.',
+    )
+    if (changes !== '' && !(await this.#approves(changes, 'Apply this?'))) return setup
+    return call('setup.apply', { setupId, wishes: await this.#kept(setup, plan), ...(admin && { admin }) }, PATIENTLY)
+  }
+
+  /** Answers the console's prompts about this setup's hosts, as far as the flags decide them. */
+  async #answerPrompts(): Promise<void> {
+    const { flags, connect, attempt } = this.#context
+    const { acceptNew, allowCommands, yes, sshConfig } = flags
+    if (!acceptNew && !allowCommands && !yes) return
+    const { client } = await connect()
+    const aliases = await attempt('hosts.list', sshConfig === undefined ? {} : { sshConfig: path.resolve(sshConfig) })
+    const isOwn = (host: string): boolean =>
+      [...this.#hosts].some((each) => `${each}/`.startsWith(`${host}/`) || each.endsWith(`@${host}`)) ||
+      (aliases.ok && aliases.value.some(({ name, via }) => via.includes(host) && this.#hosts.has(name)))
+    client.open('hosts.questions', {}, (questions) => {
+      for (const question of questions.filter(({ kind, host }) => kind !== 'touch' && isOwn(host))) {
+        const trusted = question.kind === 'new-key' && acceptNew ? question.fingerprint : null
+        const answer = question.kind === 'commands' && allowCommands ? '' : trusted
+        if (answer !== null || !this.#asks) void client.call('hosts.answer', { questionId: question.id, answer })
+      }
+    })
+  }
+
+  async #prompt(question: string, isVisible = true): Promise<string> {
+    const { signal } = new AbortController()
+    return (this.#asks && (await processTerminal().prompt(question, { isVisible, signal }))) || ''
+  }
+
+  async #approves(text: string, question: string): Promise<boolean> {
+    const { yes, json } = this.#context.flags
+    if (!json) processTerminal().printLine(fitted(`${text}\n`))
+    if (!yes && !this.#asks) this.#context.warn(`${question} To approve, add --yes.`)
+    return yes ?? this.#confirms(question)
+  }
+
+  async #confirms(question: string): Promise<boolean> {
+    return /^y(es)?$/i.test((await this.#prompt(`${question} [y/N] `)).trim())
+  }
+
+  async #choose({ choices }: Setup): Promise<string> {
+    const ids = choices.map(({ id }) => id)
+    const answer = (await this.#prompt(`Which cluster? (${ids.join(', ')}) `)).trim()
+    if (ids.includes(answer)) return answer
+    abort(
+      'usage',
+      `Found ${choices.map(({ label }) => label).join('; ')}.`,
+      `Choose one with --pick: ${ids.join(', ')}.`,
+    )
+  }
+
+  async #administrator({ administrator }: GrantsPlan, fromFile: string | undefined): Promise<Login | null> {
+    if (administrator === null) return null
+    if (this.#admin !== undefined) return this.#admin
+    const { adminUser } = this.#context.flags
+    const user = adminUser ?? administrator
+    const password =
+      fromFile ?? (await this.#prompt(`Password of ${user}, to create logins (not stored; Enter skips): `, false))
+    this.#admin = password === '' && (adminUser ?? fromFile) === undefined ? null : { user, password }
+    return this.#admin
+  }
+
+  /** Nobody has seen a generated password, so without a secret store it must outlast the console in a file. */
+  async #kept({ engine }: Setup, { logins }: GrantsPlan): Promise<SetupWishes> {
+    const { flags, call } = this.#context
+    const hasStore = (await call('system.status', {})).secretStore !== 'memory-only'
+    if (logins.length === 0 || (hasStore && flags.passwordDir === undefined)) return this.#wishes
+    const folder = `${engine}-${this.#target.replace(/[^\w.-]+/g, '_').slice(0, 100)}`
+    this.#passwordDirectory = flags.passwordDir ?? path.join(flags.data, 'passwords', folder)
+    return { ...this.#wishes, passwords: await keepPasswords(this.#passwordDirectory, logins) }
+  }
+
+  async #script(setup: Setup): Promise<Outcome> {
+    const { call, warn } = this.#context
+    const plan = (wishes: SetupWishes) => call('setup.plan', { setupId: setup.setupId, wishes })
+    const { script } = await plan(await this.#kept(setup, await plan(this.#wishes)))
+    for (const { message } of setup.problems) warn(message)
+    warn(
+      script === ''
+        ? 'There is nothing for a script to grant.'
+        : 'Run the script, and repeat this command without --script.',
+    )
+    return { exitCode: EXIT.ok, stdout: script, isData: true }
+  }
+
+  async #result(setup: Setup): Promise<Outcome> {
+    const { call, flags } = this.#context
+    const { stage, problems, checklist, clusters } = setup
+    const lacksStore = checklist.some(({ id, state }) => id === 'store' && state !== 'done')
+    const isComplete = stage === 'done' && !lacksStore && problems.every(({ code }) => REMARKS.includes(code))
+    const fatal = stage === 'login' ? problems[0] : undefined
+    const exitCode = fatal ? exitCodeOf(fatal.code) : isComplete ? EXIT.ok : EXIT.refused
+    const off = checklist.flatMap(({ id, state }) => (state === 'off' ? `--${id}` : []))
+    const again = pasteable(commandLine(['quorate', 'cluster', 'setup', clusters[0]?.name ?? '', ...off]))
+    const text = paragraphs(
+      formatChecklist(setup) || 'Nothing is attached yet.',
+      formatProblems(setup),
+      this.#passwordDirectory !== undefined && `The passwords for new logins are in ${this.#passwordDirectory}.`,
+      isComplete
+        ? off.length > 0 && `To turn on the rest: ${again}`
+        : 'To continue, repeat this command. With --script, it prints the grants script.',
+    )
+    if (flags.script) return { exitCode, stderr: `${text}\n` }
+    if (!flags.yaml) return printed(text, exitCode, publicSetup(setup, isComplete))
+    const yaml = yamlOf(setup, (await call('config.export', {})).text)
+    return { ...printed(verbatim(yaml), exitCode), stderr: `${text}\n` }
+  }
+}
+
+export const runSetup = (
+  context: Context<SetupFlags>,
+  target: string,
+  name: string | undefined,
+  environment: NodeJS.ProcessEnv,
+): Promise<Outcome> => new SetupRun(context, target).run(name, environment)

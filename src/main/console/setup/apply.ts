@@ -1,0 +1,85 @@
+/** Carries out what the user has approved. Each part that succeeds is kept, whatever becomes of the others. */
+import type { ClusterInfo } from '#contract/clusters'
+import type { Login, Target } from '#contract/engines'
+import type { LoginRole, SetupWishes } from '#contract/setup'
+import { fail, listed, ok, t, type Failure, type Result } from '#core/base'
+import type { Attachment } from '../engines/attach/attachment'
+import { passwordFilesOf } from '../engines/attach/stored-record'
+import { runGrants, testLogin } from './grants'
+import { saveFindings } from './host-access'
+import { hostCommands, isCanaryOn, wantedGrants, type Wanted } from './plan'
+import { clustersOf, failuresOf, type Step } from './session'
+
+/** A store that was attached before may serve other clusters, so its mode stays as it is. */
+export const operatedClusters = (step: Step): ClusterInfo[] =>
+  clustersOf(step).filter(({ id }) => id === step.session.clusterId || step.session.attached.has(id))
+
+export function saveDatabaseLogin({ call }: Step, cluster: Attachment, dbAuth: Login, file: string | undefined) {
+  return call('engines.authenticate', {
+    clusterId: cluster.info.id,
+    target: { ...(cluster.target ?? cluster.record.target), endpoints: cluster.endpoints, dbAuth },
+    passwordFiles: { ...passwordFilesOf(cluster.record), ...(file !== undefined && { dbPassword: file }) },
+  })
+}
+
+function saveLogin(
+  step: Step,
+  cluster: Attachment,
+  role: LoginRole,
+  login: Login,
+  passwordFile: string | undefined,
+): Promise<Result<unknown>> {
+  const clusterId = cluster.info.id
+  const file = passwordFile === undefined ? {} : { passwordFile }
+  if (role === 'monitoring') return saveDatabaseLogin(step, cluster, login, passwordFile)
+  if (role === 'canary') return step.call('canary.start', { clusterId, auth: login, ...file })
+  return step.call('operations.setLogins', { clusterId, [role]: { ...login, ...file } })
+}
+
+async function setUpLogins(
+  step: Step,
+  cluster: Attachment,
+  wanted: Wanted,
+  wishes: SetupWishes,
+  admin: Target['auth'] | undefined,
+): Promise<Failure[]> {
+  const ran = admin ? await runGrants(step, cluster, wanted, admin) : ok(new Map<LoginRole, Failure>())
+  if (!ran.ok) return [ran.error]
+  const failures = [...ran.value.values()]
+  // Saving the monitoring login replaces `cluster`, so that comes last.
+  for (const role of wanted.roles.toReversed().filter((each) => !ran.value.has(each))) {
+    const tested = await testLogin(cluster, wanted, role, Boolean(admin))
+    const file = wishes.passwords?.[role]?.passwordFile
+    failures.unshift(
+      ...failuresOf(tested.ok ? await saveLogin(step, cluster, role, wanted.logins[role], file) : tested),
+    )
+  }
+  return failures
+}
+
+export async function apply(
+  step: Step,
+  cluster: Attachment,
+  wishes: SetupWishes,
+  admin: Target['auth'] | undefined,
+): Promise<Failure[]> {
+  const { call, operations } = step
+  const clusterId = cluster.info.id
+  const failures = await saveFindings(step)
+  for (const { id } of wishes.operations ? operatedClusters(step) : [])
+    if (operations.settings.settings(id).mode !== 'operate')
+      failures.push(...failuresOf(await call('operations.setMode', { clusterId: id, mode: 'operate' })))
+  const wanted = await wantedGrants(step, wishes)
+  if (wanted !== null) failures.push(...(await setUpLogins(step, cluster, wanted, wishes, admin)))
+  if (wishes.canary && !wanted?.roles.includes('canary') && !isCanaryOn(step, clusterId))
+    failures.push(...failuresOf(await call('canary.start', { clusterId, auth: null })))
+  const reported = hostCommands(step, false)
+  const unprepared = [...hostCommands(step, wishes.operations).keys()].filter((host) => !reported.has(host))
+  if (unprepared.length > 0) {
+    const message = t`On ${listed(unprepared)}, repairs cannot create the directory in which they save lost writes.`
+    failures.push(
+      fail('no-permission', message, t`Run the host part of the grants script as root, and check again.`).error,
+    )
+  }
+  return failures
+}

@@ -1,0 +1,58 @@
+/** `cluster setup` creates the logins of a real Redis, and keeps whatever works. */
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import path from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { parse } from 'yaml'
+import { quorate } from '../support/quorate'
+import { startRedis } from './support/lone-redis'
+import { OperatedConsole } from './support/operations'
+import { installed, Servers } from './support/servers'
+
+const ADMIN_PASSWORD = 'admin-sesame'
+
+test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in several runs', async () => {
+  const servers = new Servers('setup')
+  onTestFinished(() => servers.close())
+  const operated = await OperatedConsole.start({})
+  const users = operated.file(`user default on >${ADMIN_PASSWORD} ~* &* +@all\nuser quorate-canary on >theirs +get\n`)
+  const endpoint = await startRedis(servers, 'r1', (port) => ['--port', port, '--aclfile', users])
+  const common = ['--ssh-config', operated.file(''), '--yes', '--data', operated.dataDirectory]
+  const setUp = (...flags: string[]) =>
+    quorate(['cluster', 'setup', `redis://${endpoint}`, 'cache', ...flags, ...common], '').ended
+  const asAdmin = (password: string) => ['--admin-password-file', operated.file(password)]
+  const rulesOf = (user: string) => new RegExp(`^user ${user} .*`, 'm').exec(readFileSync(users, 'utf8'))?.[0]
+
+  expect(await setUp(...asAdmin('mistyped'))).toMatchObject({ code: 5 })
+  expect(rulesOf('quorate')).toBeUndefined()
+
+  const partial = await setUp('--canary', ...asAdmin(ADMIN_PASSWORD))
+  expect(partial.stdout).toMatch(
+    /✓ Members.*- Operations.*- Canary.*quorate-canary could not log in.*kept its password/s,
+  )
+  expect(partial.code).toBe(1)
+  expect(rulesOf('quorate-canary')?.match(/#|\+get/g)).toEqual(['#', '+get'])
+  expect(rulesOf('quorate-operator')).toBeUndefined()
+
+  // The generated password outlasts a console that has no secret store.
+  await operated.restart()
+  const rest = ['--operations', '--canary', '--login-prefix', 'second']
+  const script = operated.file((await setUp(...rest, '--script')).stdout)
+  const run = (): string => {
+    const env = { ...process.env, REDISCLI_AUTH: ADMIN_PASSWORD }
+    execFileSync('sh', [script, 'database', '-u', `redis://${endpoint}`], { env })
+    return readFileSync(users, 'utf8')
+  }
+  expect(run()).toBe(run())
+  const complete = await setUp(...rest, '--yaml')
+  expect(complete.code, complete.stderr).toBe(0)
+  expect(parse(complete.stdout).clusters).toMatchObject([
+    { user: 'quorate', mode: 'operate', operator: { user: 'second-operator' }, canary: { user: 'second-canary' } },
+  ])
+  expect(await quorate(['config', 'check', operated.file(complete.stdout)], '').ended).toMatchObject({ code: 0 })
+  const audit = await operated.succeed('audit')
+  expect(audit.stdout).toContain('setup.apply')
+  expect(audit.stdout + readFileSync(path.join(operated.dataDirectory, 'clusters.json'), 'utf8')).not.toContain(
+    ADMIN_PASSWORD,
+  )
+})
