@@ -17,7 +17,7 @@ const matching = (pattern: RegExp, allowed: readonly string[]): string[] =>
   components.filter(({ name, text }) => pattern.test(text) && !allowed.includes(name)).map(({ name }) => name)
 
 it('a dialog that sends a form is a FormDialog', () => {
-  const prompts = ['app/prompts/HostKeyDialog', 'app/prompts/SecretDialog', 'app/prompts/SshCommandsDialog']
+  const prompts = ['HostKey', 'HostKeys', 'Secret', 'SshCommands'].map((name) => `app/prompts/${name}Dialog`)
   // These plan first, and stay open for what follows.
   const plans = ['maintenance/StartDialog', 'operations/ApprovalDialog']
   const others = ['editing/FormDialog', 'gallery/GalleryControls']

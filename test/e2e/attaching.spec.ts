@@ -56,6 +56,7 @@ test('what runs on a host is offered, and attached through that host', async ({ 
     await page.evaluate(() => {
       location.hash = '#/attach'
     })
+    await page.getByRole('button', { name: '手动填写详细信息' }).click()
     await page.getByLabel('经由主机').fill('deploy@db1')
     await page.getByLabel(/SSH 配置/).fill(host.config)
     await page.getByRole('button', { name: '发现引擎' }).click()

@@ -16,6 +16,7 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     await page.getByRole('main').getByRole('button', { name: 'Attach a cluster' }).click()
     // The page before has a field for a name too.
     await expect(page.getByRole('heading', { name: 'Attach a cluster', level: 1 })).toBeVisible()
+    await page.getByRole('button', { name: 'Enter the details yourself' }).click()
     await page.getByLabel(/^Name/).fill('orders-etcd')
     await page.getByLabel(/^Endpoints/).fill(etcd.endpoints[0] ?? '')
     await page.getByRole('button', { name: 'Test connection' }).click()
@@ -75,6 +76,7 @@ test('a wrong endpoint is told step by step, with what to do', async ({ quorate 
   await page.getByRole('main').getByRole('button', { name: 'Attach a cluster' }).click()
   // The page before has a field for a name too.
   await expect(page.getByRole('heading', { name: 'Attach a cluster', level: 1 })).toBeVisible()
+  await page.getByRole('button', { name: 'Enter the details yourself' }).click()
   await page.getByLabel(/^Name/).fill('nowhere')
   await page.getByLabel(/^Endpoints/).fill('127.0.0.1:1')
   await page.getByRole('button', { name: 'Attach', exact: true }).click()

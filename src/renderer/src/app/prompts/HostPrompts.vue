@@ -6,6 +6,7 @@ import { useHosts } from '../../composables'
 import { Button, Dialog } from '../../ui'
 import SshCommandsDialog from './SshCommandsDialog.vue'
 import HostKeyDialog from './HostKeyDialog.vue'
+import HostKeysDialog from './HostKeysDialog.vue'
 import SecretDialog from './SecretDialog.vue'
 
 const { t } = useI18n()
@@ -15,11 +16,23 @@ const more = computed(() => hosts.questions.length - 1)
 const answer = (text: string | null, keep = false): void => {
   if (question.value) hosts.answer(question.value.id, text, keep)
 }
+const newKeys = computed(() => hosts.questions.filter((each) => each.kind === 'new-key'))
+function answerAll(isTrusted: boolean): void {
+  for (const { id, fingerprint } of newKeys.value) hosts.answer(id, isTrusted ? fingerprint : null)
+}
 </script>
 
 <template>
+  <!-- A key that arrives later makes a new dialog, so that a click cannot trust it unseen. -->
+  <HostKeysDialog
+    v-if="hosts.groupsKeys && question?.kind === 'new-key' && newKeys.length > 1"
+    :key="newKeys.map(({ id }) => id).join()"
+    :questions="newKeys"
+    @answer="answerAll"
+    @separate="hosts.groupsKeys = false"
+  />
   <HostKeyDialog
-    v-if="question?.kind === 'new-key'"
+    v-else-if="question?.kind === 'new-key'"
     :key="question.id"
     :question="question"
     :more="more"

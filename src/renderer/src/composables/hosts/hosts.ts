@@ -10,6 +10,8 @@ export const useHosts = defineStore('hosts', () => {
   const client = useConsole()
   const ways = shallowRef<readonly HostConnectionTrace[]>([])
   const questions = shallowRef<readonly HostPrompt[]>([])
+  /** True while the user has approved several hosts at once, whose new keys are then shown together. */
+  const groupsKeys = shallowRef(false)
   useStream('hosts.watch', {}, (all) => (ways.value = all))
   useStream('hosts.questions', {}, (all) => (questions.value = all))
 
@@ -19,5 +21,5 @@ export const useHosts = defineStore('hosts', () => {
   /** Responds to a prompt; null declines. The failure for a prompt already handled in another window is ignored. */
   const answer = (questionId: string, text: string | null, keep = false): void =>
     void client.call('hosts.answer', { questionId, answer: text, keep })
-  return { ways, questions, way, stateOf, answer }
+  return { ways, questions, groupsKeys, way, stateOf, answer }
 })

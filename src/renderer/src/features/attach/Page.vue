@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Attaches an externally managed cluster, or edits the connection of a site's cluster. */
+/** Sets up or only attaches an externally managed cluster, or edits the connection of a site's cluster. */
 import { computed, onMounted, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -15,7 +15,8 @@ import {
 } from '#contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
 import { CHANGE_TIMEOUT_MS } from '#contract/resources'
-import { isSameName, type Failure, type Result } from '#core/base'
+import { NO_TARGET, type SetupRequest } from '#contract/setup'
+import { isSameName, ok, type Failure, type Result } from '#core/base'
 import {
   failureTextWithDetail,
   useClusters,
@@ -33,6 +34,7 @@ import DiscoveredMembers from './DiscoveredMembers.vue'
 import { errorsOf, formOf, defaultClusterName, routeOf } from './model'
 import ConnectionTestSteps from './ConnectionTestSteps.vue'
 import KubernetesContexts from './KubernetesContexts.vue'
+import SetupFlow from './SetupFlow.vue'
 import TargetFields from './TargetFields.vue'
 import { useAttachForm } from './useAttachForm'
 import { useFirstIncident } from './useFirstIncident'
@@ -46,11 +48,12 @@ const client = useConsole()
 const clusters = useClusters()
 const toasts = useToasts()
 const firstIncident = useFirstIncident()
-const { form, engines, engine, pasted, answer, isAsking, complete, request } = useAttachForm()
+const { form, engines, engine, pasted, place, wantsDetails, showsDetails, answer, isAsking, complete, request } =
+  useAttachForm()
 const editing = computed(() => (props.clusterId === undefined ? null : clusters.byId(props.clusterId)))
 const loaded = ref(props.clusterId === undefined)
 const wasSubmitted = ref(false)
-const pendingAction = ref<'test' | 'submit' | null>(null)
+const pendingAction = ref<'test' | 'submit' | 'setup' | null>(null)
 const failure = shallowRef<Failure | null>(null)
 const report = shallowRef<ConnectionTestReport | null>(null)
 const errors = computed(() => errorsOf(form, engine.value))
@@ -75,9 +78,10 @@ const name = computed(() => {
   )
 })
 const pasteError = computed(() =>
-  pasted.failure.value ? failureTextWithDetail(describeFailure(pasted.failure.value)) : null,
+  pasted.failure.value && showsDetails.value ? failureTextWithDetail(describeFailure(pasted.failure.value)) : null,
 )
 const pasteHint = computed(() => {
+  if (!showsDetails.value) return t('attach.paste.hint')
   if (draft.value?.ignored) return t('attach.paste.ignored', { names: draft.value.ignored.join(', ') })
   return t(
     pasted.text.value.trim() !== '' && draft.value && Object.keys(draft.value).length === 0
@@ -124,6 +128,7 @@ async function useFiles(clusterId: string): Promise<void> {
 
 const [hasSecrets, isErasing] = [ref(false), ref(false)]
 function submitOrAsk(): void {
+  if (!showsDetails.value) return void setUp()
   const leavesEmpty =
     (form.user !== '' && form.password === '') ||
     (form.dbUser !== '' && form.dbPassword === '') ||
@@ -135,6 +140,7 @@ function submitOrAsk(): void {
 onMounted(async () => {
   const { address, via, sshConfig } = route.query
   Object.assign(form, typeof via === 'string' && { via }, typeof sshConfig === 'string' && { sshConfig })
+  wantsDetails.value = props.clusterId !== undefined || typeof via === 'string'
   if (typeof address === 'string') pasted.paste(address)
   if (props.clusterId === undefined) return
   const result = await client.call('engines.target', { clusterId: props.clusterId })
@@ -146,7 +152,7 @@ onMounted(async () => {
 
 /** Completes and validates the form, then makes the call. Returns null on failure. */
 async function perform<Value>(
-  what: 'test' | 'submit',
+  what: NonNullable<typeof pendingAction.value>,
   call: () => Promise<Result<Value>>,
 ): Promise<{ readonly value: Value } | null> {
   if (pendingAction.value !== null) return null
@@ -210,10 +216,53 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
   Object.assign(form, { via, name: `${namespace}/${own}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX) })
   await submit()
 }
+
+const setupRequest = shallowRef<SetupRequest | null>(null)
+const queried = (key: string): string | undefined => [route.query[key]].flat()[0] ?? undefined
+watch(
+  () => queried('cluster'),
+  (clusterId) => (setupRequest.value = clusterId === undefined ? null : { clusterId, target: NO_TARGET }),
+  { immediate: true },
+)
+
+function setUpAt(where: string): void {
+  const { via, sshConfig, kubeconfig } = form
+  const given = Object.entries({ via, sshConfig, kubeconfig }).filter(([, value]) => value.trim() !== '')
+  const own = form.name.trim()
+  setupRequest.value = {
+    place: where,
+    target: { ...NO_TARGET, ...Object.fromEntries(given) },
+    ...(own && { name: own }),
+  }
+}
+
+async function setUp(): Promise<void> {
+  await pasted.whenRead()
+  // Beside the details, a bare name is an endpoint.
+  if (place.value !== null && (!showsDetails.value || place.value.includes('://'))) return setUpAt(place.value)
+  if (!showsDetails.value) return
+  if (form.via.trim() !== '' && form.endpoints.trim() === '' && !draft.value?.store) return setUpAt(form.via.trim())
+  const own = form.name.trim()
+  if (await perform('setup', () => Promise.resolve(ok())))
+    setupRequest.value = { ...request.value, ...(own && { name: own }) }
+}
+
+function onEnter(event: KeyboardEvent): void {
+  if (place.value === null || event.isComposing) return
+  event.preventDefault()
+  void setUp()
+}
 </script>
 
 <template>
-  <form class="attach" novalidate @submit.prevent="submitOrAsk">
+  <SetupFlow
+    v-if="setupRequest"
+    :key="setupRequest.clusterId ?? ''"
+    :request="setupRequest"
+    :ticked="queried('ticked')"
+    @back="setupRequest.clusterId ? router.back() : (setupRequest = null)"
+  />
+  <form v-else class="attach" novalidate @submit.prevent="submitOrAsk">
     <header class="head">
       <h1>{{ editing ? t('attach.editTitle', { name: editing.name }) : t('attach.title') }}</h1>
       <p class="faint">{{ t(editing ? 'attach.again' : 'attach.intro') }}</p>
@@ -222,18 +271,33 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
         ><RouterLink to="/guide/privileges">{{ t('attach.guide.privileges') }}</RouterLink>
       </p>
     </header>
-    <LoadingState v-if="!loaded" />
-    <div v-else class="column">
-      <Field v-if="!editing" :label="t('attach.paste.label')" :hint="pasteHint" :error="pasteError">
+    <div v-if="!editing" class="column whole">
+      <Field :label="t('attach.paste.label')" :hint="pasteHint" :error="pasteError">
         <TextInput
           :model-value="pasted.text.value"
           mono
-          :rows="4"
+          :rows="pasted.text.value.includes('\n') ? 5 : 2"
           :maxlength="PASTED_CHARACTERS_MAX"
           @update:model-value="pasted.paste"
+          @keydown.enter.exact="onEnter"
         />
       </Field>
-      <KubernetesContexts v-if="!editing" :kubeconfig="form.kubeconfig.trim()" @attach="attachFound" />
+      <template v-if="!showsDetails">
+        <div class="q-row">
+          <Button variant="primary" type="submit" :disabled="place === null">{{ t('setup.start') }}</Button>
+          <Button variant="quiet" @press="wantsDetails = true">{{ t('attach.details') }}</Button>
+        </div>
+        <details class="q-fold">
+          <summary>{{ t('attach.advanced') }}</summary>
+          <Field :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+            ><PathInput v-model="form.sshConfig" :maxlength="1024"
+          /></Field>
+        </details>
+      </template>
+      <KubernetesContexts :kubeconfig="form.kubeconfig.trim()" @attach="attachFound" />
+    </div>
+    <LoadingState v-if="!loaded" />
+    <div v-else-if="showsDetails" class="column">
       <Panel :heading="t(editing ? 'attach.reached' : 'attach.understood')">
         <TargetFields
           :model-value="form"
@@ -252,19 +316,19 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
         v-bind="searched"
         @attach="attachFound"
       />
-      <section v-if="!editing && pasted.text.value === ''" class="examples">
-        <h2>{{ t('attach.examples') }}</h2>
-        <Button
-          v-for="each of engines"
-          :key="each.id"
-          class="mono"
-          size="s"
-          @press="pasted.paste(addressOf(each, localEndpointOf(each), false))"
-          >{{ addressOf(each, localEndpointOf(each), false) }}</Button
-        >
-      </section>
     </div>
-    <div v-if="loaded" class="column">
+    <section v-else class="examples whole">
+      <h2>{{ t('attach.examples') }}</h2>
+      <Button
+        v-for="each of engines"
+        :key="each.id"
+        class="mono"
+        size="s"
+        @press="pasted.paste(addressOf(each, localEndpointOf(each), false))"
+        >{{ addressOf(each, localEndpointOf(each), false) }}</Button
+      >
+    </section>
+    <div v-if="loaded && showsDetails" class="column">
       <Panel :heading="t('attach.report.title')">
         <template #tools
           ><Button :busy="pendingAction === 'test'" @press="test">{{ t('attach.test') }}</Button></template
@@ -289,9 +353,13 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
             ><TextInput v-model="form.name" :placeholder="name" :maxlength="CLUSTER_NAME_CHARACTERS_MAX"
           /></Field>
           <Button variant="quiet" @press="router.back()">{{ t('attach.cancel') }}</Button>
-          <Button variant="primary" type="submit" :busy="pendingAction === 'submit'">{{
+          <Button :variant="editing ? 'primary' : 'default'" type="submit" :busy="pendingAction === 'submit'">{{
             editing ? t('attach.save') : t('attach.attach')
           }}</Button>
+          <template v-if="!editing">
+            <Button variant="primary" :busy="pendingAction === 'setup'" @press="setUp">{{ t('setup.start') }}</Button>
+            <p class="faint">{{ t('attach.difference') }}</p>
+          </template>
         </div>
       </Panel>
     </div>
@@ -333,6 +401,9 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
   grid-template-columns: minmax(0, 1fr);
   gap: var(--space-4);
 }
+.whole {
+  grid-column: 1 / -1;
+}
 .examples {
   display: flex;
   flex-wrap: wrap;
@@ -348,8 +419,9 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
   justify-content: flex-end;
   gap: var(--space-2);
 }
-.name {
-  flex: 1 1 160px;
+.name,
+.foot > p {
+  flex: 1 1 100%;
 }
 @media (max-width: 860px) {
   .attach {

@@ -1,7 +1,8 @@
 /** State of the attach form, completed by the console: parsing of pasted text, and engine detection at a port. */
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
 import { VIA_SSH_TIMEOUT_MS, type DetectedEngine } from '#contract/attaching'
-import { ok, type Result } from '#core/base'
+import { isPlace } from '#contract/setup'
+import { isKubernetesAddress, ok, type Result } from '#core/base'
 import { useConsole, useEngines, useRequest } from '../../composables'
 import { EMPTY_FORM, endpointsOf, errorsOf, fieldsOf, targetOf, routeOf, type AttachForm } from './model'
 
@@ -50,6 +51,14 @@ export function useAttachForm() {
   const form = reactive<AttachForm>({ ...EMPTY_FORM, options: {} })
   const pasted = usePasted(form)
   const engine = computed(() => engines.value.find(({ id }) => id === form.engine))
+  /** The text, if it names where to look for clusters. */
+  const place = computed(() => (isPlace(pasted.text.value.trim()) ? pasted.text.value.trim() : null))
+  const wantsDetails = ref(false)
+  /** A Kubernetes context is also the address of its control plane. */
+  const showsDetails = computed(
+    () =>
+      wantsDetails.value || (place.value === null ? pasted.text.value.trim() !== '' : isKubernetesAddress(place.value)),
+  )
   /** The result of the last engine detection. */
   const answer = shallowRef<DetectedEngine | null>(null)
   const detectRequest = useRequest((signal: AbortSignal, endpoint: string) =>
@@ -74,13 +83,14 @@ export function useAttachForm() {
     return result
   }
   watch(
-    () => [form.endpoints, form.engine],
+    () => [form.endpoints, form.engine, showsDetails.value],
     () => {
       clearTimeout(timer)
       detectRequest.cancel()
       if (answer.value?.engine !== form.engine) answer.value = null
       // Connecting to an SSH host may prompt for passwords, so it waits for a button press.
-      if (form.engine === '') timer = setTimeout(() => void (form.via === '' && detectEngine()), DEBOUNCE_MS)
+      if (form.engine === '' && showsDetails.value)
+        timer = setTimeout(() => void (form.via === '' && detectEngine()), DEBOUNCE_MS)
     },
     { flush: 'post' },
   )
@@ -102,5 +112,17 @@ export function useAttachForm() {
     target: targetOf(form, engine.value),
     ...(form.isPasswordHeld && pasted.held.value),
   }))
-  return { form, engines, engine, pasted, answer, isAsking: detectRequest.busy, complete, request }
+  return {
+    form,
+    engines,
+    engine,
+    pasted,
+    place,
+    wantsDetails,
+    showsDetails,
+    answer,
+    isAsking: detectRequest.busy,
+    complete,
+    request,
+  }
 }

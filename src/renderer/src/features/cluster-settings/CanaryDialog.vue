@@ -40,6 +40,7 @@ function stop() {
     :send="start"
     @close="emit('close')"
   >
+    <slot />
     <p v-if="status?.isOn" role="status">{{ t('canary.isOn') }} {{ status.isInMemory ? t('canary.inMemory') : '' }}</p>
     <Field v-if="!engine.tokenVariable" :label="t('canary.user')" :hint="t('canary.userHint')"
       ><TextInput v-model="form.user" autocomplete="off" :maxlength="256"

@@ -38,6 +38,7 @@ const send = () => client.call('dependencies.set', { clusterId, on: chosen.value
     :send="send"
     @close="emit('close')"
   >
+    <slot />
     <Field :label="t('depends.label')" :hint="suggested ? t('depends.suggested', { name: suggested.name }) : undefined"
       ><Select v-model="chosen" :options="options"
     /></Field>

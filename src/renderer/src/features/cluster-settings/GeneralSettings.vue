@@ -4,6 +4,7 @@ import { computed, defineAsyncComponent, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import type { ClusterInfo } from '#contract/clusters'
+import type { ChecklistItem } from '#contract/setup'
 import type { Result } from '#core/base'
 import FormDialog from '../../components/editing/FormDialog.vue'
 import {
@@ -22,8 +23,10 @@ import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
 import { Button, Checkbox, ConfirmDialog, Field, Panel, TextInput } from '../../ui'
 import CanaryDialog from './CanaryDialog.vue'
+import ClusterChecklist from './ClusterChecklist.vue'
 import DependencyDialog from './DependencyDialog.vue'
 import PrometheusDialog from './PrometheusDialog.vue'
+import SetupOffer from './SetupOffer.vue'
 
 interface Row {
   readonly id: string
@@ -41,6 +44,12 @@ const KEYS_BY_ROW: Readonly<Record<string, readonly string[]>> = {
     'address user password token secondPassword dbUser dbPassword ca cert key serverName verify via sshConfig kubeconfig'.split(
       ' ',
     ),
+}
+/** The rows that the checklist replaces, by its item. */
+const ROW_BY_ITEM: Partial<Record<ChecklistItem['id'], string>> = {
+  members: 'address',
+  store: 'depends',
+  canary: 'canary',
 }
 const ResourceDialog = defineAsyncComponent(() => import('../../components/editing/ResourceDialog.vue'))
 const props = defineProps<{ cluster: ClusterInfo }>()
@@ -91,6 +100,10 @@ const { run: readCanary, value: canary } = useRequest(() =>
   client.call('canary.status', { clusterId: props.cluster.id }),
 )
 watch([activeDialog, engine], ([open]) => open ?? (engine.value?.canaryTarget && readCanary()), { immediate: true })
+const { run: readChecklist, value: checklist } = useRequest(() =>
+  client.call('setup.checklist', { clusterId: props.cluster.id }),
+)
+watch(activeDialog, (open) => open ?? (isOwn.value && !isManaged.value && readChecklist()), { immediate: true })
 const { settings, reload } = useOperationSettings(props.cluster.id)
 void reload()
 const connectionText = computed(() => {
@@ -143,6 +156,8 @@ const sections = computed(() => {
     .filter(([, rows]) => rows.length > 0)
 })
 const entries = computed(() => sections.value.flatMap(([, rows]) => rows).filter(isAllowed))
+const isInChecklist = (row: Row): boolean => checklist.value?.some(({ id }) => ROW_BY_ITEM[id] === row.id) === true
+const rowOf = ({ id }: ChecklistItem): Row | undefined => entries.value.find((row) => row.id === ROW_BY_ITEM[id])
 // A link can open the form: `?edit=credentials`.
 const route = useRoute()
 watch(
@@ -233,9 +248,10 @@ const setOpen = (open: boolean): void => {
 
 <template>
   <DeclaredNote v-if="cluster.isDeclared" />
+  <ClusterChecklist v-if="checklist?.length" :cluster="cluster" :items="checklist" :row-of="rowOf" @choose="choose" />
   <Panel v-for="[name, rows] of sections" :key="name" flush :heading="t(`clusterSettings.sections.${name}`)">
     <ul class="q-divided">
-      <li v-for="row of rows" :key="row.id">
+      <li v-for="row of rows.filter((each) => !isInChecklist(each))" :key="row.id">
         <b>{{ t(`clusterSettings.${row.id}.label`) }}</b>
         <span :class="{ faint: !row.value }">{{ row.value || t(`clusterSettings.${row.id}.hint`) }}</span>
         <Button
@@ -290,13 +306,11 @@ const setOpen = (open: boolean): void => {
     :cluster="cluster"
     :engine="engine"
     @close="activeDialog = null"
-  />
-  <DependencyDialog
-    v-if="activeDialog === 'depends'"
-    :key="cluster.id"
-    :cluster="cluster"
-    @close="activeDialog = null"
-  />
+    ><SetupOffer :cluster-id="cluster.id" :items="checklist" item="canary"
+  /></CanaryDialog>
+  <DependencyDialog v-if="activeDialog === 'depends'" :key="cluster.id" :cluster="cluster" @close="activeDialog = null"
+    ><SetupOffer :cluster-id="cluster.id" :items="checklist" item="store"
+  /></DependencyDialog>
   <AddEndpointDialog v-if="activeDialog === 'address'" :cluster-id="cluster.id" @close="activeDialog = null" />
   <ConfirmDialog
     v-if="destructiveAction"

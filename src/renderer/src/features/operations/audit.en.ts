@@ -85,6 +85,13 @@ export default {
       hosts: { retry: 'Reconnect host', answer: 'Answer SSH prompt', detect: 'Detect members on hosts' },
       incidents: { note: 'Add note', catchUp: 'Examine unobserved time' },
       load: { start: 'Start load', adjust: 'Adjust load', stop: 'Stop load' },
+      setup: {
+        start: 'Start setup',
+        choose: 'Choose cluster to set up',
+        logIn: 'Set up monitoring login',
+        readHosts: 'Approve reading hosts',
+        apply: 'Apply setup',
+      },
       sandbox: {
         create: 'Create cluster',
         ensure: 'Open the sandbox',

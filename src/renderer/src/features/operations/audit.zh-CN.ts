@@ -75,6 +75,13 @@ export default {
       hosts: { retry: '重连主机', answer: '回应 SSH 提示', detect: '在主机上检测成员' },
       incidents: { note: '添加备注', catchUp: '检查未观测时段' },
       load: { start: '启动负载', adjust: '调整负载', stop: '停止负载' },
+      setup: {
+        start: '开始配置',
+        choose: '选择要配置的集群',
+        logIn: '配置监控账号',
+        readHosts: '批准读取主机',
+        apply: '应用配置',
+      },
       sandbox: {
         create: '创建集群',
         ensure: '打开沙箱',

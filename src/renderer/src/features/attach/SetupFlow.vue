@@ -1,0 +1,208 @@
+<script setup lang="ts">
+/** One setup: the cluster's checklist, and below it whatever is asked next. Leaving keeps what is in place. */
+import { computed, reactive, ref, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { SetupRequest } from '#contract/setup'
+import { listed, textOf } from '#core/base'
+import FailureAdvice from '../../components/engines/FailureAdvice.vue'
+import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
+import SetupChecklist from '../../components/setup/SetupChecklist.vue'
+import { useEngines, useTranslation } from '../../composables'
+import { Button, Checkbox, Field, LoadingState, Notice, Panel, Segmented, TextInput } from '../../ui'
+import SetupFindings from './SetupFindings.vue'
+import SetupGrants from './SetupGrants.vue'
+import { useFirstIncident } from './useFirstIncident'
+import { useSetup } from './useSetup'
+
+const props = defineProps<{ request: SetupRequest; ticked?: string | undefined }>()
+const emit = defineEmits<{ back: [] }>()
+const { t } = useI18n()
+const translate = useTranslation()
+const router = useRouter()
+const engines = useEngines()
+const firstIncident = useFirstIncident()
+const flow = useSetup(props.request, props.ticked)
+const { setup, plan, wishes, admin, adminLogin, hostNames, busy, failure, isPlanned } = flow
+const stage = computed(() => setup.value?.stage)
+const isRead = computed(() => stage.value === 'review' || stage.value === 'done')
+const cluster = computed(() => setup.value?.clusters[0])
+const engine = computed(() => engines.value.find(({ id }) => id === setup.value?.engine))
+
+type LoginSource = 'containers' | 'create' | 'existing'
+const loginSources = computed((): LoginSource[] => {
+  if (setup.value?.hasContainerPassword) return ['containers', 'existing']
+  return plan.value?.script === '' ? ['existing'] : ['create', 'existing']
+})
+const pickedSource = ref<LoginSource | null>(props.request.target.auth ? 'existing' : null)
+const loginSource = computed({
+  get: () => pickedSource.value ?? loginSources.value[0] ?? 'existing',
+  set: (source) => (pickedSource.value = source),
+})
+const login = reactive({ user: props.request.target.auth?.user ?? '', password: '' })
+const usesExisting = computed(() => stage.value === 'login' && loginSource.value === 'existing')
+
+/** True while there is something to approve. */
+const hasWork = computed(
+  () =>
+    Boolean(plan.value?.logins.length) ||
+    Boolean(setup.value?.findings.length) ||
+    Boolean(
+      setup.value?.checklist.some(
+        ({ id, state }) => state === 'off' && (id === 'canary' ? wishes.canary : wishes.operations),
+      ),
+    ),
+)
+
+/** The primary button. */
+const next = computed(() => {
+  const current = cluster.value
+  if (usesExisting.value) {
+    const user = login.user.trim() || engine.value?.defaultUser
+    return { text: t('setup.login.connect'), run: user ? () => flow.logIn({ ...login, user }) : null }
+  }
+  if (setup.value?.hasContainerPassword) return { text: t('setup.login.connect'), run: flow.logInFromContainers }
+  if (stage.value === 'login')
+    return { text: t(adminLogin.value ? 'setup.login.run' : 'setup.login.ran'), run: () => flow.logIn() }
+  if (stage.value === 'hosts') return { text: t('setup.hosts.approve'), run: flow.readHosts }
+  if (current === undefined) return null
+  return hasWork.value
+    ? { text: t(adminLogin.value ? 'setup.findings.run' : 'setup.findings.approve'), run: flow.apply }
+    : { text: t('setup.open', { name: current.name }), run: () => firstIncident.open(current) }
+})
+
+function submit(): void {
+  if (!busy.value && isPlanned.value) void next.value?.run?.()
+}
+
+// The outcome of a step is at the top of the page, and its button at the bottom.
+const heading = useTemplateRef<HTMLElement>('heading')
+watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
+</script>
+
+<template>
+  <form class="q-page narrow setup" novalidate @submit.prevent="submit">
+    <h1 ref="heading" tabindex="-1">{{ cluster ? t('setup.title', { name: cluster.name }) : t('attach.title') }}</h1>
+    <FailureAdvice v-if="failure" role="alert" :failure="failure" />
+    <LoadingState v-else-if="!setup" :text="t('setup.searching')" />
+    <template v-if="setup">
+      <SetupChecklist v-if="setup.checklist.length > 0" :items="setup.checklist">
+        <template #action="{ item }">
+          <Checkbox
+            v-if="(item.id === 'operations' || item.id === 'canary') && item.state !== 'done'"
+            v-model="wishes[item.id]"
+            :disabled="busy"
+            :label="t(`setup.ticks.${item.id}`)"
+          />
+          <HostAccessButton
+            v-else-if="item.id === 'logs' && item.state !== 'done' && isRead && setup.findings.length === 0 && cluster"
+            :cluster-id="cluster.id"
+            size="s"
+            @saved="flow.readHosts"
+          />
+        </template>
+      </SetupChecklist>
+      <section v-if="setup.problems.length > 0" class="q-stack tight" :aria-label="t('setup.remains')">
+        <Notice
+          v-for="(problem, at) of setup.problems"
+          :key="at"
+          severity="warning"
+          :title="translate(textOf(problem, 'message'))"
+          >{{ translate(textOf(problem, 'hint')) }}</Notice
+        >
+      </section>
+      <Notice v-for="(note, at) of setup.notes" :key="at">{{ translate(note) }}</Notice>
+
+      <Panel v-if="stage === 'choose'" :heading="t('setup.choose')">
+        <div class="q-row">
+          <Button v-for="{ id, label } of setup.choices" :key="id" :disabled="busy" @press="flow.choose(id)">{{
+            label
+          }}</Button>
+        </div>
+      </Panel>
+      <Panel v-else-if="stage === 'login'" :heading="t('setup.login.title')" :note="engine?.name">
+        <div class="q-stack">
+          <div v-if="loginSources.length > 1" class="q-row">
+            <Segmented
+              v-model="loginSource"
+              :label="t('setup.login.title')"
+              :options="loginSources.map((value) => ({ value, text: t(`setup.login.${value}`) }))"
+            />
+          </div>
+          <p v-if="loginSource === 'containers'" class="q-muted">{{ t('setup.login.fromContainers') }}</p>
+          <div v-if="usesExisting" class="q-columns">
+            <Field v-if="!engine?.tokenVariable" :label="t('attach.user')"
+              ><TextInput v-model="login.user" :placeholder="engine?.defaultUser" :maxlength="256"
+            /></Field>
+            <Field :label="t(engine?.tokenVariable ? 'attach.token' : 'attach.password')"
+              ><TextInput v-model="login.password" type="password" :maxlength="4096"
+            /></Field>
+          </div>
+        </div>
+      </Panel>
+      <Panel v-else-if="stage === 'hosts'" :heading="t('setup.hosts.title')" :note="t('setup.hosts.note')">
+        <div class="q-stack">
+          <p class="q-muted">{{ t('setup.hosts.text') }}</p>
+          <div v-for="{ host, members, presumed } of setup.hosts" :key="host" class="host">
+            <TextInput
+              :model-value="hostNames.get(host) ?? host"
+              mono
+              :label="t('setup.hosts.name', { host })"
+              :maxlength="1024"
+              @update:model-value="hostNames.set(host, $event)"
+            />
+            <span>{{
+              translate(listed([...members, ...presumed.map((endpoint) => t('setup.hosts.presumed', { endpoint }))]))
+            }}</span>
+          </div>
+        </div>
+      </Panel>
+      <SetupFindings v-else-if="setup.findings.length > 0" :findings="setup.findings" />
+      <SetupGrants
+        v-if="plan?.script && stage !== 'hosts' && !usesExisting"
+        v-model:user="admin.user"
+        v-model:password="admin.password"
+        v-model:prefix="wishes.prefix"
+        :plan="plan"
+      />
+    </template>
+    <div class="q-row end">
+      <p v-if="setup && wishes.operations && hasWork && cluster" class="q-grow q-muted">
+        {{ t('setup.operated', { names: translate(listed(setup.operated)) }) }}
+      </p>
+      <Button v-if="!cluster" variant="quiet" @press="emit('back')">{{ t('setup.back') }}</Button>
+      <Button
+        v-else-if="!isRead || hasWork"
+        variant="quiet"
+        @press="router.push({ name: 'cluster-settings', params: { clusterId: cluster.id } })"
+        >{{ t('setup.later') }}</Button
+      >
+      <Button
+        v-if="isRead && (setup?.problems.length || plan?.hosts.length)"
+        :disabled="busy"
+        @press="flow.readHosts"
+        >{{ t('setup.again') }}</Button
+      >
+      <Button v-if="next" variant="primary" type="submit" :busy="busy" :disabled="!next.run || !isPlanned">{{
+        next.text
+      }}</Button>
+    </div>
+  </form>
+</template>
+
+<style scoped>
+.setup {
+  margin: 0 auto;
+  padding: var(--space-4);
+}
+h1 {
+  outline: none;
+}
+.host {
+  display: grid;
+  grid-template-columns: minmax(0, 220px) minmax(0, 1fr);
+  align-items: center;
+  gap: var(--space-3);
+  overflow-wrap: anywhere;
+}
+</style>

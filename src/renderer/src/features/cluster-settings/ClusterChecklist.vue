@@ -1,0 +1,61 @@
+<script setup lang="ts">
+/** The checklist with one button for each item. `rowOf` returns the form of an item that has its own. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { ClusterInfo } from '#contract/clusters'
+import type { ChecklistItem } from '#contract/setup'
+import { useCanSetUp } from '../../components/hosts/useCanSetUp'
+import SetupButton from '../../components/setup/SetupButton.vue'
+import SetupChecklist from '../../components/setup/SetupChecklist.vue'
+import { useTranslation } from '../../composables'
+import { Button } from '../../ui'
+
+const props = defineProps<{
+  cluster: ClusterInfo
+  items: readonly ChecklistItem[]
+  rowOf: (item: ChecklistItem) => { readonly id: string; readonly text: string } | undefined
+}>()
+const emit = defineEmits<{ choose: [rowId: string] }>()
+const { t } = useI18n()
+const translate = useTranslation()
+const router = useRouter()
+const isAdmin = useCanSetUp(() => props.cluster.id)
+const canSetUp = computed(() => isAdmin.value && !props.cluster.isDeclared)
+
+function change(item: ChecklistItem): void {
+  const rowId = item.id === 'database' ? 'credentials' : props.rowOf(item)?.id
+  if (rowId === undefined) void router.push({ name: 'operation-settings', params: { clusterId: props.cluster.id } })
+  else emit('choose', rowId)
+}
+</script>
+
+<template>
+  <SetupChecklist :items="items">
+    <template #tools>
+      <SetupButton
+        v-if="canSetUp && items.some(({ state }) => state !== 'done')"
+        variant="primary"
+        :cluster-id="cluster.id"
+        >{{ t('setup.complete') }}</SetupButton
+      >
+    </template>
+    <template #action="{ item }">
+      <Button v-if="rowOf(item)" size="s" @press="change(item)">{{ rowOf(item)?.text }}</Button>
+      <SetupButton
+        v-else-if="canSetUp && item.state !== 'done'"
+        :cluster-id="cluster.id"
+        :ticked="item.id"
+        :aria-label="t('setup.addOne', { item: translate(item.title) })"
+        >{{ t('setup.add') }}</SetupButton
+      >
+      <Button
+        v-else-if="canSetUp"
+        size="s"
+        :aria-label="t('setup.changeOne', { item: translate(item.title) })"
+        @press="change(item)"
+        >{{ t('setup.change') }}</Button
+      >
+    </template>
+  </SetupChecklist>
+</template>
