@@ -175,6 +175,13 @@ export const PARTS = {
     estimatedSeconds: 600,
     before: () => requireNeeds(NEEDS.systemd, 'Booting Debian'),
   }),
+  setup: byFile('setup', {
+    about: "From a host's name to a repaired cluster on Debian's units, in the window and in a terminal",
+    guards: [modules('setup', 'hosts/detection'), main('cli/setup'), DATABASES, BED, 'test/bed/systemd'],
+    guardsOf: { window: [WINDOW, drivers('etcd')] },
+    estimatedSeconds: 400,
+    before: () => requireNeeds(NEEDS.systemd, 'Booting Debian'),
+  }),
   causes: {
     about: 'Faults whose [cause](../reference/causes.md) the incident must name',
     guards: [CLIENTS, modules('diagnosis/logs', 'hosts/detection'), BED, 'test/bed/causes'],

@@ -13,7 +13,14 @@ import { Cgroup, cgroupMount, Machine } from './machine'
 import type { Package } from './packages'
 import { debianRoot } from './root'
 
-export { debianMariadb, debianMariadbWithSocket, debianPostgres, debianRedis, type Package } from './packages'
+export {
+  debianMariadb,
+  debianMariadbWithSocket,
+  debianPatroni,
+  debianPostgres,
+  debianRedis,
+  type Package,
+} from './packages'
 
 /** Returns whether this process can boot machines, and says why not. */
 export function canBoot(): boolean {
@@ -24,8 +31,8 @@ export function canBoot(): boolean {
 }
 
 /** The lines of docs/reference/hosts.md. */
-const sudoersOf = ({ user, units }: Package): string[] => [
-  `ops ALL=(${user}) NOPASSWD: ALL`,
+const sudoersOf = ({ user, storeUser, units }: Package): string[] => [
+  ...[user, storeUser ?? []].flat().map((owner) => `ops ALL=(${owner}) NOPASSWD: ALL`),
   ...units.map((unit) => `ops ALL=(root) NOPASSWD: /usr/bin/systemctl stop ${unit}, /usr/bin/systemctl start ${unit}`),
 ]
 
@@ -43,12 +50,21 @@ export class DebianSite {
   }
 
   /** For `await using`. */
-  static async deploy(installation: Package): Promise<DebianSite> {
+  static deploy(installation: Package): Promise<DebianSite> {
+    return DebianSite.#start(installation, true)
+  }
+
+  /** Starts only the cluster. The host `console` has no machine, and runs nothing. */
+  static install(installation: Package): Promise<DebianSite> {
+    return DebianSite.#start(installation, false)
+  }
+
+  static async #start(installation: Package, hasConsole: boolean): Promise<DebianSite> {
     const image = await debianRoot()
     const debian = new DebianSite(new Site(await Bed.start([...MEMBERS, 'app', 'console']), installation.engine))
     try {
-      await debian.#install(image, installation)
-      await debian.#attach()
+      await debian.#install(image, installation, hasConsole)
+      if (hasConsole) await debian.#attach()
       return debian
     } catch (cause) {
       const journals = await debian.journals()
@@ -84,16 +100,16 @@ export class DebianSite {
     await this.#cgroup.remove()
   }
 
-  async #install(image: string, installation: Package): Promise<void> {
+  async #install(image: string, installation: Package, hasConsole: boolean): Promise<void> {
     const { bed, db } = this.site
     const boot = async (name: string): Promise<void> => {
       const shared = name === 'console' ? consoleFiles() : {}
       this.#machines.set(name, await Machine.boot(bed.host(name), image, this.#cgroup, shared))
     }
-    await Promise.all([...MEMBERS, 'console'].map(boot))
+    await Promise.all([...MEMBERS, ...(hasConsole ? ['console'] : [])].map(boot))
     const members = MEMBERS.map((name) => this.machine(name))
     for (const machine of members) await machine.append('/etc/sudoers.d/ops', sudoersOf(installation))
-    await Promise.all([installation.install(db, members), this.quorate.install(db.hosts)])
+    await Promise.all([installation.install(db, members), hasConsole && this.quorate.install(db.hosts)])
   }
 
   async #attach(): Promise<void> {

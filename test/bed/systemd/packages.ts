@@ -1,8 +1,12 @@
 /** Clusters of Debian's packages, with their own units, users, paths and defaults. */
 import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
+import { serveEtcd } from '../../recipes/etcd'
+import { servePatroni } from '../../recipes/patroni'
+import { fileText, type Place } from '../../recipes/place'
 import type { Database } from '../database'
 import { MEMBERS, PASSWORD, type Engine } from '../engine'
 import { mariadb } from '../engines/mysql'
+import { patroni, SHORT_LEASE } from '../engines/patroni'
 import { HBA, postgres, SCHEMA, STREAMING } from '../engines/postgres'
 import { sentinel, SENTINEL_PORT } from '../engines/sentinel'
 import type { Machine } from './machine'
@@ -12,6 +16,7 @@ export interface Package {
   readonly engine: Engine
   /** The owner of the data. */
   readonly user: string
+  readonly storeUser?: string
   /** The first is the server's. */
   readonly units: readonly [string, ...string[]]
   /** The first machine becomes the primary. */
@@ -42,6 +47,54 @@ export const debianPostgres: Package = {
       await machine.run(`systemctl daemon-reload; systemctl start ${PG.unit}`)
     }
     await db.query('n1', SCHEMA + operatorGrantsOf('postgres', PASSWORD).join('\n'))
+    await db.until('n1', STREAMING, /2/)
+  },
+}
+
+/** Debian's unit starts the server. That of etcd takes its flags from DAEMON_ARGS. */
+const inUnit = (machine: Machine): Place<Promise<void>> => ({
+  name: machine.host.name,
+  run: (command) => machine.run(command.join(' ')),
+  write: (file, lines) => machine.host.write(`root${file}`, fileText(lines)),
+  async serve([program, ...flags]) {
+    const others = flags.filter((flag) => !flag.startsWith('--name='))
+    await machine.append(`/etc/default/${program}`, [`DAEMON_ARGS=${others.join(' ')}`])
+    await machine.run(`systemctl start --no-block ${program}`)
+  },
+})
+
+/** It has no login for Quorate, and only the bed's switch may log in without a password. */
+export const debianPatroni: Package = {
+  engine: patroni,
+  user: 'postgres',
+  storeUser: 'etcd',
+  units: ['patroni.service', 'etcd.service'],
+  async install(db, machines) {
+    for (const machine of machines)
+      await serveEtcd(inUnit(machine), {
+        clientUrl: `http://${db.endpoint(machine.host.name, 2379)}`,
+        peers: Object.fromEntries(MEMBERS.map((name) => [name, `http://${db.endpoint(name, 2380)}`])),
+        flags: ['--heartbeat-interval=300', '--election-timeout=3000'],
+      })
+    await Promise.all(machines.map((machine) => machine.run('systemctl start etcd')))
+    for (const machine of machines) {
+      const login = (username: string) => ({ username, password: PASSWORD })
+      await servePatroni(inUnit(machine), {
+        file: '/etc/patroni/config.yml',
+        apiEndpoint: db.endpoint(machine.host.name),
+        databaseEndpoint: db.endpoint(machine.host.name, patroni.port),
+        dcs: { ...SHORT_LEASE, retry_timeout: 9 },
+        etcd3: { hosts: db.endpoints(2379) },
+        postgresql: {
+          data_dir: PG.data,
+          bin_dir: '/usr/lib/postgresql/15/bin',
+          authentication: { superuser: login('postgres'), replication: login('copier') },
+          pg_hba: HBA.with(1, `host all all ${db.bed.switch.address}/32 trust`),
+          parameters: { shared_buffers: '16MB' },
+        },
+      })
+      await db.until('n1', 'select pg_is_in_recovery()', /f/)
+    }
     await db.until('n1', STREAMING, /2/)
   },
 }

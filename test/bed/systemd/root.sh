@@ -12,9 +12,9 @@ DEBIAN_FRONTEND=noninteractive LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin chroot "$1" 
   apt-get update
   apt-get install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
     systemd systemd-sysv libpam-systemd dbus openssh-server sudo procps iproute2 \
-    postgresql mariadb-server mariadb-backup redis-server redis-sentinel
+    postgresql mariadb-server mariadb-backup redis-server redis-sentinel patroni python3-etcd etcd-server
   apt-get clean
-  systemctl disable mariadb redis-server redis-sentinel
+  systemctl disable mariadb redis-server redis-sentinel patroni etcd
   # These would act on the kernel or the disks, which are not its own.
   systemctl mask systemd-sysctl systemd-binfmt systemd-modules-load systemd-pstore console-getty getty-static \
     e2scrub_reap e2scrub_all.timer fstrim.timer apt-daily.timer apt-daily-upgrade.timer

@@ -45,7 +45,7 @@ export interface Stack {
 
 const memberOn = (host: string, prefix: string): string => host.replace('db', prefix)
 
-/** The machines' image has neither program, and no Python. */
+/** The machines' image has only Debian's older versions. */
 function sharedPrograms(): Record<string, string> {
   const programs = (name: string): string => present(currentPrograms(name), `${name} is installed`)
   const python = realpathSync('/usr/bin/python3')
@@ -58,8 +58,7 @@ function sharedPrograms(): Record<string, string> {
   }
 }
 
-const INSTALL = `useradd --system etcd
-  install -d -m 700 -o etcd ${ETCD.dataDir}
+const INSTALL = `install -d -m 700 -o etcd ${ETCD.dataDir}
   sed '1c#!/opt/patroni/bin/python3' /opt/patroni/bin/patroni | install /dev/stdin /usr/local/bin/patroni
   echo 'Defaults !pam_acct_mgmt, !pam_session, !fqdn' >/etc/sudoers.d/bed
   echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops`

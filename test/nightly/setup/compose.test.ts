@@ -1,0 +1,29 @@
+import { writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { expect, test } from 'vitest'
+import { PASSWORD } from '../../bed'
+import { canRunDocker, DockerBed, postgresStack } from '../../bed/docker'
+import { LONG } from './support'
+
+test.skipIf(!canRunDocker())(
+  'a Compose project is set up without a host, once its passwords may be used',
+  LONG,
+  async () => {
+    await using docker = await DockerBed.start('desktop')
+    await docker.up('shop', postgresStack())
+    const quorate = await docker.startConsole()
+    const setUp = (...flags: string[]) => quorate.cli('cluster', 'setup', 'compose://shop', '--yes', ...flags)
+
+    expect(await setUp()).toMatchObject({ code: 5, stdout: expect.stringContaining('--env-passwords') })
+    expect(await quorate.call('clusters.list', {})).toEqual([])
+
+    const file = path.join(docker.bed.directory, 'admin.txt')
+    writeFileSync(file, PASSWORD, { mode: 0o600 })
+    const admin = ['--admin-password-file', file]
+    const { code, json, stdout } = await setUp('--env-passwords', '--operations', '--canary', ...admin)
+    expect(code, stdout).toBe(0)
+    expect(json).toMatchObject({
+      checklist: ['members', 'logs', 'commands', 'operations', 'canary'].map((id) => ({ id, state: 'done' })),
+    })
+  },
+)
