@@ -1,5 +1,6 @@
 /** Explains what has happened to the members of one cluster. Pure. */
 import { TIMING } from './capture'
+import { withContainerFate } from './container'
 import { explainFailure } from './failure'
 import { findFault, findLock, onlyBreaksReplication, shows } from './faults'
 import { between, byTime, cause, hasCause, kindOf, noCause, type Case, type Finding, type Member } from './finding'
@@ -25,7 +26,7 @@ function withAftermath(failure: readonly Finding[], member: Member, incident: Ca
 
 function explainMember(member: Member, incident: Case, isAboutFailure: boolean): readonly Finding[] {
   const { sinceMs } = incident
-  const failure = isDisruption(incident) ? explainFailure(member, incident) : []
+  const failure = isDisruption(incident) ? withContainerFate(explainFailure(member, incident), member, sinceMs) : []
   const failedAtMs = failure[0]?.atMs ?? Infinity
   const beganWithFailure = hasCause(failure) && failedAtMs <= sinceMs + slackMs
   const fault = beganWithFailure ? undefined : findFault(member, incident, failedAtMs)
@@ -38,7 +39,7 @@ function explainMember(member: Member, incident: Case, isAboutFailure: boolean):
   if (failure.length === 0) return []
   // A much later stop or reboot is somebody's remedy.
   const isRemedy = ({ key, atMs }: Finding): boolean =>
-    !isAboutFailure && atMs > sinceMs + togetherMs && ['stopped', 'deleted', 'rebooted'].includes(key)
+    !isAboutFailure && atMs > sinceMs + togetherMs && /^(stopped|deleted|rebooted|recreated|removed)/.test(key)
   return withAftermath(
     failure.map((each) => (isRemedy(each) ? noCause(each) : each)),
     member,

@@ -33,7 +33,10 @@ export function openCauses(modules: Needs, logs: Logs): Causes {
         }
       )
     },
-    hostOf: (...member) => hosts.members.serviceOf(...member)?.host ?? null,
+    hostOf: (...member) => {
+      const service = hosts.members.serviceOf(...member)
+      return service && hosts.members.placeAt(service).name
+    },
     hostState: (...request) => hosts.members.state(...request),
     onHost: async (clusterId, nodeId, script, signal) => {
       const service = hosts.members.serviceOf(clusterId, nodeId)
