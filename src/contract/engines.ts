@@ -7,6 +7,7 @@ import {
   inLanguage,
   isKubernetesAddress,
   KUBERNETES_SCHEME,
+  t,
   type Language,
   type Localized,
   type Translations,
@@ -19,6 +20,7 @@ import type { Step } from '#core/observe/steps'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
+import { saying } from './issues'
 import { localUnlessPem, marked, type Marker } from './marks'
 import { SSH_ERROR_CODES } from './ssh-connection'
 
@@ -339,6 +341,19 @@ export const composeSchema = v.object({
   ),
 })
 
+export function isAddressMapping(text: string): boolean {
+  const sides = text.split('=')
+  const areEndpoints = (suffix: string): boolean => sides.every((each) => v.is(endpointSchema, each + suffix))
+  return sides.length === 2 && !/[\s,]/.test(text) && (areEndpoints('') || areEndpoints(':1'))
+}
+
+/** `ANNOUNCED=REACHABLE`. Both sides are host:port, or both are hosts, which maps all ports. */
+export const addressMappingSchema = v.pipe(
+  marked(v.string(), 'audited', 'address'),
+  v.maxLength(1_024),
+  v.check(isAddressMapping, saying(t`Write ANNOUNCED=REACHABLE, as in db2:5432=localhost:5433 or db2=192.0.2.7.`)),
+)
+
 /** How to connect to a cluster. Files are given as PEM text, or as a path that the console may read. */
 export const targetSchema = v.object({
   /** Default: the first engine of the list. */
@@ -369,6 +384,8 @@ export const targetSchema = v.object({
    * addresses are resolved there. Omitted for direct connections.
    */
   via: v.exactOptional(marked(hostText, 'audited', 'address')),
+  /** Where to connect in place of the addresses that members announce, directly or from the SSH host. */
+  addressMap: v.exactOptional(v.pipe(v.array(addressMappingSchema), v.maxLength(256))),
   /** An SSH configuration file other than the user's own, as in `ssh -F`. */
   sshConfig: v.exactOptional(marked(hostText, 'local')),
   compose: v.exactOptional(composeSchema),
@@ -378,7 +395,7 @@ export const targetSchema = v.object({
 export type Target = v.InferOutput<typeof targetSchema>
 
 /** The part of a target that decides how its members are reached. */
-export type Route = Pick<Target, 'engine' | 'options' | 'via' | 'sshConfig' | 'compose' | 'kubeconfig'>
+export type Route = Pick<Target, 'engine' | 'options' | 'via' | 'sshConfig' | 'compose' | 'kubeconfig' | 'addressMap'>
 
 /** True for the API servers of a Kubernetes context, which is named by the option `context`. */
 export const isControlPlane = ({ engine = '' }: Route): boolean => isKubernetesAddress(`${engine}://`)
@@ -389,6 +406,10 @@ export const kubernetesAddressesOf = (route: Route): string[] => [
   ...(route.via !== undefined && isKubernetesAddress(route.via) ? [route.via] : []),
 ]
 export const usesKubeconfig = (route: Route): boolean => kubernetesAddressesOf(route).length > 0
+
+/** True for direct connections and SSH hosts. Other routes resolve the announced addresses themselves. */
+export const takesAddressMap = (route: Route): boolean =>
+  !route.compose && !isControlPlane(route) && !/^(?!ssh:)\w+:\/\//.test(route.via ?? '')
 
 /**
  * The id of pasted secrets that the console has cached. Sent with a target, their password overrides the target's own.

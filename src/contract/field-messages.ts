@@ -2,7 +2,14 @@
 export const FIELD_MESSAGES = {
   state: {
     plurals: { follower: 'Followers', standby: 'Standbys', replica: 'Replicas', watcher: 'Watchers' },
-    members: { up: 'up', degraded: 'degraded', down: 'down', unknown: 'not observed', stopped: 'stopped' },
+    members: {
+      up: 'up',
+      degraded: 'degraded',
+      down: 'down',
+      unknown: 'not observed',
+      outOfReach: 'not reachable from here',
+      stopped: 'stopped',
+    },
     count: '{n} {what}',
     comma: ', ',
     none: 'None',
@@ -15,6 +22,8 @@ export const FIELD_MESSAGES = {
     failures: '{n} failure | {n} failures',
     limitedBy: 'limited by {name}',
     except: 'but not {place}',
+    atMost: 'at most {n} failure | at most {n} failures',
+    storeMissing: 'coordination store not attached',
     atLeast: 'at least {n} failure | at least {n} failures',
   },
   drawing: {

@@ -43,8 +43,16 @@ export interface Roster {
 export const faultKeyOf = ({ isStalled, reason }: NonNullable<TopologyNode['fault']>): string =>
   `drawing.faults.${isStalled && reason !== 'replay-stopped' ? `stalled-${reason}` : reason}`
 
-function tallyOf(nodes: readonly TopologyNode[], now: ClusterDerivation): Tally {
+export const OUT_OF_REACH_KEY = 'state.members.outOfReach'
+
+/** `unreached` names further replicas, which have no nodes. */
+function tallyOf(nodes: readonly TopologyNode[], now: ClusterDerivation, unreached: readonly string[] = []): Tally {
   const others = new Map<string, Tally['others'][number]>()
+  const count = (key: string, name: string, isPlanned = false): void => {
+    const id = `${key} ${isPlanned}`
+    const alike = others.get(id) ?? { key, n: 0, name, isPlanned }
+    others.set(id, { ...alike, n: alike.n + 1 })
+  }
   let up = 0
   for (const node of nodes) {
     const condition = memberConditionOf(node, now)
@@ -53,11 +61,9 @@ function tallyOf(nodes: readonly TopologyNode[], now: ClusterDerivation): Tally 
       continue
     }
     const key = node.fault ? faultKeyOf(node.fault) : `state.members.${condition}`
-    const isPlanned = Boolean(node.plannedStop)
-    const id = `${key} ${isPlanned}`
-    const alike = others.get(id) ?? { key, n: 0, name: node.name, isPlanned }
-    others.set(id, { ...alike, n: alike.n + 1 })
+    count(node.isOutOfReach ? OUT_OF_REACH_KEY : key, node.name, Boolean(node.plannedStop))
   }
+  for (const name of unreached) count(OUT_OF_REACH_KEY, name)
   return { up, others: [...others.values()] }
 }
 
@@ -66,6 +72,7 @@ function withOneLeader(members: readonly TopologyNode[], now: ClusterDerivation)
   const others = members.filter((each) => each !== leader)
   const hasPrimary = now.rule === 'primary' || (now.isr !== undefined && now.groups[0]?.kind === 'shard')
   const followers = hasPrimary ? 'standby' : now.configuration ? 'replica' : 'follower'
+  const unreached = members.flatMap(({ unreachedPeers = [] }) => unreachedPeers)
   const isMixed = others.some(({ role }) => role === 'primary' || role === 'witness')
   return {
     leader: {
@@ -73,7 +80,7 @@ function withOneLeader(members: readonly TopologyNode[], now: ClusterDerivation)
       name: leader?.name ?? null,
       lacksQuorum: now.state === 'no-quorum',
     },
-    members: { ...tallyOf(others, now), label: !leader ? 'all' : isMixed ? 'others' : followers },
+    members: { ...tallyOf(others, now, unreached), label: !leader ? 'all' : isMixed ? 'others' : followers },
   }
 }
 

@@ -8,7 +8,7 @@ import {
   type TopologyNode,
 } from '#core/observe'
 import type { EngineTerms } from './engines'
-import { faultKeyOf, rosterOf, type Leader, type Roster, type Tally } from './roster'
+import { faultKeyOf, OUT_OF_REACH_KEY, rosterOf, type Leader, type Roster, type Tally } from './roster'
 
 export interface Words {
   /** Translates a key of field-messages.ts. The parameter `n` selects the plural. */
@@ -35,15 +35,17 @@ const NAME_CHARACTERS_MAX = 12
 export const faultTextOf = ({ fault }: Pick<TopologyNode, 'fault'>, t: (key: string) => string): string | undefined =>
   fault && t(faultKeyOf(fault))
 
-/** A member that Quorate stopped is no trouble. */
+/** A member that Quorate stopped, or has never been able to reach, is no trouble. */
+const isCalm = ({ key, isPlanned }: Tally['others'][number]): boolean => isPlanned || key === OUT_OF_REACH_KEY
+
 function countOf({ up, others }: Tally, { t }: Words): Pick<Field, 'value' | 'trouble'> {
   function phraseOf({ key, n, name }: Tally['others'][number]): string {
     const what = t(key).toLowerCase()
     return name && n === 1 && name.length <= NAME_CHARACTERS_MAX ? `${name} ${what}` : t('state.count', { n, what })
   }
   const running = up === 0 ? [] : [t('state.count', { n: up, what: t('state.members.up') })]
-  const calm = others.filter(({ isPlanned }) => isPlanned).map(phraseOf)
-  const troubled = others.filter(({ isPlanned }) => !isPlanned).map(phraseOf)
+  const calm = others.filter(isCalm).map(phraseOf)
+  const troubled = others.filter((each) => !isCalm(each)).map(phraseOf)
   return {
     value: up + others.length === 0 ? t('state.none') : [...running, ...calm].join(t('state.comma')),
     trouble: troubled.join(t('state.comma')),
@@ -100,6 +102,7 @@ function epochFields({ fence }: ClusterDerivation, { t }: Words): Field[] {
 
 /** Says what the number of tolerated failures leaves out, or what lowers it. */
 function toleranceNote({ sentence: { rest = [] }, margin }: ClusterDerivation, words: Words): Pick<Field, 'note'> {
+  if (margin.isUpperBound && margin.canLose) return { note: words.t('state.storeMissing') }
   const domain = rest.find(({ key }) => key.startsWith('margin.domain.'))
   if (domain && margin.canLose) {
     const place = words.formatMessage({ ...domain, key: String(domain.parameters['domainKey']) })
@@ -115,8 +118,9 @@ export function fieldsOf(now: ClusterDerivation | null, condition: Condition, wo
   const watcherIds = watcherIdsOf(now)
   const { canLose } = now.margin
   const isLowerBound = now.topology.nodes.some(({ id, isUnobserved }) => isUnobserved && !watcherIds.has(id))
-  const tolerated =
-    canLose === null ? t('state.unknown') : t(isLowerBound ? 'state.atLeast' : 'state.failures', { n: canLose })
+  const isUpperBound = now.margin.isUpperBound === true && canLose !== 0
+  const key = isLowerBound ? 'state.atLeast' : isUpperBound ? 'state.atMost' : 'state.failures'
+  const tolerated = canLose === null || (isLowerBound && isUpperBound) ? t('state.unknown') : t(key, { n: canLose })
   return [
     ...rosterFields(rosterOf(now), condition, words, now),
     ...((canLose ?? 0) < 0 || condition === 'down'

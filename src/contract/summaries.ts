@@ -36,7 +36,7 @@ export interface OverviewMetrics extends Readonly<
 
 /** `built`: how many members it can lose when all are up. `short`: it lacks `n` members for a quorum. */
 export type OverviewMargin =
-  | { readonly kind: 'tolerates'; readonly n: number; readonly built: number }
+  | { readonly kind: 'tolerates'; readonly n: number; readonly built: number; readonly isUpperBound?: true }
   | { readonly kind: 'short'; readonly n: number }
   | { readonly kind: 'waits' | 'noLeader' }
 
@@ -126,7 +126,13 @@ export function overviewMarginOf(derivation: ClusterDerivation | null): Overview
   const { configuration, store, margin } = derivation
   const { canLose, voters, needed, answering, agreeing } = margin
   if (canLose === null) return null
-  if (canLose >= 0) return { kind: 'tolerates', n: canLose, built: configuration?.canLoseAsBuilt ?? voters - needed }
+  if (canLose >= 0)
+    return {
+      kind: 'tolerates',
+      n: canLose,
+      built: configuration?.canLoseAsBuilt ?? voters - needed,
+      ...(canLose > 0 && margin.isUpperBound && { isUpperBound: true }),
+    }
   if (configuration ?? store) return { kind: 'short', n: needed - agreeing }
   if (leaderOf(derivation) !== null) return { kind: 'waits' }
   return answering < needed ? { kind: 'short', n: needed - answering } : { kind: 'noLeader' }

@@ -12,7 +12,7 @@ const NAMES = new RegExp(`(?<![a-z])(${IDS.join('|')})`, 'i')
  * the import of the Engine API's client.
  */
 const FORMATS =
-  /\/docker(?=['/])|discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
+  /\/docker(?=['/])|docker-proxy|discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 /** The tables of engines and of their managers, tests, and the made-up console, which plays a user's clusters. */

@@ -550,6 +550,14 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly isUnidentified?: true
   /** It has no endpoint, and no other member reports on it now. That is no evidence of a failure. */
   readonly isUnpolled?: true
+  /** With 'unknown': the console has never reached the address that it announces, but other members see it. */
+  readonly isOutOfReach?: true
+  /** Set on a watcher that has never responded, and so has never reported its role. */
+  readonly isWatcher?: true
+  /** The addresses of its connected replicas that are not members, because the console cannot reach them. */
+  readonly unreachedPeers?: readonly string[]
+  /** Its engine keeps the leader lock or the metadata in another cluster, whose failures also count. */
+  readonly needsStore?: true
   /** It missed a learnt timeout, but not yet the initial one. That alone moves no client. */
   readonly isSuspected?: true
   /** The console or its route was starved or cut off, so neither silence nor delay says anything of the member. */

@@ -3,7 +3,7 @@ import type { LocalizedMessage } from './types'
 
 const SHOWN_AS_FIELD = [
   /^leads\.(since|for|now|unfenced|nobody|star|alone|view)$/,
-  /^margin\.(whole|small|single|plain|agree|follow|at-least|not-known|dependency\.more|store\..+|standbys\.(whole|needed|none))$/,
+  /^margin\.(whole|small|single|plain|agree|follow|at-least|at-most|not-known|dependency\.more|store\..+|standbys\.(whole|needed|none))$/,
   /^groups\.(whole|in-sync|only|(watchers|meta|controllers|voters)\.spare)$/,
   /^(writes\.confirmed|layout\.dependency)$/,
 ]

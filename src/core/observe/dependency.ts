@@ -21,6 +21,10 @@ export const dependencyIn = ({ memberStates }: GroupState): DependencyStatus | u
   memberStates.flatMap(({ observation }) => observation ?? []).toSorted((one, other) => other.atMs - one.atMs)[0]
     ?.dependency
 
+/** True if the cluster is known to depend on another, which is not attached. */
+export const lacksDependency = (groupState: GroupState): boolean =>
+  groupState.memberStates.some(({ observation }) => observation?.needsStore) && dependencyIn(groupState) === undefined
+
 export const hasFailsafe = ({ memberStates }: GroupState): boolean =>
   memberStates.some(({ group }) => group?.hasFailsafe)
 

@@ -43,6 +43,7 @@ import {
 } from './types'
 import { metricIssuesOf } from './metric-issues'
 import { withoutExplainedIssues } from './progress-issues'
+import { isOutOfReach } from './visibility'
 import { withRefusals, writesOfAll } from './writes'
 
 /** Caches what follows from the cohorts alone, whatever the positions. */
@@ -227,7 +228,8 @@ function stateOfAll({ cohorts }: GroupRanking, members: GroupState): QuorumState
       ? writing
       : all.map(({ state }) => state)
   if (worst !== undefined && !writing.includes('quorate') && !writing.includes('at-risk')) return worst
-  return all.every(({ state }) => state === 'quorate') && members.voters.every(({ answering }) => answering)
+  return all.every(({ state }) => state === 'quorate') &&
+    members.voters.every((each) => each.answering || isOutOfReach(each, members.unobserved))
     ? 'quorate'
     : 'at-risk'
 }

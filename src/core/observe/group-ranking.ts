@@ -80,9 +80,21 @@ function evaluateRow(row: GroupRow, moment: ClusterMoment, thresholds: Threshold
 function contextKey(moment: ClusterMoment, { staleAfterMs, lowAvailabilityShare, rulesOff }: Thresholds): string {
   const { atMs, expected, observations } = moment
   const memberStatuses = observations.map(
-    ({ nodeId, reachability, atMs: observedAtMs, graceMs = 0, links, peerStatus, canary, dependency, manager }) => [
+    ({
       nodeId,
       reachability,
+      atMs: observedAtMs,
+      graceMs = 0,
+      links,
+      peerStatus,
+      canary,
+      dependency,
+      manager,
+      isOutOfReach,
+    }) => [
+      nodeId,
+      reachability,
+      isOutOfReach,
       peerStatus,
       canary?.outcome,
       dependency,

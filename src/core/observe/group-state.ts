@@ -111,6 +111,8 @@ export interface GroupState {
   readonly reportedDown: ReadonlySet<string>
   /** Members that only the console cannot reach. They may still be participating. */
   readonly unobserved: ReadonlySet<string>
+  /** Voters out of the console's reach that the leader confirms. They complete a quorum, but add no margin. */
+  readonly confirmedByLeader: ReadonlySet<string>
   /** Members whose reports prove the loss of acknowledged data. */
   readonly lost: ReadonlyMap<string, DataLoss>
   readonly partition: Partition | null
@@ -346,6 +348,7 @@ function memberStatesOf(
     if (known === undefined || known.atMs <= observation.atMs) latest.set(observation.nodeId, observation)
   }
   const memberStates: MemberState[] = []
+  const isDataGroup = moment.observations.some(({ groups }) => groups[0]?.kind === 'data')
   for (const [id, identity] of identities(moment, reportedMembers)) {
     const observation = latest.get(id) ?? null
     const ageMs = observation === null ? null : Math.max(0, nowMs - observation.atMs)
@@ -355,7 +358,8 @@ function memberStatesOf(
       nowMs - currentUntilMs(observation) > staleAfterMs * (observation.reachability === 'timeout' ? 2 : 1)
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
-    const voter = identity.voter && (observation === null || !isWitnessOnly(observation))
+    const holdsNoData = observation !== null && (isWitnessOnly(observation) || (isDataGroup && observation.isWatcher))
+    const voter = identity.voter && !holdsNoData
     memberStates.push({
       id,
       ...identity,
@@ -660,6 +664,26 @@ function unobservedAmong(
   )
 }
 
+/**
+ * Returns the voters out of the console's reach to which the leader replicates. An elected leader that lists no
+ * followers confirms all of them, since it steps down without a majority. So does a watcher that has its quorum.
+ */
+function confirmedAmong(
+  { voters, rule, leaderTerm }: Pick<GroupState, 'voters' | 'rule' | 'leaderTerm'>,
+  statuses: ReadonlyMap<string, PeerStatus | undefined>,
+): Set<string> {
+  const unreached = voters.filter(
+    ({ id, stale, observation }) => observation?.isOutOfReach && !stale && statuses.get(id) !== 'down',
+  )
+  if (unreached.length === 0 || leaderTerm === null || leaderTerm.denied) return new Set()
+  const reports = voters.flatMap(({ id, group }) =>
+    group && leaderTerm.agreeing.has(id) && (isLeaderRole(group) || group.kind === 'watchers') ? group : [],
+  )
+  const isConfirmed = (id: string): boolean =>
+    reports.some(({ peers }) => (peers.length === 0 ? rule === 'majority' : peers.some((peer) => peer.id === id)))
+  return new Set(unreached.map(({ id }) => id).filter(isConfirmed))
+}
+
 function computeGroupState(
   moment: ClusterMoment,
   nowMs: number,
@@ -738,9 +762,10 @@ function computeGroupState(
   const waitsFor = primaryOf({ leaderTerm, byId })?.group?.waitsFor
   const commits =
     leaderTerm !== null && !leaderTerm.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
+  const confirmedByLeader = confirmedAmong({ voters, rule, leaderTerm }, statuses)
   const quorum = isr
     ? isr.condition === 'whole' || isr.condition === 'under-replicated'
-    : commits && spareAmong(voterSets, leaderTerm.agreeing) >= 0
+    : commits && spareAmong(voterSets, new Set([...leaderTerm.agreeing, ...confirmedByLeader])) >= 0
   const configurationMoment = configurationGroupMoment(moment)
   const configurationGroup = configurationMoment && groupStateOf(configurationMoment, nowMs, thresholds)
   const expels = orderedMembership !== null || voters.some(({ group }) => group?.expelsMembers)
@@ -762,6 +787,7 @@ function computeGroupState(
     mute,
     reportedDown,
     unobserved,
+    confirmedByLeader,
     lost,
     partition,
     leaderTerm,

@@ -65,7 +65,7 @@ function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
     if (member.stale || member.observation === null || groupState.unobserved.has(member.id)) return []
     const why = unreachableReasonOf(member.observation)
     if (why === 'ok' || why === 'damaged' || why === 'other-cluster') return []
-    const isWatcher = groupState.moment.watcherIds?.includes(member.id) === true
+    const isWatcher = member.observation.isWatcher ?? groupState.moment.watcherIds?.includes(member.id)
     const advice = isWatcher ? 'advice.check-node' : startAdviceOf(groupState)
     const parameters = unreachableParameters(member.observation)
     return [

@@ -1,5 +1,6 @@
 import { isClaimUnknown, isDown, isUnknown, type ClusterMoment, type PeerObservation } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
+import { lacksDependency } from './dependency'
 import { evictingMembers, hasFaultyMember, ineligibleMembers, unreliableIds, wouldElectStalled } from './promotion'
 import {
   replicateMutually,
@@ -76,8 +77,8 @@ export function lacksMajority(groupState: GroupState): boolean {
 function isFullyHealthy(groupState: GroupState): boolean {
   const { voters, counted, orderedMembership, configurationGroup, rule, partition } = groupState
   if (hasFaultyMember(groupState)) return false
-  if (agreeingVoters(groupState).size < voters.length || (typeof rule === 'object' && partition?.isCertain === true))
-    return false
+  const following = agreeingVoters(groupState).size + groupState.confirmedByLeader.size
+  if (following < voters.length || (typeof rule === 'object' && partition?.isCertain === true)) return false
   if (orderedMembership === null) return counted.length === voters.length
   return (
     orderedMembership.outside.length === 0 &&
@@ -253,7 +254,10 @@ export function marginOf(groupState: GroupState, state: QuorumState): QuorumMarg
       spare <= 0 &&
       (voters.some(({ id }) => groupState.unobserved.has(id)) ||
         (voters.length === 1 && unpolledStandbys(groupState).length > 0))
-  const isOpen = isUnseen || (quorum && isClaimUnknown(groupState.moment, 'fault-tolerance'))
+  // Only a watcher can tell whether the watchers have the quorum for a failover.
+  const lacksWatchers =
+    spare > 0 && groupState.memberStates.some(({ voter, observation }) => !voter && observation?.isWatcher)
+  const isOpen = isUnseen || (quorum && (lacksWatchers || isClaimUnknown(groupState.moment, 'fault-tolerance')))
   const canLose =
     state === 'unknown' || state === 'stopped' || isOpen ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
   return {
@@ -263,6 +267,7 @@ export function marginOf(groupState: GroupState, state: QuorumState): QuorumMarg
     faulty,
     needed,
     canLose,
+    ...((canLose ?? 0) > 0 && lacksDependency(groupState) && { isUpperBound: true }),
     critical: quorum && !isOpen ? singlePointsOfFailure(groupState, faulty) : [],
   }
 }

@@ -26,7 +26,10 @@ export function memberConditionOf(node: TopologyNode, derivation: ClusterDerivat
 }
 
 /** Includes those that are down, and so report no role. */
-export const watcherIdsOf = ({ groups }: ClusterDerivation): ReadonlySet<string> =>
-  new Set(groups.flatMap(({ kind, members }) => (kind === 'watchers' ? members.map(({ nodeId }) => nodeId) : [])))
+export const watcherIdsOf = ({ groups, topology }: ClusterDerivation): ReadonlySet<string> =>
+  new Set([
+    ...topology.nodes.flatMap(({ id, isWatcher }) => (isWatcher ? id : [])),
+    ...groups.flatMap(({ kind, members }) => (kind === 'watchers' ? members.map(({ nodeId }) => nodeId) : [])),
+  ])
 
 export const isLeaderless = ({ store, rule }: ClusterDerivation): boolean => store !== undefined || rule === 'last-view'

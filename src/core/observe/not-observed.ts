@@ -39,6 +39,26 @@ function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
   return observation?.isUnidentified ? 'unidentified' : 'unreachable'
 }
 
+/** Members that were never reached are a gap in the setup. That is only a notice while the cluster's state is known. */
+function outOfReachIssues({ memberStates, unobserved, moment }: GroupState, state?: ClusterState): HealthIssue[] {
+  const members = memberStates.filter(({ id }) => unobserved.has(id))
+  const addresses = memberStates.flatMap(({ observation }) => observation?.unreachedPeers ?? [])
+  if (members.length + addresses.length === 0) return []
+  return [
+    {
+      key: 'out-of-reach',
+      code: 'not-observed',
+      severity: state === 'unknown' ? 'warning' : 'info',
+      clusterId: moment.clusterId,
+      nodeIds: members.map(({ id }) => id),
+      by: [CONSOLE],
+      sentence: membersMessage('issue.not-observed.out-of-reach', [...addresses.map((name) => ({ name })), ...members]),
+      cause: 'cause.out-of-reach',
+      advice: 'advice.map-address',
+    },
+  ]
+}
+
 export function notObservedIssues({
   groupState,
   state,
@@ -46,9 +66,11 @@ export function notObservedIssues({
   readonly groupState: GroupState
   readonly state?: ClusterState
 }): HealthIssue[] {
-  const unseen = groupState.memberStates.filter(({ id }) => groupState.unobserved.has(id))
+  const unseen = groupState.memberStates.filter(
+    ({ id, observation }) => groupState.unobserved.has(id) && !observation?.isOutOfReach,
+  )
   const found = CAUSES.find(({ kind }) => unseen.some((member) => kindOf(member) === kind))
-  if (found === undefined) return []
+  if (found === undefined) return outOfReachIssues(groupState, state)
   const { kind, cause, advice } = found
   const named = unseen.filter((member) => kindOf(member) === kind)
   const hosts = [...new Set(named.flatMap(({ observation }) => observation?.unreachedHost ?? []))].join(', ')
@@ -84,5 +106,9 @@ export function withShortGapAsWarning(
   { respondedAtMs }: DerivationState,
 ): HealthIssue[] {
   const isShort = (): boolean => atMs - Math.max(...respondedAtMs.values()) < SHORT_GAP_MS
-  return issues.map((issue) => (issue.code === 'not-observed' && isShort() ? { ...issue, severity: 'warning' } : issue))
+  return issues.map((issue) =>
+    issue.code === 'not-observed' && issue.severity === 'critical' && isShort()
+      ? { ...issue, severity: 'warning' }
+      : issue,
+  )
 }

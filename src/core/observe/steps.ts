@@ -236,6 +236,11 @@ export const STEPS = {
     text: t`Check the address of {name}, and the route to it from Quorate.`,
     opens: 'credentials',
   },
+  mapAddress: {
+    code: 'map-address',
+    text: t`Publish each member’s port, and map its announced address to the published one.`,
+    opens: 'credentials',
+  },
   enterCredentials: {
     code: 'enter-credentials',
     text: t`Correct the credentials with which Quorate logs in.`,

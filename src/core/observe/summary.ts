@@ -246,11 +246,16 @@ function marginMessages(
     ]
   if (isClaimUnknown(groupState.moment, 'fault-tolerance'))
     return [...clauseAsMessages(failure), ...unobservedMessages(groupState), message('margin.not-known')]
-  if (groupState.counted.some(({ id }) => groupState.unobserved.has(id))) {
+  const hasUnreached = groupState.memberStates.some(
+    ({ voter, observation }) => observation?.unreachedPeers ?? (!voter && observation?.isWatcher),
+  )
+  if (hasUnreached || groupState.counted.some(({ id }) => groupState.unobserved.has(id))) {
     return [
       ...clauseAsMessages(failure),
       ...unobservedMessages(groupState),
-      ...(limit?.messages ?? [canLose > 0 ? message('margin.at-least', { canLose }) : message('margin.not-known')]),
+      ...(limit?.messages ?? [
+        canLose > 0 && !margin.isUpperBound ? message('margin.at-least', { canLose }) : message('margin.not-known'),
+      ]),
     ]
   }
   if (limit !== null && (failure !== null || groupState.rule !== 'primary'))
@@ -520,13 +525,15 @@ export function summaryOf(input: SummaryInput): LocalizedMessage {
  */
 export function withNotes(
   summary: LocalizedMessage,
-  { writes, limit, issues }: SummaryInput,
+  { writes, limit, issues, margin }: SummaryInput,
   members: GroupState,
 ): LocalizedMessage {
   if ((writes !== 'accepted' && summary.key !== 'writes.read-only') || summary.key === 'writes.split') return summary
   const dependency =
     limit === null && !issues.some(({ code }) => code === 'dependency-down') ? dependencyMessages(members) : []
-  const notes = [...layoutMessages(members), ...dependency, ...canaryMessages(members)]
+  const bound =
+    margin.isUpperBound && margin.canLose && members.unobserved.size === 0 ? [message('margin.at-most')] : []
+  const notes = [...bound, ...layoutMessages(members), ...dependency, ...canaryMessages(members)]
   return notes.length === 0 ? summary : joinMessages(summary, ...notes)
 }
 

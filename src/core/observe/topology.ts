@@ -75,8 +75,14 @@ export function nodesOf(groupState: GroupState): TopologyNode[] {
           }
     const fault = reasons.get(member.id)
     const judged = fault && member.answering && isFault(fault) ? { ...base, fault } : base
-    const node: TopologyNode = proven.has(member.id) ? { ...judged, isProvenByzantine: true } : judged
-    if (unobserved.has(member.id)) return { ...node, isUnobserved: true }
+    const { isWatcher, unreachedPeers, isOutOfReach } = member.observation ?? {}
+    const node: TopologyNode = {
+      ...judged,
+      ...(proven.has(member.id) && { isProvenByzantine: true }),
+      ...(isWatcher && { isWatcher }),
+      ...(unreachedPeers && { unreachedPeers }),
+    }
+    if (unobserved.has(member.id)) return { ...node, isUnobserved: true, ...(isOutOfReach && { isOutOfReach }) }
     return own !== null && leaderEpochs.some((other) => compareEpochs(own, other) === -1)
       ? { ...node, isDeposed: true }
       : node

@@ -77,6 +77,8 @@ export interface QuorumMargin {
    * failover candidates count.
    */
   readonly canLose: number | null
+  /** The cluster depends on another that is not attached, and that may tolerate fewer failures. */
+  readonly isUpperBound?: true
   /** Members or failure domains whose loss alone would stop writes. */
   readonly critical: readonly string[]
 }
@@ -101,6 +103,12 @@ export interface TopologyNode {
   readonly domain?: string
   /** It does not respond to the console, but nothing shows that it has failed. */
   readonly isUnobserved?: true
+  /** With `isUnobserved`: the console has never reached it, but other members see it. */
+  readonly isOutOfReach?: true
+  /** A watcher that has never responded. */
+  readonly isWatcher?: true
+  /** The addresses of its replicas that the console cannot reach. They have no nodes of their own. */
+  readonly unreachedPeers?: readonly string[]
   readonly plannedStop?: PlannedStop
   /** It reports being the leader, but another member leads in a later epoch. */
   readonly isDeposed?: true

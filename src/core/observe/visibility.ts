@@ -63,7 +63,12 @@ export function isUnobserved(
   if (reachability === 'auth-failed' || observation.relative !== undefined) return true
   if (isDown(reachability) || status === 'down') return false
   if (observation.plannedStop && othersRespond && status !== 'up' && !isImpliedAlive) return false
+  if (observation.isOutOfReach) return true
   if (reachability === 'tunnel-down' || isUnpolled === true || observation.isUntimed) return true
   if (observation.progress?.rejectsClients !== undefined) return true
   return isRemote(observation) && (status === 'up' || isImpliedAlive || !othersRespond)
 }
+
+/** True if the console has never reached the member, other members see it, and none reports it down. */
+export const isOutOfReach = ({ id, observation }: Member, unobserved: ReadonlySet<string>): boolean =>
+  observation?.isOutOfReach === true && unobserved.has(id)

@@ -117,6 +117,11 @@ const STATUS: Listing = {
 }
 
 /** For a terminal: one line for each cluster, and the summaries of those that need a look below the table. */
+function formatTolerance({ canLose, margin }: ClusterStatus['summary']): string {
+  if (canLose === null) return '?'
+  return margin?.kind === 'tolerates' && margin.isUpperBound ? `at most ${canLose}` : String(Math.max(0, canLose))
+}
+
 function formatBriefly(clusters: readonly ClusterStatus[]): string {
   const rows = clusters.map((each) => [
     fullNameOf(each.cluster),
@@ -124,7 +129,7 @@ function formatBriefly(clusters: readonly ClusterStatus[]): string {
     formatState(each),
     each.summary.writes,
     each.leader ?? (each.summary.writes === 'unknown' ? '?' : '-'),
-    each.summary.canLose === null ? '?' : String(Math.max(0, each.summary.canLose)),
+    formatTolerance(each.summary),
   ])
   const summaries = clusters
     .filter(({ section }) => clusters.length === 1 || (section !== 'well' && section !== 'stopped'))

@@ -24,6 +24,7 @@ import {
   type TopologyNode,
 } from '#core/observe'
 import { ENGINES } from '#console/engines'
+import { MAPPING_HINT } from '#console/engines/connection/address-map'
 import { CONDITION_NAMES, conditionOf } from '#core/observe/condition'
 import { formatFor, formatInEnglish, termsOf } from '#console/engines/messages'
 import type { ClusterIdentity } from '../public-json/observation'
@@ -57,7 +58,8 @@ function logHeadings({ kind }: ClusterIdentity, observations: readonly NodeObser
   ].map((each) => each.toUpperCase())
 }
 
-function statusOf({ reachability, plannedStop }: NodeObservation): string {
+function statusOf({ reachability, plannedStop, isOutOfReach }: NodeObservation): string {
+  if (isOutOfReach) return 'not reachable'
   if (plannedStop) return plannedStop.maintenanceOf === undefined ? `stopped by ${plannedStop.by}` : 'in maintenance'
   return paint(reachability === 'ok' ? 'good' : reachability === 'stopped' ? undefined : 'warning', reachability)
 }
@@ -350,6 +352,7 @@ export function observationTable(
     return note ? [['', name, note]] : []
   })
   if (absences.length > 0) lines.push('', ...columnLines(absences))
+  if (derivation.issues.some(({ advice }) => advice === 'advice.map-address')) lines.push('', MAPPING_HINT.en)
   const leader = byName.find(({ nodeId }) => nodeId === soleLeaderOf(derivation))
   if (leader?.clientAddress !== undefined && leader.clientAddress !== leader.name)
     lines.push('', `Applications reach ${leader.name} at ${leader.clientAddress}`)

@@ -4,9 +4,11 @@ import type { Command } from 'commander'
 import * as v from 'valibot'
 import { targetOfDraft, type TargetDraft } from '#contract/attaching'
 import {
+  addressMappingSchema,
   addressOf,
   givenEndpointSchema,
   isSocketFile,
+  takesAddressMap,
   targetAddressOf,
   targetSchema,
   usesKubeconfig,
@@ -57,6 +59,7 @@ export interface TargetOptions {
   readonly via?: string
   readonly sshConfig?: string
   readonly kubeconfig?: string
+  readonly map?: readonly string[]
 }
 
 const usageError = (message: string, hint: string) => fail('usage', message, hint)
@@ -118,7 +121,15 @@ export function parseTarget(
   const { ignored, user } = addressDraft.value
   if (address.credentials !== null && (options.user ?? user) !== user)
     return usageError('The address and --user name different users.', 'Name the user once.')
-  const { cert, via = address.via, sshConfig, kubeconfig, ...given } = options
+  const { cert, via = address.via, sshConfig, kubeconfig, map, ...given } = options
+  const invalidMapping = map?.find((each) => !v.safeParse(addressMappingSchema, each).success)
+  if (invalidMapping !== undefined)
+    return usageError(
+      `--map ${invalidMapping} is not ANNOUNCED=REACHABLE.`,
+      'For example: --map db2:5432=localhost:5433',
+    )
+  if (map && !takesAddressMap({ engine: engine.id, via: via ?? '' }))
+    return usageError('--map applies only to direct connections and SSH hosts.', 'Leave --map out.')
   if (via !== (address.via ?? via)) return usageError('The address names its route already.', 'Leave --via out.')
   if (kubeconfig !== undefined && !usesKubeconfig({ engine: engine.id, via: via ?? '' }))
     return usageError('--kubeconfig requires a Kubernetes context.', 'Name it with --via k8s://CONTEXT/NAMESPACE.')
@@ -139,6 +150,7 @@ export function parseTarget(
       ...(via !== undefined && { via }),
       ...(sshConfig !== undefined && { sshConfig }),
       ...(kubeconfig && { kubeconfig }),
+      ...(map && { addressMap: [...map] }),
     },
   )
   if (!built.ok) return built
@@ -223,6 +235,11 @@ export const withTargetOptions = (command: Command): Command =>
     .option('--env-passwords', 'with compose://: log in with the passwords that the containers were given')
     .option('--daemon <address>', 'with compose://: the Docker daemon; default: DOCKER_HOST, or the current context')
     .option('--relay <image>', 'with compose://: allow temporary containers from this local image to reach ports')
+    .option(
+      '--map <announced=reachable>',
+      'connect to a member at another address than it announces, as in db2:5432=localhost:5433; repeatable',
+      (value: string, earlier: readonly string[] = []) => [...earlier, ...value.split(',')],
+    )
     .addOption(kubeconfigOption())
 
 function hasLonePassword(text: string): boolean {
@@ -263,6 +280,7 @@ export async function readTarget(
     dbUser,
     dbPassword: read[2],
     via,
+    map: options.map,
     sshConfig: sshOptions(options).sshConfig,
     ...kubeconfigOf({ engine: engine?.id ?? '', via: via ?? implied }, options.kubeconfig, environment),
   }

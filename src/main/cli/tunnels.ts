@@ -57,7 +57,7 @@ export async function useTunnels<Value>(
   dataDirectory: string | undefined,
   use: (tunnels: Tunnels | null) => Promise<Result<Value>>,
 ): Promise<Result<Value>> {
-  if (route.via === undefined && !route.compose && !usesKubeconfig(route)) return use(null)
+  if (route.via === undefined && !route.compose && !route.addressMap && !usesKubeconfig(route)) return use(null)
   removeStaleTunnels()
   const questions = createTerminalPrompts(allowCommands, dataDirectory)
   const network = openConnectionPool({ config: route.sshConfig ?? null, questions, acceptNew })

@@ -25,10 +25,19 @@ function formatHost(host: string, engines: readonly Finding[]): string {
     address ?? '',
     file ?? '',
   ])
+  const distinct = [...Map.groupBy(rows, (row) => row.join('\n')).values()].map((alike) => {
+    const [name = '', ...cells] = alike[0] ?? []
+    return [alike.length > 1 ? `${name} (${alike.length})` : name, ...cells]
+  })
+  const containers = engines.some(({ address, hasProcess }) => address === null && hasProcess)
+    ? `\n\nFor containers without a published port: quorate cluster attach compose://PROJECT --via ${host}`
+    : ''
   const advice = engines.some(({ address }) => address !== null)
     ? `\n\nTo attach one: quorate cluster attach ADDRESS --via ${host}`
     : ''
-  return formatTable([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows], ['CONFIGURATION']) + advice
+  return (
+    formatTable([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...distinct], ['CONFIGURATION']) + advice + containers
+  )
 }
 
 const quoted = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : shellQuote(word))

@@ -13,7 +13,7 @@ const LOOKALIKES: readonly (readonly [RegExp, string])[] = [
   [/^\s*[–—−•]/, 'a dash or bullet: a list takes the hyphen -'],
   [/\w[：，]/, 'a full-width colon or comma: replace it with the ASCII one and a space'],
   [/^(<{7}|={7}|>{7})/, 'the marker of a merge conflict'],
-  [/^```/, 'the fence of a Markdown code block: remove it'],
+  [/^\s*(```|~~~)/, 'the fence of a Markdown code block: remove it'],
 ]
 const LINE_CHARACTERS_MAX = 2_000
 

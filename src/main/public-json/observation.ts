@@ -145,6 +145,7 @@ function publicNode(observation: NodeObservation, cluster: ClusterIdentity) {
     clientAddress: clientAddressOf(observation, cluster) ?? null,
     path: source.path,
     reachability,
+    ...(observation.isOutOfReach && { isOutOfReach: true }),
     reason: reason ?? null,
     atMs,
     rttMs,
@@ -200,13 +201,23 @@ function publicIssue(issue: HealthIssue) {
   }
 }
 
-const publicMargin = ({ voters, answering, agreeing, faulty, needed, canLose, critical }: QuorumMargin) => ({
+const publicMargin = ({
   voters,
   answering,
   agreeing,
   faulty,
   needed,
   canLose,
+  critical,
+  isUpperBound,
+}: QuorumMargin) => ({
+  voters,
+  answering,
+  agreeing,
+  faulty,
+  needed,
+  canLose,
+  ...(isUpperBound && { isUpperBound }),
   critical,
 })
 

@@ -11,7 +11,9 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const watched = await watch(cluster.target())
     const leader = await cluster.leader()
     await watched.untilSaid(
-      new RegExp(`^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys follow; can lose 2\\.$`),
+      new RegExp(
+        `^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys follow; can lose 2\\. That is an upper bound:`,
+      ),
     )
 
     const [rows, printed] = await Promise.all([
@@ -59,7 +61,9 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const [standby = ''] = await cluster.standbys()
     const stoppedAtMs = Date.now()
     cluster.servers.pause(standby)
-    await watched.untilSaid(new RegExp(`^Writes go on\\..* ${standby} is unreachable.*; can lose 1 more\\.$`))
+    await watched.untilSaid(
+      new RegExp(`^Writes go on\\..* ${standby} is unreachable.*; can lose 1 more\\. That is an upper bound:`),
+    )
     await watched.untilFiring('node-failed')
     cluster.servers.resume(standby)
     await watched.untilWell()
@@ -73,7 +77,9 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     )
     await watched.untilFiring('no-leader')
     const after = await watched.untilSaid(
-      new RegExp(`^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; can lose 1 more\\.$`),
+      new RegExp(
+        `^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; can lose 1 more\\. That is an upper bound:`,
+      ),
     )
     expect(after.sentence).toContain(`${await cluster.leader()} leads`)
     expect([cluster.stored(`members/${leader}`), after.moment.expected.length]).toEqual(['', 3])

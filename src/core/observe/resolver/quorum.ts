@@ -31,7 +31,9 @@ export function electedLeader(evidence: Evidence): PrimaryVerdict {
   const isUp = leader !== undefined && (isSilent(leader) ? isUnseen : !isDown(leader.observation?.reachability))
   const agreeing = isUnseen && leaderTerm !== null ? leaderTerm.agreeing : agreeingVoters(groupState)
   const epoch = knownOr(leaderTerm?.fence ?? null, null)?.value ?? null
-  if (isUp && (isUnseen ? spareAmong(voterSets, agreeing) >= 0 : quorum))
+  // Clients move only on the voters' own reports, not on the leader's report about them.
+  const isConfirmed = quorum && (groupState.confirmedByLeader.size === 0 || spareAmong(voterSets, agreeing) >= 0)
+  if (isUp && (isUnseen ? spareAmong(voterSets, agreeing) >= 0 : isConfirmed))
     return { ...chosen(leader, 'quorum', { agreeing: agreeing.size, voters: voters.length }), epoch }
   const incumbent = incumbentOf(evidence)
   const open = voters.filter((each) => isSilent(each) || each.group?.followsUnnamed).map(({ id }) => id)

@@ -235,6 +235,7 @@ export const AVAILABILITY_RULES = [
     steps: {
       'advice.fix-login': STEPS.enterCredentials,
       'advice.check-route': STEPS.checkRoute,
+      'advice.map-address': STEPS.mapAddress,
       'advice.check-credentials': STEPS.enterCredentials,
     },
     title: t`Not monitored`,
@@ -249,6 +250,9 @@ export const AVAILABILITY_RULES = [
       'issue.not-observed.unread': t`Quorate cannot reach {names}. {reason}`,
       'issue.not-observed.login': t`Quorate cannot log in to {names}. {reason}`,
       'issue.not-observed.unsupported': t`Quorate does not monitor {names}. {reason}`,
+      'issue.not-observed.out-of-reach': t`{names} is not reachable from here, but other members see it. | {names} are not reachable from here, but other members see them.`,
+      'cause.out-of-reach': t`Members announce addresses that only work inside their own network, as in containers or behind NAT.`,
+      'advice.map-address': STEPS.mapAddress.text,
       'cause.unsupported': t`The rules of this engine would misjudge the writes and the fault tolerance of that product.`,
       'advice.unsupported': t`Set up other monitoring for this cluster, then detach it.`,
       'cause.login': t`The login fails. Nothing shows that the members have failed.`,

@@ -2,7 +2,15 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import { targetOfDraft } from '#contract/attaching'
-import { addressOf, TOKEN_USER, loginSchema, targetSchema, usesKubeconfig, type Target } from '#contract/engines'
+import {
+  addressOf,
+  TOKEN_USER,
+  loginSchema,
+  takesAddressMap,
+  targetSchema,
+  usesKubeconfig,
+  type Target,
+} from '#contract/engines'
 import { saying } from '#contract/issues'
 import { hasFields, marked } from '#contract/marks'
 import { bySurface, joined, t } from '#core/base'
@@ -86,6 +94,10 @@ export const connectionKeys = (source: Source) => ({
     targetSchema.entries.via.wrapped,
     'The SSH host through which all members are reached, or k8s://CONTEXT/NAMESPACE.',
   ),
+  addressMap: optional(
+    targetSchema.entries.addressMap.wrapped,
+    'Where to connect in place of the addresses that members announce. Each entry is ANNOUNCED=REACHABLE, with or without ports.',
+  ),
   sshConfig: optional(marked(filePath(source), 'address'), "An SSH configuration other than the user's own."),
   compose: composeKey,
   kubeconfig: optional(
@@ -121,6 +133,8 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
   if (address === null) return
   const { engine, draft } = address
   if (draft.via && (entries['via'] ?? draft.via) !== draft.via) yield ['via', t`The address names another route.`]
+  if (given('addressMap') && (given('compose') || !takesAddressMap({ engine: engine.id, via: draft.via ?? String(entries['via']) })))
+    yield ['addressMap', t`An address map applies only to direct connections and SSH hosts.`]
   const ofKubernetes = given('kubeconfig') ?? given('allowCommands')
   if (ofKubernetes && !usesKubeconfig({ engine: engine.id, via: draft.via ?? String(entries['via']) }))
     yield [ofKubernetes, t`It requires an address or a via that starts with k8s://.`]
@@ -193,6 +207,7 @@ export function targetOf({ engine, draft }: ClusterAddress, keys: ConnectionKeys
     ...(via !== undefined && { via }),
     ...(sshConfig !== undefined && { sshConfig }),
     ...(keys.compose && { compose: { project: '', ...keys.compose } }),
+    ...(keys.addressMap?.length && { addressMap: keys.addressMap }),
     ...(kubeconfigFiles && { kubeconfig: kubeconfigFiles.join(path.delimiter) }),
   }
 }

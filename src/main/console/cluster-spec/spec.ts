@@ -105,6 +105,7 @@ export function specOf(cluster: ClusterEntry, clusters: Pick<Clusters, 'nameOf'>
     serverName: tls?.serverName || null,
     verify: 'scheme' in engine.tls ? tls?.verify : null,
     via: resourceAddressOf(engine, record.target) ? null : via,
+    addressMap: record.target.addressMap,
     sshConfig: (via ?? compose) && sshConfig,
     compose: compose && { project: compose.project, ...compact({ daemon: compose.daemon, relay: compose.relay }) },
     kubeconfig,

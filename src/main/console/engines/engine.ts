@@ -64,6 +64,13 @@ export interface MemberResponse {
    * discovery waits for it and polls again.
    */
   readonly pendingUpdate?: Promise<void>
+  /**
+   * The members that it has a connection to or hears from, beyond its `peerStatus`. That is too weak for a failure
+   * detector, and counts only for members that the console has never reached.
+   */
+  readonly sees?: readonly string[]
+  /** Without `memberId`: the only listed member that has the role of this one. */
+  readonly likelyMemberId?: string | undefined
   /** What runs at the member, if the engine's name and version are not specific enough, as in one of its modes. */
   readonly label?: string
   /**
@@ -183,6 +190,8 @@ export interface EngineSpec extends EngineDescription {
   translateParameters?(address: AddressParts): AddressParts['parameters']
   /** True if the endpoint is only a DNS name under which the driver looks up the members. Nothing listens there. */
   isSeedName?(endpoint: string, options: Target['options']): boolean
+  /** True for a member that only decides on failovers, according to its notes. */
+  isWatcher?(member: KnownMember): boolean
   /** Loads the code that parses pasted text and finds the engine on a host. */
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
   /** Loads its grants, and what else `quorate cluster setup` needs. */

@@ -1,13 +1,14 @@
 /** The dependencies of the engines domain. */
 import type { Duplex } from 'node:stream'
 import type { ClusterInfo } from '#contract/clusters'
-import { isControlPlane, type ConnectionErrorCode, type Route } from '#contract/engines'
+import { isControlPlane, takesAddressMap, type ConnectionErrorCode, type Route } from '#contract/engines'
 import type { Log, SecretStore } from '#contract/ports'
 import { isKubernetesAddress, ok, type Failure, type Result } from '#core/base'
 import type { ExpectedMember, NodeObservation, ProgressFacts } from '#core/observation'
 import type { ContainerTunnels, Daemons } from '#main/docker'
 import type { Kubernetes, Login, PodReference, Scope } from '#main/kubernetes'
 import type { Pace } from '../clusters/cadence'
+import { withAddressMap } from './connection/address-map'
 
 export type { PodReference }
 
@@ -28,6 +29,8 @@ export interface Tunnel {
   readonly via: string
   /** The local Unix socket that forwards to the member. */
   readonly file: string
+  /** The host:port to connect to directly, in place of `file`. */
+  readonly redirect?: string
   /** Why the tunnel is failing now; null if no failure is known. */
   readonly failure: TunnelFailure | null
   /** Returns the first hop that does not respond within `ms`; null if the host responds. */
@@ -84,6 +87,7 @@ export function tunnelsTo(
   const open = (to: string): Tunnels =>
     isKubernetesAddress(to) ? ports.kubernetes.tunnels(to, kubeconfig) : ports.tunnels(to, sshConfig)
   const tunnels = via === undefined ? null : open(via)
+  if (takesAddressMap(route)) return withAddressMap(tunnels, route)
   if (!isControlPlane(route)) return tunnels
   const login = ports.kubernetes.login(options?.['context'] ?? '', kubeconfig)
   return {

@@ -71,7 +71,12 @@ export const summarySchema = v.object({
   evidence: v.exactOptional(v.picklist(['commits', 'canary', 'idle', 'none'])),
   margin: v.nullable(
     v.variant('kind', [
-      v.object({ kind: v.literal('tolerates'), n: number, built: number }),
+      v.object({
+        kind: v.literal('tolerates'),
+        n: number,
+        built: number,
+        isUpperBound: v.exactOptional(v.literal(true)),
+      }),
       v.object({ kind: v.literal('short'), n: number }),
       v.object({ kind: v.picklist(['waits', 'noLeader']) }),
     ]),

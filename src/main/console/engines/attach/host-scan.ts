@@ -28,6 +28,12 @@ const PROCESSES_MAX = 32
 /** The maximum number of ports tried per process. */
 const PORTS_MAX = 6
 const LOOPBACK = '127.0.0.1'
+/** The process that publishes a container's port. Any user can read both ports in its command line. */
+const PORT_PROXY = {
+  programs: ['docker-proxy'],
+  files: [],
+  port: /-proto tcp -host-ip \S+ -host-port (\d+) -container-ip \S+ -container-port (\d+)/,
+} satisfies HostSignature
 
 /**
  * Returns a POSIX shell script that reads Linux's /proc. It skips forks with their parent's name, because some engines
@@ -157,6 +163,10 @@ export function findCandidates(
     )
   const usual = files.filter(({ path }) => matchesGlob(signature?.files ?? [], path))
   const usualPorts = [...portsIn(usual.map(({ text }) => text)), engine.defaultPort]
+  const published = processes.flatMap(({ command }) => {
+    const [, outer, inner] = PORT_PROXY.port.exec(command) ?? []
+    return outer === undefined ? [] : { outer: Number(outer), inner: Number(inner) }
+  })
   const running = processes
     .filter(
       ({ name, command }) =>
@@ -168,13 +178,22 @@ export function findCandidates(
       const own = listeners.filter(({ socket, uid }) =>
         process.sockets.length > 0 ? process.sockets.includes(socket) : uid === process.uid,
       )
-      const named = at(portsIn([process.command, ...process.files.map(({ text }) => text)]), own)
+      const namedPorts = portsIn([process.command, ...process.files.map(({ text }) => text)])
+      const named = at(namedPorts, own)
       const socketFile = signature?.socketFile?.exec(process.command)?.[1] ?? engine.defaultSocket
       if (socketFile !== undefined) return { engine, hasProcess: true, file: null, places: named, socketFile }
+      // A process in a container has no listener on the host.
+      const innerPorts = namedPorts.length > 0 ? namedPorts : usualPorts
+      const outerPorts = published.flatMap(({ outer, inner }) => (innerPorts.includes(inner) ? outer : []))
       // Peer ports are not contacted if the client port is known.
       const places =
         named.length > 0 ? named : at([...usualPorts, ...own.map(({ port }) => port).sort((a, b) => a - b)], own)
-      return { engine, hasProcess: true, file: process.files[0]?.path ?? null, places }
+      return {
+        engine,
+        hasProcess: true,
+        file: process.files[0]?.path ?? null,
+        places: [...places, ...at(outerPorts, listeners)],
+      }
     })
   // A container hides its process; a system without /proc hides all ports too.
   const open =
@@ -271,6 +290,9 @@ export async function scanHost(
   )
   if (!output.ok) return output
   const scan = parseScanOutput(output.value)
+  const isHidden = ({ sockets }: Process): boolean => !scan.listeners.some(({ socket }) => sockets.includes(socket))
+  const proxies = scan.processes.some(isHidden) ? await runScanScript(shell, [PORT_PROXY]) : null
+  if (proxies?.ok) scan.processes.push(...parseScanOutput(proxies.value).processes)
   const findings = await Promise.all(
     parsers.map(({ engine, traces: signature }) =>
       confirmCandidates(engine, findCandidates(engine, signature, scan), tunnels),

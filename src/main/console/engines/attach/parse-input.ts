@@ -6,7 +6,7 @@ import { homedir } from 'node:os'
 import { MASK, type TargetDraft } from '#contract/attaching'
 import { isSocketFile } from '#contract/engines'
 import { messageWithHint } from '#contract/failure'
-import { fail, localize, ok, splitAddresses, textOf, type Failure, type Result } from '#core/base'
+import { fail, localize, ok, splitAddresses, t, textOf, type Failure, type Result } from '#core/base'
 import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
 import type { EngineDiscovery } from './discovery'
 import type { Engine } from '../engine'
@@ -59,7 +59,10 @@ const SECRET_PATTERNS = [
 ]
 
 /** What is not shown on a web page: some characters, and the fences of a Markdown code block. */
-const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]|^```\w*$/gm
+const INVISIBLE =
+  /[\u00ad\u200b\u200e\u200f\u2060\ufeff]|^[ \t]*(?:`{3,}|~{3,})(?: ?[\w.+-]+(?:[ \t][^`\r\n]*)?)?[ \t]*$/gm
+/** Markdown's inline code around the whole text. */
+const CODE_SPAN = /^\s*(`+)([^`]+)\1\s*$/
 /** Indentation, and the space after a key, which web pages make of no-break spaces. */
 const LAYOUT_SPACES = /(?<=^|:)\p{Zs}+/gmu
 /** An address with a scheme, without the brackets and punctuation of a list or a sentence around it. */
@@ -309,7 +312,21 @@ export function unmaskSecrets(text: string, secrets: readonly string[]): string 
 
 /** Undoes what a web page did to the layout of a text. */
 const tidyPasted = (text: string): string =>
-  text.replace(INVISIBLE, '').replace(LAYOUT_SPACES, (spaces) => ' '.repeat(spaces.length))
+  text
+    .replace(INVISIBLE, '')
+    .replace(CODE_SPAN, '$2')
+    .replace(LAYOUT_SPACES, (spaces) => ' '.repeat(spaces.length))
+
+/** A Compose file says neither which containers run now, nor which ports Docker has chosen. */
+function composeFileFailure(text: string): Result<never, 'usage'> | null {
+  if (!/^[ \t]*services:[ \t]*(#.*)?$/m.test(text) || !/\b(image|build|extends):/.test(text)) return null
+  const address = `compose://${/^name:[ \t]*["']?([a-z\d][\w-]{0,62})["']?[ \t]*$/m.exec(text)?.[1] ?? 'PROJECT'}`
+  return fail(
+    'usage',
+    t`This is a Compose file. Start the project, then pick it from the list or enter ${address}.`,
+    t`Or enter each member’s published port, as in localhost:6379,localhost:6380.`,
+  )
+}
 
 export function parsePastedInput(pasted: string, parsers: readonly EngineParser[]): ParsedInput {
   const text = tidyPasted(pasted)
@@ -317,7 +334,7 @@ export function parsePastedInput(pasted: string, parsers: readonly EngineParser[
   const settings = raw
     .flatMap((each) => parser?.expandSetting?.(each) ?? [each])
     .flatMap((each) => expandSetting(each, parser))
-  const draft = draftFromSettings(settings, parser?.engine)
+  const draft = composeFileFailure(text) ?? draftFromSettings(settings, parser?.engine)
   const secrets = [
     ...settings.flatMap(([name, value]) => (name === 'password' || name === 'secret' ? [value] : [])),
     ...SECRET_PATTERNS.flatMap((pattern) => matchGroups(sourceTextAt(text), pattern).flat()),

@@ -24,6 +24,7 @@ const membershipFields = {
   answeredAt: v.record(text, text),
   lists: v.record(text, v.array(v.object({ id: text, voter: v.boolean() }))),
   removed: texts,
+  unreached: v.exactOptional(texts),
   vouched: v.exactOptional(texts),
   untested: v.exactOptional(v.object({ name: text, unknownClaims: v.pipe(v.array(v.picklist(CLAIMS)), v.readonly()) })),
 }

@@ -4,7 +4,8 @@ import { isSocketFile, type ConnectionTestReport, type Target } from '#contract/
 import { withForm } from '#contract/failure'
 import { isLoopbackHost } from '#contract/loopback'
 import { bySurface, fail, ok, t, type Result, type Text } from '#core/base'
-import { canonicalEndpoint, canonicalHost, newMembership, type Membership } from '../polling/membership'
+import { mappedEndpoint } from '../connection/address-map'
+import { canonicalEndpoint, canonicalHost, newMembership, pollTargetsOf, type Membership } from '../polling/membership'
 import { identityOf, networkOf } from './cluster-identity'
 import type { EngineRecord } from './stored-record'
 
@@ -51,6 +52,7 @@ const trustOf = ({ tls }: Target): unknown => tls && [tls.ca, tls.serverName || 
 export const changesRecipients = (before: EngineRecord, target: Target): boolean =>
   newEndpoints(before, target).length > 0 ||
   hasOtherRoute(before.target, target) ||
+  !isDeepStrictEqual(before.target.addressMap ?? [], target.addressMap ?? []) ||
   (before.target.tls !== null && !isDeepStrictEqual(trustOf(before.target), trustOf(target)))
 
 /**
@@ -63,6 +65,12 @@ export async function membershipAfter(change: TargetChange): Promise<Result<Memb
   if (membership.engineClusterId !== null && engineClusterId !== membership.engineClusterId) return ANOTHER_CLUSTER
   if (!isConfirmed && hasOtherRoute(before.target, target))
     return unconfirmed(t`The tunnel or its configuration differs`)
+  const remapped = pollTargetsOf(membership).find(
+    ({ nodeId, endpoint }) =>
+      !membership.unreached?.includes(nodeId) &&
+      mappedEndpoint(before.target, endpoint) !== mappedEndpoint(target, endpoint),
+  )
+  if (!isConfirmed && remapped) return unconfirmed(t`The address map changes the route to ${remapped.name}`)
   const checked = newEndpoints(before, target).map(async (endpoint) => {
     // Every host has the same loopback addresses.
     const isSameHost = before.target.endpoints.some(

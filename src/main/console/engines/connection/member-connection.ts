@@ -119,7 +119,7 @@ export class MemberConnection {
     ...options
   }: HttpClientOptions & { readonly port?: number; readonly isPlain?: boolean } = {}): HttpClient {
     const other = port === this.port ? undefined : this.access.tunnels?.open({ host: this.host, port })
-    const tunnel = other ? this.#register(other) : this.access.tunnel
+    const tunnel = other === undefined ? this.access.tunnel : other && this.#register(other)
     return this.#register(
       new HttpClient(
         port === this.port ? this.endpoint : this.endpoint.replace(/\d+$/, String(port)),

@@ -50,7 +50,8 @@ export function dialOptionsOf(
   endpoint: string,
   { tunnel, mayChange }: Pick<ConnectionConfig, 'tunnel' | 'mayChange'>,
 ): Destination & { readonly lookup?: LookupFunction } {
-  return tunnel ? { path: tunnel.file } : { ...destinationOf(endpoint), ...(!mayChange && { lookup: pollLookup }) }
+  if (tunnel && tunnel.redirect === undefined) return { path: tunnel.file }
+  return { ...destinationOf(tunnel?.redirect ?? endpoint), ...(!mayChange && { lookup: pollLookup }) }
 }
 
 /** Returns the Latin-1 request that elicits the greeting. */
@@ -273,11 +274,14 @@ export const testTransport: typeof runSteps = (spec, endpoint, ...rest) =>
 async function runSteps(
   spec: EngineSpec,
   endpoint: string,
-  { tunnel, ...access }: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
+  access: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
   timeoutMs: number,
 ): Promise<TransportReport> {
   const tls = spec.startsPlain === true ? null : access.tls
-  const { host, port } = splitEndpoint(endpoint)
+  const redirect = access.tunnel?.redirect
+  const tunnel = redirect === undefined ? access.tunnel : null
+  const { host } = splitEndpoint(endpoint)
+  const { host: dialledHost, port } = splitEndpoint(redirect ?? endpoint)
   const steps: ConnectionTestStep[] = []
   const end = (connectionError: ConnectionError, greeting: Greeting = { kind: 'silent' }): TransportReport => ({
     steps: [...steps, failedStep(endpoint, connectionError)],
@@ -286,7 +290,9 @@ async function runSteps(
   })
   // With a tunnel, the SSH host resolves the name.
   const resolves = tunnel === null && !isSocketFile(endpoint)
-  const address = resolves ? await resolveName(endpoint, host, timeoutMs) : { ok: true as const, value: host }
+  const address = resolves
+    ? await resolveName(redirect ?? endpoint, dialledHost, timeoutMs)
+    : { ok: true as const, value: host }
   if (!address.ok) return end(address.connectionError)
   if (resolves)
     steps.push(
@@ -295,7 +301,8 @@ async function runSteps(
         address: address.value,
       }),
     )
-  const dialled = tunnel === null ? () => dial(endpoint, address.value, port, timeoutMs) : dialThrough(endpoint, tunnel)
+  const dialled =
+    tunnel === null ? () => dial(redirect ?? endpoint, address.value, port, timeoutMs) : dialThrough(endpoint, tunnel)
   const socket = await dialled()
   if (tunnel !== null && (socket.ok || socket.connectionError.step !== 'ssh'))
     steps.push(passedStep(endpoint, 'ssh', 'passed.ssh', { host: tunnel.via }))

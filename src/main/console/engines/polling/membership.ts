@@ -35,6 +35,8 @@ export interface Membership {
    * untrusted. Newest last.
    */
   readonly vouched?: readonly string[]
+  /** The members that were polled, but have never responded. */
+  readonly unreached?: readonly string[]
   /** What members run in place of the engine. Stored, so that it is known while they are down. */
   readonly untested?: UntestedProduct
 }
@@ -50,7 +52,7 @@ export interface PollTarget {
 const NODE_ID_CHARACTERS_MAX = 64
 const ADDRESSES_MAX = 8
 /** Marks a given endpoint that returned the member list without identifying its own member. */
-const BOOTSTRAP_ENDPOINT = '(entrance)'
+export const BOOTSTRAP_ENDPOINT = '(entrance)'
 /** The note with a guess at a member's address. It counts only if the user gave that address. */
 export const LIKELY_ADDRESS = 'likely'
 /** The note with the address that its manager keeps for a member. Any other may come to lead elsewhere. */

@@ -1,6 +1,6 @@
 /** An externally run cluster. Each member is polled separately, and each observation is published as it arrives. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Target } from '#contract/engines'
+import { takesAddressMap, type Target } from '#contract/engines'
 import { diff, joined, localize, t, textOf, type Text } from '#core/base'
 import {
   redactObservation,
@@ -40,6 +40,7 @@ import type { TlsMaterial } from '../connection/tls'
 import { pathOf, type PodReference, type Tunnels } from '../ports'
 import type { ApiClient } from '#main/kubernetes'
 import { namesPod, podAtEndpoint } from '../connection/pod-addresses'
+import { mappedEndpoint } from '../connection/address-map'
 import { connectMember } from '../connection/tunnel'
 import { destinationOf } from '../connection/transport'
 import { untrustedHostError, notRelayedError, connectionError, type ConnectionError } from '../connection/errors'
@@ -49,6 +50,7 @@ import { locationFromTags } from './observation-builders'
 import { PollTimeout } from './poll-timeout'
 import { RegressionDetector } from './position-regression'
 import { QuickPolls } from './quick-polls'
+import { Reach } from './reach'
 
 export interface ObservedClusterOptions {
   readonly clusterId: string
@@ -104,11 +106,15 @@ export class ObservedCluster {
       | 'membersVersion'
       | 'canaryGroupId'
       | 'relayed'
+      | 'sees'
+      | 'certainHints'
     >
   >()
   /** By member: its last membership report, if that changed nothing. An identical report can be skipped. */
   readonly #unchangedReports = new Map<string, MembershipReport>()
   readonly #refusedHints = new Map<string, NodeObservation>()
+  /** The hints at which a replica certainly runs, but that lead nowhere from here. */
+  readonly #unreachedHints = new Set<string>()
   /** When each hinted endpoint was last tried. */
   readonly #hintTriedAtMs = new Map<string, number>()
   /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
@@ -118,6 +124,7 @@ export class ObservedCluster {
   readonly #regressions: RegressionDetector
   #progress: ProgressTracker
   readonly #quick: QuickPolls
+  readonly #reach: Reach
   #membership: Membership
   /** Derived from the membership and cached: every response needs it, and it rarely changes. */
   #roster: Roster
@@ -139,6 +146,7 @@ export class ObservedCluster {
     })
     this.#membership = options.membership ?? newMembership(options.target.endpoints)
     this.#roster = buildRoster(this.#membership, options.engine)
+    this.#reach = new Reach(options.target, this.#membership)
   }
 
   get tls(): TlsMaterial | null {
@@ -273,7 +281,8 @@ export class ObservedCluster {
   async #findMembers(): Promise<void> {
     const isFirstLook = this.#membership.members.length === 0
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
-      const [before, refusedBefore] = [this.#membership, this.#refusedHints.size]
+      const before = this.#roster.targets
+      const failedBefore = this.#refusedHints.size + this.#unreachedHints.size
       await (isFirstLook ? this.#observeFirst() : this.observeAll())
       const awaited = [...this.#responseMetadata.values()]
         .flatMap(({ pendingUpdate }) => pendingUpdate ?? [])
@@ -283,8 +292,8 @@ export class ObservedCluster {
       // Without an agreed member list, a member's report about its peers depends on which members are known.
       const hasChanged =
         awaited.length > 0 ||
-        this.#refusedHints.size > refusedBefore ||
-        (this.#options.engine.forgetsMembers === true && this.#membership !== before)
+        this.#refusedHints.size + this.#unreachedHints.size > failedBefore ||
+        (this.#options.engine.forgetsMembers === true && this.#roster.targets !== before)
       if (
         !hasChanged &&
         this.#dueHints().length === 0 &&
@@ -361,8 +370,8 @@ export class ObservedCluster {
     const hinted = new Set(
       [...this.#responseMetadata.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX),
     )
-    for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
-    for (const endpoint of this.#refusedHints.keys()) if (!hinted.has(endpoint)) this.#refusedHints.delete(endpoint)
+    for (const known of [this.#hintTriedAtMs, this.#refusedHints, this.#unreachedHints])
+      for (const endpoint of known.keys()) if (!hinted.has(endpoint)) known.delete(endpoint)
     const isNew = (endpoint: string): boolean =>
       findMemberByAddress(this.#roster.known, endpoint) === undefined &&
       !this.#membership.given.map(canonicalEndpoint).includes(canonicalEndpoint(endpoint))
@@ -441,7 +450,12 @@ export class ObservedCluster {
     )
     const ending = outcome.ok ? 'ok' : outcome.connectionError.reachability === 'timeout' ? 'timeout' : 'failed'
     const isSuspected = learnt.record(fromMs, performance.now(), ending)
-    const own = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
+    const own = this.#withReach(
+      target,
+      outcome,
+      this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome),
+    )
+    this.#storeUnreached()
     const reported = isSuspected ? { ...own, isSuspected } : own
     const pod = podAtEndpoint(this.#options.tunnels, target.endpoint)
     if (pod !== null && reported.reachability === 'ok') this.#preferPodName(target.endpoint, reported.nodeId, pod)
@@ -459,6 +473,43 @@ export class ObservedCluster {
     const observation = redactObservation(this.#progress.judge(polled, facts, restMs))
     this.#quick.receive(observation, () => this.#publish(observation))
     return observation
+  }
+
+  /** Adds what is known about the announced addresses that the console has never reached. */
+  #withReach(target: PollTarget, outcome: PollResult, observation: NodeObservation): NodeObservation {
+    const { endpoint, nodeId } = target
+    if (!takesAddressMap(this.#options.target)) return observation
+    this.#unreachedHints.delete(endpoint)
+    if (outcome.ok) {
+      if (observation.reachability === 'ok') this.#reach.onResponse(endpoint, outcome.response)
+      const unreachedPeers = outcome.response.certainHints?.filter((each) => this.#unreachedHints.has(each))
+      return unreachedPeers?.length ? { ...observation, unreachedPeers } : observation
+    }
+    const { code, reachability } = outcome.connectionError
+    const isCertain = [...this.#responseMetadata.values()].some(({ certainHints }) => certainHints?.includes(endpoint))
+    if (isCertain && code === 'unreachable' && reachability !== 'refused') this.#unreachedHints.add(endpoint)
+    const membership = this.#membership
+    if (!this.#reach.onFailure(target, membership, observation.atMs)) return observation
+    const published = this.#reach.publishedPortOf(nodeId, membership)
+    if (published !== undefined)
+      this.#setMembership({ ...membership, answeredAt: { ...membership.answeredAt, [published]: nodeId } })
+    const peers = [...this.#latest.values()]
+      .filter((each) => each.reachability === 'ok')
+      .map((each) => ({ observation: each, sees: this.#responseMetadata.get(each.nodeId)?.sees }))
+    const isWatcher = membership.members.some((each) => each.id === nodeId && this.#options.engine.isWatcher?.(each))
+    return {
+      ...observation,
+      ...(isWatcher && { isWatcher }),
+      ...this.#reach.judge(observation, outcome.connectionError, membership, peers),
+    }
+  }
+
+  /** The roster stays as it is, since a new one makes every member read its member list again. */
+  #storeUnreached(): void {
+    const { unreached } = this.#reach
+    if (this.#closed || unreached.join() === (this.#membership.unreached ?? []).join()) return
+    this.#membership = { ...this.#membership, unreached }
+    this.#options.onMembership?.(this.#membership)
   }
 
   /**
@@ -675,6 +726,7 @@ export class ObservedCluster {
     this.#regressions.retainOnly(ids)
     this.#progress.retainOnly(ids)
     this.#quick.retainOnly(ids)
+    this.#reach.retainOnly(ids)
     if (!this.#closed) this.#options.onMembership?.(next)
   }
 
@@ -683,6 +735,7 @@ export class ObservedCluster {
       this.#options.engine.hasUntrustedMembers !== true ||
       auth === null ||
       tlsAuthenticatesMembers(this.#options.tls) ||
+      mappedEndpoint(this.#options.target, endpoint) !== undefined ||
       isHostAllowed(this.#membership, endpoint)
     )
   }

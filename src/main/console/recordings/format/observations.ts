@@ -219,6 +219,8 @@ export const observation = fields(
   {
     ...all(flag, 'lacksSecret', 'isOtherCluster', 'isUnidentified', 'isUnpolled', 'isSuspected', 'isUntimed'),
     ...all(flag, 'isSwitchingOver', 'hasMoreGroups', 'isOwnLimit', 'isReportedReady'),
+    ...all(flag, 'isOutOfReach', 'isWatcher', 'needsStore'),
+    unreachedPeers: v.array(address),
     ...all(number, 'graceMs', 'latencyLimitMs', 'recentOutages'),
     startedAtMs: time,
     promotions: v.array(fields({ memberId: id, atMs: time }, { isPlanned: flag })),

@@ -14,7 +14,7 @@ import { FORM, LAYOUTS } from './layout'
 const CLUSTER_KEYS = ['cluster', 'clusters', 'dependsOn']
 const PEM_KEYS = ['ca', 'cert', 'key']
 const TIME_KEYS = ['expires']
-const LONG_KEYS = ['address', 'url', 'command', ...PEM_KEYS]
+const LONG_KEYS = ['address', 'addressMap', 'url', 'command', ...PEM_KEYS]
 /** By key, where the catalogue has the texts of its values. */
 const VALUE_TEXTS: Readonly<Record<string, readonly string[]>> = {
   role: ['access.roles'],

@@ -20,7 +20,7 @@ interface Layout {
 
 export const LAYOUTS: Readonly<Record<string, Layout>> = {
   cluster: {
-    main: ['group', 'critical', 'zone', 'user', 'password', 'token'],
+    main: ['group', 'critical', 'zone', 'user', 'password', 'token', 'addressMap'],
     elsewhere: ['rules', 'ruleSet', 'sameCluster', 'allowCommands', 'approval'],
     secretFiles: ['password', 'token', 'secondPassword', 'dbPassword'],
     consoleWide: [

@@ -93,6 +93,7 @@ export default {
         ca: 'CA certificate',
         via: 'SSH host',
         host: 'SSH host',
+        addressMap: 'Address map (announced=reachable)',
         sshConfig: 'SSH configuration file',
         command: 'Command',
         timeout: 'Time limit',

@@ -93,6 +93,7 @@ export default {
         ca: 'CA 证书',
         via: 'SSH 主机',
         host: 'SSH 主机',
+        addressMap: '地址映射（通告地址=可达地址）',
         sshConfig: 'SSH 配置文件',
         command: '命令',
         timeout: '时间上限',

@@ -4,7 +4,14 @@ import type en from './messages.en'
 export default {
   state: {
     plurals: { follower: '跟随者', standby: '备库', replica: '副本', watcher: '哨兵' },
-    members: { up: '在线', degraded: '异常', down: '停机', unknown: '无法观测', stopped: '已停止' },
+    members: {
+      up: '在线',
+      degraded: '异常',
+      down: '停机',
+      unknown: '无法观测',
+      outOfReach: '从本机无法访问',
+      stopped: '已停止',
+    },
     count: '{n} 个{what}',
     comma: '，',
     none: '无',
@@ -19,6 +26,8 @@ export default {
     failures: '{n} 个',
     limitedBy: '受 {name} 限制',
     except: '但不能失去{place}',
+    atMost: '至多 {n} 个',
+    storeMissing: '尚未接入协调存储',
     atLeast: '至少 {n} 个',
     connect: '连接地址',
     silenced: '已静默',

@@ -6,7 +6,7 @@ import type { ConnectionTestReport } from '#contract/engines'
 import { textOf } from '#core/base'
 import { knownOr } from '#core/observation'
 import { useTranslation, useFormat } from '../../composables'
-import { DataTable, type Column } from '../../ui'
+import { DataTable, Notice, type Column } from '../../ui'
 
 const props = defineProps<{ report: ConnectionTestReport }>()
 const { t } = useI18n()
@@ -24,6 +24,11 @@ const rows = computed(() =>
       time: typeof rttMs === 'number' ? format.value.milliseconds(rttMs) : '–',
     }
   }),
+)
+const unreached = computed(() =>
+  props.report.observations.flatMap(({ isOutOfReach, source, unreachedPeers = [] }) =>
+    isOutOfReach ? source.endpoint : unreachedPeers,
+  ),
 )
 const columns = computed((): Column<(typeof rows.value)[number]>[] => [
   { id: 'member', text: t('attach.members.member'), isHeader: true, value: (row) => row.name },
@@ -43,10 +48,15 @@ const columns = computed((): Column<(typeof rows.value)[number]>[] => [
   <DataTable :label="t('topology.members')" :rows="rows" :columns="columns" :row-key="(row) => row.id">
     <template #cell-role="{ row }">
       <template v-if="row.said?.reachability === 'ok'">{{ row.role }}</template>
+      <template v-else-if="row.said?.isOutOfReach">{{ t('topology.card.outOfReach') }}</template>
       <template v-else>
         <p class="q-lost">{{ t(`topology.reachability.${row.said?.reachability ?? 'timeout'}`) }}</p>
         <small>{{ translate(row.said && textOf(row.said, 'reason')) }}</small>
       </template>
     </template>
   </DataTable>
+  <Notice v-if="unreached.length > 0">
+    {{ t('attach.members.outOfReach') }}
+    <template #detail>{{ unreached.join(', ') }}</template>
+  </Notice>
 </template>

@@ -2,7 +2,7 @@
 /** The parsed connection target, as editable fields. */
 import { computed, shallowRef, useId, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { EngineDescription, TargetField } from '#contract/engines'
+import { takesAddressMap, type EngineDescription, type TargetField } from '#contract/engines'
 import type { UsedHost } from '#contract/hosts'
 import { KUBERNETES_SCHEME } from '#core/base'
 import { useConsole, useRequest, useStream, useSystem } from '../../composables'
@@ -34,6 +34,8 @@ const errorOf = (field: keyof FormErrors): string | null => {
   return error ? t(`attach.errors.${error.key}`, { text: error.text ?? '' }) : null
 }
 
+/** Emptying the field does not fold it away. */
+const isMapOpen = computed<boolean>((wasOpen) => wasOpen === true || form.value.addressMap !== '')
 const hostsId = useId()
 const configured = shallowRef<readonly string[]>([])
 const used = shallowRef<readonly UsedHost[]>([])
@@ -181,6 +183,12 @@ function setViaHost(via: string): void {
     <Field v-if="needsKubeconfig(form)" :label="t('attach.kubeconfig')" :hint="t('attach.kubeconfigHint')"
       ><PathInput v-model="form.kubeconfig" :maxlength="4096"
     /></Field>
+    <details v-if="takesAddressMap(form)" class="wide" :open="isMapOpen">
+      <summary>{{ t('attach.behindNat') }}</summary>
+      <Field :label="t('attach.addressMap')" :hint="t('attach.addressMapHint')" :error="errorOf('addressMap')">
+        <TextInput v-model="form.addressMap" mono :rows="3" placeholder="db2:5432=localhost:5433" />
+      </Field>
+    </details>
     <details v-if="switches.length > 0" class="wide" :open="switches.some(({ name }) => name in form.options)">
       <summary>{{ t('attach.advanced') }}</summary>
       <Checkbox

@@ -42,6 +42,9 @@ export default {
     via: 'Through host',
     direct: 'direct',
     viaHint: 'An SSH host, or k8s://CONTEXT/NAMESPACE. Quorate can also discover the engines there.',
+    behindNat: 'Members in containers or behind NAT',
+    addressMap: 'Address map',
+    addressMapHint: 'One line for each member: the address that it announces, “=”, and the one that works from here.',
     kubeconfig: 'Kubeconfig',
     kubeconfigHint: 'A file path. Leave empty to use KUBECONFIG or ~/.kube/config.',
     security: 'Transport',
@@ -65,7 +68,7 @@ export default {
     dbPassword: 'Database password',
     dbUserHint: 'Optional. With it, each member’s database is queried too.',
     secrets: {
-      system: 'Secrets are saved in the system secret store.',
+      system: 'Secrets are saved encrypted, in the secret store.',
       'memory-only':
         'This system has no secret store: secrets are held in memory and must be entered again after a restart.',
     },
@@ -105,11 +108,14 @@ export default {
       role: 'Role',
       version: 'Version',
       time: 'Latency',
+      outOfReach:
+        'Some members announce addresses that are not reachable from here. List every member’s published port, fill in the address map, or attach the Compose project. You can also attach now, and see them only through the other members.',
     },
     errors: {
       endpoints: 'At least one endpoint is required.',
       endpoint: '“{text}” is not host:port, with a port from 1 to 65535.',
       scheme: 'This field accepts only host:port. Paste full URLs above.',
+      mapping: '“{text}” is not announced=reachable, as in db2:5432=localhost:5433.',
       context: 'Choose a context of the kubeconfig.',
       many: 'At most 64 endpoints.',
       pair: 'Provide both the certificate and the key, or neither.',

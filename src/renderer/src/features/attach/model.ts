@@ -2,8 +2,10 @@
 import { isKubernetesAddress, KUBERNETES_SCHEME, splitAddresses } from '#core/base'
 import { targetOfDraft, type ParsedConnectionText } from '#contract/attaching'
 import {
+  isAddressMapping,
   isSocketFile,
   placeholderEndpoint,
+  takesAddressMap,
   usesKubeconfig,
   type Route,
   type EngineDescription,
@@ -24,6 +26,8 @@ export interface AttachForm {
   via: string
   sshConfig: string
   kubeconfig: string
+  /** `ANNOUNCED=REACHABLE`, one on each line. */
+  addressMap: string
   security: 'plain' | Verification
   ca: string
   certificate: string
@@ -46,7 +50,7 @@ export const fieldsOf = ({
   hasPassword,
 }: Pick<ParsedConnectionText, 'draft' | 'hasPassword'>): Omit<
   AttachForm,
-  'name' | 'via' | 'sshConfig' | 'kubeconfig' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'
+  'name' | 'via' | 'sshConfig' | 'kubeconfig' | 'addressMap' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'
 > => {
   const {
     engine = '',
@@ -78,6 +82,7 @@ export const EMPTY_FORM: AttachForm = {
   via: '',
   sshConfig: '',
   kubeconfig: '',
+  addressMap: '',
   password: '',
   secondPassword: '',
   dbUser: '',
@@ -87,11 +92,11 @@ export const EMPTY_FORM: AttachForm = {
 
 /** A validation error: a key of attach.errors, with the offending text. */
 export interface FormError {
-  readonly key: 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user' | 'context'
+  readonly key: 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user' | 'context' | 'mapping'
   readonly text?: string
 }
 export type FormErrors = Partial<
-  Record<'endpoints' | 'ca' | 'certificate' | 'key' | 'user' | 'dbUser' | 'context', FormError>
+  Record<'endpoints' | 'ca' | 'certificate' | 'key' | 'user' | 'dbUser' | 'context' | 'addressMap', FormError>
 >
 
 const ENDPOINTS_MAX = 64
@@ -116,6 +121,9 @@ function endpointError(text: string, engine: EngineDescription | undefined): For
       : { key: 'endpoint', text: invalid }
 }
 
+const mappingsOf = ({ engine, via, addressMap }: AttachForm): string[] =>
+  takesAddressMap({ engine, via: via.trim() }) ? (addressMap.replace(/ ?= ?/g, '=').match(/[^\s,]+/g) ?? []) : []
+
 const isPemOrPath = (text: string): boolean => text.includes('-----BEGIN') || /^(\/|[a-z]:[\\/])/i.test(text)
 const hasPassword = (form: AttachForm): boolean => form.isPasswordHeld || form.password !== ''
 
@@ -126,6 +134,8 @@ export function errorsOf(form: AttachForm, engine: EngineDescription | undefined
     return (form.options[engine.addressOption] ?? '').trim() === '' ? { context: { key: 'context' } } : {}
   const endpoints = endpointError(form.endpoints, engine)
   if (endpoints) errors.endpoints = endpoints
+  const mapping = mappingsOf(form).find((each) => !isAddressMapping(each))
+  if (mapping !== undefined) errors.addressMap = { key: 'mapping', text: mapping }
   if (form.security !== 'plain') {
     for (const field of ['ca', 'certificate', 'key'] as const) {
       const text = form[field].trim()
@@ -188,6 +198,7 @@ export function targetOf(form: AttachForm, engine: EngineDescription | undefined
       engine?.defaultUser,
     ),
     ...routeOf(form),
+    ...(mappingsOf(form).length > 0 && { addressMap: mappingsOf(form) }),
   }
 }
 
@@ -213,6 +224,7 @@ export const formOf = ({
   via = '',
   sshConfig = '',
   kubeconfig = '',
+  addressMap = [],
   tls,
   auth,
   dbAuth,
@@ -224,6 +236,7 @@ export const formOf = ({
   via,
   sshConfig,
   kubeconfig,
+  addressMap: addressMap.join('\n'),
   security: tls ? (tls.verify ?? 'full') : 'plain',
   ca: tls?.ca ?? '',
   certificate: tls?.certificate ?? '',

@@ -41,7 +41,7 @@ const KEYS_BY_ROW: Readonly<Record<string, readonly string[]>> = {
   group: ['group'],
   capture: ['capture'],
   credentials:
-    'address user password token secondPassword dbUser dbPassword ca cert key serverName verify via sshConfig kubeconfig'.split(
+    'address user password token secondPassword dbUser dbPassword ca cert key serverName verify via addressMap sshConfig kubeconfig'.split(
       ' ',
     ),
 }

@@ -64,7 +64,7 @@ const cells = useStable((): Record<'margin' | 'traffic' | 'lag', Measured<string
           ? t(`overview.${margin.kind}`, { ...margin })
           : condition === 'down'
             ? ''
-            : t('state.failures', margin.n),
+            : t(margin.isUpperBound ? 'state.atMost' : 'state.failures', margin.n),
     traffic: isUnknown(requests)
       ? requests
       : `${number(requests)} ${traffic ? translate(traffic.unit) : t('overview.requests')}`,

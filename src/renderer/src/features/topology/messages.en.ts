@@ -55,6 +55,7 @@ export default {
       writing: 'Accepting writes',
       following: 'Replicating',
       responding: 'Responding',
+      outOfReach: 'Not reachable from here',
       unobserved: 'Not observed',
       was: 'was {role}',
       address: 'Address',

@@ -54,6 +54,7 @@ export default {
       writing: '接受写入',
       following: '复制中',
       responding: '响应正常',
+      outOfReach: '从本机无法访问',
       unobserved: '无法观测',
       was: '原{role}',
       address: '地址',

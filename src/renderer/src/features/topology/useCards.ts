@@ -54,6 +54,7 @@ export function useCards(
     if (processes().get(node.id) === 'paused') return terms.role('paused')
     if (node.plannedStop?.maintenanceOf) return t('topology.card.maintenance')
     if (node.plannedStop) return t('topology.card.stoppedBy', { name: node.plannedStop.by })
+    if (node.isOutOfReach) return t('topology.card.outOfReach')
     if (condition === 'unknown') return t('topology.card.unobserved')
     if (node.reachability !== 'ok' || node.isDeposed) return terms.role(roleKeyOf(node, processes()))
     if (node.isProvenByzantine) return terms.role('byzantine')

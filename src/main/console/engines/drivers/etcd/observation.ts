@@ -191,6 +191,9 @@ export function buildMemberResponse(response: EtcdResponse, known: readonly Know
     clusterId: header.cluster_id,
     memberId: header.member_id,
     members: members?.map(toKnownMember) ?? null,
+    sees: [...(response.health?.metrics?.activePeers ?? [])].flatMap(([id, connections]) =>
+      connections > 0 ? id : [],
+    ),
     report: buildObservation(response, known),
   }
 }

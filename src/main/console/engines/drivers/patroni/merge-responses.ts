@@ -2,16 +2,20 @@
  * Merges the reports of Patroni and its PostgreSQL into one observation. PostgreSQL is authoritative for WAL and
  * writes, Patroni for failover. Pure.
  */
-import { localize } from '#core/base'
+import { bySurface, localize, t } from '#core/base'
 import { isUnknown, type GroupObservation, type Reading } from '#core/observation'
 import type { MemberResponse, PollResult } from '../../engine'
-import { messageWithHint, type ConnectionError } from '../../connection/errors'
+import { messageWithHint, reworded, type ConnectionError } from '../../connection/errors'
 import { PATRONI } from './description'
 import { STANDBY_CLUSTER } from './observation'
 import { withNotes, type ApiPollResult } from './poll-result'
 import { sourceLostReading } from './standby-cluster'
 import { noteOf } from '../postgres/identity'
 
+const DATABASE_MAPPING_HINT = bySurface(
+  'Patroni reports that PostgreSQL is running. If it has another address from here, add --map ANNOUNCED=REACHABLE.',
+  t`Patroni reports that PostgreSQL is running. If it has another address from here, add that to the address map.`,
+)
 const SHARED_NOTES = ['statusIntervalMs', 'reloadedAtMs', 'replay', 'capacities'] as const
 const RULES = new Set(PATRONI.rules.map(({ code }) => code))
 const METRICS = new Set<string | undefined>(
@@ -65,9 +69,10 @@ function loginFailureReading(
   }
   if (needsPassword && !hasPassword) return { rule: 'patroni.db-password', about: null }
   const shouldRespond = reachability === 'auth-failed' || observation.extras['databaseState'] === 'running'
-  return shouldRespond
-    ? { rule: 'patroni.db-login', about: null, ...localize({ detail: messageWithHint(error) }) }
-    : null
+  const detail = messageWithHint(
+    error.code === 'unreachable' ? reworded(error, { hint: DATABASE_MAPPING_HINT }) : error,
+  )
+  return shouldRespond ? { rule: 'patroni.db-login', about: null, ...localize({ detail }) } : null
 }
 
 /** Patroni keeps a slot on the primary for a member that streams from another, and advances it itself. */

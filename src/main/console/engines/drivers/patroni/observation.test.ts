@@ -38,7 +38,8 @@ const all = (more: object = {}, beside: Beside = {}): ResponsesByEndpoint => ({
   'p2:8008': member(primary(more), beside),
   'p3:8008': member(standby(more), beside),
 })
-const WELL = 'Writes go on. p2 leads (timeline 1). 2 standbys follow; can lose 2.'
+const AT_MOST = 'That is an upper bound: its coordination store is not attached.'
+const WELL = `Writes go on. p2 leads (timeline 1). 2 standbys follow; can lose 2. ${AT_MOST}`
 
 /** It has been seen well before. */
 async function known() {
@@ -67,7 +68,7 @@ test('a member that vanishes from the store stays known, and its lag is not 0', 
       'p2:8008': member(primary({ replication: [sender('p1')] }), { store }),
     }),
   ).toMatchObject({
-    text: 'Writes go on. p2 leads (timeline 1). p3 refuses connections; can lose 1 more.',
+    text: `Writes go on. p2 leads (timeline 1). p3 refuses connections; can lose 1 more. ${AT_MOST}`,
     codes: ['node-failed'],
     lag: [{ bytes: 0n }, { bytes: { unknown: 'unreachable' } }],
   })

@@ -24,7 +24,7 @@ import {
 } from '../../polling/observation-builders'
 import { isVersionAtLeast } from '../../versions'
 import { metricsOf } from './metrics'
-import { lockHolderOf, acceptsWrites, type MemberStatus } from './responses'
+import { lockHolderOf, acceptsWrites, type ClusterMember, type MemberStatus } from './responses'
 import {
   failoverTagBlocker,
   failoverModeOf,
@@ -290,6 +290,21 @@ function promotionsOf({ own, history = [] }: ApiPollResult): Pick<NodeObservatio
   return acceptsWrites(own) && promotions.length > 0 ? { promotions } : {}
 }
 
+const runningMembers = (result: ApiPollResult): ClusterMember[] =>
+  currentCluster(result)?.members.filter(({ state }) =>
+    ['running', 'streaming', 'in archive recovery'].includes(state),
+  ) ?? []
+
+/** For versions that do not report their names. Several standbys cannot be told apart. */
+function memberIdByRole(result: ApiPollResult): string | undefined {
+  const { own, cluster } = result
+  const holder = currentLockHolder(result)
+  if (holder === undefined || !own.xlog || holder.timeline !== own.timeline) return undefined
+  const [only, other] =
+    roleOf(own) === 'primary' ? [holder] : (cluster?.members.filter((each) => each !== holder) ?? [])
+  return only && other === undefined ? memberIdOf(only.name) : undefined
+}
+
 export function buildMemberResponse(result: ApiPollResult): MemberResponse {
   const { endpoint, known, own, cluster, rttMs, dateMs, certificateEndsAtMs } = result
   const [self, listed] = [identifySelf(result), knownMembersOf(cluster)]
@@ -303,8 +318,11 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
     members: wasStandbyCluster(result) ? withNotes(members, ownId, { standbyCluster: 'yes' }) : members,
     // Until its Patroni responds, a member may be known by its address only.
     replaces: [memberIdOf(endpoint)],
+    sees: runningMembers(result).map(({ name }) => memberIdOf(name)),
+    ...(self === undefined && { likelyMemberId: memberIdByRole(result) }),
     progress: progressOf(result),
     report: buildObservation({
+      needsStore: true,
       rttMs,
       version: own.patroni.version,
       groups: [group],

@@ -27,6 +27,7 @@ export const REDIS: EngineSpec = {
     pattern: /^(\+PONG|-(NOAUTH|NOPERM|DENIED|LOADING|BUSY|MASTERDOWN|MISCONF|ERR max number of clients))/,
   },
   forgetsMembers: true,
+  isWatcher: ({ notes }) => notes?.['master'] !== undefined,
   hasUntrustedMembers: true,
   rules: RULES,
   terms: {

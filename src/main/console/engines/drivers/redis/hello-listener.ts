@@ -8,11 +8,15 @@ import { parseHello, type SentinelHellos, type Hello } from './sentinel'
 export const HELLO_CHANNEL = '__sentinel__:hello'
 /** Each sentinel publishes a hello every 2 s. */
 const FIRST_HELLO_MS_MAX = 3_000
+/** A sentinel that has missed three hellos is no longer heard. */
+const HEARD_FOR_MS = 7_000
 
 export class HelloListener {
   readonly #master: string | undefined
   readonly #hellos = new Map<string, Hello>()
+  readonly #heardAtMs = new Map<string, number>()
   readonly #unreported = new Set<string>()
+  readonly #startedAtMs = performance.now()
   #first: Promise<void> | null = null
   #endWait = (): void => undefined
   #hasWaited = false
@@ -31,6 +35,7 @@ export class HelloListener {
     )
       return
     this.#hellos.set(hello.address, hello)
+    this.#heardAtMs.set(hello.address, performance.now())
     this.#unreported.add(hello.address)
     this.stopWaiting()
   }
@@ -39,6 +44,11 @@ export class HelloListener {
   drain(): Pick<SentinelHellos, 'hellos' | 'unreported'> {
     const hellos = [...this.#hellos.values()]
     return { hellos, unreported: hellos.filter(({ address }) => this.#unreported.delete(address)) }
+  }
+
+  /** True if a sentinel has recently announced this address. A new subscription first has to wait for the hellos. */
+  hears(address: string): boolean {
+    return performance.now() - (this.#heardAtMs.get(address) ?? this.#startedAtMs) < HEARD_FOR_MS
   }
 
   /** Resolves at the first hello, or when that is overdue. Null if either has happened. */

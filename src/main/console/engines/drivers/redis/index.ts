@@ -32,7 +32,7 @@ import { connectionUsage, modeOf, versionOf, type PollContext } from './info'
 import { HELLO_CHANNEL, HelloListener } from './hello-listener'
 import { aclGrantCommand, logIn, aclRuleFor, classifyErrorReply, redactedMessage } from './login'
 import { inRedisTerms, relativeIn } from './relatives'
-import { buildSentinelResponse, buildServerResponse, selectPrimary } from './sentinel'
+import { buildSentinelResponse, buildServerResponse, isSentinel, selectPrimary } from './sentinel'
 import { failoverCount, manualFailoverCount, SwitchoverDetector } from './switchover'
 
 const MIN_MAJOR_VERSION = 5
@@ -226,8 +226,11 @@ class RedisSession implements Session {
     const firstHello = hasSentinels ? this.#listener.firstHello() : null
     const subscribed = hasSentinels ? await this.#callIfAllowed(connection, 'psubscribe', HELLO_CHANNEL) : null
     this.#isSubscribed = subscribed !== null && !(subscribed instanceof ErrorReply)
+    const response = buildServerResponse(context, { master: this.#master, hasSentinels, ...received })
+    const sentinels = this.#isSubscribed ? [...context.known, ...(response.members ?? [])].filter(isSentinel) : []
     return {
-      ...buildServerResponse(context, { master: this.#master, hasSentinels, ...received }),
+      ...response,
+      sees: sentinels.flatMap(({ id, addresses }) => (addresses.some((each) => this.#listener.hears(each)) ? id : [])),
       ...(this.#isSubscribed && firstHello !== null && { pendingUpdate: firstHello }),
     }
   }
