@@ -40,6 +40,7 @@ import { resourcesContract } from './resources'
 import { routesContract } from './routes'
 import { meshContract } from './mesh'
 import { managedContract, sandboxContract } from './managed'
+import { secretsContract } from './secrets'
 import { sessionsContract } from './sessions'
 import { setupContract } from './setup'
 import { shardsContract } from './shards'
@@ -101,6 +102,7 @@ export const consoleContract = {
   ...functionsContract,
   ...metricsContract,
   ...prometheusContract,
+  ...secretsContract,
   ...systemContract,
   ...theoryContract,
 } as const

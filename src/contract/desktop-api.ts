@@ -24,6 +24,8 @@ export interface DesktopApi {
   openRecording(): Promise<Result<{ readonly name: string; readonly content: string } | null>>
   /** Prompts for the path of a file, without reading or writing it. Null if the user cancelled. */
   choosePath(title: string, mode: 'open' | 'save'): Promise<Result<string | null>>
+  /** Returns the latest entries of the error log, newest first. */
+  readLog(): Promise<Result<string>>
   /** Returns whether the app starts at login, after setting that if `isOn` is given. Null if it cannot be set. */
   startAtLogin(isOn?: boolean): Promise<Result<boolean | null>>
   /**
@@ -52,6 +54,7 @@ export const DESKTOP_CHANNELS = {
   openTextFile: 'desktop.openTextFile',
   openRecording: 'desktop.openRecording',
   choosePath: 'desktop.choosePath',
+  readLog: 'desktop.readLog',
   startAtLogin: 'desktop.startAtLogin',
   connect: 'desktop.connect',
   /** From the main process, with one port. */

@@ -29,6 +29,7 @@ export const desktopContract = {
     v.object({ title: v.pipe(v.string(), v.maxLength(120)), mode: v.picklist(['open', 'save']) }),
     [],
   ),
+  'desktop.readLog': call<string>('admin')(v.object({}), []),
   'desktop.startAtLogin': call<boolean | null>('admin')(v.object({ isOn: v.optional(v.boolean()) }), []),
 } as const
 export type DesktopContract = typeof desktopContract

@@ -39,7 +39,10 @@ export interface SystemStatus {
   readonly dataDirectory: string
   /** Null if history is not being recorded; a notice gives the reason. */
   readonly databaseBytes: number | null
+  /** `system`: secrets can be stored, also under an unlocked passphrase. */
   readonly secretStore: 'system' | 'memory-only'
+  /** Only on a desktop that has a passphrase, or needs one for lack of a secret store. */
+  readonly passphrase?: 'unset' | 'locked' | 'unlocked'
   readonly startedAtMs: number
   /** The path of the configuration file, if the console has one. */
   readonly configFile?: string

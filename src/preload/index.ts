@@ -34,6 +34,7 @@ const api: DesktopApi = {
   openTextFile: (title) => ipcRenderer.invoke(DESKTOP_CHANNELS.openTextFile, { title }),
   openRecording: () => ipcRenderer.invoke(DESKTOP_CHANNELS.openRecording, {}),
   choosePath: (title, mode) => ipcRenderer.invoke(DESKTOP_CHANNELS.choosePath, { title, mode }),
+  readLog: () => ipcRenderer.invoke(DESKTOP_CHANNELS.readLog, {}),
   startAtLogin: (isOn) => ipcRenderer.invoke(DESKTOP_CHANNELS.startAtLogin, { isOn }),
   connect: () => ipcRenderer.send(DESKTOP_CHANNELS.connect),
   onShowCluster: heldBack<[string, string | null]>(DESKTOP_CHANNELS.showCluster, (clusterId, incidentId) =>

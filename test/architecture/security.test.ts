@@ -24,6 +24,7 @@ describe('the doors of the main process', () => {
       'desktop.openRecording',
       'desktop.openTextFile',
       'desktop.port',
+      'desktop.readLog',
       'desktop.saveFile',
       'desktop.showCluster',
       'desktop.startAtLogin',
@@ -32,6 +33,7 @@ describe('the doors of the main process', () => {
       'desktop.choosePath',
       'desktop.openRecording',
       'desktop.openTextFile',
+      'desktop.readLog',
       'desktop.saveFile',
       'desktop.startAtLogin',
     ])

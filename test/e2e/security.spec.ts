@@ -268,6 +268,7 @@ test('the page has exactly the agreed functions of the desktop', async () => {
       'openRecording',
       'openTextFile',
       'platform',
+      'readLog',
       'saveFile',
       'startAtLogin',
     ],

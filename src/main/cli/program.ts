@@ -72,6 +72,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       config: async () => (await import('./config-command')).configCommand(environment, finish),
       k8s: async () => (await import('./k8s/command')).k8sCommand(),
       doctor: async () => (await import('./doctor-command')).doctorCommand(),
+      unlock: async () => (await import('./unlock-command')).unlockCommand(),
       audit: async () => (await import('./audit-command')).auditCommand(),
       backup: async () => (await import('./archive-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./archive-commands')).restoreCommand(dataDirectory, finish),

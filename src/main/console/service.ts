@@ -56,6 +56,7 @@ import { ReadinessModule } from './readiness/module'
 import { RecordingsModule } from './recordings/module'
 import { withRecordings } from './recordings/router'
 import { RESOURCES } from './resources'
+import { secretsHandlers, watchUnsavedSecrets } from './secrets'
 import { SetupModule } from './setup/module'
 import { ownsSites, withGrantedSites, withSites } from './sites'
 import { SitesModule } from './sites/module'
@@ -175,6 +176,7 @@ function joinModules(modules: Modules): void {
   const { platform, operations, engines, managed, traffic, functions, readiness } = modules
   const { reservations } = modules.maintenance.maintenance
   platform.resources.control(clusterResource, new ClusterController(modules))
+  watchUnsavedSecrets(modules)
   operations.hooks.cluster.register((clusterId) => operableCluster(modules, clusterId))
   operations.participants.push(
     reservations.participant,
@@ -229,6 +231,7 @@ const handlersOf = (
   ...modules.recordings.handlers(),
   ...modules.setup.handlersWith((context) => callAs(all(), guard, context)),
   ...doctorHandlers(modules),
+  ...secretsHandlers(modules),
 })
 
 /** Creates the service. It is usable immediately; nodes start and endpoints are polled in the background. */

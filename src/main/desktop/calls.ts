@@ -27,6 +27,7 @@ export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) =>
       if (isOn !== undefined) setStartsAtLogin(isOn)
       return Promise.resolve(ok(startsAtLogin()))
     },
+    'desktop.readLog': async () => ok(log.readLatest()),
     'desktop.choosePath': async ({ title, mode }, sender) => {
       const window = windowOf(sender)
       if (mode === 'save') return ok((await dialog.showSaveDialog(window, { title })).filePath || null)

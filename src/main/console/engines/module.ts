@@ -280,7 +280,6 @@ export class EnginesModule implements Module {
   #register(): void {
     const { platform, clusters, hosts, operations } = this.#modules
     platform.settingsChanged.subscribe(() => this.poll())
-    platform.hooks.hasUnsavedSecrets.register(() => this.engines.hasUnsavedSecrets)
     clusters.hooks.viaOf.register((clusterId) => this.engines.targetOf(clusterId)?.via)
     clusters.cadence.demands.push(this.hooks.isOperating, (clusterId) => this.dependencies.hasTroubledStore(clusterId))
     if (!runsForCommand(platform.options.mode))

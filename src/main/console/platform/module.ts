@@ -15,6 +15,7 @@ import { consoleFamilies } from './metrics/console-families'
 import type { MetricsEndpointOptions } from './metrics/endpoint'
 import type { MetricFamily } from './metrics/exposition'
 import { Resources, type Resource } from './resources'
+import { PassphraseStore } from './stored-secret/passphrase'
 import { createNotices, createSettings, UpdateChecker, type Notices, type SettingsStore } from './system'
 import type { ServerCertificate } from './system/certificate'
 import { restoreDeferredNotices } from './system/deferred-notices'
@@ -52,6 +53,8 @@ export class PlatformModule implements Module {
   /** Null for a single command, which holds nothing in memory. */
   readonly disk: DiskWatch | null
   readonly document: OpenDocument
+  /** Null except on a desktop. */
+  readonly passphrase: PassphraseStore | null
   readonly ha: Ha
   readonly resources: Resources
   readonly settings: SettingsStore
@@ -69,7 +72,6 @@ export class PlatformModule implements Module {
 
   constructor({ options, directory, kinds, openStore }: Needs) {
     const isForCommand = runsForCommand(options.mode)
-    this.options = options
     this.directory = directory
     this.clock = createClock(options.nowMs)
     this.startedAtMs = options.nowMs()
@@ -77,6 +79,9 @@ export class PlatformModule implements Module {
     this.disk = isForCommand ? null : new DiskWatch(directory, this.notices)
     const open = reportingInvalidData(directory, this.notices)
     this.document = this.disk?.watching(open) ?? open
+    const mayUsePassphrase = options.transport === 'desktop' && !('whyUnusable' in options.secrets)
+    this.passphrase = mayUsePassphrase ? new PassphraseStore(options.secrets, this.document) : null
+    this.options = this.passphrase ? { ...options, secrets: this.passphrase } : options
     this.#saveDeferredNotices = restoreDeferredNotices(this.document, this.notices, isForCommand)
     this.ha = new Ha({
       ...options,
@@ -142,7 +147,7 @@ export class PlatformModule implements Module {
   }
 
   resume(): void {
-    void runInBackground(this.options.log, 'the secret store', () => this.#checkSecretStore())
+    void runInBackground(this.options.log, 'the secret store', () => this.checkSecretStore())
     this.#applySettings(this.settings.get())
   }
 
@@ -160,13 +165,13 @@ export class PlatformModule implements Module {
 
   /** Warns that the secret store is unavailable, but only if there are secrets to store. */
   warnOfUnsavedSecrets(): void {
-    if (this.#secretStore !== 'system' && this.hooks.hasUnsavedSecrets())
+    if (this.#secretStore !== 'system' && this.passphrase?.state !== 'locked' && this.hooks.hasUnsavedSecrets())
       this.notices.raise('secrets-in-memory', 'info', 'notice.secrets-in-memory')
   }
 
-  async #checkSecretStore(): Promise<void> {
-    if ((await this.options.secrets.seal('quorate')) !== null) return
-    this.#secretStore = 'memory-only'
+  async checkSecretStore(): Promise<void> {
+    this.#secretStore = (await this.options.secrets.seal('quorate')) === null ? 'memory-only' : 'system'
+    if (this.#secretStore === 'system') this.notices.withdraw('secrets-in-memory')
     this.#publishStatus()
     this.warnOfUnsavedSecrets()
   }
@@ -179,12 +184,14 @@ export class PlatformModule implements Module {
 
   #status(): SystemStatus {
     const [{ version, transport }, ha] = [this.options, this.ha.status()]
+    const passphrase = this.passphrase?.state
     return {
       version,
       transport,
       dataDirectory: this.directory.path,
       databaseBytes: this.hooks.databaseBytes(),
       secretStore: this.#secretStore,
+      ...(passphrase && (passphrase !== 'unset' || this.#secretStore !== 'system') && { passphrase }),
       startedAtMs: this.startedAtMs,
       ...(this.options.config && {
         configFile: this.options.config.file,

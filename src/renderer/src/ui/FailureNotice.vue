@@ -4,11 +4,17 @@
  * if the cause is unknown.
  */
 import { computed } from 'vue'
+import Button from './Button.vue'
 import Notice from './Notice.vue'
 
 const props = withDefaults(
   defineProps<{
-    words: { readonly text: string; readonly hint: string; readonly detail: string | null } | null
+    words: {
+      readonly text: string
+      readonly hint: string
+      readonly detail: string | null
+      readonly action?: { readonly text: string; readonly run: () => void }
+    } | null
     title?: string
     severity?: 'warning' | 'critical'
   }>(),
@@ -26,6 +32,9 @@ const body = computed(() =>
   <Notice :severity="severity" :title="title ?? words?.text">
     {{ body }}
     <template v-if="words?.detail" #detail><span lang="en">{{ words.detail }}</span></template>
-    <template v-if="$slots['actions']" #actions><slot name="actions" /></template>
+    <template v-if="$slots['actions'] || words?.action" #actions>
+      <Button v-if="words?.action" size="s" @press="words.action.run()">{{ words.action.text }}</Button>
+      <slot name="actions" />
+    </template>
   </Notice>
 </template>

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterInfo } from '#contract/clusters'
 import type { Target } from '#contract/engines'
-import { localize, t, textOf, type Text } from '#core/base'
+import { localize, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { Pace } from '../../clusters/cadence'
 import { isUnsaved } from '../../platform/stored-secret'
 import type { Engine } from '../engine'
@@ -12,7 +12,14 @@ import { expectedMembersOf, type Membership } from '../polling/membership'
 import { ObservedCluster } from '../polling/observed-cluster'
 import { isPemText, loadTls, type TlsMaterial } from '../connection/tls'
 import { tunnelsTo, type EnginesPorts } from '../ports'
-import { passwordFilesOf, unsealSecrets, withSecrets, type EngineRecord, type PlaintextSecrets } from './stored-record'
+import {
+  passwordFilesOf,
+  sealSecrets,
+  unsealSecrets,
+  withSecrets,
+  type EngineRecord,
+  type PlaintextSecrets,
+} from './stored-record'
 import { missingSecretError, type ConnectionError } from '../connection/errors'
 import { withContainerPasswords } from '../containers/passwords'
 
@@ -177,6 +184,24 @@ export class Attachment {
     this.#tlsState = { tls: read.value, withheld: null }
     this.#observed = this.#createObservedCluster(this.#tlsState)
     before.close()
+  }
+
+  /** Call it once the secret store is usable. Saves the secrets that are only in memory, and reads the missing ones. */
+  async syncSecrets(): Promise<Result<null>> {
+    const { secrets: store, clusters, nowMs } = this.#ports
+    if (this.#info.isDeclared) return ok(null)
+    if (this.#secrets !== null && this.secretsHeld === 'memory') {
+      const sealed = await sealSecrets(store, this.#secrets, passwordFilesOf(this.#record))
+      this.#record = { ...this.#record, ...sealed }
+      return this.#closed ? ok(null) : clusters.add(this.#info, this.#record)
+    }
+    const secrets = this.secretsHeld === 'missing' ? await unsealSecrets(store, this.#record) : null
+    const tlsState = secrets && (await loadTlsState(this.#record, secrets, nowMs()))
+    if (tlsState === null || this.#closed) return ok(null)
+    this.#secrets = secrets
+    this.#tlsState = tlsState
+    this.replaceMembership(this.#record.membership)
+    return ok(null)
   }
 
   /** Goes on with other ids for its members, on new connections. */

@@ -47,15 +47,19 @@ const replaceSecrets = (spec: Spec, replace: (key: string, secret: KeptSecret, a
 
 export const masked = (spec: Spec): Spec => replaceSecrets(spec, (key) => ({ [key]: STORED }))
 
-/** Returns the dotted keys of the secrets that do not survive a restart. */
-export function unsavedSecretsOf(spec: Spec): string[] {
-  const keys: string[] = []
-  replaceSecrets(spec, (key, { isUnsaved }, above) => {
-    if (isUnsaved) keys.push([...above, key].join('.'))
+/** Returns the secrets by their dotted keys. */
+export function secretsIn(spec: Spec): Map<string, KeptSecret> {
+  const secrets = new Map<string, KeptSecret>()
+  replaceSecrets(spec, (key, secret, above) => {
+    secrets.set([...above, key].join('.'), secret)
     return {}
   })
-  return keys
+  return secrets
 }
+
+/** Returns the dotted keys of the secrets that do not survive a restart. */
+export const unsavedSecretsOf = (spec: Spec): string[] =>
+  [...secretsIn(spec)].flatMap(([key, { isUnsaved }]) => (isUnsaved ? key : []))
 
 export const exported = (spec: Spec, owner: string, variables: Variables): Spec =>
   replaceSecrets(

@@ -64,6 +64,18 @@ export async function readSecret(store: SecretStore, holder: SecretHolder): Prom
   return text
 }
 
+/** Seals a secret that only this process holds, once there is a store. Returns any other as it is. */
+export async function resealed(store: SecretStore, secret: StoredSecret): Promise<StoredSecret> {
+  const text = await readSecret(store, secret)
+  return text !== null && isUnsaved(secret) ? sealAndHold(store, text) : secret
+}
+
+/** The same for an entry with `sealedFields`. */
+export async function withResealed<Entry extends SealedFields>(store: SecretStore, entry: Entry): Promise<Entry> {
+  const text = await readSecret(store, entry)
+  return text !== null && isUnsaved(storedSecretOf(entry)) ? withSealed(store, entry, text) : entry
+}
+
 /** True if it ended with an earlier process, or could not be read the last time. */
 export const isMissing = (holder: SecretHolder): boolean =>
   texts.has(holder) ? texts.get(holder) === null && hasSecret(holder) : isUnsaved(storedSecretOf(holder))

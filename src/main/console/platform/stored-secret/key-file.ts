@@ -9,13 +9,13 @@ const KEY_CHARACTERS_MIN = 32
 const [CIPHER, NONCE_BYTES, TAG_BYTES] = ['aes-256-gcm', 12, 16] as const
 
 /** Returns nonce, ciphertext and tag, in base64. */
-function encrypt(key: Buffer, text: string): string {
+export function encrypt(key: Buffer, text: string): string {
   const nonce = randomBytes(NONCE_BYTES)
   const cipher = createCipheriv(CIPHER, key, nonce)
   return Buffer.concat([nonce, cipher.update(text), cipher.final(), cipher.getAuthTag()]).toString('base64')
 }
 
-function decrypt(key: Buffer, sealed: string): string | null {
+export function decrypt(key: Buffer, sealed: string): string | null {
   try {
     const bytes = Buffer.from(sealed, 'base64')
     const decipher = createDecipheriv(CIPHER, key, bytes.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES })

@@ -131,7 +131,7 @@ export class Publishers {
 
   async #targets(): Promise<Targets> {
     const { dns, checks, consul, consulToken } = this.#ports.stored.get()
-    if (this.#token === undefined) this.#token = await unsealSecret(this.#ports.secrets, consulToken)
+    this.#token ??= await unsealSecret(this.#ports.secrets, consulToken)
     return {
       dns,
       checks,

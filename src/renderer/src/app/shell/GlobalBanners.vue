@@ -22,9 +22,11 @@ import {
   useTime,
   useToasts,
 } from '../../composables'
+import { isErrorLogOpen } from '../../composables/failure/error-log'
 import { usePlayer } from '../../composables/recordings/player'
 import AdviceLink from '../../components/operations/AdviceLink.vue'
 import UnfinishedRun from '../../components/operations/UnfinishedRun.vue'
+import PassphraseButton from '../../components/secrets/PassphraseButton.vue'
 import { Button, Notice } from '../../ui'
 import { errorText, uncaughtError } from '../errors'
 
@@ -58,13 +60,15 @@ const viewing = computed(() =>
 const player = usePlayer()
 const clusters = useClusters()
 const MissingPasswords = defineAsyncComponent(() => import('./MissingPasswords.vue'))
+const ErrorLogDialog = defineAsyncComponent(() => import('./ErrorLogDialog.vue'))
 const mayLackPasswords = computed(
   () =>
     connection.state === 'connected' &&
-    system.status?.secretStore === 'memory-only' &&
     access.isLoaded &&
     access.canAll('admin') &&
-    clusters.own.some(({ isManaged, isDeclared }) => !isManaged && !isDeclared),
+    (system.status?.passphrase !== undefined ||
+      (system.status?.secretStore === 'memory-only' &&
+        clusters.own.some(({ isManaged, isDeclared }) => !isManaged && !isDeclared))),
 )
 const operations = useOperations()
 const unfinished = computed(() =>
@@ -132,6 +136,7 @@ async function dismiss(id: string): Promise<void> {
       <button type="button" class="to-live" @click="time.goLive()">{{ t('shell.past.toLive') }}</button>
     </div>
     <MissingPasswords v-if="mayLackPasswords" />
+    <ErrorLogDialog v-if="isErrorLogOpen" @close="isErrorLogOpen = false" />
     <UnfinishedRun v-for="{ name, run } of unfinished" :key="run.plan.id" :run="run" :cluster-name="name" />
     <Notice
       v-for="notice in notices"
@@ -143,7 +148,10 @@ async function dismiss(id: string): Promise<void> {
     >
       {{ formatMessage(notice.sentence) }}
       <a v-if="linkOf(notice)" :href="linkOf(notice)" target="_blank" rel="noreferrer">{{ linkOf(notice) }}</a>
-      <template #actions><AdviceLink :target="adviceTargetOf(notice.sentence.key)" /></template>
+      <template #actions>
+        <PassphraseButton v-if="notice.id === 'secrets-in-memory'" />
+        <AdviceLink :target="adviceTargetOf(notice.sentence.key)" />
+      </template>
     </Notice>
     <Notice
       v-if="uncaughtError"

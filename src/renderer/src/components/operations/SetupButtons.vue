@@ -11,6 +11,8 @@ import { useOperationSettings } from '../../composables/operations/useOperationS
 import { Button } from '../../ui'
 import HostAccessButton from '../hosts/HostAccessButton.vue'
 import { useCanSetUp } from '../hosts/useCanSetUp'
+import PasswordsDialog from '../secrets/PasswordsDialog.vue'
+import { useMissingSecrets } from '../secrets/useMissingSecrets'
 import LoginDialog from './LoginDialog.vue'
 
 const props = defineProps<{ clusterId: string; advice: Translations | undefined }>()
@@ -29,8 +31,14 @@ const canSetUpHosts = useCanSetUp(() => props.clusterId)
 const asksHost = computed(() => hasRemedy(props.advice, 'cluster service') && canSetUpHosts.value)
 const login = computed(() => (hasRemedy(props.advice, '--replication-user') ? 'replication' : 'operator'))
 const isOpen = ref(false)
+const missing = useMissingSecrets()
+/** The login is known, and only its password was lost in a restart. */
+const asksPasswords = ref(false)
 async function open(): Promise<void> {
   await reload()
+  asksPasswords.value = settings.value?.lacksSecret === true && access.canAll('admin')
+  if (asksPasswords.value) await missing.load()
+  asksPasswords.value &&= missing.list.some(({ id }) => id === props.clusterId)
   isOpen.value = true
 }
 </script>
@@ -40,8 +48,9 @@ async function open(): Promise<void> {
   <div v-if="asksLogin || asksHost" class="q-row">
     <Button v-if="asksLogin" size="s" @press="open">{{ t(`operate.enterLogin.${login}`) }}</Button>
     <HostAccessButton v-if="asksHost" :cluster-id="clusterId" size="s" @saved="emit('changed')" />
+    <PasswordsDialog v-if="isOpen && asksPasswords" @done="emit('changed')" @close="isOpen = false" />
     <LoginDialog
-      v-if="isOpen"
+      v-else-if="isOpen"
       :cluster-id="clusterId"
       :login="login"
       :user="settings?.[`${login}User`] ?? null"

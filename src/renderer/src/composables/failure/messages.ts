@@ -6,6 +6,7 @@ export interface FailureMessage {
   readonly hint: string
   /** Specifics such as ports, paths and endpoints; always in English. */
   readonly detail: string | null
+  readonly action?: { readonly text: string; readonly run: () => void }
 }
 
 /** Matches numbers, paths, quotations and error names. A message without any adds nothing to its code. */

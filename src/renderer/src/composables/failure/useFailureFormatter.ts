@@ -1,6 +1,8 @@
 import { useI18n } from 'vue-i18n'
 import { textOf, type Failure } from '#core/base'
+import { desktopApi } from '../../bridge'
 import { useTranslation } from '../message/useTranslation'
+import { openErrorLog } from './error-log'
 import { failureDetailOf, type FailureMessage } from './messages'
 
 /**
@@ -10,7 +12,7 @@ import { failureDetailOf, type FailureMessage } from './messages'
 export function useFailureFormatter(): (failure: Failure) => FailureMessage {
   const i18n = useI18n({ useScope: 'global' })
   const translate = useTranslation()
-  return (given) => {
+  const format = (given: Failure): FailureMessage => {
     const message = textOf(given, 'message')
     const failure = { code: given.code, message: translate(message), hint: translate(textOf(given, 'hint')) }
     if (i18n.locale.value === 'en' || typeof message !== 'string')
@@ -28,4 +30,9 @@ export function useFailureFormatter(): (failure: Failure) => FailureMessage {
       detail: failureDetailOf(failure),
     }
   }
+  return (failure) => ({
+    ...format(failure),
+    ...(failure.code === 'internal' &&
+      desktopApi() && { action: { text: i18n.t('errorLog.open'), run: openErrorLog } }),
+  })
 }

@@ -140,6 +140,7 @@ export default {
       silences: { add: 'Add silence', end: 'End silence' },
       recordings: { open: 'Open recording', close: 'Close recording' },
       sites: { add: 'Connect site', setToken: 'Set site token', remove: 'Remove site', retry: 'Reconnect site' },
+      secrets: { setPassphrase: 'Set passphrase', unlock: 'Unlock passwords' },
       system: { dismiss: 'Dismiss notice', setSettings: 'Change settings' },
       theory: { run: 'Run lesson' },
       transactions: { run: 'Run transaction', saga: 'Run saga' },

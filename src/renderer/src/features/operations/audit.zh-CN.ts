@@ -130,6 +130,7 @@ export default {
       silences: { add: '添加静默', end: '结束静默' },
       recordings: { open: '打开录像', close: '关闭录像' },
       sites: { add: '连接站点', setToken: '设置站点令牌', remove: '移除站点', retry: '重连站点' },
+      secrets: { setPassphrase: '设置口令', unlock: '解锁密码' },
       system: { dismiss: '关闭通知', setSettings: '更改设置' },
       theory: { run: '运行课程' },
       transactions: { run: '运行事务', saga: '运行 Saga' },

@@ -2,8 +2,11 @@
 /** Information about this console. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { desktopApi } from '../../bridge'
+import PassphraseButton from '../../components/secrets/PassphraseButton.vue'
 import { useFormat, useSystem } from '../../composables'
-import { AgeText, CopyButton, LoadingState, Panel } from '../../ui'
+import { openErrorLog } from '../../composables/failure/error-log'
+import { AgeText, Button, CopyButton, LoadingState, Panel } from '../../ui'
 import HaPanel from './HaPanel.vue'
 
 const { t } = useI18n()
@@ -29,7 +32,20 @@ const status = computed(() => system.status)
         <dt>{{ t('settings.history') }}</dt>
         <dd>{{ status.databaseBytes === null ? t('settings.noHistory') : format.bytes(status.databaseBytes) }}</dd>
         <dt>{{ t('settings.secretStore') }}</dt>
-        <dd>{{ t(`settings.secretStores.${status.secretStore}`) }}</dd>
+        <dd class="q-row">
+          {{
+            t(
+              (status.passphrase ?? 'unset') === 'unset'
+                ? `settings.secretStores.${status.secretStore}`
+                : `passwords.states.${status.passphrase}`,
+            )
+          }}
+          <PassphraseButton />
+        </dd>
+        <template v-if="desktopApi()">
+          <dt>{{ t('errorLog.title') }}</dt>
+          <dd><Button size="s" @press="openErrorLog">{{ t('errorLog.open') }}</Button></dd>
+        </template>
         <dt>{{ t('settings.running') }}</dt>
         <dd><AgeText :at-ms="status.startedAtMs" plain /></dd>
       </dl>

@@ -1,0 +1,57 @@
+/** `quorate unlock`: gives the running desktop app the passphrase of its stored passwords. */
+import type { Command } from 'commander'
+import { fail, ok, type Result } from '#core/base'
+import { processTerminal } from '../terminal/prompts'
+import type { Context } from './context'
+import { defineCommand } from './define-command'
+import { EXIT } from './exit-codes'
+import { failed, printed } from './outcome'
+import { readPassword } from './password-file'
+
+interface Flags {
+  readonly new?: boolean
+  readonly discard?: boolean
+  readonly passphraseFile?: string
+}
+
+async function readPassphrase(flags: Flags): Promise<Result<string>> {
+  const read = await readPassword(flags.passphraseFile)
+  if (!read.ok) return read
+  if (read.value !== undefined) return ok(read.value)
+  const terminal = processTerminal()
+  const ask = (text: string) => terminal.prompt(text, { isVisible: false, signal: new AbortController().signal })
+  const typed = terminal.answers ? await ask('Passphrase: ') : null
+  if (typed === null)
+    return fail('usage', 'No passphrase was given.', 'Type it in a terminal, or use --passphrase-file.')
+  return flags.new && (await ask('Repeat it: ')) !== typed ? fail('usage', 'The passphrases differ.') : ok(typed)
+}
+
+export const unlockCommand = (): Command =>
+  defineCommand({
+    name: 'unlock',
+    description: 'unlock the passwords that the desktop app keeps under a passphrase',
+    remote: false,
+    json: false,
+    async run({ flags, call }: Context<Flags>) {
+      const status = await call('system.status', {})
+      if (flags.new && status.passphrase === 'locked' && !flags.discard)
+        return failed({
+          code: 'usage',
+          message: 'A new passphrase would discard the locked passwords.',
+          hint: 'Unlock them first, or add --discard.',
+        })
+      const passphrase = await readPassphrase(flags)
+      if (!passphrase.ok) return failed(passphrase.error)
+      await call(flags.new ? 'secrets.setPassphrase' : 'secrets.unlock', { passphrase: passphrase.value })
+      const missing = (await call('secrets.missing', {})).map(
+        ({ name, keys }) => `Still missing for ${name}: ${keys.join(', ')}`,
+      )
+      return printed(
+        [flags.new ? 'The passphrase is set.' : 'The passwords are unlocked.', ...missing].join('\n'),
+        EXIT.ok,
+      )
+    },
+  })
+    .option('--new', 'set or change the passphrase')
+    .option('--discard', 'with --new: give up the passwords under a forgotten passphrase')
+    .option('--passphrase-file <file>', 'file with the passphrase; default: ask')

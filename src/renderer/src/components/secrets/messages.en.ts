@@ -1,0 +1,20 @@
+export default {
+  passwords: {
+    missing: 'Passwords were lost in the restart: {names}.',
+    enter: 'Enter passwords',
+    text: 'This system has no secret store. A typed password lasts until Quorate exits; a password file is read at each start.',
+    locked: 'Saved passwords are locked. Clusters and receivers that need one do not work until you unlock them.',
+    unlock: 'Unlock',
+    passphrase: 'Passphrase',
+    repeat: 'Repeat the passphrase',
+    length: 'At least {n} characters.',
+    differ: 'The passphrases differ.',
+    set: 'Set a passphrase',
+    change: 'Change the passphrase',
+    setText: 'Quorate saves all passwords encrypted under this passphrase, and asks for it once at each start.',
+    save: 'Save',
+    forgot: 'Forgot it?',
+    discards: 'A new passphrase discards the saved passwords. You will be asked to enter them again.',
+    states: { locked: 'Under a passphrase, locked', unlocked: 'Under a passphrase' },
+  },
+}
