@@ -172,7 +172,7 @@ export const isSuspended = (member: MemberState | undefined): boolean =>
 /** Returns all members except those that only vote on membership. */
 export const dataMembers = ({ memberStates, orderedMembership }: GroupState): readonly MemberState[] =>
   orderedMembership === null
-    ? memberStates
+    ? memberStates.filter(({ voter, observation }) => voter || !observation?.isWatcher)
     : memberStates.filter((member) => !orderedMembership.witnesses.includes(member))
 
 export const nameOf = (groupState: GroupState, id: string): string =>
@@ -355,7 +355,7 @@ function memberStatesOf(
     // After a timeout, the next poll takes its whole timeout too.
     const stale =
       observation === null ||
-      nowMs - currentUntilMs(observation) > staleAfterMs * (observation.reachability === 'timeout' ? 2 : 1)
+      nowMs - currentUntilMs(observation) > staleAfterMs * (observation.reachability === 'timeout' || observation.isOutOfReach ? 2 : 1)
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
     const holdsNoData = observation !== null && (isWitnessOnly(observation) || (isDataGroup && observation.isWatcher))
@@ -680,7 +680,9 @@ function confirmedAmong(
     group && leaderTerm.agreeing.has(id) && (isLeaderRole(group) || group.kind === 'watchers') ? group : [],
   )
   const isConfirmed = (id: string): boolean =>
-    reports.some(({ peers }) => (peers.length === 0 ? rule === 'majority' : peers.some((peer) => peer.id === id)))
+    reports.some(({ peers, members }) =>
+      peers.length === 0 || knownOr(members, []).some((each) => each.id === id && each.witness)
+        ? rule === 'majority' : peers.some((peer) => peer.id === id))
   return new Set(unreached.map(({ id }) => id).filter(isConfirmed))
 }
 

@@ -115,6 +115,7 @@ export const MESSAGE_PARAMETERS = {
   'state.starting': ['answering', 'voters'],
   'state.stopped': ['voters'],
   'state.unknown.never': [],
+  'state.unknown.out-of-reach': [],
   'state.unknown.no-answer': [],
   'state.unknown.no-secret': [],
   'state.unknown.rejected': ['names', 'count'],

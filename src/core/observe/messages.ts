@@ -126,6 +126,7 @@ export const MESSAGES = {
   'state.starting': t`Starting. {answering} of {voters} voters responds; no leader has been elected yet. | Starting. {answering} of {voters} voters respond; no leader has been elected yet.`,
   'state.stopped': t`Stopped. Its only voter was stopped. | Stopped. All {voters} voters were stopped.`,
   'state.unknown.never': t`Unknown. No data has been received yet.`,
+  'state.unknown.out-of-reach': t`Unknown. Quorate reaches no member that holds the data.`,
   'state.unknown.no-answer': t`Unknown. No member has responded yet.`,
   'state.unknown.no-secret': t`Unknown. The password or key was not saved on this machine; enter it again.`,
   'state.unknown.rejected': t`Unknown. {names} requires valid credentials. | Unknown. {names} require valid credentials.`,

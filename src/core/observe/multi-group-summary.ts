@@ -20,6 +20,7 @@ import { ineligibleMessages } from './promotion'
 import { GROUPS_NAMED_MAX, formatGroupNames, messageForGroups, message, controlGroupMessage } from './message-builders'
 import type { GroupState } from './group-state'
 import type { GroupOverview, LocalizedMessage } from './types'
+import { isOutOfReach } from './visibility'
 
 /** Issues that the group counts, or the messages about unreachable members, already cover. */
 const COVERED_ISSUE_CODES = [
@@ -155,7 +156,7 @@ export function multiGroupSummary(
     return joinMessages(
       summaryOf(input),
       ...controlGroups,
-      ...describeUnreachable(unreachable.filter(({ id }) => !worst.groupState.byId.has(id))),
+      ...describeUnreachable(unreachable.filter((each) => !worst.groupState.byId.has(each.id) && !isOutOfReach(each, members.unobserved))),
     )
   const split = splitBrainMessage(input)
   if (split !== null) return joinMessages(split, ...describeUnreachable(unreachable))

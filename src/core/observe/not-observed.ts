@@ -40,13 +40,15 @@ function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
 }
 
 /** Members that were never reached are a gap in the setup. That is only a notice while the cluster's state is known. */
-function outOfReachIssues({ memberStates, unobserved, moment }: GroupState, state?: ClusterState): HealthIssue[] {
+function outOfReachIssues(groupState: GroupState, state?: ClusterState): HealthIssue[] {
+  const { memberStates, unobserved, moment, quorum, isr, confirmedByLeader } = groupState
   const members = memberStates.filter(({ id }) => unobserved.has(id))
   const addresses = memberStates.flatMap(({ observation }) => observation?.unreachedPeers ?? [])
   if (members.length + addresses.length === 0) return []
+  const unconfirmed = quorum && !isr ? members.filter(({ id, voter, stale }) => voter && !stale && !confirmedByLeader.has(id)) : []
   return [
     {
-      key: 'out-of-reach',
+      key: state === 'unknown' ? 'not-observed' : 'out-of-reach',
       code: 'not-observed',
       severity: state === 'unknown' ? 'warning' : 'info',
       clusterId: moment.clusterId,
@@ -55,6 +57,13 @@ function outOfReachIssues({ memberStates, unobserved, moment }: GroupState, stat
       sentence: membersMessage('issue.not-observed.out-of-reach', [...addresses.map((name) => ({ name })), ...members]),
       cause: 'cause.out-of-reach',
       advice: 'advice.map-address',
+      ...(unconfirmed.length > 0 && {
+        key: 'not-observed',
+        severity: 'warning',
+        nodeIds: unconfirmed.map(({ id }) => id),
+        sentence: membersMessage('issue.not-observed.unconfirmed', unconfirmed),
+        pendingForMsMin: DETECTED_WITHIN_MS,
+      }),
     },
   ]
 }

@@ -42,7 +42,7 @@ import { isSuspended, nameOf, type GroupState, type MemberState } from './group-
 import type { HealthIssue, IssueCode, QuorumState, AttentionLevel, QuorumMargin, LocalizedMessage } from './types'
 import { viewMarginMessages, viewOutageDiagnosis } from './membership-view-messages'
 import { canaryMessages, writesInDoubtRule, isReadOnly, possiblyHungMembers, refusingRule } from './writes'
-import { isRemote } from './visibility'
+import { isOutOfReach, isRemote } from './visibility'
 
 /** Beyond this age, a time of day is ambiguous. */
 const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
@@ -454,6 +454,8 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
     return message('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
   if (groupState.memberStates.some(({ observation }) => observation?.lacksSecret))
     return message('state.unknown.no-secret')
+  const unreached = groupState.voters.filter((each) => isOutOfReach(each, groupState.unobserved))
+  if (unreached.length > 0) return message('state.unknown.out-of-reach')
   const rejecting = groupState.voters.filter(
     ({ stale, observation }) => !stale && observation?.reachability === 'auth-failed',
   )

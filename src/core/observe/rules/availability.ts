@@ -251,6 +251,7 @@ export const AVAILABILITY_RULES = [
       'issue.not-observed.login': t`Quorate cannot log in to {names}. {reason}`,
       'issue.not-observed.unsupported': t`Quorate does not monitor {names}. {reason}`,
       'issue.not-observed.out-of-reach': t`{names} is not reachable from here, but other members see it. | {names} are not reachable from here, but other members see them.`,
+      'issue.not-observed.unconfirmed': t`{names} is not reachable from here, and the leader is not replicating to it. | {names} are not reachable from here, and the leader is not replicating to them.`,
       'cause.out-of-reach': t`Members announce addresses that only work inside their own network, as in containers or behind NAT.`,
       'advice.map-address': STEPS.mapAddress.text,
       'cause.unsupported': t`The rules of this engine would misjudge the writes and the fault tolerance of that product.`,

@@ -55,6 +55,7 @@ export const DOCUMENTS = [
   'settings.json',
   'silences.json',
   'sites.json',
+  'passphrase.json',
   'ssh-secrets.json',
   'tokens.json',
 ] as const
