@@ -243,11 +243,13 @@ export const PARTS = {
       logs: [modules('diagnosis'), HOSTS, DATABASES, drivers('etcd', 'nats', 'zookeeper')],
       'lost-epochs': [ROUTING, drivers('redis')],
       'mysql-roles': [OPERATING, drivers('mariadb')],
+      nat: [OBSERVING, drivers('redis', 'patroni', 'etcd', 'mongodb')],
       'next-steps': [modules('alerting'), OBSERVING, ROUTING, OPERATING],
       'present-state': [modules('alerting'), OBSERVING, drivers('postgres', 'mariadb', 'redis')],
       'patroni-store': [OBSERVING, ROUTING],
       quotations: [core('evidence'), modules('diagnosis'), drivers('postgres', 'patroni', 'mariadb', 'etcd')],
       'redis-restart': OPERATING,
+      'this-machine': HOSTS,
       routes: [ROUTING, OPERATING, drivers('patroni', 'redis')],
       secrets: [
         core('base'),

@@ -66,6 +66,8 @@ export interface ClusterStatus {
     /** In English. */
     readonly sentence: string
     readonly canLose: number | null
+    /** Of `canLose`, while the cluster's store is not attached. */
+    readonly isUpperBound?: true
     readonly evidence: NonNullable<ClusterDerivation['evidence']>['kind']
   }
 }

@@ -59,6 +59,26 @@ test('the service behind the window is started again when it dies', async ({ quo
   await expect.poll(async () => (await named()).filter((pid) => pid !== first).length).toBe(1)
 })
 
+test('an error of the service reaches the log, which the window shows', { tag: '@variant' }, async ({ quorate }) => {
+  const { app, page } = quorate
+  // The next service gets a message that it cannot read.
+  await app!.evaluate(({ utilityProcess }) => {
+    const fork = utilityProcess.fork.bind(utilityProcess)
+    utilityProcess.fork = (...words) => {
+      const child = fork(...words)
+      child.postMessage('nonsense')
+      return child
+    }
+  })
+  const [service] = await processesNamed(app!, 'Quorate console')
+  process.kill(service!, 'SIGKILL')
+  const log = path.join(quorate.dataDirectory, 'desktop.log')
+  await expect.poll(() => existsSync(log) && readFileSync(log, 'utf8')).toContain('an invalid message')
+  await page.evaluate(() => void (location.hash = '#/settings/about'))
+  await page.getByRole('button', { name: 'Open the log' }).click()
+  await expect(page.getByRole('dialog')).toContainText('the console service: The desktop sent an invalid message.')
+})
+
 test('size, place and zoom are found again', async ({ quorate }) => {
   await quorate.app!.evaluate(({ BrowserWindow }) => {
     const window = BrowserWindow.getAllWindows()[0]

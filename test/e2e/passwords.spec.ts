@@ -1,10 +1,17 @@
 /** The password of a real Redis outlasts a changed address, and restarts without a secret store. */
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { RedisSentinel } from '../integration/engines/support/redis-sentinel'
-import { MONITOR, redisInstalled } from '../integration/engines/support/redis-servers'
+import {
+  ADMIN_PASSWORD,
+  freeNames,
+  MONITOR,
+  redisInstalled,
+  RedisServers,
+} from '../integration/engines/support/redis-servers'
 import { expect, test } from './support'
-import { goTo, inBothThemes, openCluster, sentence } from './support/story'
+import { command } from './support/command'
+import { chooseLanguage, goTo, inBothThemes, openCluster, operate, sentence } from './support/story'
 
 test(
   'a password is kept, asked for after a restart, and read from a file',
@@ -62,6 +69,70 @@ test(
       page = await quorate.restart()
       await openCluster(page, 'cache')
       await expect(sentence(page)).toContainText('Writes go on')
+      expect(quorate.complaints).toEqual([])
+    } finally {
+      await redis.close()
+    }
+  },
+)
+
+test(
+  'a plan asks for all lost passwords, and a passphrase then keeps them',
+  { tag: '@variant' },
+  async ({ quorate }) => {
+    test.skip(!redisInstalled())
+    test.setTimeout(180_000)
+    const redis = new RedisServers()
+    try {
+      const names = await freeNames(2)
+      await redis.replicate(names)
+      const file = path.join(quorate.dataDirectory, 'password')
+      writeFileSync(file, ADMIN_PASSWORD, { mode: 0o600 })
+      const login = ['--user', 'default', '--password-file', file]
+      await command(quorate, 'cluster', 'attach', `redis://${names.join()}`, 'cache', ...login)
+      await command(quorate, 'cluster', 'operator', 'cache', ...login)
+      await command(quorate, 'cluster', 'canary', 'cache', 'on', ...login)
+      await command(quorate, 'cluster', 'mode', 'cache', 'operate')
+      rmSync(file)
+
+      let page = await quorate.restart()
+      const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
+      await press('Enter passwords')
+      await expect(page.getByLabel(/^cache: .*Password/)).toHaveCount(3)
+      await page.getByLabel('cache: Password').fill(ADMIN_PASSWORD)
+      await press('Test and save')
+      await expect(page.getByRole('dialog')).toBeHidden()
+      await openCluster(page, 'cache')
+      await operate(page, 'Switch over')
+      await press('Enter a login…')
+      for (const label of ['Login for operations', 'Canary writes']) await page.getByLabel(label).fill(ADMIN_PASSWORD)
+      await inBothThemes(page, 'passwords-in-plan')
+      await press('Test and save')
+      await expect(page.getByRole('dialog', { name: 'Enter passwords' })).toBeHidden()
+      await expect(page.getByText('was not stored')).toHaveCount(0)
+      await page.keyboard.press('Escape')
+
+      await press('Set a passphrase')
+      for (const label of ['Passphrase', 'Repeat the passphrase'])
+        await page.getByLabel(label, { exact: true }).fill('open sesame')
+      await press('Save')
+      await expect(page.getByRole('dialog')).toBeHidden()
+      await chooseLanguage(page, 'zh-CN')
+      page = await quorate.restart()
+      await press('解锁')
+      await page.getByLabel('口令', { exact: true }).fill('open barley')
+      await press('解锁')
+      await expect(page.getByRole('dialog')).toContainText('口令错误')
+      await inBothThemes(page, 'passphrase')
+      await page.getByLabel('口令', { exact: true }).fill('open sesame')
+      await press('解锁')
+      await expect(page.getByRole('dialog')).toBeHidden()
+      await chooseLanguage(page, 'en')
+      await openCluster(page, 'cache')
+      await expect(sentence(page)).toContainText(/Writes go on.*(test write|canary)/i)
+      await expect(page.getByRole('button', { name: 'Enter passwords' })).toHaveCount(0)
+      writeFileSync(file, 'another one')
+      await command(quorate, 'unlock', '--new', '--passphrase-file', file)
       expect(quorate.complaints).toEqual([])
     } finally {
       await redis.close()

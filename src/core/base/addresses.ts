@@ -29,3 +29,6 @@ export function parseContainerAddress(text: string): { readonly project: string;
   const match = /^(?:compose:\/\/(\w[\w.-]*)(?:\/(\w[\w.-]*))?|container:\/\/(\w[\w.-]*))\/?$/i.exec(text.trim())
   return match && { project: match[1]?.toLowerCase() ?? '', name: match[2] ?? match[3] ?? '' }
 }
+
+/** In place of a member's SSH host: the machine that the console runs on. */
+export const THIS_MACHINE = 'local://'

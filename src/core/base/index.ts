@@ -6,6 +6,7 @@ export {
   KUBERNETES_SCHEME,
   parseContainerAddress,
   splitAddresses,
+  THIS_MACHINE,
 } from './addresses'
 export { AssertionError, assert, present, unreachable } from './assert'
 export { backoff, nextBackoff } from './backoff'

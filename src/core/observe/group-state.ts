@@ -355,7 +355,8 @@ function memberStatesOf(
     // After a timeout, the next poll takes its whole timeout too.
     const stale =
       observation === null ||
-      nowMs - currentUntilMs(observation) > staleAfterMs * (observation.reachability === 'timeout' || observation.isOutOfReach ? 2 : 1)
+      nowMs - currentUntilMs(observation) >
+        staleAfterMs * (observation.reachability === 'timeout' || observation.isOutOfReach ? 2 : 1)
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
     const holdsNoData = observation !== null && (isWitnessOnly(observation) || (isDataGroup && observation.isWatcher))
@@ -682,7 +683,9 @@ function confirmedAmong(
   const isConfirmed = (id: string): boolean =>
     reports.some(({ peers, members }) =>
       peers.length === 0 || knownOr(members, []).some((each) => each.id === id && each.witness)
-        ? rule === 'majority' : peers.some((peer) => peer.id === id))
+        ? rule === 'majority'
+        : peers.some((peer) => peer.id === id),
+    )
   return new Set(unreached.map(({ id }) => id).filter(isConfirmed))
 }
 

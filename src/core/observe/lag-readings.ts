@@ -165,7 +165,7 @@ function standbyReadings(
   { memberStates, byId, leaderTerm }: GroupState,
   primary: NonNullable<ReturnType<typeof leadingMember>>,
 ): LagReading[] {
-  const others = memberStates.filter(({ id }) => id !== primary.id)
+  const others = memberStates.filter(({ id, observation }) => id !== primary.id && !observation?.isWatcher)
   const feeds = [primary, ...others.filter(({ id }) => leaderTerm?.agreeing.has(id))].flatMap((sender) =>
     (sender.group?.peers ?? []).map((peer) => ({ sender, peer })),
   )

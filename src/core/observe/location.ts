@@ -1,5 +1,5 @@
 /** Finds the failure domains of members: from their addresses, from their engines, and from each other. */
-import { isKubernetesAddress } from '../base'
+import { isKubernetesAddress, THIS_MACHINE } from '../base'
 import {
   DOMAIN_LEVELS,
   type ClusterMoment,
@@ -29,7 +29,8 @@ export function addressHostOf(endpoint: string): string | undefined {
 }
 
 /** Returns the host of an SSH destination. */
-export const sshHostOf = (destination: string): string => destination.replace(/^(ssh:\/\/)?(.*@)?/, '')
+export const sshHostOf = (destination: string): string =>
+  destination === THIS_MACHINE ? 'localhost' : destination.replace(/^(ssh:\/\/)?(.*@)?/, '')
 
 export function locationOf({ host, rack, domain: zone, region }: ExpectedMember): MemberLocation {
   return (host ?? rack ?? zone ?? region) === undefined

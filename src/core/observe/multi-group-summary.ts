@@ -156,7 +156,9 @@ export function multiGroupSummary(
     return joinMessages(
       summaryOf(input),
       ...controlGroups,
-      ...describeUnreachable(unreachable.filter((each) => !worst.groupState.byId.has(each.id) && !isOutOfReach(each, members.unobserved))),
+      ...describeUnreachable(
+        unreachable.filter((each) => !worst.groupState.byId.has(each.id) && !isOutOfReach(each, members.unobserved)),
+      ),
     )
   const split = splitBrainMessage(input)
   if (split !== null) return joinMessages(split, ...describeUnreachable(unreachable))

@@ -45,7 +45,8 @@ function outOfReachIssues(groupState: GroupState, state?: ClusterState): HealthI
   const members = memberStates.filter(({ id }) => unobserved.has(id))
   const addresses = memberStates.flatMap(({ observation }) => observation?.unreachedPeers ?? [])
   if (members.length + addresses.length === 0) return []
-  const unconfirmed = quorum && !isr ? members.filter(({ id, voter, stale }) => voter && !stale && !confirmedByLeader.has(id)) : []
+  const unconfirmed =
+    quorum && !isr ? members.filter(({ id, voter, stale }) => voter && !stale && !confirmedByLeader.has(id)) : []
   return [
     {
       key: state === 'unknown' ? 'not-observed' : 'out-of-reach',

@@ -4,7 +4,7 @@ import type { ClusterInfo } from '#contract/clusters'
 import { DETECT_TIMEOUT_MS, type HostSuggestion, type ServiceProposal } from '#contract/hosts'
 import { serviceArguments } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
-import { ok } from '#core/base'
+import { ok, THIS_MACHINE } from '#core/base'
 import { processTerminal } from '../terminal/prompts'
 import { verbatim } from '../terminal/screen'
 import { clusterOutcome } from './attached-clusters'
@@ -64,9 +64,12 @@ export async function detectServices(
     return failed({ code: 'not-found', message: 'No SSH host matches a member.', hint: 'Name it with --host.' })
   const memberOf = (id: string) => ({ id, name: all.find(({ nodeId }) => nodeId === id)?.name ?? id })
   const hosts = all.map(({ nodeId, host }) => ({ member: memberOf(nodeId), host: host || null }))
+  const question = members.every(({ host }) => host === THIS_MACHINE)
+    ? 'Read this machine’s processes and logs?'
+    : 'Connect to these hosts over SSH?'
   const unapproved =
     members.some(({ isApproved }) => !isApproved) &&
-    (await unlessApproved(flags, all.map(formatHost).join('\n'), 'Connect to these hosts over SSH?', (text) =>
+    (await unlessApproved(flags, all.map(formatHost).join('\n'), question, (text) =>
       clusterOutcome(text, cluster, { hosts, services: [], problems: [], saved: false }),
     ))
   if (unapproved) return unapproved
@@ -74,9 +77,10 @@ export async function detectServices(
   // This stores the consent for the console, which reports any failure.
   if (flags.acceptNew || flags.allowCommands)
     for (const { host, sshConfig: config } of new Map(members.map((each) => [each.host, each])).values())
-      await useTunnels({ via: host, ...(config && { sshConfig: config }) }, flags, flags.data, () =>
-        Promise.resolve(ok(null)),
-      )
+      if (host !== THIS_MACHINE)
+        await useTunnels({ via: host, ...(config && { sshConfig: config }) }, flags, flags.data, () =>
+          Promise.resolve(ok(null)),
+        )
   const detected = await call('hosts.detect', { clusterId, members }, { timeoutMs: DETECT_TIMEOUT_MS })
   const services = detected.flatMap(({ nodeId, service }) => (service ? { nodeId, service } : []))
   const outcomeOf = (text: string, saved = false): Outcome =>

@@ -17,7 +17,7 @@ import {
   type Service,
 } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
-import { fail, filterByName, ok, type Result } from '#core/base'
+import { fail, filterByName, ok, type Result, THIS_MACHINE } from '#core/base'
 import { engineOf } from '#console/engines'
 import { verbatim } from '../terminal/screen'
 import { clusterOutcome } from './attached-clusters'
@@ -189,7 +189,11 @@ function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
   const flag = serviceFlag(String(keyPath?.[0].key))
   return type === 'regex'
     ? fail('usage', `${flag} is invalid.`, message)
-    : fail('usage', `${flag} is missing, empty or too long.`, 'Give at least --host, or use --detect.')
+    : fail(
+        'usage',
+        `${flag} is missing, empty or too long.`,
+        `Give at least --host (${THIS_MACHINE} for this machine), or use --detect.`,
+      )
 }
 
 /** On the same host, what is not given stays. New commands replace the settings that they run with. */
@@ -230,6 +234,7 @@ async function withSshConfig({ attempt }: Context, clusterId: string, service: S
 
 /** Connects once, so that an unknown key or a rejected login shows now, and not in the middle of an operation. */
 async function connectionWarning({ host, sshConfig }: Service, flags: ServiceFlags): Promise<Pick<Outcome, 'stderr'>> {
+  if (host === THIS_MACHINE) return {}
   const tried = await useTunnels({ via: host, ...(sshConfig && { sshConfig }) }, flags, flags.data, () =>
     Promise.resolve(ok(null)),
   )
@@ -329,7 +334,7 @@ export function operationSettingsCommands(environment: NodeJS.ProcessEnv): Comma
     })
       .argument(...CLUSTER)
       .argument('[member]', 'id, name or address; default: show all')
-      .option('--host <host>', 'the host of your SSH configuration that runs the member')
+      .option('--host <host>', 'the host of your SSH configuration that runs the member, or local:// for this machine')
       .option('--stop <command>', 'stops the member, and exits when it has stopped')
       .option('--start <command>', 'starts the member in the background, and exits')
       .option('--detect', 'propose the hosts, and then the unit or container, data directory and log files on each')

@@ -117,9 +117,9 @@ const STATUS: Listing = {
 }
 
 /** For a terminal: one line for each cluster, and the summaries of those that need a look below the table. */
-function formatTolerance({ canLose, margin }: ClusterStatus['summary']): string {
+function formatTolerance({ canLose, isUpperBound }: ClusterStatus['summary']): string {
   if (canLose === null) return '?'
-  return margin?.kind === 'tolerates' && margin.isUpperBound ? `at most ${canLose}` : String(Math.max(0, canLose))
+  return isUpperBound ? `at most ${canLose}` : String(Math.max(0, canLose))
 }
 
 function formatBriefly(clusters: readonly ClusterStatus[]): string {

@@ -84,8 +84,10 @@ async function findMissing({ platform: { resources, options }, engines }: Module
     const controller = resources.controllerOf(resource)
     for (const entry of controller.all().filter((each) => !controller.isDeclared(each))) {
       const keys: string[] = []
+      // A cluster may have read the passwords of its connection again, from its containers.
+      const isConnected = engines.engines.attachment(resource.key(entry))?.secretsHeld === 'kept'
       for (const [key, secret] of secretsIn(resource.specOf(entry, resources.clusters)))
-        if ((await secret.read(options.secrets)) === null) keys.push(key)
+        if ((!isConnected || key.includes('.')) && (await secret.read(options.secrets)) === null) keys.push(key)
       if (keys.length > 0)
         missing.push({ kind: resource.kind, id: resource.key(entry), name: nameOf(resource, entry), keys })
     }

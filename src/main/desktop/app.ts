@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { app, dialog, Menu, nativeTheme, session } from 'electron'
 import type { BrowserWindow, MessageBoxOptions } from 'electron'
 import type { Appearance, Badge } from '#contract/host'
-import { forWindow, inLanguage } from '#core/base'
+import { forWindow, inLanguage, THIS_MACHINE } from '#core/base'
 import { nativeBinding } from '../installed'
 import { bindDesktop } from './ipc'
 import { desktopCalls } from './calls'
@@ -285,6 +285,7 @@ export class Desktop {
       type: 'warning',
       message: purpose === 'function' ? this.#messages.mayAddFunction : host === undefined ? mayRun : mayRunOnHost,
       detail: `${line}\n\n${host === undefined ? mayRunDetail : mayRunOnHostDetail}`,
+      ...(host?.includes(THIS_MACHINE) && { detail: `${line}\n\n${this.#messages.mayUseThisMachineDetail}` }),
       ...(purpose === 'secret' && {
         message: this.#messages.mayReadSecret,
         detail: `${line}\n\n${this.#messages.mayReadSecretDetail}`,

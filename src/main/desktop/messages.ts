@@ -79,6 +79,7 @@ const WORDS = {
   mayReadSecretDetail: t`Allow it only if you have just chosen the file or changed the address.`,
   mayAddFunction: t`Save this function, and run it on its events?`,
   mayRunOnHost: t`Allow this host access?`,
+  mayUseThisMachineDetail: t`local:// is this computer. Quorate reads its members’ processes and files, and operations run the commands that you approve, with your privileges. Allow it only if you have just asked for it.`,
   mayRunOnHostDetail: t`Quorate reads these files, and operations run these commands, with your SSH login. Allow it only if you have just asked for it.`,
   refuse: t`Do not allow`,
   allow: t`Allow`,

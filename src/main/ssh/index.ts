@@ -3,9 +3,10 @@ export { resolveWithoutCommands, NON_INTERACTIVE, openConnectionPool } from './o
 export { removeStaleTunnels, Tunnels } from './tunnels'
 export { commandsIn, listHosts } from './config'
 export { runScript, sshError, type ScriptResult } from './run-script'
-export { missingPermission, NO_PERMISSION, PRIVILEGES, shellQuote } from './shell'
+export { missingPermission, NO_PERMISSION, PRIVILEGES, scriptLine, SHELL_COMMAND, shellQuote } from './shell'
 export { createStagger } from './stagger'
 export { awaitWithin } from './timeout'
+export { ProcessStream } from './transport/system/process-stream'
 export { traceStep } from './connection'
 export type { HostSettings } from './settings'
 export type {

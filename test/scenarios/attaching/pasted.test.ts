@@ -276,12 +276,21 @@ test.each([
   expect(read(`A=aaaa ${piece.repeat(PASTED_CHARACTERS_MAX / piece.length)}`).failure).toBeNull()
 })
 
-test.each(['```\n%\n```', '``` sh\r\n%\r\n```\r\n', '  ````yaml title="x"\n  %\n  ````  ', '~~~text\n%\n~~~', '`%`', '```%```'])('the Markdown around %j is dropped', (form) => {
+test.each([
+  '```\n%\n```',
+  '``` sh\r\n%\r\n```\r\n',
+  '  ````yaml title="x"\n  %\n  ````  ',
+  '~~~text\n%\n~~~',
+  '`%`',
+  '```%```',
+])('the Markdown around %j is dropped', (form) => {
   expect(read(form.replace('%', 'db1:2379')).draft).toEqual({ endpoints: ['db1:2379'] })
 })
 
 test('a Compose file leads to its project, and its passwords are masked', () => {
-  const { failure, masked } = read('name: shop\nservices:\n  db:\n    image: postgres\n    environment:\n      POSTGRES_PASSWORD: sesame')
+  const { failure, masked } = read(
+    'name: shop\nservices:\n  db:\n    image: postgres\n    environment:\n      POSTGRES_PASSWORD: sesame',
+  )
   expect(failure?.message).toContain('compose://shop')
   expect(masked).not.toContain('sesame')
 })

@@ -57,6 +57,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       isSilenced,
       status,
       canLose,
+      isUpperBound: Boolean(canLose) && view.derivation.margin.isUpperBound,
       leader: view.derivation.topology.nodes.find(({ id }) => id === leaderId)?.name,
       evidence,
       hasOpenIncident: open.incidents.length > 0,
@@ -64,9 +65,17 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
   })
   const remaining = ranked.filter(({ cluster }) => registry.get(cluster.id) !== null)
   const clusters = await mapInSlices(remaining.sort(worstFirst), (each): ClusterStatus => {
-    const { cluster, canLose, evidence, hasOpenIncident, leader, status } = each
+    const { cluster, canLose, isUpperBound, evidence, hasOpenIncident, leader, status } = each
     const { state, writes, need } = status
-    const summary = { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence }
+    const summary = {
+      state,
+      writes,
+      need,
+      sentence: formatInEnglish(status.sentence),
+      canLose,
+      ...(isUpperBound && { isUpperBound }),
+      evidence,
+    }
     return {
       cluster,
       section: sectionOf(each),

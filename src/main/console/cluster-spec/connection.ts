@@ -133,7 +133,10 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
   if (address === null) return
   const { engine, draft } = address
   if (draft.via && (entries['via'] ?? draft.via) !== draft.via) yield ['via', t`The address names another route.`]
-  if (given('addressMap') && (given('compose') || !takesAddressMap({ engine: engine.id, via: draft.via ?? String(entries['via']) })))
+  if (
+    given('addressMap') &&
+    (given('compose') || !takesAddressMap({ engine: engine.id, via: draft.via ?? String(entries['via']) }))
+  )
     yield ['addressMap', t`An address map applies only to direct connections and SSH hosts.`]
   const ofKubernetes = given('kubeconfig') ?? given('allowCommands')
   if (ofKubernetes && !usesKubeconfig({ engine: engine.id, via: draft.via ?? String(entries['via']) }))

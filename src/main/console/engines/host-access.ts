@@ -5,7 +5,7 @@ import {
   type hostAccessContract,
   type ServiceProposal,
 } from '#contract/hosts'
-import { fail, ok, t, type Result } from '#core/base'
+import { fail, ok, t, THIS_MACHINE, type Result } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf, createLocator, sshHostOf } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -99,7 +99,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
       )
     },
 
-    'hosts.suggest': async ({ clusterId, sshConfig: given }) => {
+    'hosts.suggest': async ({ clusterId, sshConfig: given }, { caller }) => {
       const members = await membersOf(clusterId)
       if (!members.ok) return members
       const target = engines.engines.targetOf(clusterId)
@@ -119,7 +119,10 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
             .filter((each) => given === undefined && address && addressHostOf(each.member.endpoint) === address)
             .flatMap((each) => hosts.members.serviceOf(each.clusterId, each.member.id) ?? [])
           const approved = own ?? shared
-          const host = approved?.host ?? suggestHost(member, known, target?.via, resolved) ?? ''
+          const isHere =
+            endpoint !== '' && address === undefined && target?.via === undefined && hosts.thisMachine.mayAsk(caller)
+          const host =
+            approved?.host ?? suggestHost(member, known, target?.via, resolved) ?? (isHere ? THIS_MACHINE : '')
           const config = given ?? (approved ? approved.sshConfig : sshConfig)
           const isApproved = own !== null && own.sshConfig === config
           return { nodeId, name: name || nodeId, endpoint, host, isApproved, ...(config && { sshConfig: config }) }
@@ -127,7 +130,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
       )
     },
 
-    'hosts.detect': async ({ clusterId, members: wanted }, { signal }) => {
+    'hosts.detect': async ({ clusterId, members: wanted }, { signal, caller }) => {
       const members = await membersOf(clusterId)
       if (!members.ok) return members
       if (!wanted.every(({ nodeId }) => members.value.some(({ id }) => id === nodeId)))
@@ -136,6 +139,8 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
       const detect = async ({ nodeId, ...host }: (typeof wanted)[number]): Promise<ServiceProposal> => {
         const saved = hosts.members.serviceOf(clusterId, nodeId)
         const service = { ...(saved && sshHostOf(saved.host) === sshHostOf(host.host) && saved), ...host }
+        const allowed = host.host === THIS_MACHINE ? await hosts.thisMachine.request(caller) : null
+        if (allowed?.ok === false) return { nodeId, service: null, problems: [allowed.error] }
         // Connecting may wait for the user, so it precedes the timeouts of the reads.
         const [connected, configFile] = await Promise.all([
           hosts.members.connect(service),

@@ -5,13 +5,14 @@ import type { MemberHostState } from '#core/host'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf } from '#core/observe'
 import type { Daemons } from '#main/docker'
-import { PRIVILEGES, type Connection, type ScriptResult, type SshConnectionPool } from '#main/ssh'
+import { PRIVILEGES, type ScriptResult } from '#main/ssh'
 import { intercept } from '../platform/seam'
 import { ContainerPlace } from './places/container'
 import { hostPlace } from './places/host'
 import type { Place } from './places/place'
 import { podPlace } from './places/pod'
 import type { MemberPod } from './places/pod-log'
+import type { HostShell, HostShells } from './this-machine'
 
 export type HostName = Pick<Service, 'host' | 'sshConfig' | 'daemon'>
 
@@ -35,7 +36,7 @@ export interface MemberHostsPorts {
   readonly state: (clusterId: string, nodeId: string, signal?: AbortSignal) => Promise<Result<MemberHostState>>
   readonly podOf: (clusterId: string, nodeId: string) => MemberPod | null
   readonly daemons: Pick<Daemons, 'project'>
-  readonly network: (sshConfig: string | null) => Pick<SshConnectionPool, 'connect'>
+  readonly network: (sshConfig: string | null) => Pick<HostShells, 'connect'>
 }
 
 export class MemberHosts {
@@ -103,7 +104,7 @@ export class MemberHosts {
   }
 
   /** The shared connection, for output that streams. Do not close it. */
-  connect({ host, sshConfig }: HostName): Promise<Result<Connection>> {
+  connect({ host, sshConfig }: HostName): Promise<Result<HostShell>> {
     return this.#ports.network(sshConfig ?? null).connect(host)
   }
 

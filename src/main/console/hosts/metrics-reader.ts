@@ -7,10 +7,10 @@ import type { Duplex } from 'node:stream'
 import type { SshErrorCode } from '#contract/ssh-connection'
 import { nextBackoff, type Result } from '#core/base'
 import { figuresOf, frameReader, hostScript, type Frame, type HostFigures } from '#core/host'
-import type { Connection } from '#main/ssh'
+import type { HostShell } from './this-machine'
 
 export interface HostMetricsReaderOptions {
-  readonly connect: () => Promise<Result<Connection, SshErrorCode>>
+  readonly connect: () => Promise<Result<HostShell, SshErrorCode>>
   /** Returns the paths whose volumes are measured. */
   readonly paths?: () => readonly string[]
   /** Console clock, in Unix milliseconds. */

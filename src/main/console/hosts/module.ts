@@ -1,5 +1,6 @@
 /** Reaches other machines, over SSH, Docker and Kubernetes, and monitors the hosts that are in use. */
 import { parseFromAgent } from '#contract/agent'
+import { THIS_MACHINE } from '#core/base'
 import { Daemons } from '#main/docker'
 import { Kubernetes } from '#main/kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '#main/ssh'
@@ -18,6 +19,7 @@ import { hostHandlers } from './handlers'
 import { MemberHosts, type MemberHostsPorts } from './member-hosts'
 import { createPromptBroker, type PromptBroker } from './prompts'
 import { openSavedSecrets } from './saved-secrets'
+import { ThisMachine, type HostShells } from './this-machine'
 import { UsedHosts, type UsedHostsOptions } from './used-hosts'
 
 interface Needs {
@@ -36,6 +38,7 @@ export class HostsModule implements Module {
   readonly prompts: PromptBroker
   readonly hosts: Hosts
   readonly members: MemberHosts
+  readonly thisMachine: ThisMachine
   readonly processes: MemberProcesses
   readonly used: UsedHosts
   readonly kubernetes = new Kubernetes({ mayRun: (prompt) => this.prompts.questions.mayRun(prompt) })
@@ -67,13 +70,18 @@ export class HostsModule implements Module {
       log,
       onStep: this.#traces.recordStep,
     })
+    this.thisMachine = new ThisMachine({
+      isInUse: () => this.members.on(THIS_MACHINE).length > 0,
+      confirm: options.mayRun,
+    })
+    const shells = (sshConfig: string | null): HostShells => this.thisMachine.among(this.network(sshConfig))
     this.members = new MemberHosts({
       clusterIds: () => modules.clusters.registry.list().map(({ id }) => id),
       state: (...args) => this.processes.state(...args),
       servicesOf: this.hooks.servicesOf,
       podOf: this.hooks.podOf,
       daemons: this.daemons,
-      network: this.network,
+      network: shells,
     })
     this.processes = new MemberProcesses({
       nowMs,
@@ -97,7 +105,7 @@ export class HostsModule implements Module {
       nowMs,
       onStep: this.#traces.recordStep,
       onMetrics: (...args) => modules.clusters.activeRecorder?.recordHostMetrics(...args),
-      network: this.network,
+      network: shells,
       clusters: () => modules.clusters.registry.list(),
       targetOf: this.hooks.targetOf,
       stateOf: this.hooks.stateOf,

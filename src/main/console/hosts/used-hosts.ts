@@ -1,17 +1,18 @@
 /** Tracks the hosts that this console's clusters run on or are observed through, and the metrics that each reports. */
 import type { ClusterInfo } from '#contract/clusters'
 import type { Target } from '#contract/engines'
-import { isKubernetesAddress } from '#core/base'
+import { isKubernetesAddress, THIS_MACHINE } from '#core/base'
 import { HOST_POLL_INTERVAL_MS, HOST_UNREACHABLE_AFTER_MS, type KnownHost, type UsedHost } from '#contract/hosts'
 import type { ManagedClusterState } from '#contract/managed'
 import { shareOf, type HostFigures } from '#core/host'
 import { knownOr, type ExpectedMember } from '#core/observation'
 import { addressHostOf, sshHostOf, type HostStatus } from '#core/observe'
-import { resolveWithoutCommands, traceStep, createStagger, type SshConnectionPool } from '#main/ssh'
+import { resolveWithoutCommands, traceStep, createStagger } from '#main/ssh'
 import { HostMetricsReader } from '.'
 import { createTopic } from '#wire/topic'
 import { intercept } from '../platform/seam'
 import type { HostedMember } from './member-hosts'
+import type { HostShells } from './this-machine'
 import type { ConnectionTraces } from './connection-traces'
 
 /** Changes within this time are published together. */
@@ -21,7 +22,7 @@ const STAGGER_MS = 2
 const PATHS_MAX = 64
 
 export interface UsedHostsOptions {
-  readonly network: (config: string | null) => Pick<SshConnectionPool, 'connect' | 'isConnected'>
+  readonly network: (config: string | null) => HostShells
   readonly clusters: () => readonly ClusterInfo[]
   /** Returns null if the cluster is not managed. */
   readonly stateOf: (clusterId: string) => Pick<ManagedClusterState, 'nodes' | 'sshConfig'> | null
@@ -269,6 +270,7 @@ export class UsedHosts {
 
   private async resolveEntry(entry: Entry): Promise<void> {
     const { name, sshConfig = null } = entry.usage
+    if (name === THIS_MACHINE) return
     const known = await findHost(name, sshConfig)
     entry.known = { ...known, via: await resolveJumpChain(known.via, sshConfig) }
     this.schedulePublish()

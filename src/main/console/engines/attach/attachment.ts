@@ -195,7 +195,7 @@ export class Attachment {
       this.#record = { ...this.#record, ...sealed }
       return this.#closed ? ok(null) : clusters.add(this.#info, this.#record)
     }
-    const secrets = this.secretsHeld === 'missing' ? await unsealSecrets(store, this.#record) : null
+    const secrets = this.secretsHeld === 'missing' ? await loadSecrets(this.#ports, this.#record) : null
     const tlsState = secrets && (await loadTlsState(this.#record, secrets, nowMs()))
     if (tlsState === null || this.#closed) return ok(null)
     this.#secrets = secrets

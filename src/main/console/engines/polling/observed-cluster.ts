@@ -406,7 +406,11 @@ export class ObservedCluster {
   /** Under load a poll may wait until the last timeout is stale, which would end the member's alerts. */
   #renewTimeout(nodeId: string): void {
     const [last, atMs] = [this.#latest.get(nodeId), this.#options.nowMs()]
-    if (!this.#closed && (last?.reachability === 'timeout' || last?.isOutOfReach) && atMs - last.atMs > DEFAULT_THRESHOLDS.staleAfterMs)
+    if (
+      !this.#closed &&
+      (last?.reachability === 'timeout' || last?.isOutOfReach) &&
+      atMs - last.atMs > DEFAULT_THRESHOLDS.staleAfterMs
+    )
       this.#publish({ ...last, atMs })
   }
 

@@ -44,6 +44,7 @@ export const DOCUMENTS = [
   'notifications.json',
   'operation-settings.json',
   'outboxes.json',
+  'passphrase.json',
   'placements.json',
   'primaries.json',
   'prometheus.json',
@@ -55,7 +56,6 @@ export const DOCUMENTS = [
   'settings.json',
   'silences.json',
   'sites.json',
-  'passphrase.json',
   'ssh-secrets.json',
   'tokens.json',
 ] as const

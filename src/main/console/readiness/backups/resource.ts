@@ -1,10 +1,10 @@
 /** Where a cluster's backups are, and how old the newest may be. A cluster has at most one source. */
 import * as v from 'valibot'
-import { saying } from '#contract/issues'
 import { BACKUP_TOOLS } from '#contract/backups'
 import { clusterId } from '#contract/fields'
+import { saying } from '#contract/issues'
 import { marked } from '#contract/marks'
-import { t } from '#core/base'
+import { t, THIS_MACHINE } from '#core/base'
 import { checkKeys, clusterReference, duration, filePath, optional, required, type Source } from '#main/config/fields'
 import { defineResource, listSection } from '../../platform/resources'
 
@@ -20,9 +20,14 @@ const word = marked(
   'audited',
 )
 const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024))
+/** Any admin may set a source, and must not gain a shell on the console's machine by that. */
+const sshHost = v.pipe(
+  line,
+  v.check((host) => host !== THIS_MACHINE, saying(t`Name an SSH host.`)),
+)
 const tool = marked(v.picklist(BACKUP_TOOLS), 'audited')
 const fields = {
-  host: optional(marked(line, 'audited', 'address'), 'The SSH host on which the tool runs.'),
+  host: optional(marked(sshHost, 'audited', 'address'), 'The SSH host on which the tool runs.'),
   stanza: optional(word, "pgBackRest's stanza, or Barman's server."),
   runAs: optional(word, 'The system user that runs the tool. Default: the usual one.'),
   config: optional(marked(line, 'local'), "The tool's configuration file on that host, if it is not the usual one."),

@@ -21,7 +21,8 @@ export default {
     access: {
       setUp: 'Set up host access…',
       title: 'Host access for {name}',
-      choose: 'Check the SSH host of each member. Quorate connects only when you continue, and installs nothing.',
+      choose:
+        'Check each member’s SSH host; local:// is this machine. Quorate connects only when you continue, and installs nothing.',
       review: 'This was detected. Once you approve it, Quorate monitors these hosts, and may read these logs.',
       none: 'No host access',
       connect: 'Connect and detect',

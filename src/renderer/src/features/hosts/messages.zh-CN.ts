@@ -24,7 +24,7 @@ export default {
     access: {
       setUp: '设置主机访问…',
       title: '{name} 的主机访问',
-      choose: '请核对每个成员的 SSH 主机。Quorate 只在你继续后才连接，且不安装任何东西。',
+      choose: '请核对每个成员的 SSH 主机；local:// 表示本机。Quorate 只在你继续后才连接，且不安装任何东西。',
       review: '以下是检测结果。批准后，Quorate 会监控这些主机，并可读取这些日志。',
       none: '无主机访问',
       connect: '连接并检测',
