@@ -77,6 +77,8 @@ export function lacksMajority(groupState: GroupState): boolean {
 function isFullyHealthy(groupState: GroupState): boolean {
   const { voters, counted, orderedMembership, configurationGroup, rule, partition } = groupState
   if (hasFaultyMember(groupState)) return false
+  if (groupState.memberStates.some(({ observation }) => observation?.isWatcher && !observation.isOutOfReach))
+    return false
   const following = agreeingVoters(groupState).size + groupState.confirmedByLeader.size
   if (following < voters.length || (typeof rule === 'object' && partition?.isCertain === true)) return false
   if (orderedMembership === null) return counted.length === voters.length

@@ -500,7 +500,9 @@ export class ObservedCluster {
     const peers = [...this.#latest.values()]
       .filter((each) => each.reachability === 'ok')
       .map((each) => ({ observation: each, sees: this.#responseMetadata.get(each.nodeId)?.sees }))
-    const isWatcher = membership.members.some((each) => each.id === nodeId && this.#options.engine.isWatcher?.(each))
+    const isWatcher =
+      code === 'unreachable' &&
+      membership.members.some((each) => each.id === nodeId && this.#options.engine.isWatcher?.(each))
     return {
       ...observation,
       ...(isWatcher && { isWatcher }),
