@@ -34,7 +34,7 @@ export interface Row {
   begin(stage: Stage): Promise<unknown>
 }
 
-/** A new console reconstructs the faults of earlier rows from the logs. */
+/** A new console reconstructs the failovers of earlier rows from what the engine remembers. */
 const incidentsOf = async (site: Site): Promise<Incident[]> =>
   (await allIncidentsOf(site)).filter(({ reconstructed, untilMs }) => !reconstructed || untilMs === null)
 
@@ -122,10 +122,11 @@ async function play(site: Site, { cause, step, mayBeCritical, lingersMs, begin }
     .toEqual([[cause, expect.toBeOneOf(severities)]])
 }
 
-/** The next fault would otherwise count as a recurrence. */
+/** The next fault would otherwise count as a recurrence, also of one that is found in the logs. */
 async function forgetIncidents(site: Site): Promise<void> {
   await site.quorate.host.stop('quorate')
   rmSync(site.quorate.dataDirectory, { recursive: true })
+  for (const host of site.db.hosts) await host.run('truncate -s 0 /run/services/*.log')
   await site.quorate.start()
   await until('a healthy cluster', PATIENCE_MS, () => isHealthy(site))
 }

@@ -104,13 +104,16 @@ describe.concurrent('on a sound cluster', () => {
     )
 })
 
-/** The bed leaves the first node with the address that bootstraps a cluster, and writable only until a restart. */
+/** As Galera is usually deployed: each node is writable, and lists its peers. The application writes to n1. */
 const GALERA = {
   ...REPAIRABLE.galera,
   async start(db, settings) {
-    await REPAIRABLE.galera.start(db, settings)
+    await REPAIRABLE.galera.start(db, (member) => ['read_only=0', ...settings(member)])
     for (const host of db.hosts) await host.run(`echo wsrep-cluster-address=gcomm://${db.endpoints(4567)} >>my.cnf`)
-    await db.bed.host('n1').run('echo read_only=0 >>my.cnf')
+  },
+  async identify(query, db) {
+    const { member } = await REPAIRABLE.galera.identify(query, db)
+    return { member, isPrimary: member === 'n1' }
   },
 }
 
