@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { t } from '#core/base'
 import type { Manager } from '#core/observation'
 import { call } from './define'
+import type { Deployment } from './deployment'
 import { loginSchema, passwordFile } from './engines'
 import { clusterId, nodeId } from './fields'
 import { saying } from './issues'
@@ -72,6 +73,8 @@ export type Service = v.InferOutput<typeof serviceSchema> & {
    * follows from the cluster's target, and is never stored.
    */
   readonly daemon?: string
+  /** Only in the snapshot of a plan, for such a member that has a container. */
+  readonly deployment?: Deployment
 }
 export type ControlledService = Service & { readonly stop: string; readonly start: string }
 
@@ -95,7 +98,7 @@ export const serviceFlag = (field: string): string =>
 
 /** Returns the flags of `quorate cluster service`, each with its value. */
 export const serviceArguments = (service: Service): string[][] =>
-  (Object.keys(serviceSchema.entries) as (keyof Service)[]).flatMap((field) =>
+  (Object.keys(serviceSchema.entries) as (keyof typeof serviceSchema.entries)[]).flatMap((field) =>
     [service[field] ?? []].flat().map((value) => [serviceFlag(field), value]),
   )
 

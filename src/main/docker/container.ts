@@ -81,12 +81,18 @@ const inspectedSchema = v.object({
     WorkingDir: text,
     Image: text,
     Tty: flag,
+    StopTimeout: count,
     Env: list(v.string()),
     Labels: record(v.string()),
     ExposedPorts: record(v.unknown()),
   }),
   HostConfig: v.object({
     NetworkMode: text,
+    AutoRemove: flag,
+    Tmpfs: record(v.unknown()),
+    UsernsMode: text,
+    GroupAdd: list(v.string()),
+    ExtraHosts: list(v.string()),
     PortBindings: bindings,
     RestartPolicy: v.nullish(v.object({ Name: text }), {}),
   }),
@@ -97,6 +103,7 @@ const inspectedSchema = v.object({
       v.object({
         IPAddress: text,
         IPPrefixLen: count,
+        IPAMConfig: v.nullish(v.object({ IPv4Address: text })),
         GlobalIPv6Address: text,
         Gateway: text,
         Aliases: list(v.string()),
@@ -125,6 +132,12 @@ export const containerSchema = v.pipe(
     workingDirectory: config.WorkingDir,
     hasTerminal: config.Tty,
     mounts: rest.Mounts,
+    memoryPaths: Object.keys(host.Tmpfs),
+    /** What another container needs to see the same owners of files, and the same host names. */
+    surroundings: { UsernsMode: host.UsernsMode, GroupAdd: host.GroupAdd, ExtraHosts: host.ExtraHosts },
+    isRemovedOnStop: host.AutoRemove,
+    /** 0 unless it has its own grace period. */
+    stopSeconds: config.StopTimeout,
     restartPolicy: host.RestartPolicy.Name || 'no',
     /** The restarts by that policy since the last manual start. */
     restartCount: rest.RestartCount,

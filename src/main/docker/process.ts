@@ -66,8 +66,13 @@ function unframed(socket: Duplex): Duplex {
  * The command must reap its children. An orphan passes to the container's first process, and a database server in
  * that position may take its death for the crash of a backend.
  */
-export async function exec(client: DockerClient, id: string, command: readonly string[]): Attempt<ContainerProcess> {
-  const body = { ...ATTACHED, Cmd: command }
+export async function exec(
+  client: DockerClient,
+  id: string,
+  command: readonly string[],
+  user = '',
+): Attempt<ContainerProcess> {
+  const body = { ...ATTACHED, Cmd: command, User: user }
   const created = await client.send({ method: 'POST', path: `/containers/${id}/exec`, body }, createdSchema)
   if (!created.ok) return created
   const path = `/exec/${created.value.Id}`

@@ -10,6 +10,7 @@ import type { Text } from '#core/base'
 import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
 import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
+import type { LaunchReader } from '../operations/deployment'
 import type { RestartHook, StartReader, StartReading } from '../operations/restart/hook'
 import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
@@ -295,6 +296,8 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   adaptVerbs?(verbs: readonly Verb<Control>[], members: readonly KnownMember[]): readonly Verb<Control>[]
   readonly restartHook?: RestartHook<Control>
   readStart?(this: void, ...args: Parameters<StartReader<Control>>): Promise<StartReading>
+  /** For a member in a container. */
+  readonly readLaunch?: LaunchReader
   readonly repairHook?: RepairHook<Control>
   /** What must hold, beyond what polls show, before the host of these members goes into maintenance. */
   maintenanceConditions?(cluster: ClusterSnapshot, memberIds: readonly string[]): readonly Condition<Control>[]

@@ -61,7 +61,7 @@ export class OperationsModule implements Module {
       cluster: registry.get,
       members: this.hooks.members,
       impliedServices: this.hooks.impliedServices,
-      network: modules.hosts.network,
+      placeAt: (service) => modules.hosts.members.placeAt(service),
     })
     modules.platform.resources.of(operationSettingsCollection).watch(() => placements.refresh())
     const approvals = ha.openList('approvals', approvalsSchema)
@@ -130,6 +130,7 @@ export class OperationsModule implements Module {
       settings: (clusterId) => this.settings.settings(clusterId),
       logins: (clusterId) => this.settings.logins(clusterId),
       shell: (...args) => this.settings.shell(...args),
+      definitionOf: (service) => this.#modules.hosts.members.placeAt(service).definition(),
       participants: () => this.participants,
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: access.audit.record,

@@ -218,12 +218,17 @@ export class PendingCommands {
         return false
       })
     }
+    const deployment = session.snapshot.services[memberId]?.deployment
+    const lingersMs = Math.max(STOP_LINGERS_MS, deployment?.stopTimeoutMs ?? 0)
     if (quietSinceMs !== undefined)
-      return this.#progress.isDone(command.stepIndex) || Date.now() - quietSinceMs >= STOP_LINGERS_MS
+      return this.#progress.isDone(command.stepIndex) || Date.now() - quietSinceMs >= lingersMs
     const script = cancellation(id, kind !== 'script')
     if (kind === 'start' && reachability === 'ok') return true
-    const { output } = await session.attempt((context) => context.shell(memberId, script), CANCEL.timeoutMs)
-    if (!output.includes(GONE)) return false
+    // The stop of a container is a request to its daemon, which nothing withdraws.
+    if (kind !== 'stop' || deployment === undefined) {
+      const { output } = await session.attempt((context) => context.shell(memberId, script), CANCEL.timeoutMs)
+      if (!output.includes(GONE)) return false
+    }
     if (kind !== 'stop' || command.hasStopped || this.#progress.isDone(command.stepIndex)) return true
     command.quietSinceMs = Date.now()
     return false

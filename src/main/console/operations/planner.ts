@@ -16,6 +16,7 @@ import { resolveArguments } from './arguments'
 import { expectedEffectsOf } from './expected-effects'
 import { describeStep, userCommandsIn } from './describe-step'
 import { Gate, type GatePorts } from './gate'
+import { deploymentWarnings } from './gate/deployments'
 import type { JournalHeader, PlanBasis } from './journal'
 import { acceptsLoss, lossCondition, statedLoss } from './loss'
 import { managerConditions } from './managers'
@@ -25,7 +26,7 @@ import { checkConditions, isSatisfied } from './preflight'
 import { INSPECTION_TIMED_OUT, NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
 import { AttemptTimeout, Session } from './session'
 import { electionConditions } from './shared'
-import { snapshotOf } from './snapshot'
+import { snapshotOf, withDeployments } from './snapshot'
 import { stallWarnings, successorConditions } from './stalled-members'
 import {
   argumentFor,
@@ -56,9 +57,10 @@ export async function freshSnapshot(
   if (verb?.needsResolver) await ports.fleet.settled(cluster.info.id)
   const { observations } = view.moment
   if (cluster.info.isManaged || observations.some(({ reachability }) => reachability === 'ok'))
-    return snapshotOf(cluster, ports, view)
+    return withDeployments(snapshotOf(cluster, ports, view), cluster, ports)
   const rejected = observations.find(({ reachability }) => reachability === 'auth-failed')
-  if (verb?.worksWhenDown && rejected === undefined) return snapshotOf(cluster, ports, view)
+  if (verb?.worksWhenDown && rejected === undefined)
+    return withDeployments(snapshotOf(cluster, ports, view), cluster, ports)
   const failed = rejected ?? observations[0]
   const reason = failed && textOf(failed, 'reason')
   const { name } = cluster.info
@@ -191,6 +193,7 @@ export async function makePlan(
     const warnings = [
       ...(cluster.warnings?.(snapshot) ?? []),
       ...(own.warnings ?? []),
+      ...deploymentWarnings(own, verb.id, snapshot),
       ...stallWarnings(own, snapshot, request),
       ...(yielding ? [cancelsWarning(yielding)] : []),
     ]

@@ -8,7 +8,9 @@ import type { Refusal } from '#contract/operations'
 import type { Explanation, Plan } from '#contract/plans'
 import type { Log } from '#contract/ports'
 import type { NodeObservation } from '#core/observation'
+import type { Place } from '../hosts/places/place'
 import type { CommandTracker } from './command-tracker'
+import type { LaunchReader } from './deployment'
 import type { Fleet } from './gate/fleet'
 import type { Participant } from './participants'
 import type { RepairHook } from './repair/hook'
@@ -34,6 +36,7 @@ export interface OperableCluster {
   readonly monitoringUser: string | null
   readonly restartHook?: RestartHook<unknown>
   readStart?(this: void, ...args: Parameters<StartReader<unknown>>): Promise<StartReading>
+  readonly readLaunch?: LaunchReader
   readonly repairHook?: RepairHook<unknown>
   /** Omitted if the driver reads no settings. */
   readonly settings?: SettingsReader
@@ -103,6 +106,7 @@ export interface OperationsPorts {
     signal: AbortSignal,
     prelude?: () => Promise<string>,
   ) => Promise<ShellResult>
+  readonly definitionOf?: (service: Service) => ReturnType<Place['definition']>
   /** Returns null if the plan is approved. Otherwise requests its approval. */
   readonly requireApproval: (plan: Plan) => Refusal | null
   readonly audit: (record: AuditRecord) => void

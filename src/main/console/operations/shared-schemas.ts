@@ -84,7 +84,7 @@ const basisSchema = v.object({
       expected: v.array(v.looseObject({ id: v.string(), name: v.string() })),
       observations: v.array(v.looseObject({ nodeId: v.string(), groups: v.array(v.looseObject({})) })),
     }),
-    services: v.record(v.string(), v.unknown()),
+    services: v.record(v.string(), v.looseObject({})),
   }),
   request: v.strictObject({ ...verbInputSchema.entries, waive: v.array(codeSchema) }),
   facts: v.optional(v.unknown()),

@@ -9,6 +9,7 @@ import { HA_CONDITION } from '#contract/ha'
 import type { Refusal } from '#contract/operations'
 import { isRunning, PLAN_LIFETIME_MS, type Explanation } from '#contract/plans'
 import { bySurface, remedy, t, TextError, textOf, toJson, type Text } from '#core/base'
+import { configuredServices } from './snapshot'
 import { waitUntil } from '../platform/time/wait'
 import { NO_FENCE, type Fence } from './fence'
 import type { JournalHeader, PlanBasis } from './journal'
@@ -249,7 +250,11 @@ export class SharedOperations {
     if (clusterId === null) return undefined
     // Host commands come only from this server's configuration, and a path belongs to the server that was given it.
     const hasOwnCommands =
-      !basis || isDeepStrictEqual(basis.snapshot.services, controlledServices(this.#ports.settings(clusterId).services))
+      !basis ||
+      isDeepStrictEqual(
+        configuredServices(basis.snapshot),
+        controlledServices(this.#ports.settings(clusterId).services),
+      )
     const foreign = basis?.request.file !== undefined ? 'file' : hasOwnCommands ? null : 'host-commands'
     this.#store.add(
       { ...header, plan: { ...header.plan, clusterId }, ...(foreign && { foreign }) },

@@ -1,5 +1,7 @@
 /** Takes the snapshot of a cluster from which plans are derived, and in which the gate judges. */
 import { controlledServices } from '#contract/operation-settings'
+import type { Refusal } from '#contract/operations'
+import { asTranslations, textOf } from '#core/base'
 import type { OperableCluster, OperationsPorts } from './ports'
 import type { ClusterSnapshot } from './verb'
 
@@ -28,3 +30,33 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
       .map((last) => ({ ...last, groups: last.groups.slice(0, LAST_GROUPS_MAX) })),
   }
 }
+
+/** Adds to each service how its container is defined now. */
+export async function withDeployments(
+  snapshot: ClusterSnapshot,
+  { readLaunch }: OperableCluster,
+  ports: OperationsPorts,
+): Promise<ClusterSnapshot | Refusal> {
+  const services = { ...snapshot.services }
+  const readings = Object.entries(services).map(async ([id, service]) => ({
+    id,
+    service,
+    read: await ports.definitionOf?.(service),
+  }))
+  for (const { id, service, read } of await Promise.all(readings)) {
+    if (read?.ok === false) return { code: 'unreachable', message: asTranslations(textOf(read.error, 'message')) }
+    if (!read?.value) continue
+    const { startup, ...defined } = read.value
+    const launch = readLaunch?.(startup, defined.mounts) ?? { options: '' }
+    services[id] = { ...service, deployment: { ...defined, launch } }
+  }
+  return { ...snapshot, services }
+}
+
+/** The services as the cluster's settings have them. */
+export const configuredServices = ({
+  services,
+}: {
+  readonly services: Record<string, Record<string, unknown>>
+}): object =>
+  Object.fromEntries(Object.entries(services).map(([id, { deployment: _deployment, ...service }]) => [id, service]))

@@ -12,10 +12,12 @@ import { collect, daemonOf, exec, type Container, type Project } from '#main/doc
 import { readOutput } from '#main/docker/output'
 import { shellQuote, type ScriptResult } from '#main/ssh'
 import { splitAddress } from '../detection/probe'
+import { runCommand } from './container-commands'
+import { readDefinition } from './container-definition'
 import { fateLines } from './container-fate'
 import { shifted, unreadable, type RawLog } from './log-source'
 import { limitsOf, readTail } from './log-tail'
-import type { LogRequest, Place } from './place'
+import type { Command, Definition, LogRequest, Place } from './place'
 
 const VOLUMES_TIMEOUT_MS = 5_000
 /** The exit codes of a command that cannot be run, or was not found. */
@@ -124,6 +126,16 @@ export class ContainerPlace implements Place {
       )
     const isScaled = this.project.containers.some((each) => each.service === service && each.name !== service)
     return ok(isScaled ? containerName : service)
+  }
+
+  run(command: Command, service: Service): Promise<ScriptResult> {
+    return runCommand(this.project, this.name, service, command)
+  }
+
+  async definition(): Promise<Result<Definition | null>> {
+    const [found, peerName] = await Promise.all([this.find(), this.peerName()])
+    if (!found.ok) return found.error.code === 'not-found' ? ok(null) : found
+    return readDefinition(this.project, found.value, peerName.ok ? peerName.value : null)
   }
 
   async #volumesOf({ mounts }: Container): Promise<MemberHostState['volumes']> {

@@ -1,7 +1,7 @@
 /** A member that runs directly on a machine with a shell. */
 import type { Service } from '#contract/operation-settings'
 import { ok } from '#core/base'
-import { runScript } from '#main/ssh'
+import { runScript, sshError } from '#main/ssh'
 import type { MemberHosts } from '../member-hosts'
 import type { Place } from './place'
 
@@ -13,5 +13,12 @@ export const hostPlace = (service: Service, connect: MemberHosts['connect'], sta
     return connection.ok ? ok(await runScript(connection.value, script, signal, { charactersMax })) : connection
   },
   readLogs: ({ readOnHost }) => readOnHost(service),
+  async run({ script, signal, prelude }) {
+    const connection = await connect(service)
+    if (!connection.ok) throw sshError(connection.error)
+    if (prelude === undefined) return runScript(connection.value, script, signal)
+    return runScript(connection.value, `${await prelude()}\n${script}`, signal, { isSpared: true })
+  },
+  definition: () => Promise.resolve(ok(null)),
   peerName: () => Promise.resolve(ok(null)),
 })

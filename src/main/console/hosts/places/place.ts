@@ -1,4 +1,5 @@
 /** Where a member runs: on an SSH host, on this machine, in a container or in a pod. `MemberHosts` chooses. */
+import type { Deployment } from '#contract/deployment'
 import type { Service } from '#contract/operation-settings'
 import type { Result } from '#core/base'
 import type { MemberHostState } from '#core/host'
@@ -14,6 +15,29 @@ export interface LogRequest {
   readonly readOnHost: (service: Service) => Promise<RawLog[]>
 }
 
+/** A script with this line runs in the member's own container while that is running. */
+export const BESIDE_SERVER = '# Beside the server:'
+/** Set for a script that cannot see the member's processes, unless the member is stopped. */
+export const MEMBER_RUNS = 'QUORATE_MEMBER_RUNS'
+
+export interface Command {
+  /** A POSIX shell script, or the service's stop or start command. */
+  readonly script: string
+  readonly signal: AbortSignal
+  /** Called once the place is reached. It gives the lines by which the script is found, so an abort spares that. */
+  readonly prelude?: (() => Promise<string>) | undefined
+}
+
+/** What a container runs at each start. It may hold passwords. */
+export interface Startup {
+  /** The command and the scripts that it names, with the values of their variables. */
+  readonly script: string
+  readonly environment: ReadonlyMap<string, string>
+  readonly workingDirectory: string
+}
+
+export type Definition = Omit<Deployment, 'launch'> & { readonly startup: Startup }
+
 export interface Place {
   /** What sentences about the member's process call it: the host, the service or the pod. */
   readonly name: string
@@ -25,4 +49,8 @@ export interface Place {
   readLogs(request: LogRequest): Promise<RawLog[]>
   /** The host name that peers must be given, because the member's address changes. Null if the address lasts. */
   peerName(): Promise<Result<string | null>>
+  /** Runs a command of an operation. Throws if its outcome is unknown. */
+  run(command: Command, service: Service): Promise<ScriptResult>
+  /** What decides how the member comes back. Null if it has no container. */
+  definition(): Promise<Result<Definition | null>>
 }

@@ -1,5 +1,5 @@
 /** A member in a Kubernetes pod. Quorate asks for no right to run commands there. */
-import { fail, ok, t } from '#core/base'
+import { fail, ok, t, TextError } from '#core/base'
 import type { Place } from './place'
 import { readPod, type MemberPod } from './pod-log'
 
@@ -10,5 +10,7 @@ export const podPlace = (pod: MemberPod): Place => ({
   read: noAccess,
   state: noAccess,
   readLogs: ({ selection, offsetMs, signal }) => readPod(pod, selection, offsetMs, signal),
+  run: () => Promise.reject(new TextError(t`The member has no host access.`)),
+  definition: () => Promise.resolve(ok(null)),
   peerName: () => Promise.resolve(ok(pod.stableHost ?? null)),
 })

@@ -75,6 +75,8 @@ function whyNotOwn(memberId: string, { cluster, hosts }: Situation): GateFinding
   const service = cluster.services[memberId]
   const own = host?.servers.find(({ clusterId, id }) => clusterId === cluster.info.id && id === memberId)
   if (host === undefined || service === undefined || own === undefined) return []
+  // Nobody has typed the commands of a container.
+  if (service.daemon !== undefined) return []
   const addresses = readingOf(host)?.addresses
   const isHere = (id: string): boolean => addresses?.includes(addressOf(cluster, id).host) === true
   const isOnWrongHost = addresses !== undefined && !isHere(memberId)

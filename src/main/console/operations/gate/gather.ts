@@ -92,14 +92,17 @@ export async function gather(
     ]
     const controlled = services[memberId]
     const view = session.cluster.view()
+    // A container is found by its service, and shows nothing of the machine but its volumes.
+    const isMachine = controlled?.daemon === undefined
     const question: Question = {
       addresses:
-        occasion === 'plan' && has('runs-commands')
+        isMachine && occasion === 'plan' && has('runs-commands')
           ? view.moment.expected.map(({ id }) => addressOf(view, id).host)
           : [],
       sockets: occasion === 'plan' && has('stops') && controlled ? socketsScript(controlled) : '',
       paths: has('takes-space', 'copies-from') ? [...new Set(paths)] : [],
-      signatures: occasion !== 'watch' && has('takes-space', 'reboots') ? await fleet.signatures() : new Map(),
+      signatures:
+        isMachine && occasion !== 'watch' && has('takes-space', 'reboots') ? await fleet.signatures() : new Map(),
     }
     const service = controlled ?? servers.find(isItself)?.service ?? servers.find((each) => each.service)?.service
     const isAsking = question.addresses.length + question.paths.length + question.signatures.size > 0

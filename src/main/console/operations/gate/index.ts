@@ -7,6 +7,7 @@ import type { Session } from '../session'
 import { joined, remedy, t } from '#core/base'
 import { OperationError, type Condition, type Procedure, type Reason, type Step } from '../verb'
 import { Bystanders, type BystanderPorts } from './bystanders'
+import { deploymentConditions } from './deployments'
 import { gather, type GatherPorts, type Gathering } from './gather'
 import { judge, rulesFor, type Objection } from './judge'
 import type { GateFinding, Situation } from './situation'
@@ -60,8 +61,12 @@ export class Gate {
     return effects.length === 0 ? [] : STARTS_WITH_DATA.whyNot(effects, await this.#gather(effects, 'plan'))
   }
 
-  /** The rules that concern the plan. Those that are asked together share one judgement. */
   conditions(): Condition<unknown>[] {
+    return [...deploymentConditions(this.#procedure, this.#verb, this.#session.snapshot), ...this.#ruleConditions()]
+  }
+
+  /** The rules that concern the plan. Those that are asked together share one judgement. */
+  #ruleConditions(): Condition<unknown>[] {
     const effects = this.#effectsOf(this.#procedure.steps)
     let judging: Promise<Objection[]> | undefined
     return rulesFor(effects)

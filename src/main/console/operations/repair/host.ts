@@ -1,11 +1,12 @@
 /** Reads and changes a member's files on its host. `shell.ts` has what the scripts can use. */
 import * as v from 'valibot'
+import { isOnVolume } from '#contract/deployment'
 import { dataDirectoryOf } from '#contract/operation-settings'
 import { missingPermission } from '#main/ssh/shell'
 import { commandFailure } from '../command-failure'
 import { observationOf } from '../restart/readiness'
 import { asTranslations, joined, remedy, t } from '#core/base'
-import { OperationError, type Context } from '../verb'
+import { OperationError, type Context, type Reason } from '../verb'
 import type { Repair, Target } from './hook'
 import { asOwner, locked, login, makeHome, proven, READER_MARK } from './shell'
 
@@ -35,6 +36,8 @@ export function hostFailure(
     reason === undefined
       ? commandFailure({ name, service }, { exitCode, output }).message
       : t`${name} on ${host}: ${reason}`
+  if (service.deployment && advice === PLAN_AGAIN && !isDiskFull(output))
+    return new OperationError({ message, advice: t`Remove the cause, and make a new plan.` })
   return new OperationError({
     message,
     advice: isDiskFull(output) ? joined(MAKE_ROOM, advice === PLAN_AGAIN ? TRY_AGAIN : advice) : advice,
@@ -61,30 +64,57 @@ export const changeHost = (context: Shell, target: Target, script: string): Prom
 export const fieldsOf = (output: string): Record<string, string> =>
   Object.fromEntries(Array.from(output.matchAll(/^(\w+)=(.*)$/gm), ([, key = '', value = '']) => [key, value]))
 
+/** True for a member in a container whose volumes are out of reach. */
 export const isContained = ({ service, cluster, member }: Repair): boolean =>
-  service.container !== undefined ||
-  /(^|[\s/])(docker|docker-compose|podman|nerdctl|kubectl)\s/.test(service.start) ||
-  observationOf(cluster.moment, member.id)?.source.path === 'port-forward'
+  service.deployment === undefined &&
+  (service.container !== undefined ||
+    /(^|[\s/])(docker|docker-compose|podman|nerdctl|kubectl)\s/.test(service.start) ||
+    observationOf(cluster.moment, member.id)?.source.path === 'port-forward')
 
 export const MANUAL_STEPS = t`By hand: stop it, copy its volume to keep the lost writes, replace its data by a new copy of the leader’s, and start it as a replica. Under an operator, use that operator’s command.`
 
-function assertNotContained(repair: Repair): void {
+export const ATTACH_PROJECT = t`For members in Docker, attach the cluster as compose://PROJECT or container://NAME, so that Quorate can use their names and volumes.`
+
+/** A temporary container shares only the member's volumes. */
+export function whyOutsideVolume({ deployment }: Repair['service'], directory: string): Reason | null {
+  if (deployment === undefined || isOnVolume(deployment, directory)) return null
+  const { name } = deployment
+  return {
+    message: t`${directory} of ${name} is outside any volume, so Quorate cannot reach it while the container is stopped.`,
+    advice: t`Copy it out with \`docker cp\`, and mount the copy as a volume: \`${name}-data:${directory}\`. Recreating the container erases the original.`,
+  }
+}
+
+export const noContainer = (name: string): Reason => ({
+  message: t`${name} has no container.`,
+  advice: t`Create it with \`docker compose up --no-start SERVICE\`, and plan again.`,
+})
+
+export function assertNotContained(repair: Repair): void {
   const { name } = repair.member
+  const { daemon, deployment } = repair.service
+  if (daemon !== undefined && deployment === undefined) throw new OperationError(noContainer(name))
   if (isContained(repair))
     throw new OperationError({
       message: t`${name} runs in a container, whose files Quorate does not touch.`,
-      advice: MANUAL_STEPS,
+      advice: joined(ATTACH_PROJECT, MANUAL_STEPS),
     })
 }
 
 /** `reported` is the directory that the server itself has named. */
 export function directoryOf(repair: Repair, reported?: string | null): string {
   assertNotContained(repair)
-  const [directory, { name }] = [dataDirectoryOf(repair.service) ?? reported, repair.member]
-  if (directory && /^\/\P{Cc}+$/u.test(directory)) return directory
+  const { name } = repair.member
+  const { deployment } = repair.service
+  const directory = dataDirectoryOf(repair.service) ?? reported ?? deployment?.launch.dataDirectory
+  if (directory && /^\/\P{Cc}+$/u.test(directory)) {
+    const unreachable = whyOutsideVolume(repair.service, directory)
+    if (unreachable) throw new OperationError(unreachable)
+    return directory
+  }
   throw new OperationError({
     message: t`The data directory of ${name} is not known.`,
-    advice: t`Give its absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
+    advice: deployment ? MANUAL_STEPS : t`Give its absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
   })
 }
 

@@ -13,7 +13,7 @@ import { sleep } from '../../platform/time/wait'
 import type { OperableCluster, OperationsPorts } from '../ports'
 import { observationOf } from '../restart/readiness'
 import { AttemptTimeout, Session } from '../session'
-import { snapshotOf } from '../snapshot'
+import { snapshotOf, withDeployments } from '../snapshot'
 import { OperationError, type Context } from '../verb'
 import type { Rejoin } from './hook'
 import { repairOf } from './request'
@@ -91,6 +91,9 @@ export class LostWritesCounter {
     ) {
       const cluster = await this.#ports.cluster(clusterId)
       if (!cluster?.repairHook?.findLostWrites || (subject.isOver && lastTries++ >= LAST_TRIES)) return
+      // The count takes a temporary container, which mere watching does not permit.
+      const { mode, services } = this.#ports.settings(clusterId)
+      if (mode === 'read-only' && services[memberId]?.daemon !== undefined) continue
       const own = observationOf(cluster.view().moment, memberId)
       const state = JSON.stringify([own?.reachability, own?.groups[0]?.role, own?.groups[0]?.leaderId])
       if (state === seen && !subject.isOver && rest-- > 0) continue
@@ -125,7 +128,12 @@ async function readFormerPrimary<Value>(
     ([id, service]) =>
       [id, { stop: '', start: '', ...(service.dataDir && { pgdata: service.dataDir }), ...service }] as const,
   )
-  const snapshot = { ...snapshotOf(cluster, ports), services: Object.fromEntries(services) }
+  const snapshot = await withDeployments(
+    { ...snapshotOf(cluster, ports), services: Object.fromEntries(services) },
+    cluster,
+    ports,
+  )
+  if ('code' in snapshot) throw new OperationError(snapshot)
   const repair = repairOf(snapshot, { member: memberId, waive: [] })
   if ('code' in repair || (repair.leader === null && !mayLead)) return null
   const leader = repair.leader ?? repair.member

@@ -1,4 +1,6 @@
 /** What the verbs of a repair derive from their request. Pure. */
+import path from 'node:path'
+import { isOnVolume } from '#contract/deployment'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { remedy, t } from '#core/base'
@@ -25,6 +27,11 @@ export function repairOf(cluster: ClusterSnapshot, request: VerbRequest): Repair
       message: t`${remedy.flag('--save-to')} takes an absolute path on the member’s host.`,
     }
   if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
+  if (saveTo !== undefined && service.deployment && !isOnVolume(service.deployment, path.posix.normalize(saveTo)))
+    return {
+      code: 'bad-argument',
+      message: t`${remedy.flag('--save-to')} takes a path on one of the container’s volumes.`,
+    }
   const stamp = new Date(cluster.moment.atMs).toISOString().replace(/[-:]/g, '')
   return { cluster, member: { id, name }, service, leader: leaderFor(cluster, id), request, stamp }
 }

@@ -1,5 +1,6 @@
 /** The frame of every script of a repair. It runs as the owner of the data. Pure. */
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
+import { MEMBER_RUNS } from '../../hosts/places/place'
 import type { Target } from './hook'
 import { SPACE } from './space'
 
@@ -64,19 +65,37 @@ is_mount_point() {
 }
 entries() { q_in=$1; shift; find "$q_in" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.quorate-*' "$@"; }`
 
+/**
+ * A temporary container has neither the member's address nor its processes. The volumes are the member's by
+ * construction, and its daemon says whether it runs.
+ */
+const IN_CONTAINER = `
+has_address() { :; }
+[ -z "$${MEMBER_RUNS}" ] || users() { echo 'its container'; }`
+const NEEDS_GNU = `
+[ "$(find / -prune -printf x 2>&1)" = x ] || fail 'Its image lacks the GNU tools that a repair needs, as Alpine images do.'`
+
+/** Beside a data directory that is a whole volume, files would go with the temporary container. */
+export function homeOf({ service: { deployment }, directory }: Target): string {
+  const isWhole = deployment?.mounts.some(({ path }) => path === directory.replace(/\/+$/, ''))
+  return deployment && isWhole ? shellQuote(`${deployment.repairVolume.path}/repairs`) : '$dir.quorate'
+}
+
 /** Defines the variables and functions of a script. */
-export function header({ cluster, member, directory, stamp, request: { saveTo }, prelude = '' }: Target): string {
+export function header(target: Target): string {
+  const { cluster, member, service, directory, stamp, prelude = '' } = target
+  const { saveTo } = target.request
   const endpoint = cluster.moment.expected.find(({ id }) => id === member.id)?.endpoint || member.name
   const folder = `${member.name.replace(/[^\w.-]/g, '_')}-${stamp}`
   return `export LC_ALL=C; PATH=$PATH:/usr/sbin:/sbin; umask 077; aside=
-fail() { printf '%s\\n' "quorate: $*" >&2; exit 1; }
+fail() { printf '%s\\n' "quorate: $*" >&2; exit 1; }${service.deployment ? NEEDS_GNU : ''}
 dir=$(readlink -m -- ${shellQuote(directory)}); identity=${shellQuote(`${cluster.info.name} ${endpoint}`)}
 case $dir in /?*) ;; *) fail 'The data directory cannot be resolved.' ;; esac
-home=$dir.quorate; work=$home/${shellQuote(stamp)}
+home=${homeOf(target)}; work=$home/${shellQuote(stamp)}
 saved=${saveTo === undefined ? '$work/lost-writes' : `$(readlink -m -- ${shellQuote(`${saveTo}/${folder}`)})`}
 case $saved in "$dir"/* | "$home"/new-data/*) fail "Lost writes cannot be saved inside $dir." ;; esac
 ${FUNCTIONS}
-${prelude}`
+${prelude}${service.deployment ? IN_CONTAINER : ''}`
 }
 
 /** Each change renews the mark as it ends, so a newer file is somebody else's work, or that of a change cut short. */

@@ -1,4 +1,5 @@
 /** For engines whose role at a start comes from a configuration file, and not from an election. */
+import { mountOf } from '#contract/deployment'
 import { dataDirectoryOf } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import { isUnknown, type NodeObservation } from '#core/observation'
@@ -9,7 +10,7 @@ import { memberName, OperationError, type ClusterSnapshot, type Condition, type 
 import type { Named, Repair, Target } from './hook'
 import { isContained, readHost, runOnHost } from './host'
 import { repairOf, useRejoin } from './request'
-import { asOwner, proven } from './shell'
+import { asOwner, homeOf, proven } from './shell'
 import { HOST_TIMEOUT_MS, hostStep } from './steps'
 
 /** The latest response of each member that this console has heard. */
@@ -74,12 +75,13 @@ const PRINT_MARK = '! is_marked || echo "$home/replacing"'
 /** Returns the path of the mark, or nothing. Where the SSH user sees that there is none, it needs no privileges. */
 async function readMark<Control>(context: Context<Control>, target: Target): Promise<string> {
   const directory = shellQuote(target.directory)
+  const mark = target.service.deployment ? `${homeOf(target)}/replacing` : '"${dir%/}.quorate/replacing"'
   const read = `${IS_ABSENT}
 is_absent "$home/replacing" || cat "$home/replacing" >/dev/null || fail "Let $(id -un) read $home/replacing."
 ${PRINT_MARK}`
   const script = `${IS_ABSENT}
 dir=$(readlink -m -- ${directory}) || dir=${directory}
-is_absent "\${dir%/}.quorate/replacing" || ${asOwner(target, read)}`
+is_absent ${mark} || ${asOwner(target, read)}`
   return (await runOnHost(context, target, script)).trim()
 }
 
@@ -94,7 +96,7 @@ function unreadMark({ member: { name } }: Repair, error: unknown): OperationErro
 
 /**
  * Refuses to start a member that a repair has left marked, with or without a leader. If the mark cannot be read, the
- * status is unknown. No repair touches a container, or a directory that it cannot find. `find` names a directory that
+ * status is unknown. No repair touches a directory that it cannot find or reach. `find` names a directory that
  * the service does not; its OperationError means that the member's files name none.
  */
 export function wholeConditions<Control>(
@@ -135,13 +137,15 @@ export function wholeConditions<Control>(
   return [condition]
 }
 
-export const unknownConfiguration = ({ member: { name }, service: { host } }: Repair): OperationError =>
+export const unknownConfiguration = ({ member: { name }, service: { host, deployment } }: Repair): OperationError =>
   new OperationError({
     message: t`The configuration of ${name} is not known on ${host}, or cannot be read there.`,
-    advice: bySurface(
-      t`Name its file, which the SSH user must be able to read, also by sudo -n: quorate cluster service … --config-file PATH`,
-      t`Name its file ${remedy.using('cluster service')}. The SSH user must be able to read it, also by sudo -n.`,
-    ),
+    advice: deployment
+      ? t`Give the server’s options in the container’s command, or in a mounted file that the command names.`
+      : bySurface(
+          t`Name its file, which the SSH user must be able to read, also by sudo -n: quorate cluster service … --config-file PATH`,
+          t`Name its file ${remedy.using('cluster service')}. The SSH user must be able to read it, also by sudo -n.`,
+        ),
   })
 
 export const foreignConfiguration = (
@@ -176,7 +180,16 @@ export function appendSetting<Control>(
     text: t`${file} on ${host} can be changed`,
     command,
     timeoutMs: HOST_TIMEOUT_MS,
-    check: (context) => runOnHost(context, target, command).then(() => null),
+    async check(context) {
+      const { deployment } = target.service
+      if (deployment && mountOf(deployment, file)?.kind !== 'own')
+        return {
+          message: t`${file} is read-only, shared with another container, or outside any volume.`,
+          advice: t`Add \`--${String(lines.at(-1))}\` to the command of ${deployment.name}, recreate its container without starting it, and plan again.`,
+        }
+      await runOnHost(context, target, command)
+      return null
+    },
   }
   const step = hostStep<Control>(target, {
     id,

@@ -117,8 +117,10 @@ export const takesSpace = ({ member, directory }: Target, bytes: number, path = 
 })
 
 /** The warning of a plan whose checks and scripts log in at the leader. */
-export const sendsPassword = ({ service: { host } }: Repair, user: string): Translations =>
-  t`The password of ${user} is sent to ${host} over SSH, to log in at the leader from there. Checking this plan has sent it too.`
+export const sendsPassword = ({ service: { host, deployment } }: Repair, user: string): Translations =>
+  deployment
+    ? t`The password of ${user} is sent to a temporary container, to log in at the leader from there. Checking this plan has sent it too.`
+    : t`The password of ${user} is sent to ${host} over SSH, to log in at the leader from there. Checking this plan has sent it too.`
 
 /** "3 transactions". */
 export function amountOf({ count, unit, isLowerBound }: FoundWrites): Translations {

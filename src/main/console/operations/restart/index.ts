@@ -63,7 +63,7 @@ function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly str
     ...(order.length > 1 ? [allRespond] : []),
     {
       code: 'hosts-reachable',
-      text: t`The hosts accept commands over SSH`,
+      text: t`The hosts accept commands`,
       command: 'true',
       timeoutMs: 20_000,
       check: async (context) => (await Promise.all(order.map((id) => context.shell(id, 'true'))), null),

@@ -87,6 +87,6 @@ export function costOfStopping(
       (confirmsCommits || !hasQuorum(without.find((each) => each.groupId === groupId)?.state)),
   )
   if (needing.length === 0) return 'none'
-  if (needing.every(({ state }) => state === 'quorate')) return 'pause'
+  if (needing.every(({ state, margin }) => state === 'quorate' && margin.canLose !== null)) return 'pause'
   return needing.some(({ margin }) => margin.canLose === null) ? 'unknown' : 'outage'
 }

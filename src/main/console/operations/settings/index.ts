@@ -23,7 +23,7 @@ import { commandLine } from '#contract/receivers'
 import { bySurface, fail, joined, ok, remedy, t, TextError, type Result } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { isLocalUser, type Caller, type Handlers } from '#wire/handlers'
-import { runScript, sshError, type SshConnectionPool } from '#main/ssh'
+import type { Place } from '../../hosts/places/place'
 import { intercept } from '../../platform/seam'
 import type { Logins, OperationsPorts } from '../ports'
 import { defineCollection, type Collection } from '../../platform/resources'
@@ -69,7 +69,7 @@ export interface OperationSettingsPorts extends ManagerPorts {
   readonly secrets: SecretStore
   readonly cluster: (clusterId: string) => Pick<ClusterInfo, 'name' | 'isManaged'> | null | undefined
   readonly members: (clusterId: string) => readonly { readonly id: string; readonly name?: string }[]
-  readonly network: (sshConfig: string | null) => Pick<SshConnectionPool, 'connect'>
+  readonly placeAt: (service: Service) => Place
   /** Prompts the user, outside any page, whether these commands may run on the host. */
   readonly mayRun?: ((lines: string, host: string) => Promise<boolean>) | undefined
 }
@@ -234,14 +234,9 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   }
 
   readonly shell: OperationsPorts['shell'] = (service, script, signal, prelude) =>
-    intercept('host-command', { host: service.host, script }, () => this.#runOnHost(service, script, signal, prelude))
-
-  readonly #runOnHost: OperationsPorts['shell'] = async ({ host, sshConfig = null }, script, signal, prelude) => {
-    const connection = await this.#ports.network(sshConfig).connect(host)
-    if (!connection.ok) throw sshError(connection.error)
-    if (prelude === undefined) return runScript(connection.value, script, signal)
-    return runScript(connection.value, `${await prelude()}\n${script}`, signal, { isSpared: true })
-  }
+    intercept('host-command', { host: service.host, script }, () =>
+      this.#ports.placeAt(service).run({ script, signal, prelude }, service),
+    )
 
   async #setServices(
     clusterId: string,

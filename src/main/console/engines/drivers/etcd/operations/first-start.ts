@@ -4,6 +4,7 @@
  */
 import { shellQuote } from '#main/ssh/shell'
 import type { Repair } from '#console/operations/repair/hook'
+import type { LaunchReader } from '#console/operations/deployment'
 import type { EtcdMember } from '../protocol'
 
 const TLS = [
@@ -46,6 +47,14 @@ export const parseFlags = (output: string): Flags =>
       value,
     ]),
   )
+
+/** Its options are the lines that `flagsScript` would print, since the official image has no shell. */
+export const readLaunch: LaunchReader = ({ script, environment }) => {
+  const text = [...[...environment].map((each) => each.join('=')), script].join('\n')
+  const options = text.match(new RegExp(ASSIGNMENT.replaceAll('[:space:]', '\\s'), 'gi'))?.join('\n') ?? ''
+  const dataDirectory = parseFlags(options)['data-dir']
+  return { options, ...(dataDirectory?.startsWith('/') && { dataDirectory }) }
+}
 
 export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[|\]$/g, '')
 

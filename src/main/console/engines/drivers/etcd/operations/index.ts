@@ -5,6 +5,7 @@ import { EtcdControl } from './control'
 import { DEFRAGMENT } from './defragment'
 import { FREE_SPACE } from './free-space'
 import { REMOVE } from './remove'
+import { readLaunch } from './first-start'
 import { readStart, repairHook } from './repair'
 import { SWITCHOVER } from './switchover'
 
@@ -12,5 +13,6 @@ export const OPERATIONS: EngineOperations<EtcdControl> = {
   openControl: (endpoint, access) => new EtcdControl(endpoint, access),
   repairHook,
   readStart,
+  readLaunch,
   verbs: [SWITCHOVER, ADD, PROMOTE, REMOVE, DEFRAGMENT, FREE_SPACE, BACKUP],
 }

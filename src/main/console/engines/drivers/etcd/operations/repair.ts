@@ -32,7 +32,10 @@ interface Facts {
 }
 
 const readFlags = async (context: EtcdContext, repair: Repair): Promise<Flags> =>
-  parseFlags((await context.shell(repair.member.id, `${PRIVILEGES}\n${flagsScript(repair)}`)).output)
+  parseFlags(
+    repair.service.deployment?.launch.options ??
+      (await context.shell(repair.member.id, `${PRIVILEGES}\n${flagsScript(repair)}`)).output,
+  )
 
 export const readStart: StartReader<EtcdControl> = async (context, cluster, { memberId, rejoins }) => {
   const repair = repairOf(cluster, { member: memberId, waive: [] })
@@ -126,6 +129,12 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
     return {
       summary: t`${name} has its data, and follows ${leader.name}.`,
       steps: files === null ? [] : [startStep(repair)],
+    }
+  if (repair.service.deployment)
+    return {
+      code: 'not-offered',
+      message: t`${name} cannot be rebuilt in a temporary container, which lacks its peer address.`,
+      advice: BY_HAND,
     }
   const { flags } = files
   if (

@@ -9,6 +9,7 @@ import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MARIADB_REPAIR } from './mariadb-repair'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { mayBeFailedPrimary, restartHookOf, restartReplica } from '../../mysql-family/operations/restart'
+import { readContainerLaunch } from '../../mysql-family/operations/start-options'
 import { startReaderOf } from '../../mysql-family/operations/start-reading'
 import { switchoverOf } from '../../mysql-family/operations/switchover'
 
@@ -16,6 +17,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   openControl: (endpoint, access) => new SqlControl(endpoint, access),
   verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION), BOOTSTRAP],
   repairHook: withUnpolledMembers(MARIADB_REPAIR, (dialect) => repairHookOf(dialect, MARIADB_COPIER)),
+  readLaunch: readContainerLaunch,
   readStart: startReaderOf(MARIADB_REPAIR),
   restartHook: restartHookOf(MARIADB_REPAIR, (follower) => {
     if (isGalera(follower.cluster)) return {}

@@ -6,6 +6,7 @@ import { isUnknown } from '#core/observation'
 import type { Repair } from '#console/operations/repair/hook'
 import { foreignConfiguration, lastReports } from '#console/operations/repair/start-role'
 import type { ClusterSnapshot } from '#console/operations/verb'
+import { launchOf } from '#console/operations/deployment'
 import { parseGtids } from '../gtid'
 import { FIELDS } from '../../mysql-family/responses'
 import { needsBootstrap } from '../../mysql-family/operations/bootstrap'
@@ -33,7 +34,7 @@ export const seedsOf = (options: StoredOptions): string[] | undefined =>
     .filter(Boolean)
 
 export const whyStartsAlone = ({ member: { name }, service }: Repair, options: StoredOptions): Explanation | null =>
-  seedsOf(options)?.length === 0 || BOOTSTRAP_COMMAND.test(service.start)
+  seedsOf(options)?.length === 0 || BOOTSTRAP_COMMAND.test(launchOf(service))
     ? {
         message: t`${name} would start a cluster of its own.`,
         advice: t`List the other nodes in its wsrep_cluster_address, and start it without --wsrep-new-cluster.`,

@@ -1,5 +1,6 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { MongoControl } from './control'
+import { readLaunch } from './launch'
 import { readStart, restartHook } from './restart'
 import { SWITCHOVER } from './switchover'
 
@@ -8,4 +9,5 @@ export const OPERATIONS: EngineOperations<MongoControl> = {
   verbs: [SWITCHOVER],
   restartHook,
   readStart,
+  readLaunch,
 }

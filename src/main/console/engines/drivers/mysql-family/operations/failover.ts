@@ -15,6 +15,7 @@ import {
   type Verb,
   type VerbRequest,
 } from '#console/operations/verb'
+import { lastingAddress } from '#console/operations/deployment'
 import { isIoRunning } from '../channels'
 import { permitted } from './accounts'
 import { eventWarnings } from './carry-over'
@@ -116,7 +117,7 @@ function select(
       dialect,
       old: found.old,
       candidate,
-      address: addressOf(candidate),
+      address: lastingAddress(cluster, candidate.id, addressOf(candidate)),
       siblings: replicas.filter((each) => each !== candidate),
     }
   const name = to && memberName(cluster, to)

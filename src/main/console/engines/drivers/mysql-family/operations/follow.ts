@@ -6,6 +6,7 @@ import { useRejoin } from '#console/operations/repair/request'
 import { OperationError, type Condition } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { splitEndpoint } from '#console/engines/connection/transport'
+import { lastingAddress } from '#console/operations/deployment'
 import type { SqlContext, SqlControl } from './control'
 import { demote } from './demotion'
 import type { Address, SqlStep } from './dialect'
@@ -65,7 +66,7 @@ export async function readSource(
   const address = model
     ? { host: model.Master_Host, port: model.Master_Port }
     : addressOf({ ...leader, ...(await replication.readState(context, leader)), channel })
-  return { address, channel }
+  return { address: lastingAddress(cluster, leader.id, address), channel }
 }
 
 /** A leader sends a transaction shortly before it counts it as its own. */

@@ -4,7 +4,7 @@ import type { Explanation } from '#contract/plans'
 import { present, t } from '#core/base'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import type { Named, Repair, Target } from '#console/operations/repair/hook'
-import { directoryOf } from '#console/operations/repair/host'
+import { assertNotContained, directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { appendSetting, unknownConfiguration, type Preparation } from '#console/operations/repair/start-role'
 import { hostStep } from '#console/operations/repair/steps'
@@ -53,7 +53,7 @@ export async function readInstallation(
 ): Promise<Installation> {
   const [{ cluster, service, leader }, member] = [repair, memberIn(repair.cluster, repair.member)]
   // These two refuse a container and an unreachable host in their own words.
-  directoryOf(repair, USUAL.datadir)
+  assertNotContained(repair)
   await context.shell(member.id, 'true')
   const run = runnerOf(context, member, TRY)
   const unknown = (): never => {

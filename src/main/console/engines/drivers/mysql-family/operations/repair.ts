@@ -2,7 +2,7 @@
 import { joined, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Rejoin, RejoinPart, Repair, RepairHook } from '#console/operations/repair/hook'
-import { readHost, survey, type Survey } from '#console/operations/repair/host'
+import { MANUAL_STEPS, readHost, survey, type Survey } from '#console/operations/repair/host'
 import { useRejoin } from '#console/operations/repair/request'
 import { laterLeader, replacedRefusal, wasPrimary } from '#console/operations/repair/start-role'
 import {
@@ -14,6 +14,7 @@ import {
   startStep,
   stopStep,
 } from '#console/operations/repair/steps'
+import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { permitted } from './accounts'
 import type { SqlContext, SqlControl } from './control'
@@ -150,6 +151,11 @@ async function inspect(
   )
   const facts = { source, warnings: [], files: { installation, survey: found } }
   if (why === null) return { ...facts, copy: null }
+  if (repair.service.deployment)
+    throw new OperationError({
+      message: joined(t`${member.name} needs a new copy, which Quorate cannot make in a container.`, why),
+      advice: MANUAL_STEPS,
+    })
   const rebuild = { dialect, target, installation, leader, source }
   const [donor, own, saved] = await Promise.all([
     copier.readDonor(context, rebuild),

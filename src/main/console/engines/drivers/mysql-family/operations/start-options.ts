@@ -1,10 +1,12 @@
 /** Reads on a member's host the options with which its server would start. */
 import path from 'node:path'
+import type { Deployment } from '#contract/deployment'
 import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { askOrNull } from '#console/operations/members'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { besideServer, roleInEnvironment, type LaunchReader } from '#console/operations/deployment'
 import type { SqlContext } from './control'
 import { readColumn, respondsIn, type Member } from './state'
 
@@ -38,6 +40,7 @@ export interface Launch {
 interface LaunchSources {
   readonly start: string
   readonly configFile?: string
+  readonly deployment?: Deployment
   readonly pidFile: string | null
 }
 
@@ -114,10 +117,26 @@ function launchIn(start: string): Omit<Launch, 'environment'> | null {
     : { program, args }
 }
 
+/** The official entrypoints pass their arguments on to the server. What any other script passes is unknown. */
+export const readContainerLaunch: LaunchReader = (startup) => {
+  const role = roleInEnvironment(startup, 'MYSQL', 'MARIADB')
+  const [command] = /^\S*entrypoint\.sh (?:mysqld|mariadbd|--).*/.exec(startup.script) ?? []
+  if (command === undefined) return { options: '', ...(role && { role }) }
+  const relevant = new RegExp(`^--${RELEVANT.replace('[:space:]', '')}`)
+  return {
+    options: [
+      'mysqld',
+      ...command.split(' ').filter((word) => relevant.test(word) || BOOTSTRAP_COMMAND.test(word)),
+    ].join(' '),
+    dataDirectory: /--datadir=(\/\S+)/.exec(command)?.[1] ?? '/var/lib/mysql',
+    initialisesWithout: 'mysql',
+  }
+}
+
 /** The command line of the running server stands for that of a service manager. */
 export async function readLaunch(
   run: Run,
-  { start, configFile, pidFile }: LaunchSources,
+  { start, configFile, deployment, pidFile }: LaunchSources,
   names = RELEVANT,
 ): Promise<Launch> {
   const [program, ...lines] = pidFile === null ? [] : await run(processScript(pidFile, names)).catch(() => [])
@@ -127,6 +146,8 @@ export async function readLaunch(
   const literal = launchIn(start)
   if (literal !== null) return { ...literal, environment }
   if (program !== undefined) return { program, args: lines.filter((line) => line.startsWith('--')), environment }
+  const [server, ...args] = deployment?.launch.options.split(' ') ?? []
+  if (server) return { program: server, args, environment }
   if (configFile !== undefined) return { program: '', args: [`--defaults-file=${configFile}`], environment }
   // The units of the packages pass no options.
   if (/\b(systemctl start (\S+\.socket )*(mariadb|mysqld?)(\.service)?|service (mariadb|mysqld?) start)$/.test(start))
@@ -217,7 +238,7 @@ export function readOnHost<Value>(
 ): Promise<Value | null> {
   const service = cluster.services[member.id]
   if (service === undefined) return Promise.resolve(null)
-  const run = runnerOf(context, member, preambleFor(service.start))
+  const run = runnerOf(context, member, besideServer(service, preambleFor(service.start)))
   const read = async (): Promise<Value> => {
     const [pidFile, groups] = [await readPidFile(context, cluster, member), groupsOf(seriesOf(cluster, member))]
     return interpret(await readOptions(run, { ...service, pidFile, groups }), run)

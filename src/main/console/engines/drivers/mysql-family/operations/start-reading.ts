@@ -3,6 +3,7 @@ import { readHost } from '#console/operations/repair/host'
 import { failedPrimaryOf } from '#console/operations/repair/start-role'
 import type { StartReader, StartReading } from '#console/operations/restart/hook'
 import type { ClusterSnapshot } from '#console/operations/verb'
+import { launchOf } from '#console/operations/deployment'
 import { REPLICATION_FILTERS } from '../responses'
 import type { SqlContext, SqlControl } from './control'
 import { memberIn, readInstallation, targetOf } from './installation'
@@ -93,7 +94,7 @@ export const startReaderOf =
       ],
       ...(isInGroup && bootstrapIn(options)),
     }))
-    const [bootstrapsBy] = BOOTSTRAP_COMMAND.exec(cluster.services[memberId]?.start ?? '') ?? []
+    const [bootstrapsBy] = BOOTSTRAP_COMMAND.exec(launchOf(cluster.services[memberId] ?? {})) ?? []
     const running = reading === null && isGalera(cluster) ? await readRunningBootstrap(control) : {}
     // Filters usually come from an option file, and switches from a statement.
     return { resets: switches, ...running, ...reading, ...(bootstrapsBy && { bootstrapsBy }) }

@@ -10,6 +10,7 @@ import { stalledLast } from '#console/operations/stalled-members'
 import { memberName, OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Verb, VerbRequest } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
+import { lastingAddress } from '#console/operations/deployment'
 import { isReplicating } from '../channels'
 import { IS_WRITING, permitted } from './accounts'
 import {
@@ -105,7 +106,7 @@ function select(
       dialect,
       primary,
       candidate,
-      address: addressOf(candidate, extras?.seenAs),
+      address: lastingAddress(cluster, candidate.id, addressOf(candidate, extras?.seenAs)),
       siblings: replicas.filter((each) => each !== candidate),
     }
   if (to === undefined)

@@ -1,6 +1,7 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { SqlControl } from '../../mysql-family/operations/control'
 import { repairHookOf } from '../../mysql-family/operations/repair'
+import { readContainerLaunch } from '../../mysql-family/operations/start-options'
 import { startReaderOf } from '../../mysql-family/operations/start-reading'
 import { DIALECT } from '../dialect'
 import { MYSQL_COPIER } from './clone'
@@ -15,5 +16,6 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   verbs: [SWITCHOVER, FAILOVER, BOOTSTRAP],
   repairHook: withUnpolledMembers(MYSQL_REPAIR, (dialect) => repairHookOf(dialect, MYSQL_COPIER)),
   restartHook,
+  readLaunch: readContainerLaunch,
   readStart: startReaderOf(MYSQL_REPAIR),
 }

@@ -8,6 +8,7 @@ import { hostStep } from '#console/operations/repair/steps'
 import type { Step } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { naming } from '#console/engines/naming'
+import { launchOf } from '#console/operations/deployment'
 import { formatConninfo, withoutSecrets, type Conninfo } from '../../postgres/conninfo'
 import {
   backupScript,
@@ -50,7 +51,7 @@ const connectionOf = ({ conninfo }: Login): string => shellQuote(formatConninfo(
 
 /** The one that its service or its start command names. */
 export const configFileOf = ({ service }: Repair): string | undefined =>
-  /(?:^|[\s'"])(\/[^\s'"]+\.(?:ya?ml|json))\b/.exec(service.start)?.[1] ?? service.configFile
+  /(?:^|[\s'"])(\/[^\s'"]+\.(?:ya?ml|json))\b/.exec(launchOf(service))?.[1] ?? service.configFile
 
 /** Null if its host has none that the leader accepts. */
 export async function findLogin(context: PatroniContext, target: Target, systemId: string): Promise<Login | null> {

@@ -24,10 +24,11 @@ export interface Located {
 }
 export type Files = Located & WalToSave
 
-/** From its configuration file. */
+/** From its container's environment, or else its configuration file. */
 export async function configuredDirectory(context: PatroniContext, repair: Repair): Promise<string | undefined> {
   const [{ member }, file] = [repair, configFileOf(repair)]
-  if (file === undefined) return undefined
+  const defined = repair.service.deployment?.launch.dataDirectory
+  if (defined !== undefined || file === undefined) return defined
   const script = `${PRIVILEGES}\nas_reader ${shellQuote(file)} grep -oE 'data_dir"?: *[^ ,}]+' ${shellQuote(file)}`
   const [only, another] = (await context.shell(member.id, script)).output.matchAll(/^data_dir"?: *['"]?(\/[^\s'"]+)/gm)
   return another === undefined ? only?.[1] : undefined

@@ -28,6 +28,7 @@ import {
 } from '#console/operations/repair/steps'
 import { joined, remedy, t, TextError } from '#core/base'
 import type { Condition, Step } from '#console/operations/verb'
+import { besideServer } from '#console/operations/deployment'
 import { copySize, DATA_BYTES, isOwnLink, rewindSpace, type Sizes } from '../../postgres/operations/repair/basebackup'
 import { targetOf } from '../../postgres/operations/repair/directory'
 import { planRelink } from '../../postgres/operations/repair/linked-wal'
@@ -203,6 +204,11 @@ function copyByPatroni(target: Target, facts: Facts): Rebuild {
   }
 }
 
+async function rewindsInContainer(context: PatroniContext, { member, service }: Rejoin): Promise<boolean> {
+  const script = besideServer(service, 'grep -qsx pg_rewind /proc/[0-9]*/comm')
+  return service.deployment !== undefined && (await context.shell(member.id, script)).exitCode === 0
+}
+
 function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusal {
   const [{ member, leader, request }, { found, topology, login }] = [repair, facts]
   const target = targetOf(repair, facts.identity)
@@ -219,7 +225,7 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
       `sleep 1; ${state === 'creating replica' ? 'du -sk "$dir" | cut -f1' : 'users'}`,
     )
     if (state === 'creating replica') reportCopied(context, Number(output) * 1_024, found.bytes)
-    else if (replayed === before && !output.includes('pg_rewind'))
+    else if (replayed === before && !output.includes('pg_rewind') && !(await rewindsInContainer(context, repair)))
       throw new TextError(t`${member.name} does not replicate. Patroni says: ${state}.`)
     return false
   }

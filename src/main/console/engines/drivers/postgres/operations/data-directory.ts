@@ -1,6 +1,7 @@
 /** Finds a member's data directory on its host, also while the server is down, and tells how it would start. */
 import type { ControlledService } from '#contract/operation-settings'
 import type { ClusterSnapshot } from '#console/operations/verb'
+import { launchOf } from '#console/operations/deployment'
 import { asOwner, hostOf } from './host'
 import type { Named, PgContext } from './server'
 
@@ -29,7 +30,7 @@ export async function findDataDirectory(
   const reports = [...moment.observations, ...lastResponses].filter(({ extras }) => 'data_directory' in extras)
   const pathsOf = (some: typeof reports): string[] => some.map(({ extras }) => String(extras['data_directory']))
   const named = service.pgdata ?? pathsOf(reports.filter(({ nodeId }) => nodeId === member.id))[0]
-  const inCommands = Array.from(`${service.start} ${service.stop}`.matchAll(DIRECTORY_OPTION), (match) =>
+  const inCommands = Array.from(`${launchOf(service)} ${service.stop}`.matchAll(DIRECTORY_OPTION), (match) =>
     match.slice(1).join(''),
   )
   const responding = reports.filter((each) => moment.observations.includes(each))

@@ -5,6 +5,7 @@ import { joined, remedy, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import { retry, sleep, waitUntil } from '#console/platform/time/wait'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { besideServer } from '#console/operations/deployment'
 import { timelineOf } from '../wal-positions'
 import { asOwner, outputOf, parseControlData, runWithPreamble, type Host } from './host'
 import { readLog, type PgStep } from './promotion-steps'
@@ -61,10 +62,10 @@ async function hurry(
   host: Host,
   mayEnd: (checkpoint: bigint, isArchived: boolean) => Promise<boolean> | boolean,
 ): Promise<void> {
-  const { output } = await runWithPreamble(context, host, HURRY)
+  const { output } = await runWithPreamble(context, host, besideServer(host.service, HURRY))
   const { state, checkpoint } = parseControlData(output)
   if (state === 'shut down' && checkpoint !== null && (await mayEnd(checkpoint, !/\.ready$/m.test(output))))
-    await runWithPreamble(context, host, END_SENDERS)
+    await runWithPreamble(context, host, besideServer(host.service, END_SENDERS))
 }
 
 async function start(context: PgContext, host: Host, first: string): Promise<void> {

@@ -1,6 +1,7 @@
 /** Replaces a primary that is lost. The writes that no standby has received are lost with it. */
 import { utcSecond } from '#console/platform/time/text'
 import { errorText, bySurface, joined, remedy, t, type Translations } from '#core/base'
+import { mountedDirectoryOf } from '#contract/deployment'
 import type { Explanation } from '#contract/plans'
 import { isUnknown } from '#core/observation'
 import { formatBytes } from '#core/observe'
@@ -16,6 +17,7 @@ import type { PostgresControl } from './control'
 import { findDataDirectory, type DataDirectory } from './data-directory'
 import { fenceLostPrimaryStep, KEEP_DOWN } from './demotion-steps'
 import { asOwner, hostOf, runWithPreamble, type Host } from './host'
+import { lastingAddressConditions } from './lasting-address'
 import {
   CANDIDATE_READY,
   CHECK_TIMEOUT_MS,
@@ -311,7 +313,8 @@ function fenceSteps(
 ): PgStep[] | null {
   const service = old && cluster.services[old.id]
   // A host that was too slow for the search must still be reached for the stop command.
-  const pgdata = directory?.path ?? (isFenced ? undefined : service?.pgdata)
+  const pgdata =
+    directory?.path ?? (isFenced ? undefined : (service?.pgdata ?? mountedDirectoryOf(service?.deployment)))
   if (!service || pgdata === undefined) return null
   const host = hostOf(old, { ...service, pgdata }, successor.server.versionNumber)
   return directory?.startsAsStandby
@@ -350,12 +353,15 @@ function procedureOf(
       ...successionWarnings(succession),
       ...syncWarnings(successor, former, syncNames),
       ...(missing.length > 0 ? [leftOut] : []),
-      ...(fence === null ? [joined(KEEP_DOWN, NO_DIRECTORY)] : []),
+      ...(fence === null
+        ? [joined(KEEP_DOWN, cluster.services[old?.id ?? '']?.daemon ? undefined : NO_DIRECTORY)]
+        : []),
       ...slotWarnings(cluster, failover),
       ...(casualties ? casualtyWarnings(casualties, successor.name) : []),
     ],
     conditions: [
       ...conditionsOf(failover, host),
+      ...lastingAddressConditions(cluster, succession),
       alterSystemCondition(cluster, followers),
       ...promotionConditions(succession),
     ],

@@ -2,6 +2,7 @@ import type { EngineOperations } from '#console/engines/engine'
 import { PostgresControl } from './control'
 import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'
+import { readLaunch } from './launch'
 import { repairHook } from './repair'
 import { restartHook } from './restart'
 import { readStart } from './start-reading'
@@ -15,4 +16,5 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   restartHook,
   repairHook,
   readStart,
+  readLaunch,
 }

@@ -58,6 +58,8 @@ export function replicationAddressOf(
   const [own, former] = [endpointOf(cluster, id), endpointOf(cluster, old?.id)]
   const upstreams = addressesOf(server.conninfo).map(addressOf)
   const port = String(server.port)
+  const peerName = cluster.services[id]?.deployment?.peerName
+  if (peerName) return { host: peerName, port }
   if (own && former && upstreams.some((each) => isSameAddress(each, former))) return own
   if (upstreams.some(({ host }) => /^([/@]|$)/.test(host))) return { host: server.socketFolder, port }
   if (upstreams.some(({ host }) => isLocalHost(host))) return { host: server.address ?? 'localhost', port }

@@ -4,6 +4,7 @@ import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
 import { bySurface, remedy, t } from '#core/base'
 import { commandFailure } from '#console/operations/command-failure'
+import { ATTACH_PROJECT, whyOutsideVolume } from '#console/operations/repair/host'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { shellQuote } from '#main/ssh/shell'
 import { quoted } from '../connection'
@@ -157,10 +158,14 @@ const hostReady = ({ old, host }: Demotion): PgCondition => ({
   command: `${host.preamble}\n${CHECK_DATA}`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
-    const advice = bySurface(
-      t`Set --host, --pgdata, --bin-dir and --run-as with quorate cluster service.`,
-      t`Set the SSH host, both directories and the system user ${remedy.with('cluster service')}`,
-    )
+    const unreachable = whyOutsideVolume(host.service, host.service.pgdata ?? '')
+    if (unreachable) return unreachable
+    const advice = host.service.container
+      ? ATTACH_PROJECT
+      : bySurface(
+          t`Set --host, --pgdata, --bin-dir and --run-as with quorate cluster service.`,
+          t`Set the SSH host, both directories and the system user ${remedy.with('cluster service')}`,
+        )
     const result = await asking(old, runWithPreamble(context, host, CHECK_DATA))
     if (result.exitCode !== 0) return { ...commandFailure(host, result), advice }
     const { systemId, state } = parseControlData(result.output)

@@ -13,6 +13,7 @@ import { casualtyWarnings, readCasualties, type Casualties } from './casualties'
 import type { PostgresControl } from './control'
 import { drainStep, fenceStep, startStandbyStep, stopStep, type Demotion } from './demotion-steps'
 import { hostOf } from './host'
+import { lastingAddressConditions } from './lasting-address'
 import { CHECKPOINT, isSuperuser, REPLICATION } from './privileges'
 import { PLAN_AGAIN, promotionConditions, unreadCandidate, whyNoPromotion } from './promotion-conditions'
 import {
@@ -298,6 +299,7 @@ function procedureOf(
     ],
     conditions: [
       ...switchoverConditions(cluster, demotion, succession, leftOut),
+      ...lastingAddressConditions(cluster, succession),
       alterSystemCondition(cluster, succession.followers),
       ...promotionConditions(succession, movedSlots.length > 0 ? [CHECKPOINT, REPLICATION] : [CHECKPOINT]),
     ],

@@ -1,18 +1,20 @@
 /** The settings with which a server starts, as read on its host, and its files there. */
+import path from 'node:path'
 import type { ControlledService } from '#contract/operation-settings'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import type { Repair, Target } from '#console/operations/repair/hook'
-import { directoryOf } from '#console/operations/repair/host'
+import { assertNotContained, directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { foreignConfiguration, unknownConfiguration } from '#console/operations/repair/start-role'
 import { responds } from '#console/operations/restart/readiness'
+import { besideServer, launchOf } from '#console/operations/deployment'
 import type { RedisContext } from './control'
 import { readStartup } from './startup'
 
 const FILES = { dbfilename: 'dump.rdb', appendfilename: 'appendonly.aof', appenddirname: 'appendonlydir' }
-const SHOWN = `port|tls-port|dir|appendonly|${Object.keys(FILES).join('|')}|(cluster-|min-)?(replica|slave)(of|-read-only|-priority|-no-failover|s-to-write)`
+export const SHOWN = `port|tls-port|dir|appendonly|${Object.keys(FILES).join('|')}|(cluster-|min-)?(replica|slave)(of|-read-only|-priority|-no-failover|s-to-write)`
 /** Of these, only the names leave the host. */
-const SECRET = 'requirepass|masterauth|primaryauth'
+export const SECRET = 'requirepass|masterauth|primaryauth'
 
 const SHOW = String.raw`${PRIVILEGES}
 show() (
@@ -33,23 +35,26 @@ export interface Configuration {
 }
 
 /** Empty if it is unknown. */
-export const configFileOf = ({ configFile, start }: Pick<ControlledService, 'configFile' | 'start'>): string =>
-  /(?:^|[\s'"])(\/[^\s'"]+\.conf)\b/.exec(start)?.[1] ?? configFile ?? ''
+export const configFileOf = (service: Pick<ControlledService, 'configFile' | 'start' | 'deployment'>): string =>
+  /(?:^|[\s'"])(\/[^\s'"]+\.conf)\b/.exec(launchOf(service))?.[1] ?? service.configFile ?? ''
 
 /** A running server's own word on its files overrides its configuration. */
 export async function readConfiguration(context: RedisContext, repair: Repair): Promise<Configuration> {
   const { cluster, member, service } = repair
-  // It refuses a container.
-  directoryOf(repair, '/-')
+  assertNotContained(repair)
   const control = responds(cluster.moment, member.id) ? context.control(member.id) : null
   const file = control ? (await readStartup(control)).file : configFileOf(service)
-  const shown = await context.shell(member.id, file === '' ? 'true' : `${SHOW}\nshow ${shellQuote(file)} 0`)
-  const given = service.start
+  const shown = await context.shell(
+    member.id,
+    file === '' ? 'true' : besideServer(service, `${SHOW}\nshow ${shellQuote(file)} 0`),
+  )
+  const given = launchOf(service)
     .split(/\s['"]?--/)
     .slice(1)
     .filter((each) => new RegExp(`^(${SHOWN})['"]?\\s`).test(each))
-  if (shown.exitCode !== 0 || (file === '' && control === null && given.length === 0))
-    throw unknownConfiguration(repair)
+  const launch = service.deployment?.launch
+  const hasOnlyArguments = launch ? launch.options.startsWith('redis-server') : given.length > 0
+  if (shown.exitCode !== 0 || (file === '' && control === null && !hasOnlyArguments)) throw unknownConfiguration(repair)
   const settings: Record<string, string> = {}
   for (const line of [...shown.output.split('\n'), ...given.map((each) => each.replace(/(\s\d)?[;&|<>].*/s, ''))]) {
     const [, name, value = ''] = /^([\w-]+)\s+(.*)/.exec(line.replace(/['"]/g, '').trim()) ?? []
@@ -60,6 +65,7 @@ export async function readConfiguration(context: RedisContext, repair: Repair): 
     const value = await control?.setting(name)
     if (value) settings[name] = value
   }
+  if (launch?.dataDirectory) settings['dir'] = path.posix.resolve(launch.dataDirectory, settings['dir'] ?? '.')
   const { port = '6379', 'tls-port': tlsPort } = settings
   if (![port, tlsPort].includes(addressOf(cluster, member.id).port)) throw foreignConfiguration(repair, `port ${port}`)
   return { file, settings }

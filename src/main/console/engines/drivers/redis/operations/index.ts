@@ -1,6 +1,7 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { RedisControl } from './control'
 import { FAILOVER } from './failover'
+import { readLaunch } from './launch'
 import { repairHook } from './repair'
 import { restartHook } from './restart'
 import { readStart } from './start-reading'
@@ -12,4 +13,5 @@ export const OPERATIONS: EngineOperations<RedisControl> = {
   restartHook,
   repairHook,
   readStart,
+  readLaunch,
 }

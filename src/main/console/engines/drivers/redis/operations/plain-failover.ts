@@ -8,6 +8,7 @@ import { sourcesOf } from '#console/operations/gate/replication'
 import { askOrFail, askOrNull, noResponse } from '#console/operations/members'
 import { responds } from '#console/operations/restart/readiness'
 import type { ClusterSnapshot, Procedure, Step, VerbRequest } from '#console/operations/verb'
+import { lastingAddress } from '#console/operations/deployment'
 import { numericField } from '../fields'
 import { isPrimary } from '../info'
 import { follows, saveConfiguration, SETTLE_TIMEOUT_MS, unsavedWarnings } from './aftermath'
@@ -96,8 +97,13 @@ async function whyNotFurthest(context: RedisContext, { candidate, replicas }: Ro
   }
 }
 
-function promotionSteps(candidate: Replica, followers: readonly Replica[], request: VerbRequest): Step<RedisControl>[] {
-  const { host, port } = splitEndpoint(candidate.name)
+function promotionSteps(
+  cluster: ClusterSnapshot,
+  candidate: Replica,
+  followers: readonly Replica[],
+  request: VerbRequest,
+): Step<RedisControl>[] {
+  const { host, port } = lastingAddress(cluster, candidate.id, splitEndpoint(candidate.name))
   const promote: Step<RedisControl> = {
     id: 'promote',
     memberId: candidate.id,
@@ -178,7 +184,10 @@ export function plainFailover(
       permitted([candidate, ...followers].map((each) => [each, PROBES.replicaOf] as const)),
       bystandersRespond(bystanders),
     ],
-    steps: [...(service ? [stopPrimary(primary, service)] : []), ...promotionSteps(candidate, followers, request)],
+    steps: [
+      ...(service ? [stopPrimary(primary, service)] : []),
+      ...promotionSteps(cluster, candidate, followers, request),
+    ],
     guard: async (context, { id }) =>
       id === 'stop-primary' || id === 'promote'
         ? ((await whyAlive(context)) ?? (await ready.check(context)) ?? whyNotFurthest(context, roles))

@@ -1,9 +1,10 @@
 /** A switchover without Sentinel. FAILOVER pauses, drains and swaps the roles by itself, so it outlives the console. */
 import { t } from '#core/base'
 import { mayBystandersHang } from '#console/operations/members'
-import { OperationError, type Step, type VerbRequest } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot, type Step, type VerbRequest } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
 import { splitEndpoint } from '#console/engines/connection/transport'
+import { lastingAddress } from '#console/operations/deployment'
 import { addressOf } from '../fields'
 import { isPrimary } from '../info'
 import { isFailingOver } from '../switchover'
@@ -57,10 +58,11 @@ function handOver(roles: Roles, host: string, port: string, { maxPauseMs = 0 }: 
   }
 }
 
-export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
+export function plainSwitchover(cluster: ClusterSnapshot, roles: Roles, request: VerbRequest): Handover {
   const { primary, candidate, bystanders } = roles
-  const { host, port: portNumber } = splitEndpoint(candidate.address ?? candidate.name)
-  const port = String(portNumber)
+  const listed = splitEndpoint(candidate.address ?? candidate.name)
+  const { host } = lastingAddress(cluster, candidate.id, listed)
+  const port = String(listed.port)
   /** Any other replica goes on replicating from where it does, in a chain. */
   const repointed = bystanders.filter(({ runId, address }) => runId !== '' && address !== null)
   const changed = [primary, candidate, ...repointed]
@@ -75,7 +77,7 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
     isDone: (context) =>
       holdsForAll(context, request, [replica], async (control) => {
         const info = await control.info()
-        return addressOf(info.get('master_host'), info.get('master_port')) === candidate.address
+        return addressOf(info.get('master_host'), info.get('master_port')) === addressOf(host, port)
       }),
   })
   const settle: Step<RedisControl> = {
@@ -124,8 +126,10 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
     ],
     steps: [
       catchUp(roles),
-      handOver(roles, host, port, request),
+      handOver(roles, listed.host, port, request),
       redirectClients(roles),
+      // FAILOVER takes only the address under which the primary lists the candidate.
+      ...(host === listed.host ? [] : [repoint(primary, repointed.length)]),
       ...(primary.hasConfigFile && repointed.length > 0 ? [saveDemotion] : []),
       ...repointed.map(repoint),
       ...saveConfiguration(changed),

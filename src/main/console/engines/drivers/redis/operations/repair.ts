@@ -19,9 +19,11 @@ import {
   type SaveSize,
 } from '#console/operations/repair/steps'
 import { responds } from '#console/operations/restart/readiness'
-import { joined, t, TextError } from '#core/base'
+import { joined, t, TextError, type Translations } from '#core/base'
 import { OperationError, type Step } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
+import { lastingAddress, launchOf } from '#console/operations/deployment'
+import { roleEdit } from '#console/operations/gate/deployments'
 import { numericField, type Fields } from '../fields'
 import { follows, saveConfiguration } from './aftermath'
 import { offsetOf } from './candidate'
@@ -91,7 +93,11 @@ async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFac
       ),
   )
   const { host, port } = addressOf(cluster, leader.id)
-  const source = [replicas[direct]?.get('master_host') ?? host, replicas[direct]?.get('master_port') ?? port] as const
+  const address = lastingAddress(cluster, leader.id, {
+    host: replicas[direct]?.get('master_host') ?? host,
+    port: replicas[direct]?.get('master_port') ?? port,
+  })
+  const source = [address.host, address.port] as const
   if (!/^[\w.:-]+ \d+$/.test(source.join(' '))) throw new TextError(t`the address of the primary is malformed`)
   const known = {
     source,
@@ -146,21 +152,33 @@ function followStep(
   }
 }
 
-function whyUnfit(
-  { member: { name }, service }: Repair,
-  { file, settings }: Configuration,
-  restarts: boolean,
-): Explanation | null {
-  const given = roleInCommand(service.start)
+/** True if its container starts it as a primary, and no file of its own can change that. */
+const isDefinedAsPrimary = ({ service }: Repair, { settings }: Configuration): boolean =>
+  service.deployment?.launch.role !== undefined && /^no\s+one$/i.test(settings['replicaof'] ?? 'no one')
+
+function redefine({ cluster, member, leader }: Rejoin): Translations {
+  const then = t`Then recreate that container without starting it, as \`compose up --no-start SERVICE\` does, and plan again.`
+  return joined(roleEdit(cluster, member.id, leader.id) ?? undefined, then)
+}
+
+function whyUnfit(repair: Rejoin, configuration: Configuration, restarts: boolean): Explanation | null {
+  const { name } = repair.member
+  const { file, settings } = configuration
+  const launch = launchOf(repair.service)
+  const given = roleInCommand(launch)
+  const isPrimaryAtFirst = restarts && isDefinedAsPrimary(repair, configuration)
+  // Only sentinels keep clients away from it until it follows.
+  if (isPrimaryAtFirst && (groupOf(repair)?.mode !== 'sentinel' || repair.request.rebuild))
+    return { message: t`The container of ${name} would start it as a second primary.`, advice: redefine(repair) }
   const lacking =
-    restarts && (given === 'primary' || (given === null && file === ''))
+    restarts && !isPrimaryAtFirst && (given === 'primary' || (given === null && file === ''))
       ? '--replicaof HOST PORT'
       : settings['replica-read-only']?.toLowerCase() === 'no'
         ? 'replica-read-only yes'
         : restarts &&
-          settings['requirepass'] &&
+          (settings['requirepass'] || (repair.service.deployment && launch.includes('--requirepass'))) &&
           !settings['masterauth'] &&
-          !/--(master|primary)auth/.test(service.start) &&
+          !/--(master|primary)auth/.test(launch) &&
           'masterauth'
   if (!lacking) return null
   return {
@@ -183,7 +201,8 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
   const [{ member, leader, request }, { source, writes, history, files }] = [repair, facts]
   const { name } = member
   if (request.maxRate !== undefined) return { code: 'bad-argument', message: t`Redis cannot limit the rate of a copy.` }
-  const follow = [followStep(repair, facts), ...saveConfiguration([{ ...member, hasConfigFile: true }])]
+  const keepsRole = repair.service.deployment?.launch.role === undefined
+  const follow = [followStep(repair, facts), ...saveConfiguration([{ ...member, hasConfigFile: keepsRole }])]
   const savesRunning = history !== null && writes.state !== 'none'
   const commands = [
     PROBES.replicaOf,
@@ -208,7 +227,7 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
     other: t`It may have diverged, so its RDB and AOF are saved first.`,
   }[writes.state === 'none' || writes.state === 'gone' ? writes.state : 'other']
   const role =
-    restarts && configuration.file !== ''
+    restarts && keepsRole && configuration.file !== ''
       ? appendSetting<RedisControl>(target, 'replicaof', configuration.file, [`replicaof ${source.join(' ')}`])
       : null
   // It moves only its own files, so the directory may be shared.
@@ -228,6 +247,13 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
   return {
     ...part,
     ...((writes.state !== 'none' || request.rebuild) && { summary: joined(copies, why) }),
+    ...(restarts &&
+      isDefinedAsPrimary(repair, configuration) && {
+        loss: joined(
+          t`Writes that clients send to ${name} without asking the sentinels, between its start as a primary and REPLICAOF. You can rule that out first.`,
+          redefine(repair),
+        ),
+      }),
     conditions: [provenCondition(target), ...part.conditions, ...(role?.conditions ?? [])],
     steps: savesRunning
       ? [

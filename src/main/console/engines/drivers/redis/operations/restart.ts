@@ -6,6 +6,7 @@ import { askOrNull } from '#console/operations/members'
 import { lastReportOf } from '#console/operations/repair/start-role'
 import type { RestartHook } from '#console/operations/restart/hook'
 import { OperationError, type Condition, type Step } from '#console/operations/verb'
+import { besideServer, launchOf } from '#console/operations/deployment'
 import { configFileOf } from './configuration'
 import type { RedisControl } from './control'
 import { groupsOf, type Member } from './group'
@@ -42,7 +43,7 @@ function startsAsReplica(
   handsOver: boolean,
 ): Condition<RedisControl> {
   const file = startup?.file ?? configFileOf(service)
-  const [command, given] = [fileProbe({ ...startup, file }), roleInCommand(service.start)]
+  const [command, given] = [fileProbe({ ...startup, file }), roleInCommand(launchOf(service))]
   return {
     code: AS_REPLICA,
     text: t`Each replica starts as a replica again`,
@@ -52,8 +53,13 @@ function startsAsReplica(
     async check(context) {
       if (given === 'replica') return null
       if (given === 'primary') return secondPrimary(member, t`its start command has --replicaof no one`)
+      const defined = service.deployment?.launch.role
+      if (defined?.source === null) return secondPrimary(member, t`its container’s command has no --replicaof`)
+      if (defined && handsOver) return secondPrimary(member, t`its container does not keep a rewritten ${file}`)
       const canRead = file !== '' && service.start !== ''
-      const output = !canRead ? '' : (await context.shell(member.id, `${PRIVILEGES}\n${command}`)).output
+      const output = !canRead
+        ? ''
+        : (await context.shell(member.id, besideServer(service, `${PRIVILEGES}\n${command}`))).output
       const last = output.match(/^\s*(replicaof|slaveof)\s.*/gim)?.at(-1)
       if (last !== undefined && !/\sno\s+one/i.test(last)) return null
       if (handsOver && file === '') return secondPrimary(member, t`it has no configuration file`)
@@ -108,7 +114,8 @@ export const restartHook: RestartHook<RedisControl> = (
   const handsOver = group.primaries.includes(member) || (hasLed && start === '')
   return {
     conditions: [startsAsReplica(member, { ...cluster.services[memberId], start }, startup, handsOver)],
-    beforeStop: handsOver && roleInCommand(start) === null ? [saveRole(member)] : [],
+    beforeStop:
+      handsOver && roleInCommand(launchOf(cluster.services[memberId] ?? {})) === null ? [saveRole(member)] : [],
   }
 }
 restartHook.inspect = (context, _cluster, id) => askOrNull(context, { id }, readStartup)

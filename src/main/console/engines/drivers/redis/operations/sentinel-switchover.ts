@@ -6,9 +6,10 @@
 import type { Explanation } from '#contract/plans'
 import { remedy, t, TextError } from '#core/base'
 import { askOrNull, mayBystandersHang } from '#console/operations/members'
-import { OperationError, type Step, type VerbRequest } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot, type Step, type VerbRequest } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { splitEndpoint } from '#console/engines/connection/transport'
+import { lastingAddress } from '#console/operations/deployment'
 import { addressOf, numericField } from '../fields'
 import { isPrimary } from '../info'
 import { hasFlag, isSwitchingPrimary } from '../sentinel'
@@ -141,9 +142,9 @@ async function whyUndoIsUnsafe(context: RedisContext, parties: Parties): Promise
   return { message, advice: CONTINUE }
 }
 
-function demote(parties: Parties): Step<RedisControl> {
+function demote(cluster: ClusterSnapshot, parties: Parties): Step<RedisControl> {
   const { primary, candidate, address } = parties
-  const { host, port } = splitEndpoint(address)
+  const { host, port } = lastingAddress(cluster, candidate.id, splitEndpoint(address))
   return {
     id: 'demote',
     memberId: primary.id,
@@ -263,10 +264,18 @@ async function whyNotGoOn(context: RedisContext, parties: Parties, stepId: strin
   }
 }
 
-export function sentinelSwitchover(roles: Roles, sentinels: Sentinels, request: VerbRequest): Handover {
+export function sentinelSwitchover(
+  cluster: ClusterSnapshot,
+  roles: Roles,
+  sentinels: Sentinels,
+  request: VerbRequest,
+): Handover {
   const { primary, candidate, bystanders } = roles
   const parties = { ...roles, sentinels, address: sentinels.addresses[candidate.runId] ?? candidate.name }
   const changes = priorityChanges(roles)
+  const announced = splitEndpoint(parties.address)
+  const { host } = lastingAddress(cluster, candidate.id, announced)
+  const unnamed = t`The sentinels know ${candidate.name} as ${announced.host}, which may pass to another container, and give that to the replicas. Set replica-announce-ip ${host} there, and resolve-hostnames and announce-hostnames on the sentinels.`
   const drain: Step<RedisControl> = {
     id: 'drain',
     memberId: candidate.id,
@@ -289,7 +298,7 @@ export function sentinelSwitchover(roles: Roles, sentinels: Sentinels, request: 
   }
   return {
     pause: { expectedMs: EXPECTED_PAUSE_MS, capMs: Math.floor(sentinels.downAfterMs * PAUSE_SHARES.budget) },
-    warnings: unsavedWarnings([primary]),
+    warnings: [...unsavedWarnings([primary]), ...(host === announced.host ? [] : [unnamed])],
     conditions: [
       candidateReady(roles),
       primaryCanFollow(roles),
@@ -314,7 +323,7 @@ export function sentinelSwitchover(roles: Roles, sentinels: Sentinels, request: 
       catchUp(roles),
       pause(parties),
       drain,
-      demote(parties),
+      demote(cluster, parties),
       release,
       promote(parties),
       ...restorePriorities(changes),

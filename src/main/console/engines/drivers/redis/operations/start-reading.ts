@@ -147,6 +147,13 @@ async function readRunning(
     : { ...running, ...(isNeverSaved && { 'replica-priority': null }) }
   const resets = mayHaveChanged ? unsavedSafeguards(running, configured) : []
   if (!isPrimary) return { resets }
+  // Only a container's first process gets the stop signal, and a shell does not pass it on.
+  if (repair?.service.deployment && !loadsAof(running) && (await control.info()).get('process_id') !== '1')
+    return {
+      data: 'unknown',
+      why: t`The server may be killed without saving, since it is not its container’s first process.`,
+      resets,
+    }
   const files = repair && configuration && (await readFiles(context, repair, configuration))
   return { ...dataAfterStop(running, configured, repair?.service.stop ?? '', files), resets }
 }

@@ -98,10 +98,10 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
     const { group } = selected
     const procedure =
       sentinels !== null
-        ? sentinelSwitchover(roles, sentinels, request)
+        ? sentinelSwitchover(cluster, roles, sentinels, request)
         : group.mode === 'cluster'
           ? clusterSwitchover(cluster, roles, group, request)
-          : plainSwitchover(roles, request)
+          : plainSwitchover(cluster, roles, request)
     const { canLose } = cluster.derivation.margin
     return testingPermissions(['prefer', 'catch-up'], {
       ...procedure,

@@ -16,6 +16,11 @@ setting() { if is_marked; then cat "$home/own/$1"; else configured -C "$1" | tai
 bar() { chmod o+x "$dir"; }; unbar() { chmod g-w,o= "$dir"; }; aside=/pgsql_tmp_old_data
 ${OWN_FUNCTIONS}`
 
+/** An entrypoint resets the directory's mode, and would initialise an empty one. initdb refuses one with any file. */
+const BAR_ENTRYPOINT = `
+bar() { chmod o+x "$dir"; : >"$dir/.quorate-incomplete"; }
+unbar() { chmod g-w,o= "$dir"; rm -f "$dir/.quorate-incomplete"; }`
+
 export interface Identity {
   readonly directory: string
   readonly systemId: string
@@ -58,6 +63,6 @@ export function targetOf(repair: Repair, identity: Identity): Target {
   const [{ directory, major }, { binDir }] = [identity, repair.service]
   const prelude = `options=$dir/postmaster.opts; ! is_marked || options=$home/own/files/postmaster.opts
 PATH=${binDir === undefined ? '' : `${shellQuote(binDir)}:`}$(sed -n '1s|/post[a-z]*\\( ".*\\)*$|:|p' "$options" 2>/dev/null)/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin:$PATH
-${FUNCTIONS}`
+${FUNCTIONS}${repair.service.deployment ? BAR_ENTRYPOINT : ''}`
   return { ...repair, directory, prelude, proof: proofOf(repair, identity) }
 }

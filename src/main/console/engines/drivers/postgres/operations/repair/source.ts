@@ -8,6 +8,7 @@ import { addressOf } from '#console/operations/repair/address'
 import { proven } from '#console/operations/repair/shell'
 import { responds } from '#console/operations/restart/readiness'
 import { OperationError } from '#console/operations/verb'
+import { launchOf } from '#console/operations/deployment'
 import { formatConninfo, parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../../conninfo'
 import { findDataDirectory } from '../data-directory'
 import {
@@ -50,7 +51,11 @@ export async function identify(context: PgContext, repair: Rejoin): Promise<{ le
     systemId: leader.server.systemId,
     major: Math.floor(leader.server.versionNumber / 10_000),
     isOwnPort: `[ "$port" = ${shellQuote(addressOf(cluster, member.id).port)} ]`,
-    mayBeEmpty: reported !== undefined || service.start.split(/[\s'"=]/).includes(directory),
+    mayBeEmpty:
+      reported !== undefined ||
+      launchOf(service)
+        .split(/[\s'"=]/)
+        .includes(directory),
   }
   return { leader, identity }
 }
@@ -84,7 +89,9 @@ export async function findSource(context: PgContext, target: Target, leader: Mem
   ].flatMap(({ server }) => server.settings.primary_slot_name || [])
   const fromName = member.name.toLowerCase().replace(/\W/g, '_').slice(0, 55)
   const slots = own.slot || otherSlots.length > 0 ? [own.slot, fromName, `${fromName}_standby`] : []
-  const isAddressed = peer !== undefined || (model === null && 'host' in template)
+  // Another standby may have been given the address of the leader's container.
+  const isNamed = Boolean(cluster.services[leader.id]?.deployment?.peerName)
+  const isAddressed = !isNamed && (peer !== undefined || (model === null && 'host' in template))
   return {
     conninfo: {
       ...(isAddressed ? template : pointedAt(template, replicationAddressOf(cluster, leader, member))),

@@ -1,0 +1,34 @@
+/** Asks before a host name in primary_conninfo gives way to what may be the address of a container. */
+import { isIP } from 'node:net'
+import { joined, remedy, t } from '#core/base'
+import { addressOf } from '#console/operations/repair/address'
+import { ATTACH_PROJECT } from '#console/operations/repair/host'
+import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
+import { addressesOf } from '../conninfo'
+import { isLocalHost } from '../identity'
+import type { PgCondition } from './promotion-conditions'
+import type { Succession } from './succession'
+
+const CODE = 'lasting-address'
+/** Docker takes its first networks from here. */
+const CONTAINER_RANGE = /^172\.(1[7-9]|2\d|30)\./
+
+export function lastingAddressConditions(
+  cluster: ClusterSnapshot,
+  { successor, followers: [follower] }: Succession,
+): PgCondition[] {
+  const host = addressesOf(follower?.conninfo ?? {})[0]?.host ?? ''
+  const usesServiceNames = addressesOf(successor.server.conninfo).some((each) => /^[a-z][\w-]*$/i.test(each.host))
+  const mayBeContainer =
+    cluster.services[successor.id]?.container !== undefined ||
+    isLocalHost(addressOf(cluster, successor.id).host) ||
+    CONTAINER_RANGE.test(host)
+  if (!isIP(host) || isLocalHost(host) || !usesServiceNames || !mayBeContainer) return []
+  const check = (): never => {
+    throw new OperationError({
+      message: t`The standbys follow a host name, but Quorate knows ${successor.name} only as ${host}. If that is a container’s address, it may pass to another container.`,
+      advice: joined(ATTACH_PROJECT, t`If the address is permanent: ${remedy.waive(CODE)}`),
+    })
+  }
+  return [{ code: CODE, text: t`${successor.name} keeps the address that the standbys get`, canWaive: true, check }]
+}
