@@ -4,7 +4,7 @@ import { MANAGED_STORIES } from '../e2e.mjs'
 import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
 import { NEEDS, requireNeeds, wishFor } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
-import { areRootTestsWanted, ensureContainerRuntimes } from '../setup/unpacked.mjs'
+import { areRootTestsWanted, DOCKER_PACKAGES, ensureContainerRuntimes, ensureUnpacked } from '../setup/unpacked.mjs'
 import { AGREEMENT_REPORT } from './agreement.mjs'
 import {
   ALL_DRIVERS,
@@ -336,6 +336,17 @@ export const PARTS = {
       if (!areRootTestsWanted()) return
       await requireNeeds(NEEDS.clusterNetwork, 'The network of Kubernetes')
       await ensureCurrentEngines(['cloudnativepg', 'etcd', 'kubernetes-client', 'kubernetes-server', 'postgresql'])
+    },
+  }),
+  compose: byFile('compose', {
+    about: 'Compose projects on [a real Docker daemon](#compose-projects): incidents and repairs under a writer',
+    guards: [OBSERVING, OPERATING, HOSTS, main('docker'), BED, 'test/bed/docker'],
+    guardsOf: { quorate: ['Containerfile', 'resources/compose'] },
+    estimatedSeconds: 300,
+    before: async () => {
+      await ensureUnpacked(DOCKER_PACKAGES)
+      await ensureCurrentEngines(['docker-compose', 'etcd', 'kafka', 'mongodb', 'patroni'])
+      await wishFor(NEEDS.systemd, 'The image of Quorate cannot be built')
     },
   }),
   container: {

@@ -1,4 +1,5 @@
 /** Compose files in the layouts that are common in public ones. Every password is `PASSWORD`. */
+import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '#test/integration/support/until'
 import { STARTED } from '#test/recipes/kafka'
 import { initiateCommand } from '#test/recipes/mongodb'
@@ -121,8 +122,11 @@ export function patroniStack(options: StackOptions = {}): Stack {
     members: namesOf('patroni'),
     client: POSTGRES_CLIENT,
     async untilReady(project) {
-      const primary = await project.primary()
-      await project.until(primary, STREAMING, /2/)
+      const primary = await until('a leader with two standbys', PATIENCE_MS, async () => {
+        const { members } = project.stack
+        const counts = await Promise.all(members.map((member) => project.query(member, STREAMING).catch(() => '')))
+        return members[counts.indexOf('2')] ?? delay(500, undefined)
+      })
       await project.query(primary, TABLE)
     },
   }
@@ -190,7 +194,14 @@ export function mongodbStack(options: StackOptions = {}): Stack {
       volumes: [`${name}:/data/db`],
     })),
     members,
-    client: { ...mongodb, isPrimary: async (query) => JSON.parse(await query(hello)).isWritablePrimary },
+    client: {
+      ...mongodb,
+      async keys(query) {
+        const command = { distinct: 'written', key: '_id', $db: 'shop', $readPreference: { mode: 'nearest' } }
+        return JSON.parse(await query(JSON.stringify(command))).values
+      },
+      isPrimary: async (query) => JSON.parse(await query(hello)).isWritablePrimary,
+    },
     async untilReady(project) {
       for (const name of members) await project.until(name, hello, /"ok":1/)
       const hosts = members.map((name) => ({ host: `${name}:27017` }))

@@ -1,11 +1,12 @@
 /** Builds the image without a registry, and runs it as the Compose example would. Needs root and ROOT_TESTS=1. */
 import { execFile } from 'node:child_process'
-import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { chmodSync, cpSync, existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { cacheDirectory, inRoot, root } from '#scripts/setup/places.mjs'
+import { inRoot, root } from '#scripts/setup/places.mjs'
 import { areRootTestsWanted } from '#scripts/setup/unpacked.mjs'
+import { minimalDebian } from '#test/bed/docker/debian-root'
 import { Servers } from '../../integration/engines/support/servers'
 
 const PATIENCE = { timeout: 60_000, interval: 500 }
@@ -26,18 +27,6 @@ exec "$@"`
 const run = async (program: string, ...args: string[]): Promise<string> =>
   (await promisify(execFile)(program, args, { cwd: root })).stdout.trim()
 
-async function debianRoot(): Promise<string> {
-  const folder = path.join(cacheDirectory(), 'debootstrap-bookworm')
-  if (existsSync(folder)) return folder
-  const partial = `${folder}.partial`
-  rmSync(partial, { recursive: true, force: true })
-  mkdirSync(partial, { recursive: true })
-  // Its mounts end with the namespace.
-  await run('unshare', '--mount', 'debootstrap', '--variant=minbase', 'bookworm', partial)
-  renameSync(partial, folder)
-  return folder
-}
-
 it.runIf(areRootTestsWanted())(
   'serves without root on a read-only root, and keeps its data over a kill',
   { timeout: 900_000 },
@@ -53,7 +42,7 @@ it.runIf(areRootTestsWanted())(
     const buildah = (...args: string[]) => run('buildah', ...storage, ...args)
 
     const base = await buildah('from', 'scratch')
-    await buildah('copy', base, await debianRoot(), '/')
+    await buildah('copy', base, await minimalDebian(), '/')
     await buildah('copy', base, process.execPath, '/usr/local/bin/node')
     await buildah('commit', '--rm', base, 'localhost/base')
     await run('npm', 'pack', '--silent', '--ignore-scripts=false', '--pack-destination', context)

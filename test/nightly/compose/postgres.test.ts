@@ -1,0 +1,57 @@
+import { describe, test } from 'vitest'
+import { canRunDocker, PGDATA, postgresStack } from '#test/bed/docker'
+import { LONG, Story } from './story'
+
+describe.runIf(canRunDocker()).concurrent('PostgreSQL in Compose', LONG, () => {
+  test('a partition and a kill: the repair saves the lost writes, and survives new addresses', async (context) => {
+    const story = await Story.begin(context, 'pg-kill', 'desktop', postgresStack({ restart: 'always' }))
+    const { project } = story
+    for (const standby of ['pg2', 'pg3']) {
+      await project.query(standby, `alter system set wal_receiver_timeout = '10s'`)
+      await project.query(standby, 'select pg_reload_conf()')
+    }
+    const writer = await project.startWriter()
+    const unreplicated = await story.divergeAndKill('pg1', writer)
+    await story.follow('failover', { acceptLoss: true })
+    await story.docker.host.run(`docker cp pg-kill-pg1-1:${PGDATA}/standby.signal .`)
+    const primary = await project.primary()
+    const rejoin = await story.follow('rejoin')
+    await story.expectSaved(rejoin, 'pg1', unreplicated)
+
+    await project.compose('stop')
+    for (const service of ['pg3', 'pg2', 'pg1']) await project.up(`--force-recreate ${service}`)
+    await story.untilHealthy()
+    for (const standby of project.stack.members.filter((member) => member !== primary))
+      context.expect(await project.query(standby, 'show primary_conninfo')).toMatch(new RegExp(`host='?${primary}`))
+    await story.expectAllWrites(writer, unreplicated)
+  })
+
+  test('planned work: a switchover, a restart, and the rebuild of an emptied volume', async (context) => {
+    const story = await Story.begin(context, 'pg-planned', 'linux', postgresStack({ published: 'first' }))
+    const { project, docker } = story
+    const writer = await project.startWriter()
+    const member = await story.idOf('pg1')
+    await story.perform('switchover', { to: await story.idOf('pg2'), maxPauseMs: 30_000 })
+    await story.perform('restart', { member: await story.idOf('pg3') })
+    await story.perform('stop', { member })
+    await docker.host.run(
+      `docker run --rm --network none --volumes-from pg-planned-pg1-1 shared find ${PGDATA} -mindepth 1 -delete`,
+    )
+    context.expect(await story.obstacles('start', { member })).toMatch(/incomplete|holds no database/)
+    await story.perform('rejoin', { member })
+    await story.recreateAll()
+    await story.expectAllWrites(writer)
+    context.expect(await project.primary()).toBe('pg2')
+    const temporary = () => docker.host.run('docker ps -aqf label=dev.quorate.temporary')
+    await context.expect.poll(temporary, { timeout: 60_000, interval: 1_000 }).toBe('')
+  })
+
+  test('a recreation and a crash loop', async (context) => {
+    const story = await Story.begin(context, 'pg-loop', 'desktop', postgresStack({ published: 'all' }))
+    const writer = await story.project.startWriter()
+    await story.recreate('pg2')
+    await story.follow('start')
+    await story.crashLoop('pg3', ['postgres', '-c', 'shared_buffers=lots'])
+    await story.expectAllWrites(writer)
+  })
+})
