@@ -250,6 +250,7 @@ export class AlertingModule implements Module {
 
   onWake(fromMs: number, toMs: number): void {
     this.evaluator.waking.onWake(fromMs, toMs)
+    this.#catchUp.onWake(fromMs, toMs)
   }
 
   onUpdate(update: ClusterUpdate): void {

@@ -127,3 +127,12 @@ test('a gap ends with the first full round, opens again without responses, and s
     { fromMs: at(5), toMs: at(100), reason: 'out-of-sight' },
   ])
 })
+
+test('a sleep is a gap although its moments are backdated, and no response that has waited ends it', () => {
+  const gaps = new Gaps(null, at(0), at(0))
+  const ended = [1, 60, 62].map((second) => {
+    const moment = { atMs: at(1), expected: [{ id: 'n1' }], observations: [poll('n1', second, 'primary')] }
+    return gaps.observe({ moment } as unknown as ClusterUpdate, 3_000)?.gap
+  })
+  expect(ended.slice(1)).toEqual([undefined, { fromMs: at(1), toMs: at(62), reason: 'out-of-sight' }])
+})

@@ -10,6 +10,8 @@ export const LOOK_BACK_MS = UNIT_MS.d
 const GAP_MS_MIN = 15_000
 /** Once one member has responded, the others are awaited for this long. */
 const FIRST_ROUND_MS = 10_000
+/** Responses from before a sleep can wait in the sockets, and are dated when they are read just after it. */
+const DRAIN_MS = 1_000
 const KEPT_MAX = 4
 
 export const storedGapsSchema = v.object({
@@ -28,6 +30,8 @@ export class Gaps {
   ended: EndedGap[]
   #open: StoredGaps['open']
   #seenAtMs: number | null = null
+  /** Earlier responses do not end the open gap. */
+  #drainedAtMs = 0
   #firstSeenAtMs: number | null = null
 
   /** `recordedUntilMs` is null for a cluster that has no history. */
@@ -44,12 +48,22 @@ export class Gaps {
     return { open: this.#open, ended: this.ended }
   }
 
+  /** Opens a gap for a time in which the console did not run, or heard nothing. */
+  open(fromMs: number, toMs: number): void {
+    if (this.#open !== null) return
+    this.#open = { fromMs, reason: 'out-of-sight' }
+    this.#drainedAtMs = toMs + DRAIN_MS
+  }
+
   /** Returns the gap that this update ends. */
   observe({ moment, quietMs = 0 }: ClusterUpdate, staleAfterMs: number): EndedGap | null {
-    const { atMs, expected, observations } = moment
+    const { expected, observations } = moment
+    // A console that lags backdates its moments, after a sleep by all of it.
+    const atMs = Math.max(moment.atMs, ...observations.map((each) => each.atMs))
     if (this.#seenAtMs !== null && atMs - this.#seenAtMs - quietMs > GAP_MS_MIN + staleAfterMs)
-      this.#open ??= { fromMs: this.#seenAtMs, reason: 'out-of-sight' }
-    const fresh = observations.filter((each) => each.atMs > (this.#open?.fromMs ?? 0) && atMs - each.atMs <= GAP_MS_MIN)
+      this.open(this.#seenAtMs, atMs)
+    const afterMs = this.#open ? Math.max(this.#open.fromMs, this.#drainedAtMs) : 0
+    const fresh = observations.filter((each) => each.atMs > afterMs && atMs - each.atMs <= GAP_MS_MIN)
     const sightings = fresh.filter(isSighting)
     if (sightings.length === 0) return null
     this.#seenAtMs = Math.max(...sightings.map((each) => each.atMs))
@@ -57,7 +71,7 @@ export class Gaps {
     const firstSeenAtMs = (this.#firstSeenAtMs ??= atMs)
     const isPolled = (each: NodeObservation): boolean => isSighting(each) || each.atMs > firstSeenAtMs
     const isComplete = expected.every(({ id }) => fresh.some((each) => each.nodeId === id && isPolled(each)))
-    return isComplete || atMs - firstSeenAtMs >= FIRST_ROUND_MS ? this.end(Math.max(atMs, this.#seenAtMs)) : null
+    return isComplete || atMs - firstSeenAtMs >= FIRST_ROUND_MS ? this.end(atMs) : null
   }
 
   /** Ends the open gap, if there is one. */

@@ -13,6 +13,7 @@ import { runsForCommand } from '../../options'
 import type { PlatformModule } from '../../platform/module'
 import { sleep } from '../../platform/time/wait'
 import type { Incidents } from '../incidents'
+import { INCIDENT_LIMITS } from '../incidents/limits'
 import { takeoverMessage } from '../incidents/reconstruction'
 import { Gaps, LOOK_BACK_MS, storedGapsSchema, type EndedGap } from './gaps'
 import { Placement, type Findings } from './placement'
@@ -86,6 +87,11 @@ export class CatchUp {
       if (placement.isExpired(atMs)) watched.placements.delete(key)
     }
     if (ended !== null || Math.abs(atMs - watched.checkedAtMs) >= LIMITS.checkMs) this.#readDue(watched, atMs)
+  }
+
+  /** The incidents' trackers forget who led after such a pause, so it has to be caught up on. */
+  onWake(fromMs: number, toMs: number): void {
+    if (toMs - fromMs > INCIDENT_LIMITS.gapMs) for (const { gaps } of this.#watched.values()) gaps.open(fromMs, toMs)
   }
 
   /** Resolves once all gaps are read. `sinceMs` replaces the start of the look-back before a first attach. */
