@@ -9,7 +9,13 @@ import { BedConsole } from '#test/bed/console'
 import { built } from '#test/integration/support/built'
 
 const TARGET = { liveMs: 20_000, gigabyteMs: 60_000, peakBytes: 300e6, speedup: 3 }
-const PRINT_PEAK = 'data:text/javascript,process.on("exit",()=>console.error(process.resourceUsage().maxRSS))'
+/** `maxRSS` would include the memory of this process, from which the command is forked. */
+const PRINT_USAGE = String.raw`import { readFileSync } from 'node:fs'
+process.on('exit', () => {
+  const { user, system } = process.cpuUsage()
+  const peakBytes = 1024 * /VmHWM:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1]
+  console.error(JSON.stringify({ cpuMs: Math.round((user + system) / 1000), peakBytes }))
+})`
 const LINES_PER_SECOND = 40
 const TABLES = ['orders', 'customers', 'invoices', 'items', 'payments', 'sessions', 'stock']
 
@@ -60,7 +66,7 @@ function timed(program: string, argv: readonly string[]) {
 
 function diagnoseLog(file: string) {
   const { stdout, stderr, ms } = timed(process.execPath, [
-    `--import=${PRINT_PEAK}`,
+    `--import=data:text/javascript,${encodeURIComponent(PRINT_USAGE)}`,
     built.cliEntry,
     'diagnose',
     '--logs',
@@ -68,7 +74,7 @@ function diagnoseLog(file: string) {
     '--json',
   ])
   expect.soft(JSON.parse(stdout).incidents).toMatchObject([{ rootCause: { kind: 'disk-full' } }])
-  return { ms, peakBytes: Number(stderr) * 1_024 }
+  return { ms, ...(JSON.parse(stderr) as { cpuMs: number; peakBytes: number }) }
 }
 
 test('three members, of which the primary was killed', async () => {
@@ -88,8 +94,8 @@ test('three members, of which the primary was killed', async () => {
 })
 
 test('a log of 1 GB', () => {
-  const { ms, peakBytes } = diagnoseLog(writeLog(1e9))
-  report({ run: '1 GB', ms, peakBytes })
+  const { ms, cpuMs, peakBytes } = diagnoseLog(writeLog(1e9))
+  report({ run: '1 GB', ms, cpuMs, peakBytes })
   expect(ms).toBeLessThan(TARGET.gigabyteMs)
   expect(peakBytes).toBeLessThan(TARGET.peakBytes)
 })

@@ -4,6 +4,7 @@ import { english } from '#core/base'
 import { formatCount } from '#core/observe'
 import { diagnoseLogFiles } from '#console/alerting/log-files'
 import { checkSettings } from '#console/diagnosis/files'
+import { limitHeapGrowth } from '#console/platform/system/heap-limits'
 import { publicIncident } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
 import { EXIT } from '../exit-codes'
@@ -22,6 +23,7 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
   must(checkSettings(settings))
   if (words.length > LOG_FILE_LIMITS.filesMax) abort('usage', `At most ${LOG_FILE_LIMITS.filesMax} files can be read.`)
   if (words.length === 0 && process.stdin.isTTY) processTerminal().printLine('Paste the log, then press Ctrl-D.')
+  limitHeapGrowth()
   const digests = await readLogs(words.length > 0 ? words : ['-'], progress)
   const report = must(await diagnoseLogFiles({ ...settings, digests, sinceMs }, Date.now()))
   const { incidents, engine, members } = report
