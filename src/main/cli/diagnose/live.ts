@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs'
 import { VIA_SSH_TIMEOUT_MS } from '#contract/attaching'
 import { SILENT_CODES } from '#contract/engines'
 import { RECORDING_LIMITS } from '#contract/recordings'
-import { ok, parseDuration, splitAddresses, UNIT_MS } from '#core/base'
+import { isContainerAddress, ok, parseDuration, splitAddresses, UNIT_MS } from '#core/base'
 import { defaultNameOf, requiresPassword, withAbsolutePaths } from '../attached-clusters'
+import { diagnoseContainers } from '../containers'
 import type { Calls } from '../context'
 import { NAME_THE_ENGINE, withDetectedEngine } from '../detect-address'
 import { findCluster } from '../find-cluster'
@@ -97,6 +98,10 @@ export async function diagnoseLive(given: Request, [text, another]: readonly str
   const watchMs = must(parseDuration(flags.for, { bare: 's', minMs: UNIT_MS.s, maxMs: UNIT_MS.h }))
   const request = { ...given, hosts, watchMs, sinceMs: given.sinceMs ?? Date.now() - UNIT_MS.d }
   progress('Connecting')
+  if (isContainerAddress(text))
+    return withOwnConsole(request, null, (calls) =>
+      diagnoseContainers(request, calls, text, (clusterId) => examine(request, calls, clusterId)),
+    )
   const address = await withDetectedEngine(text, flags, flags.data, environment)
   if (!address.ok && address.error.code === 'unreachable') abort('unreachable', address.error.message, NAME_THE_ENGINE)
   const { sshConfig: _ofHosts, ...direct } = flags

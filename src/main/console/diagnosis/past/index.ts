@@ -116,7 +116,8 @@ export class Past {
       return {
         nodeId,
         name,
-        host: hosts.members.serviceOf(clusterId, nodeId)?.host ?? null,
+        host:
+          hosts.members.serviceOf(clusterId, nodeId) && (hosts.members.placesOf(clusterId, nodeId)[0]?.name ?? null),
         entries: [],
         before: pollIn(before, 0),
         after: pollAfter(pollIn(first, fromMs), pollIn(settled, fromMs)),

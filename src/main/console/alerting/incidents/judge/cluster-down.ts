@@ -1,4 +1,4 @@
-/** The steps for a cluster that was down before its first poll, so that only the members' files tell their positions. */
+/** The steps for a cluster that was down before its first poll, when only the members' files tell their positions. */
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
 import { joined, listed, t, type Text } from '#core/base'
 import { messageText } from '#core/observe'

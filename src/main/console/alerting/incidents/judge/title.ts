@@ -128,6 +128,9 @@ function wordingsOf(record: BaseIncidentRecord, { cause, nodeIds, advice }: Faul
   const own = headline && (`title.${headline}` as const)
   const phrase = headline === 'not-observed' ? (ADVICE_PHRASES[advice] ?? own) : (own ?? ADVICE_PHRASES[advice])
   const isBack = phrase === 'title.down' && (record.untilMs !== null || areUp(record))
+  const loop = record.diagnosis?.chain.findLast(({ kind }) => kind === 'crash-loop')
+  if (phrase === 'title.down' && !isBack && loop && nodeIds.every((id) => loop.nodeIds.includes(id)))
+    return namings.map((names) => message('title.crash-loop', { ...loop.sentence.parameters, names }))
   if (phrase !== undefined) return namings.map((names) => message(isBack ? 'title.went-down' : phrase, { names }))
   const { effectKey } = (
     record.facts?.symptoms.find((each) => each.code === cause && each.advice === advice) ?? record.head.sentence

@@ -1,4 +1,4 @@
-/** Finds a stopped server's last WAL record. Its control file names only the last checkpoint, which may be far older. */
+/** Finds a stopped server's last WAL record. Its control file names only the last checkpoint, which may be older. */
 import type { PositionReader } from '../../stored-position'
 import { parseLsn, parseSwitches } from './operations/repair/timelines'
 
