@@ -2,10 +2,23 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, it } from 'vitest'
-import { canRun, CLUSTER, deploy, MEMBERS, PATIENCE_MS, patroni, postgres, type Site } from '../../bed'
+import {
+  canRun,
+  CLUSTER,
+  DATA,
+  deploy,
+  MEMBERS,
+  PATIENCE_MS,
+  mariadb,
+  redis,
+  patroni,
+  postgres,
+  type Site,
+} from '../../bed'
 import { BedConsole } from '../../bed/console'
 import { patroniWith, SHORT_LEASE } from '../../bed/engines/patroni'
 import { FOLDERS, PARAMETERS } from '../../bed/engines/postgres'
+import { REPAIRABLE } from '../../bed/engines/repairable'
 import { until } from '../../integration/support/until'
 
 const HOSTS = ['--hosts', MEMBERS.join()]
@@ -33,7 +46,7 @@ describe.runIf(canRun(postgres, patroni)).concurrent('after the page', () => {
     const down = {
       title: 'Cluster down: none of its 3 members is running',
       rootCause: { kind: 'bad-setting' },
-      nextStep: { code: 'compare-positions' },
+      nextStep: { code: 'correct-setting' },
     }
     const [seen, blind, logged] = await Promise.all([
       quorate.cli('diagnose', `postgres://${db.endpoint('n1')}`, ...login, ...HOSTS, '--save', recording),
@@ -59,7 +72,10 @@ describe.runIf(canRun(postgres, patroni)).concurrent('after the page', () => {
     await quorate.succeed('cluster', 'service', CLUSTER, '--detect', '--yes')
     const isExplained = async () =>
       (await open()).some(
-        ({ judgement }) => judgement.cause?.kind === 'bad-setting' && judgement.writes.state === 'stopped',
+        ({ judgement }) =>
+          judgement.cause?.kind === 'bad-setting' &&
+          judgement.writes.state === 'stopped' &&
+          judgement.nextStep?.code === down.nextStep.code,
       )
     await until('the cause', PATIENCE_MS, isExplained)
     expect.soft(await quorate.cli('diagnose', CLUSTER)).toMatchObject({ code: 4, json: { incidents: [down] } })
@@ -89,4 +105,36 @@ describe.runIf(canRun(postgres, patroni)).concurrent('after the page', () => {
       incidents: [{ rootCause: { kind: 'no-permission' }, nextStep: { code: 'correct-permissions' } }],
     })
   })
+})
+
+describe.concurrent('the files of a declared cluster that is down show its newest member', () => {
+  const rows = [
+    { engine: postgres, dataDir: FOLDERS.pgdata },
+    { engine: mariadb, dataDir: `${DATA}/db` },
+    { engine: REPAIRABLE.mysql, dataDir: `${DATA}/db` },
+    { engine: redis, dataDir: DATA, settings: ['appendonly no', 'save 3600 1'] },
+  ]
+  for (const { engine, dataDir, settings = [] } of rows)
+    it.runIf(canRun(engine))(engine.name, async ({ expect }) => {
+      await using site = await deploy(engine, {
+        consoles: 0,
+        sshUser: 'sudoer',
+        settings: (name) => (engine.port === 3306 && name === 'n1' ? ['read_only=0'] : settings),
+      })
+      const { db, bed } = site
+      const writer = await site.startWriter()
+      await Promise.all(['n2', 'n3'].map((name) => bed.host(name).stop(engine.service)))
+      await writer.untilWriting()
+      await writer.stop()
+      // Redis records its offset only when it saves.
+      await bed.host('n1')[engine === redis ? 'stop' : 'kill'](engine.service)
+      const members = Object.fromEntries(
+        MEMBERS.map((name) => [name, { service: { ...site.serviceOf(name), dataDir } }]),
+      )
+      const quorate = new BedConsole(bed, 'console', { clusters: [{ ...site.declaration(), members }] })
+      const { code, stdout } = await quorate.cli('diagnose', CLUSTER, '--config', `${DATA}/quorate.yaml`, '--for', '3s')
+      expect(stdout).toContain(`Treat ${db.endpoint('n1')} as the most advanced member`)
+      expect(code).toBe(4)
+      expect(existsSync(quorate.dataDirectory)).toBe(false)
+    })
 })
