@@ -122,11 +122,14 @@ async function play(site: Site, { cause, step, mayBeCritical, lingersMs, begin }
     .toEqual([[cause, expect.toBeOneOf(severities)]])
 }
 
+const forEachLog = ({ db }: Site, command: string) =>
+  Promise.all(db.hosts.map((host) => host.run(`for log in /run/services/*.log; do ${command}; done`)))
+
 /** The next fault would otherwise count as a recurrence, also of one that is found in the logs. */
 async function forgetIncidents(site: Site): Promise<void> {
   await site.quorate.host.stop('quorate')
   rmSync(site.quorate.dataDirectory, { recursive: true })
-  for (const host of site.db.hosts) await host.run('truncate -s 0 /run/services/*.log')
+  await forEachLog(site, '[ ! -f $log.first ] || cat $log.first >$log')
   await site.quorate.start()
   await until('a healthy cluster', PATIENCE_MS, () => isHealthy(site))
 }
@@ -147,6 +150,7 @@ export function advice(engine: Engine, rows: readonly Row[], settings: readonly 
         })
         if (site) await forgetIncidents(site)
         site ??= await prepare(engine, settings)
+        await forEachLog(site, '[ -f $log.first ] || cp $log $log.first')
         await play(site, row)
         hasRecovered = true
       },

@@ -1,7 +1,9 @@
 import { INCIDENT_LIMITS } from '#console/alerting/incidents/limits'
-import { DATA, postgres } from '../../bed'
+import { DATA, PATIENCE_MS, postgres } from '../../bed'
 import { OVERRIDES } from '../../bed/causes/remedies'
+import { incidentsOf } from '../../bed/causes/steps'
 import { STREAMING } from '../../bed/engines/postgres'
+import { until } from '../../integration/support/until'
 import { advice, restartAfter } from './follow'
 
 const restartWith = (setting: string) => restartAfter((host) => host.run(`echo "${setting}" >>${OVERRIDES}`))
@@ -39,9 +41,13 @@ advice(postgres, [
     name: 'a leak',
     step: 'free-connections',
     mayBeCritical: true,
-    async begin({ db, leader, sessions }) {
+    async begin({ site, db, leader, sessions }) {
       const open = () => db.open(leader.name, { as: 'app' }).catch(() => null)
-      for (let session = await open(); session; session = await open()) sessions.push(session)
+      // A leak also takes the slots that short connections give back.
+      await until('an incident', PATIENCE_MS, async () => {
+        for (let session = await open(); session; session = await open()) sessions.push(session)
+        return (await incidentsOf(site)).some(({ untilMs }) => untilMs === null)
+      })
     },
   },
   {
