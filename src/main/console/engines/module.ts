@@ -21,6 +21,7 @@ import { declaredManager, engineOf, Engines } from '.'
 import { ConfirmedDown } from './attach/confirmed-down'
 import { Canaries, canaryCollection } from './canary'
 import { DeniedError } from './connection/denial'
+import { EndedContainers } from './containers/ended'
 import { containerHandlers } from './containers/handlers'
 import { inspect, type Inspection } from './control'
 import { Dependencies, dependencyCollection } from './dependencies'
@@ -72,7 +73,7 @@ export class EnginesModule implements Module {
     const targetOf: Engines['targetOf'] = (clusterId) => this.engines.targetOf(clusterId)
     this.#modules = modules
     this.#confirmedDown = new ConfirmedDown({ hosts: hosts.members, observedOf: (id) => attached(id)?.observed })
-    this.annotators.push(this.#confirmedDown)
+    this.annotators.push(new EndedContainers(hosts.members), this.#confirmedDown)
     this.canaries = new Canaries({ ...options, attached, viewOf: live.view, stored: resources.of(canaryCollection) })
     this.dependencies = new Dependencies({
       attached,
