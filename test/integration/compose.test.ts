@@ -34,7 +34,9 @@ async function startProject() {
 }
 
 const untilHealthy = (client: ConsoleClient, clusterId: string): Promise<void> =>
-  expect.poll(() => derivationOf(client, clusterId), PATIENTLY).toMatchObject({ state: 'quorate', margin: { canLose: 2 } })
+  expect
+    .poll(() => derivationOf(client, clusterId), PATIENTLY)
+    .toMatchObject({ state: 'quorate', margin: { canLose: 2 } })
 
 it('a daemon gets no request without consent', async () => {
   const api = new FakeEngineApi('shop')
@@ -53,7 +55,9 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
     const { api, port, up, request } = await startProject()
     const directory = temporaryFolder()
     const { client, service } = await startConsole(directory, ALLOWING)
-    expect(value(await client.call('containers.list', { daemon: api.daemon }))).toMatchObject([{ address: 'compose://shop' }])
+    expect(value(await client.call('containers.list', { daemon: api.daemon }))).toMatchObject([
+      { address: 'compose://shop' },
+    ])
     expect(value(await client.call('containers.attach', request))).toMatchObject({
       attached: [],
       failed: [{ failure: { code: 'auth-failed' }, hasUnusedPassword: true }],
@@ -70,11 +74,15 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
       value(await client.call('incidents.list', { clusterId, fromMs: 0, toMs: null, limit: 5 })).map(
         ({ diagnosis }) => rootCauseOf(diagnosis)?.sentence,
       )
-    await expect.poll(causes, PATIENTLY).toMatchObject([{ key: 'diagnosis.killed.signal', parameters: { hosts: 'east' } }])
+    await expect
+      .poll(causes, PATIENTLY)
+      .toMatchObject([{ key: 'diagnosis.killed.signal', parameters: { hosts: 'east' } }])
 
     await api.kill('west', 15)
     const logOfWest = async () =>
-      value(await client.call('logs.read', { clusterId, member: `west:${port}`, sinceMs: 0 })).entries.map(({ message }) => message).join('\n')
+      value(await client.call('logs.read', { clusterId, member: `west:${port}`, sinceMs: 0 }))
+        .entries.map(({ message }) => message)
+        .join('\n')
     await expect.poll(logOfWest, PATIENTLY).toContain('Container asked to stop')
     for (const name of ['east', 'west']) api.remove(name)
     await Promise.all([up('east', 4), up('west', 3)])
@@ -89,7 +97,8 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
 
   it('is observed from the command line, which names the port to publish if nothing reaches it', async () => {
     const { api, port } = await startProject()
-    const observe = (address: string, ...flags: string[]) => runHere('observe', address, '--daemon', api.daemon, '--data', temporaryFolder(), ...flags)
+    const observe = (address: string, ...flags: string[]) =>
+      runHere('observe', address, '--daemon', api.daemon, '--data', temporaryFolder(), ...flags)
     expect((await observe('compose://shpo/main')).stderr).toContain('Name one of: compose://shop')
     expect((await observe('compose://shop')).stderr).toContain('--env-passwords')
     expect(await observe('compose://shop', '--env-passwords')).toMatchObject({ code: 0, stderr: '' })

@@ -35,8 +35,7 @@ export function openDaemonConsent(open: OpenDocument, confirm: Confirm | undefin
     async request(name, caller) {
       const { channel } = caller
       const isKnown = isAmong(stored.get(), name)
-      const isApproved =
-        isLocalUser(caller) && (isKnown || channel === 'terminal' || (await prompt(name)))
+      const isApproved = isLocalUser(caller) && (isKnown || channel === 'terminal' || (await prompt(name)))
       if (isApproved && !isKnown) stored.set([...stored.get(), name])
       if (isApproved) return ok(null)
       return fail(

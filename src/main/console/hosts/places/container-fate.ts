@@ -45,7 +45,8 @@ function replacementLines(end: End, container: Container | null, { events, outpu
   const { id, image, stoppedAtMs } = end
   const removal = events.find((each) => each.action === 'destroy' && each.id === id)
   if (removal === undefined) return []
-  const born = events.findIndex((each) => each.id === id)
+  // Compose may create the successor before it stops the container.
+  const born = events.findIndex((each) => each.action === 'create' && each.id === id)
   const next = events.find((each, at) => each.action === 'create' && each.id !== id && at > born)
   const isCause = stoppedAtMs !== undefined && removal.atMs - end.atMs <= REPLACED_WITHIN_MS
   const atMs = isCause ? stoppedAtMs : removal.atMs
