@@ -15,6 +15,9 @@ const EVERYONE = Object.keys(CALLERS).join()
 test.each([
   ['engines.attach', { target: { sshConfig: '/srv/config' } }, 'local'],
   ['engines.attach', { target: { tls: { key: '/srv/key.pem' } } }, 'local'],
+  ['engines.probe', { target: { compose: { project: 'shop' } } }, 'local'],
+  ['engines.attach', { target: { via: 'db1', compose: { project: '' } } }, 'local'],
+  ['containers.attach', { address: 'compose://shop' }, 'local'],
   ['prometheus.set', { source: { ca: '/srv/ca.pem' } }, 'local'],
   ['operations.plan', { input: { file: '/srv/backup.db' } }, 'local'],
   ['engines.attach', { target: { endpoints: ['a:1', '/srv/a.sock'] } }, 'local'],

@@ -23,7 +23,9 @@ export function whyOutOfReach(
   if (isLocalUser(caller)) return null
   const isNew = ({ value }: Field): boolean => value === null || !inUse().includes(value)
   const fields = fieldsOf(definition.input, input)
-  const local = fields.filter(({ value, marks }) => Boolean(value) && marks.includes('local')).find(isNew)
+  // An empty project stands for all containers without one.
+  const isGiven = ({ value, path }: Field): boolean => Boolean(value) || path.at(-2) === 'compose'
+  const local = fields.filter((field) => isGiven(field) && field.marks.includes('local')).find(isNew)
   if (local !== undefined)
     return [
       t`"${local.path.join('.').slice(0, 79)}" names a file or a command of the server, which a signed-in user may not.`,

@@ -4,6 +4,8 @@ import { isSocketFile, targetSchema, type Target } from '#contract/engines'
 import { invalidFields } from '#contract/failure'
 import { commandLine } from '#contract/receivers'
 import { bySurface, fail, isKubernetesAddress, joined, t, type Result } from '#core/base'
+import { isLocalUser } from '#wire/handlers'
+import { networkOf } from '../engines/attach/cluster-identity'
 import type { ChangeContext } from '../platform/resources'
 import { CONNECTION_KEYS } from './connection'
 import type { ClusterSpec } from './schema'
@@ -65,6 +67,13 @@ export function whyRefused(
   if (previous && !previous.settings) return whyOnlyListed(previous, context)
   if (target === null) return invalidFields([['address', t`It is required.`]], t`Give one, such as ENGINE://HOST:PORT.`)
   if (!CONNECTION_KEYS.some((key) => key in changes)) return null
+  const isMoved = networkOf(target) !== networkOf(previous?.settings?.record.target ?? {})
+  if (target.compose && isMoved && !isLocalUser(caller))
+    return fail(
+      'forbidden',
+      t`A signed-in user cannot change which containers Quorate uses.`,
+      t`Use the configuration file, or the command line on that machine.`,
+    )
   // Removing `via` makes a socket file local, too.
   const inUse = localSockets(previous?.settings?.record.target)
   if (!['terminal', 'window'].includes(caller.channel) && localSockets(target).some((each) => !inUse.includes(each)))
