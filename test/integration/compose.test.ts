@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { rootCauseOf } from '#contract/diagnosis'
 import { present } from '#core/base'
 import type { ConsoleClient } from '#wire/client'
-import { installed } from './engines/support/servers'
+import { installed, PATIENCE_MS } from './engines/support/servers'
 import { runHere } from './support/command-here'
 import { derivationOf, momentOf, startConsole, value } from './support/console'
 import { FakeEngineApi } from './support/engine-api'
@@ -11,7 +11,7 @@ import { temporaryFolder } from './support/folders'
 import { freePorts } from './support/ports'
 
 const PASSWORD = 'from-the-command'
-const PATIENTLY = { timeout: 30_000, interval: 200 }
+const PATIENTLY = { timeout: PATIENCE_MS, interval: 200 }
 const ALLOWING = { mayRun: () => Promise.resolve(true) }
 
 /** Only the primary publishes its port. The members announce their IP addresses. */

@@ -3,20 +3,22 @@ import { isLoopbackHost } from '#contract/loopback'
 import type { Failure } from '#core/base'
 import type { Destination } from '../outgoing'
 import { awaitWithin } from '../ssh'
-import { bridge, type Dialled } from './bridge'
+import { Bridges, type Dialled } from './bridge'
 import type { Container } from './container'
 import { hasRouteTo } from './machine'
-import { runContainer } from './process'
+import { exec, runContainer } from './process'
 import type { Project } from './project'
 
 /** A port on the daemon's own machine connects at once, unless a firewall drops the packets. */
 const DIRECT_TIMEOUT_MS = 1_500
 const NEIGHBOURS_MAX = 8
+/** An exec can also fail for a passing reason, such as a full disk. */
+const UNABLE_FOR_MS = 60_000
 const RELAY_IDLE_MS = 30_000
 
 interface Way {
   readonly key: string
-  readonly dial: () => Promise<Dialled>
+  readonly dial: (onConnecting: () => void) => Promise<Dialled>
 }
 
 interface Relay {
@@ -34,7 +36,9 @@ export class Dialer {
   readonly #relayImage: string | undefined
   /** By container: the keys of the ways that did not work last time, which are tried last. */
   readonly #doubted = new WeakMap<Container, Set<string>>()
-  readonly #unable = new WeakSet<Container>()
+  /** Until when a container is not asked for a bridge, by the monotonic clock. */
+  readonly #unableUntilMs = new WeakMap<Container, number>()
+  readonly #bridges = new Bridges((id, command) => exec(this.#project.client, id, command))
   /** By `runOf`: a container gets a new network namespace at each start. */
   readonly #relays = new Map<string, Relay>()
 
@@ -43,13 +47,14 @@ export class Dialer {
     this.#relayImage = relayImage
   }
 
-  async dial(container: Container, port: number): Promise<Dialled> {
+  /** `onConnecting` is called once the wait is for the member, and no longer for Docker. */
+  async dial(container: Container, port: number, onConnecting: () => void): Promise<Dialled> {
     const doubted = this.#doubted.get(container) ?? new Set<string>()
     this.#doubted.set(container, doubted)
     const ways = [...this.#directWays(container, port, doubted), ...this.#bridgedWays(container, port)]
     let outcome: Dialled = 'unable'
     for (const { key, dial } of ways.toSorted((one, other) => +doubted.has(one.key) - +doubted.has(other.key))) {
-      const dialled = await dial()
+      const dialled = await dial(onConnecting)
       if (dialled === 'refused') return dialled
       if (typeof dialled !== 'string') {
         doubted.delete(key)
@@ -63,6 +68,7 @@ export class Dialer {
   }
 
   close(): void {
+    this.#bridges.close()
     for (const key of this.#relays.keys()) this.#stopRelay(key)
   }
 
@@ -77,7 +83,8 @@ export class Dialer {
     if (!machine.ok) return []
     const { publicHost } = machine.value
     const { networks, published, networkMode } = this.#ownerOf(container)
-    const connect = async (to: Destination): Promise<Dialled> => {
+    const connect = async (to: Destination, onConnecting: () => void): Promise<Dialled> => {
+      onConnecting()
       const dialling = machine.value.dial(to)
       const dialled = await awaitWithin(dialling, DIRECT_TIMEOUT_MS)
       if (dialled?.ok) return dialled.value
@@ -89,15 +96,18 @@ export class Dialer {
       .filter(({ IPAddress, IPPrefixLen }) => hasRouteTo(network.routes, IPAddress, IPPrefixLen))
       .map(({ IPAddress }) => IPAddress)
     const hosts = networkMode === 'host' && network.routes !== '' ? [publicHost] : routed
-    const ways = hosts.map((host) => ({ key: host, dial: () => connect({ host, port }) }))
+    const ways = hosts.map((host): Way => ({
+      key: host,
+      dial: (onConnecting) => connect({ host, port }, onConnecting),
+    }))
     const binding = published.find(
       (each) => each.port === port && (isLoopbackHost(publicHost) || !isLoopbackHost(each.host)),
     )
     if (binding === undefined) return ways
     const key = `published ${port}`
-    const dial = async (): Promise<Dialled> => {
+    const dial: Way['dial'] = async (onConnecting) => {
       const host = /^[0.:]*$/.test(binding.host) ? publicHost : binding.host
-      const dialled = await connect({ host, port: binding.hostPort })
+      const dialled = await connect({ host, port: binding.hostPort }, onConnecting)
       if (typeof dialled === 'string') return dialled === 'refused' ? 'failed' : dialled
       // Docker's proxy accepts a connection even if nothing listens behind it. Another way can tell.
       const doubt = (): void => void (dialled.readableDidRead || doubted.add(key))
@@ -108,7 +118,7 @@ export class Dialer {
 
   /** An image without a shell is reached from another container of its project. */
   #bridgedWays(container: Container, port: number): Way[] {
-    const { client, containers, name } = this.#project
+    const { containers, name } = this.#project
     const networks = this.#ownerOf(container).networks.filter(({ IPAddress }) => IPAddress !== '')
     const own = { host: networks[0]?.IPAddress ?? '127.0.0.1', port }
     const neighbours = (name === '' ? [] : containers).flatMap((from) => {
@@ -116,22 +126,28 @@ export class Dialer {
       return shared && from !== container ? { from, to: { host: shared.IPAddress, port } } : []
     })
     const ways = [{ from: container, to: own }, ...neighbours]
-      .filter(({ from }) => from.status === 'running' && !this.#unable.has(from))
+      .filter(({ from }) => from.status === 'running' && (this.#unableUntilMs.get(from) ?? 0) <= performance.now())
       .slice(0, NEIGHBOURS_MAX)
-      .map(({ from, to }) => ({
+      .map(({ from, to }): Way => ({
         key: from.id,
-        dial: async () => {
-          const dialled = await bridge(client, from.id, to)
-          if (dialled === 'unable') this.#unable.add(from)
-          return dialled
+        dial: async (onConnecting) => {
+          const sinceMs = performance.now()
+          const dialled = await this.#bridges.open(from.id, to, onConnecting)
+          if (dialled === 'unable') this.#unableUntilMs.set(from, performance.now() + UNABLE_FOR_MS)
+          // A refusal is immediate. From another container, a later failure means that there is no route.
+          return dialled === 'refused' && performance.now() - sinceMs > DIRECT_TIMEOUT_MS && from !== container
+            ? 'silent'
+            : dialled
         },
       }))
     const image = this.#relayImage
-    return image === undefined ? ways : [...ways, { key: 'relay', dial: () => this.#relay(image, container, own) }]
+    return image === undefined
+      ? ways
+      : [...ways, { key: 'relay', dial: (onConnecting) => this.#relay(image, container, own, onConnecting) }]
   }
 
   /** The relay shares the member's network namespace. It ends with its input, so also if the console is killed. */
-  async #relay(image: string, container: Container, to: Destination): Promise<Dialled> {
+  async #relay(image: string, container: Container, to: Destination, onConnecting: () => void): Promise<Dialled> {
     const { client } = this.#project
     const key = runOf(container)
     const relay: Relay = this.#relays.get(key) ?? {
@@ -153,7 +169,7 @@ export class Dialer {
     }
     const started = await relay.started
     this.relayFailure = started.ok ? null : started.error
-    const dialled = started.ok ? await bridge(client, started.value.id, to) : 'failed'
+    const dialled = started.ok ? await this.#bridges.open(started.value.id, to, onConnecting) : 'failed'
     if (typeof dialled !== 'string') return dialled.once('close', release)
     release()
     if (dialled === 'failed') this.#stopRelay(key)

@@ -59,6 +59,10 @@ export class History {
     this.#project = project
   }
 
+  get isWatching(): boolean {
+    return this.#watching !== null
+  }
+
   of(name: string): Readonly<Past> {
     return this.#pasts.get(name) ?? { events: [], outputs: [] }
   }

@@ -32,6 +32,8 @@ export class Project {
   /** By id. `summary` is the list's entry at the time. */
   #inspected = new Map<string, { readonly summary: string; readonly container: Container }>()
   readonly #changedIds = new Set<string>()
+  /** An event has come since these were inspected. */
+  readonly #outdated = new WeakSet<Container>()
   #gateways: string | null = null
   #listedAtMs = -Infinity
   #latest: Attempt<null> = Promise.resolve(ok(null))
@@ -63,6 +65,12 @@ export class Project {
     if (known) this.#changedIds.add(known.id)
     const listed = await this.refresh()
     return listed.ok ? ok(this.named(name) ?? null) : listed
+  }
+
+  /** True if no list is needed to know the container. A list may take seconds while others are being replaced. */
+  isCurrent(container: Container): boolean {
+    const isRecent = performance.now() - this.#listedAtMs < 2 * STALE_AFTER_MS
+    return isRecent && this.history.isWatching && !this.#outdated.has(container)
   }
 
   named(name: string): Container | undefined {
@@ -139,6 +147,7 @@ export class Project {
   #onEvent({ id, action, atMs }: ContainerEvent): void {
     const container = this.#inspected.get(id)?.container
     if (container) this.#changedIds.add(id)
+    if (container) this.#outdated.add(container)
     if (container && (action === 'kill' || action === 'die') && atMs >= container.startedAtMs)
       this.history.keepOutput(container)
     void this.#enqueue()

@@ -20,7 +20,7 @@ import { endpointOf } from '../outgoing'
 import { awaitWithin } from '../ssh'
 import type { Destination } from '../ssh/connection'
 import { listenOnSocketFile } from '../ssh/tunnels'
-import { aliasesOf, resolve } from './addresses'
+import { aliasesOf, resolve, type ContainerPort } from './addresses'
 import type { Container } from './container'
 import type { Dialer } from './dialer'
 import { parseEndpoint } from './endpoint'
@@ -46,9 +46,13 @@ const noWay = (message: Text, hint: Text): DialFailure => ({
   isBehindHost: false,
 })
 
-function whyDown(name: string, container: Container | undefined): DialFailure | null {
+function whyDown(project: Project, name: string): DialFailure | null {
+  const container = project.named(name)
   if (container === undefined) return down(t`${name} has no container.`)
-  const { status, exitCode } = container
+  // The event precedes the list.
+  const last = project.history.of(name).events.findLast(({ action }) => action === 'die' || action === 'start')
+  const hasDied = last?.action === 'die' && last.id === container.id && last.atMs > container.startedAtMs
+  const { status, exitCode } = hasDied ? { ...last, status: 'exited' } : container
   if (status === 'running') return null
   if (status === 'paused') return down(t`The container of ${name} is paused.`, false)
   if (status === 'created') return down(t`The container of ${name} has not started.`)
@@ -112,8 +116,13 @@ export class ContainerTunnels {
 
   open(to: Destination) {
     let refusal: DialFailure | null = null
+    /** The dials that wait for Docker, each with its start by the monotonic clock. */
+    const starting = new Set<{ readonly sinceMs: number }>()
     const dial = async (): Attempt<Duplex> => {
-      const dialled = await this.#dial(to)
+      const start = { sinceMs: performance.now() }
+      const onConnecting = (): void => void starting.delete(start)
+      starting.add(start)
+      const dialled = await this.#dial(to, onConnecting).finally(onConnecting)
       refusal = 'code' in dialled ? dialled : null
       return 'code' in dialled ? fail(dialled.code, textOf(dialled, 'message'), textOf(dialled, 'hint')) : ok(dialled)
     }
@@ -121,41 +130,64 @@ export class ContainerTunnels {
     const failure = (): DialFailure | null => {
       if (!listening.ok) return { ...listening.error, isBehindHost: false }
       // An open connection to a container that has ended may just hang.
-      const name = 'path' in to ? undefined : resolve(this.project, to)?.name
-      return refusal ?? (name === undefined ? null : whyDown(name, this.project.named(name)))
+      return this.#whyDown(to) ?? refusal
+    }
+    const findBrokenHop = async (ms: number) => {
+      const isSlow = [...starting].some(({ sinceMs }) => performance.now() - sinceMs > ms / 2)
+      const broken = await this.#whySilent(ms)
+      const slow =
+        isSlow && this.#whyDown(to) === null
+          ? noWay(
+              t`Docker is slow to open a connection.`,
+              t`Publish the member’s port, or reduce the load on Docker’s machine.`,
+            )
+          : null
+      const found = broken ?? slow
+      return found && { ...found, host: this.#via }
     }
     return {
       via: this.#via,
       ...(listening.ok ? listening.value : { file: '', close: (): void => undefined }),
       dial,
-      findBrokenHop: (ms: number) => this.#findBreak(ms),
+      findBrokenHop,
       get failure() {
         return failure()
       },
     }
   }
 
+  #whyDown(to: Destination): DialFailure | null {
+    const found = this.#resolve(to)
+    return found && whyDown(this.project, found.name)
+  }
+
+  #resolve(to: Destination): ContainerPort | null {
+    return 'path' in to ? null : resolve(this.project, to)
+  }
+
   /** Inspecting a container blocks while Docker starts or removes it, so only a silent daemon is a broken route. */
-  async #findBreak(ms: number): Promise<(Failure<ConnectionErrorCode> & { readonly host: string }) | null> {
+  async #whySilent(ms: number): Promise<Failure<ConnectionErrorCode> | null> {
     const { client } = this.project
     const ping = client.stream({ path: '/_ping' }, () => Promise.resolve(null))
     const [pinged] = await Promise.all([awaitWithin(ping, ms), awaitWithin(this.project.refresh(), ms)])
     const result = pinged ?? fail('unreachable', t`${client.endpoint} did not respond within ${Math.round(ms)} ms.`)
-    return result.ok ? null : { ...result.error, host: this.#via }
+    return result.ok ? null : result.error
   }
 
-  async #dial(to: Destination): Promise<Duplex | DialFailure> {
-    const listed = await this.project.refresh()
+  async #dial(to: Destination, onConnecting: () => void): Promise<Duplex | DialFailure> {
+    const known = this.project.named(this.#resolve(to)?.name ?? '')
+    const listed =
+      known?.status === 'running' && this.project.isCurrent(known) ? ok(null) : await this.project.refresh()
     if (!listed.ok) return { ...listed.error, isBehindHost: false }
-    const found = 'path' in to ? null : resolve(this.project, to)
+    const found = this.#resolve(to)
     if (found === null) return this.#unresolved(to)
     const { name, port } = found
     const container = this.project.named(name)
-    const dialled = container?.status === 'running' ? await this.#dialer.dial(container, port) : 'refused'
+    const dialled = container?.status === 'running' ? await this.#dialer.dial(container, port, onConnecting) : 'refused'
     if (typeof dialled !== 'string') return dialled
     if (dialled !== 'refused') await this.project.find(name)
     const now = this.project.named(name)
-    const ended = whyDown(name, now)
+    const ended = whyDown(this.project, name)
     if (ended) return ended
     if (dialled === 'refused' || now?.startedAtMs !== container?.startedAtMs)
       return down(t`Nothing is listening on port ${port} in the container of ${name}.`)

@@ -74,10 +74,10 @@ export const FAILURES = [
   {
     kind: 'recreated',
     ending: 'imposed',
-    text: t`The container of {names} was recreated.`,
+    text: t`Recreated: {names}.`,
     variants: {
-      compose: { text: t`The container of {names} was recreated by Compose.` },
-      image: { text: t`The container of {names} was recreated from a different image.` },
+      compose: { text: t`Recreated by Compose: {names}.` },
+      image: { text: t`Recreated from a different image: {names}.` },
     },
   },
   { kind: 'removed', ending: 'imposed', text: t`The container of {names} was removed.` },

@@ -24,8 +24,8 @@ const isOwnFailure = (
   code === 'auth-failed' ||
   step === 'dns' ||
   isOwnLimit === true ||
-  // Each port-forward waits for the API server and the kubelet, which no application does.
-  (reachability === 'timeout' && access.tunnels?.podAt !== undefined) ||
+  // Each port-forward waits for the API server and the kubelet, and each exec for Docker. No application does.
+  (reachability === 'timeout' && (access.tunnels?.podAt !== undefined || access.tunnels?.containers !== undefined)) ||
   access.tunnel?.failure?.isBehindHost === false
 
 export class ConnectionProbe {

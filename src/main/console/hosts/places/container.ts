@@ -67,6 +67,8 @@ export class ContainerPlace implements Place {
 
   async read(script: string, signal: AbortSignal, charactersMax: number): Promise<Result<ScriptResult>> {
     const container = await this.find()
+    if (container.ok && container.value.status !== 'running')
+      return fail('not-running', t`The container of ${this.name} is not running.`)
     const started = container.ok ? await exec(this.project.client, container.value.id, ['sh']) : container
     const input = `{ (eval ${shellQuote(script)}); } </dev/null 2>&1; exit\n`
     const ran = started.ok ? await collect(started.value, signal, { input, charactersMax }) : started
@@ -79,16 +81,16 @@ export class ContainerPlace implements Place {
     const found = await this.project.find(this.name)
     if (!found.ok) return found
     const container = found.value
-    const running = container?.status === 'running' ? container : null
     return ok({
-      process: running ? 'running' : container?.status === 'paused' ? 'stopped' : 'absent',
+      process: container?.status === 'paused' ? 'stopped' : 'absent',
       pids: [],
-      volumes: running ? await this.#volumesOf(running) : [],
+      volumes: [],
       memory: null,
       bootedAtMs: null,
       clockAheadMs: null,
       utcOffsetMinutes: null,
       unit: null,
+      ...(container?.status === 'running' && (await this.#stateInside(container))),
     })
   }
 
@@ -138,13 +140,21 @@ export class ContainerPlace implements Place {
     return readDefinition(this.project, found.value, peerName.ok ? peerName.value : null)
   }
 
-  async #volumesOf({ mounts }: Container): Promise<MemberHostState['volumes']> {
+  async #stateInside({ mounts }: Container): Promise<Pick<MemberHostState, 'process' | 'volumes'>> {
     const mounted = mounts.filter(({ RW, Type }) => RW && Type !== 'tmpfs').map(({ Destination }) => Destination)
     const paths = mounted.length > 0 ? mounted : ['/']
-    const script = `exec 2>/dev/null\n${VOLUMES_FUNCTION}\nlimit=; volumes ${paths.map(shellQuote).join(' ')}`
+    const script = `exec 2>/dev/null\n${VOLUMES_FUNCTION}\ngrep -h '^State:.T' /proc/[0-9]*/status\nlimit=; volumes ${paths.map(shellQuote).join(' ')}`
     const ran = await this.read(script, AbortSignal.timeout(VOLUMES_TIMEOUT_MS), 64 * 1024)
-    return volumesOf(ran.ok ? ran.value.output.split('\n') : [], paths).map(
-      ({ mount, usedBytes, totalBytes, inodes }) => ({ mount, usedBytes, totalBytes, inodes, holds: ['data'] }),
-    )
+    const output = ran.ok ? ran.value.output : ''
+    return {
+      process: output.includes('(stopped)') ? 'stopped' : 'running',
+      volumes: volumesOf(output.split('\n'), paths).map(({ mount, usedBytes, totalBytes, inodes }) => ({
+        mount,
+        usedBytes,
+        totalBytes,
+        inodes,
+        holds: ['data'],
+      })),
+    }
   }
 }
