@@ -8,7 +8,7 @@ import { observationOf } from '../restart/readiness'
 import { asTranslations, joined, remedy, t } from '#core/base'
 import { OperationError, type Context, type Reason } from '../verb'
 import type { Repair, Target } from './hook'
-import { asOwner, locked, login, makeHome, proven, READER_MARK } from './shell'
+import { asOwner, LACKS_GNU, locked, login, makeHome, proven, READER_MARK } from './shell'
 
 type Shell = Pick<Context<unknown>, 'shell'>
 
@@ -36,6 +36,7 @@ export function hostFailure(
     reason === undefined
       ? commandFailure({ name, service }, { exitCode, output }).message
       : t`${name} on ${host}: ${reason}`
+  if (reason === LACKS_GNU) return new OperationError({ message, advice: MANUAL_STEPS })
   if (service.deployment && advice === PLAN_AGAIN && !isDiskFull(output))
     return new OperationError({ message, advice: t`Remove the cause, and make a new plan.` })
   return new OperationError({

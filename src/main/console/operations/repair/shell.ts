@@ -72,8 +72,9 @@ entries() { q_in=$1; shift; find "$q_in" -mindepth 1 -maxdepth 1 ! -name lost+fo
 const IN_CONTAINER = `
 has_address() { :; }
 [ -z "$${MEMBER_RUNS}" ] || users() { echo 'its container'; }`
+export const LACKS_GNU = 'Its image lacks the GNU tools that a repair needs, as Alpine images do.'
 const NEEDS_GNU = `
-[ "$(find / -prune -printf x 2>&1)" = x ] || fail 'Its image lacks the GNU tools that a repair needs, as Alpine images do.'`
+[ "$(find / -prune -printf x 2>&1)" = x ] || fail '${LACKS_GNU}'`
 
 /** Beside a data directory that is a whole volume, files would go with the temporary container. */
 export function homeOf({ service: { deployment }, directory }: Target): string {
