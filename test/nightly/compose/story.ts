@@ -143,7 +143,7 @@ export class Story {
   async kill(service: string): Promise<void> {
     const sinceMs = Date.now()
     await this.project.docker('kill', service)
-    await this.untilJudged(
+    await this.#expectIncident(
       `the kill of ${service}`,
       sinceMs,
       ({ cause }) => cause?.kind === 'killed' && toJson(cause).includes(service),
@@ -157,7 +157,7 @@ export class Story {
     const sound = project.service(service)
     project.stack.services[service] = { ...sound, command, restart: 'unless-stopped' }
     await project.up(`--no-deps ${service}`)
-    await this.untilJudged('a crash loop', sinceMs, ({ title, cause }) => /crash.loop/.test(toJson([title, cause])))
+    await this.#expectIncident('a crash loop', sinceMs, ({ title, cause }) => /crash.loop/.test(toJson([title, cause])))
     project.stack.services[service] = sound
     await project.up(`--no-deps ${service}`)
     await this.untilHealthy()
@@ -167,7 +167,7 @@ export class Story {
   async recreate(service: string): Promise<void> {
     const sinceMs = Date.now()
     await this.project.compose(`up --no-start --no-deps --force-recreate ${service}`)
-    await this.untilJudged('a recreation', sinceMs, ({ cause }) => cause?.kind === 'recreated')
+    await this.#expectIncident('a recreation', sinceMs, ({ cause }) => cause?.kind === 'recreated')
   }
 
   async recreateAll(): Promise<void> {
@@ -207,6 +207,11 @@ export class Story {
     )
     this.#expect(keys).not.toEqual([])
     this.#expect(keys.filter((key) => !found.includes(key))).toEqual([])
+  }
+
+  /** A wrong incident fails the test only at its end, so that the writer still judges the repair. */
+  async #expectIncident(...sought: Parameters<Story['untilJudged']>): Promise<void> {
+    await this.untilJudged(...sought).catch((error: unknown) => this.#expect.soft(String(error)).toBe(''))
   }
 
   #note(line: string): void {
