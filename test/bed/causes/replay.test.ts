@@ -162,6 +162,11 @@ test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
   ],
   ['slow-command', 'a silent member', { ...SILENT, ...SLOW }, { codes: ['silent'] }],
   ['unknown', 'a slow command before an exit', SLOW],
+  [
+    'crashed',
+    'a slow crash report',
+    only('mariadb', line(-4, 'mariadbd got signal 6 ;'), line(-1, 'mariadbd: Normal shutdown')),
+  ],
   ['crashed', 'a core dump', { lines: [systemd('Main process exited, code=dumped, status=11/SEGV')] }],
   ['unknown', 'an exit status', { lines: [systemd('Main process exited, code=exited, status=1/FAILURE')] }],
   ['killed', 'an earlier restart', { lines: [line(-9, STOP), line(-5, READY)] }],
@@ -174,6 +179,11 @@ test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
     { lines: [line(0, STOP), line(1, 'could not create lock file "p": Read-only file system', { severity: 'fatal' })] },
   ],
   ['unknown', 'a start that ends without an error', { lines: [line(0, STOP), line(1, 'starting PostgreSQL 18')] }],
+  [
+    'bad-setting',
+    'a flag',
+    { lines: [line(0, STOP), line(1, 'invalid value for parameter "port": "x"', { severity: 'fatal' })] },
+  ],
   ['stopped', 'German', { lines: [line(0, 'schnelles Herunterfahren verlangt')] }],
   ['unknown', 'an unknown language', { lines: [line(0, 'tog emot förfrågan om att stänga ner snabbt')] }],
   [

@@ -65,12 +65,15 @@ function hostFailure({ member, upAtMs, downAtMs, lines }: Failure): Finding | un
   return isFrozen && member.downtime?.refusedAtMs !== downAtMs ? cause('frozen', member, downAtMs) : undefined
 }
 
+/** While a server writes its crash report, it may go on responding for seconds, and even log a shutdown. */
+const isCrash = ({ kind, isOfChild }: Line): boolean => kind === 'crashed' && !isOfChild
+
 function loggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | undefined {
   const { downtime } = member
   const restart = lines.findIndex(({ kind }) => kind === 'starting')
   const lastRun = lines
     .slice(0, restart < 0 ? undefined : restart)
-    .filter(({ kind, atMs }) => kind === 'stopped' || atMs >= upAtMs - slackMs)
+    .filter((line) => line.kind === 'stopped' || line.atMs >= upAtMs - (isCrash(line) ? togetherMs : slackMs))
   const near = between(lastRun, 0, downAtMs + (downtime ? slackMs : togetherMs))
   const end = firstOf(['stopped', 'killed', 'crashed'], member, near)
   if (end && end.key !== 'killed') return end
@@ -217,7 +220,17 @@ function failedStart({ member, upAtMs, lines }: Failure, end: Finding | undefine
     ({ atMs, severity }, at) =>
       (start >= 0 && at >= start) || (severity === 'fatal' && atMs >= (end?.atMs ?? Infinity)),
   )
-  return firstOf(START_FAILURES, member, whileDown) ?? firstOf(FATAL_FAULTS, member, attempts)
+  // What is otherwise a detail of a later line stands alone if the start ends with it.
+  const lastWords = whileDown
+    .filter(isOwn)
+    .slice(-1)
+    .filter(({ severity, atMs }) => severity === 'fatal' && atMs >= upAtMs)
+    .map(({ isDetail: _isDetail, ...line }) => line)
+  return (
+    firstOf(START_FAILURES, member, whileDown) ??
+    firstOf(START_FAILURES, member, lastWords) ??
+    firstOf(FATAL_FAULTS, member, attempts)
+  )
 }
 
 /** Returns a finding if the server still waited for its sessions long after it was told to stop. */
