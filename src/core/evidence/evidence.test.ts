@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { baselineOf, isCandidate, novelTallies, talliesOf, templateOf, type LogMessage } from '.'
+import { isCandidate, noveltyOf, templateOf, type LogMessage } from '.'
 
 const line = (message: string, rest: Partial<LogMessage> = {}): LogMessage => ({
   atMs: 0,
@@ -9,7 +9,6 @@ const line = (message: string, rest: Partial<LogMessage> = {}): LogMessage => ({
   fields: {},
   ...rest,
 })
-const repeated = (count: number, message: string): LogMessage[] => Array.from({ length: count }, () => line(message))
 
 test('a template masks quotations, numbers and addresses', () => {
   expect(templateOf(line('no entry for "ann" from 10.0.0.1:5432 at 0/A1'))).toBe(
@@ -34,10 +33,7 @@ test.each([
 })
 
 test('a message is novel if the baseline lacks it, or if it occurs ten times at a tenfold rate', () => {
-  const baseline = baselineOf([...repeated(600, 'steady'), line('flood'), line('rare')], 600_000)
-  const now = [...repeated(40, 'steady'), ...repeated(10, 'flood'), ...repeated(9, 'rare'), line('unseen')]
-  expect(novelTallies(talliesOf(now), 30_000, baseline)).toMatchObject([
-    { first: { message: 'flood' }, count: 10, novelty: 'surging' },
-    { first: { message: 'unseen' }, count: 1, novelty: 'new' },
-  ])
+  const of = (count: number, healthyCount: number) =>
+    noveltyOf({ count, spanMs: 30_000 }, { count: healthyCount, spanMs: 600_000 })
+  expect([of(40, 600), of(10, 1), of(9, 1), of(1, 0)]).toEqual([null, 'surging', null, 'new'])
 })

@@ -1,3 +1,3 @@
 /** Finds what is new in a log, without knowing the engine or the failure. */
-export { baselineOf, novelTallies, noveltyOf, talliesOf, type Baseline, type NovelTally, type Tally } from './novelty'
-export { errorFieldsOf, isCandidate, speaksOfFailure, templateOf, type LogMessage } from './template'
+export { noveltyOf, type Baseline } from './novelty'
+export { carriesError, errorFieldsOf, isCandidate, speaksOfFailure, templateOf, type LogMessage } from './template'

@@ -12,6 +12,8 @@ export interface LogMessage {
 
 const ERROR_FIELD =
   /^(?:\w*(?:error|exception)|err|errmsg|reason|cause|status|message)(?:\.(?:codeName|errmsg|message|msg|what|error_str))?$/i
+const ATTACHED_ERROR = /^(?:err|error|exception)(?:\.(?:errmsg|message))?$/i
+const NO_ERROR = /^(?:|0|ok|none|null|false|<nil>)$/i
 const FAILURE_WORD =
   /\b(?:fail(?:s|ed|ing|ure)?|\w*(?:errors?|exception)|fatal|panic|unable|can ?not|can't|could ?not|couldn't|terminated(?! with success)|exited)\b/i
 const REJECTION_WORD =
@@ -24,6 +26,11 @@ const TEMPLATE_CHARACTERS_MAX = 240
 /** Returns the values of the fields in which a structured line states its error. */
 export const errorFieldsOf = ({ fields }: Pick<LogMessage, 'fields'>): string[] =>
   Object.entries(fields).flatMap(([name, value]) => (ERROR_FIELD.test(name) ? value : []))
+
+/** True if a structured line has an error attached, whatever its message says. */
+export const carriesError = ({ severity, fields }: LogMessage): boolean =>
+  severity !== 'debug' &&
+  Object.entries(fields).some(([name, value]) => ATTACHED_ERROR.test(name) && !NO_ERROR.test(value))
 
 export const speaksOfFailure = ({ message }: Pick<LogMessage, 'message'>): boolean =>
   FAILURE_WORD.test(message) || REJECTION_WORD.test(message)

@@ -23,7 +23,7 @@ import {
 } from './finding'
 import { isError, isOfClient, recognise, type Line } from './lines'
 import { isPresent } from './presence'
-import { quotationsOf, SERIOUS_DOUBT, type Quoted } from './quotations'
+import { GIVE_UP_MS, quotationsOf, SERIOUS_DOUBT, type Quoted } from './quotations'
 import { sentenceOf } from './sentence'
 import { symptomsOf } from './symptoms'
 import { COMMON_ERRORS, NETWORK_KINDS, systemErrorOf } from './system-errors'
@@ -32,8 +32,6 @@ import { COMMON_ERRORS, NETWORK_KINDS, systemErrorOf } from './system-errors'
 export type Tables = ReadonlyMap<string, CauseTable | undefined>
 
 const { slackMs, togetherMs, faultMs, restartMs } = TIMING
-/** A process that cannot go on after a failure says so within this time. */
-const GIVE_UP_MS = 100
 const SHOWN = { linksMax: 12, linesMax: 4 } as const
 
 const membersOf = ({ members }: Capture, tables: Tables): Member[] =>

@@ -1,7 +1,7 @@
 /** Adds log entries to what is saved about a member: its lines, its baseline, and the counts of its messages. */
 import { hash } from 'node:crypto'
 import type { LogEntry } from '#contract/logs'
-import { isCandidate, templateOf, type Baseline } from '#core/evidence'
+import { carriesError, isCandidate, templateOf, type Baseline } from '#core/evidence'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember, type MessageCount, type Messages, type Period } from './capture'
 import { byTime } from './finding'
@@ -26,7 +26,10 @@ export const isUsual = (line: LogEntry, { messages }: CapturedMember): boolean =
   messages?.baseline.counts[keyOf(line)] !== undefined
 
 const candidatesOf = <Entry extends LogEntry>(lines: readonly Entry[]): Map<string, Entry[]> =>
-  Map.groupBy(lines.filter(isCandidate), keyOf)
+  Map.groupBy(
+    lines.filter((line) => isCandidate(line) || carriesError(line)),
+    keyOf,
+  )
 
 /** Returns the occurrences of a message since its last long pause. */
 const lastSeries = (lines: readonly LogEntry[]): LogEntry[] =>
@@ -38,7 +41,7 @@ function loggedOnsetMs(lines: readonly PhasedLine[]): number | undefined {
   const run = lines.slice(lines.findLastIndex(({ kind }) => kind === 'ready') + 1)
   const lastMs = run.findLast(isCandidate)?.atMs
   if (lastMs === undefined) return undefined
-  const beginnings = [...candidatesOf(run).values()]
+  const beginnings = [...candidatesOf(run.filter(isCandidate)).values()]
     .map(lastSeries)
     .filter((series) => series.length >= LIMITS.recurrencesMin && (series.at(-1)?.atMs ?? 0) >= lastMs - TIMING.faultMs)
     .flatMap(([first]) => first?.atMs ?? [])

@@ -1,5 +1,5 @@
 /** Divides a member's log by the starts and ends of its process. Pure. */
-import { TIMING } from './capture'
+import { TIMING, type Period } from './capture'
 import { isError, isOwn, type Line } from './lines'
 
 /** `stopping` and `starting` have completed. `down` lasts from any end to the start that succeeds. */
@@ -56,6 +56,14 @@ function firstOfStart(lines: readonly Line[], { atMs, pid }: Line, at: number): 
 }
 
 export const isOrderly = ({ phase }: PhasedLine): boolean => phase === 'starting' || phase === 'stopping'
+
+/** Returns the periods from an orderly stop to the end of the next start, if that succeeded. */
+export const restartsOf = (lines: readonly PhasedLine[]): Period[] =>
+  lines.flatMap(({ kind, atMs }, at) => {
+    if (kind !== 'ready') return []
+    const first = lines[lines.slice(0, at).findLastIndex((line) => !isOrderly(line)) + 1]
+    return first?.phase === 'stopping' ? { sinceMs: first.atMs, untilMs: atMs } : []
+  })
 
 /** Leaves out failed starts, and the last words before any end that nobody requested. */
 export function healthyLines(lines: readonly PhasedLine[]): PhasedLine[] {

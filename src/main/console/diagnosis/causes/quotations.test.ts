@@ -213,3 +213,37 @@ test('the first start from a base backup is no crash recovery', async () => {
     'recovery',
   )
 })
+
+test('an error that a failed start merely notes is quoted before its panic', async () => {
+  const info = (msg: string, error?: string) =>
+    JSON.stringify({ level: 'info', ts: '2001-09-09T01:46:41Z', msg, error })
+  const log: Log = [
+    [0, info('closed a stream', 'EOF')],
+    [1, info('starting an etcd server')],
+    [1, info('opened the store', '<nil>')],
+    [1, info('skipped a segment', 'short read')],
+    [2, 'panic: odd'],
+  ]
+  const { quoted } = await explain(log, { ...DOWN, member: { ...DOWN.member, engine: 'etcd' } })
+  expect(quoted.map(({ message }) => message)).toEqual(['skipped a segment', 'panic: odd'])
+})
+
+test("errors that pass with a peer's restart do not crowd out the warning that follows", async () => {
+  const peerLog: Log = [...STOP, [1, 'LOG:  starting PostgreSQL 18'], [2, READY]]
+  const log: Log = [
+    [0, 'FATAL:  could not send\nFATAL:  could not receive\nFATAL:  could not dial'],
+    [3, 'WARNING:  odd'],
+  ]
+  expect((await explain(log, { peerLog })).quoted).toContainEqual(expect.objectContaining({ message: 'odd' }))
+})
+
+test('earlier complaints crowd out neither the reason for a fatal error, nor an error of the system', async () => {
+  const chatter: Log = [...STOP, [1, 'LOG:  failed to ping\nLOG:  failed to dial\nLOG:  failed to wait']]
+  for (const [seconds, message] of [
+    [5, 'invalid colour'],
+    [3, 'waiting: No space left on device'],
+  ] as const) {
+    const { quoted } = await explain([...chatter, [seconds, `WARNING:  ${message}`], [5, 'FATAL:  odd']], DOWN)
+    expect(quoted.map((each) => each.message)).toEqual(['failed to ping', message, 'odd'])
+  }
+})

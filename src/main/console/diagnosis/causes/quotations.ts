@@ -1,13 +1,13 @@
 /** Chooses the new or surging messages that an incident quotes. It needs no pattern for a fault. Pure. */
 import type { Quotation } from '#contract/diagnosis'
-import { noveltyOf, speaksOfFailure } from '#core/evidence'
+import { carriesError, isCandidate, noveltyOf, speaksOfFailure } from '#core/evidence'
 import { CONSEQUENCES } from '#core/observe/causes'
-import { TIMING, type MessageCount, type Messages } from './capture'
+import { TIMING, type MessageCount, type Messages, type Period } from './capture'
 import { countMessages } from './excerpt'
 import { isLastingFault } from './faults'
 import { byTime, type Case, type Member } from './finding'
 import { isError, isOfClient, isOwn } from './lines'
-import { isOrderly, withPhases, type PhasedLine } from './phases'
+import { isOrderly, restartsOf, withPhases, type PhasedLine } from './phases'
 
 export interface Quoted extends Quotation {
   readonly key: string
@@ -22,6 +22,8 @@ const QUOTATIONS_MAX = 3
 const FLOOD_COUNT_MIN = 10
 /** A message with this much more doubt than the best one is never the first quotation. */
 export const SERIOUS_DOUBT = 2
+/** A process that cannot go on after a failure says so within this time. */
+export const GIVE_UP_MS = 100
 
 /** A capture of an earlier release has only its saved lines. */
 const messagesOf = (member: Member, { sinceMs }: Case): Messages =>
@@ -65,7 +67,8 @@ const isStartupAdvice = ({ phase, message }: PhasedLine): boolean =>
 
 function doubtOf(line: PhasedLine, count: number, member: Member, incident: Case): number {
   const isEveryday = isOfClient(line) || line.kind === 'routine'
-  const isRemark = !isError(line) && (!speaksOfFailure(line) || isStartupAdvice(line))
+  const complains = speaksOfFailure(line) || line.isSystemError || (line.phase === 'down' && carriesError(line))
+  const isRemark = !isError(line) && (!complains || isStartupAdvice(line))
   const serious = [
     isEveryday && (count < FLOOD_COUNT_MIN || incident.isAboutMember),
     // Without the last good start in the baseline, every warning of a start is new.
@@ -84,7 +87,7 @@ function doubtOf(line: PhasedLine, count: number, member: Member, incident: Case
   return SERIOUS_DOUBT * serious.filter(Boolean).length + slight.filter(Boolean).length
 }
 
-function novelOf(member: Member, members: readonly Member[], incident: Case): Quoted[] {
+function novelOf(member: Member, members: readonly Member[], incident: Case, restarts: readonly Period[]): Quoted[] {
   const { onsetMs, baseline, counts, hasGaps = false } = messagesOf(member, incident)
   const lines = withPhases(member.lines)
   const onPeers = usualOnPeers(member, members, incident)
@@ -92,10 +95,13 @@ function novelOf(member: Member, members: readonly Member[], incident: Case): Qu
     lines.find(({ phase, isLast, atMs }) => phase === 'stopping' && isLast && atMs >= onsetMs - TIMING.slackMs)?.atMs ??
     0
   const leadMs = onsetMs - TIMING.leadMs
+  const isInRestart = (atMs: number): boolean => restarts.some((each) => each.sinceMs <= atMs && atMs <= each.untilMs)
   return counts.flatMap((counted): Quoted[] => {
     const { key, firstId, count, earlyCount, lastAtMs } = counted
     const line = lines.find(({ id }) => id === firstId)
     if (!line || line.atMs > (incident.untilMs ?? Infinity) || isPassing(line, counted, lines)) return []
+    // A running member gets over the errors that it merely notes.
+    if (!isCandidate(line) && line.phase !== 'down') return []
     // systemd states no levels.
     if (line.program === 'systemd' && !speaksOfFailure(line)) return []
     const since = { count: count - earlyCount, spanMs: lastAtMs - Math.max(line.atMs, onsetMs) }
@@ -110,16 +116,28 @@ function novelOf(member: Member, members: readonly Member[], incident: Case): Qu
     if (!isFault && member.downtime?.upAtMs && lastAtMs < onsetMs - TIMING.togetherMs) return []
     const isChatter = isOfClient(line) || (!isFault && line.atMs < onsetMs - TIMING.togetherMs)
     const endedWithShutdown = !isFault && lastAtMs <= stoppedAtMs && line.phase === 'running'
-    const isBackground = endedWithShutdown || (isOlder && isChatter) || (novelty === 'new' && onPeers.has(key))
+    const passedWithRestart =
+      member.downtime === null && !isLastingFault(line.kind ?? '') && [line.atMs, lastAtMs].every(isInRestart)
+    const isBackground =
+      endedWithShutdown || passedWithRestart || (isOlder && isChatter) || (novelty === 'new' && onPeers.has(key))
     const doubt = doubtOf(line, count, member, incident) + (isBackground ? SERIOUS_DOUBT : Number(isOlder))
     return [{ lineId: firstId, novelty, count, isLowerBound: hasGaps && count > 1, lastAtMs, member, line, doubt, key }]
   })
 }
 
+/** True if a process complained at a lower level just before it gave up. */
+const leadsTo = ({ line, member }: Quoted, error: Quoted): boolean =>
+  member === error.member &&
+  line.pid === error.line.pid &&
+  error.line.severity === 'fatal' &&
+  error.line.atMs - line.atMs <= GIVE_UP_MS &&
+  speaksOfFailure(line)
+
 /** Returns up to three, earliest first. A message that several members log is quoted from one of them. */
 export function quotationsOf(members: readonly Member[], incident: Case): Quoted[] {
+  const restarts = members.flatMap(({ lines }) => restartsOf(withPhases(lines).filter(isOwn)))
   const inOrder = members
-    .flatMap((member) => (isAffected(member, incident) ? novelOf(member, members, incident) : []))
+    .flatMap((member) => (isAffected(member, incident) ? novelOf(member, members, incident, restarts) : []))
     .sort((one, other) => byTime(one.line, other.line))
   const ranked = inOrder
     .toSorted((one, other) => one.doubt - other.doubt)
@@ -127,9 +145,13 @@ export function quotationsOf(members: readonly Member[], incident: Case): Quoted
   const [best] = ranked
   if (best === undefined) return []
   const isPlausible = ({ doubt }: Quoted): boolean => doubt < best.doubt + SERIOUS_DOUBT
-  // Chatter at lower levels must not crowd out the first error.
+  // Chatter at lower levels must not crowd out the first error, its reason, or an error of the system.
   const error = ranked.find((each) => isPlausible(each) && isError(each.line)) ?? best
+  const reason = inOrder
+    .slice(0, inOrder.indexOf(error))
+    .findLast((each) => ranked.includes(each) && isPlausible(each) && leadsTo(each, error))
+  const systemError = ranked.find((each) => isPlausible(each) && each.line.isSystemError)
   const others = ranked.filter((each) => isPlausible(each) || inOrder.indexOf(each) > inOrder.indexOf(best))
-  const chosen = [...new Set([best, error, ...others])].slice(0, QUOTATIONS_MAX)
+  const chosen = [...new Set([best, error, reason ?? best, systemError ?? best, ...others])].slice(0, QUOTATIONS_MAX)
   return inOrder.filter((each) => chosen.includes(each))
 }
