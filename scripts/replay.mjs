@@ -14,8 +14,13 @@ const program = inRoot('out', 'replay', `${process.pid}.mjs`)
 /** Transcripts must not depend on the machine's time zone. */
 const place = { cwd: inRoot(), env: { ...process.env, TZ: 'UTC' } }
 
-/** A replay makes much short-lived garbage. */
-const YOUNG_HEAP = '--min-semi-space-size=32'
+/** A replay makes much short-lived garbage, and each tape runs the code that the earlier ones have compiled. */
+const V8_FLAGS = [
+  '--min-semi-space-size=32',
+  '--initial-old-space-size=768',
+  '--no-flush-bytecode',
+  '--single-threaded-gc',
+]
 
 async function buildProgram() {
   const { bundle } = await import('../test/tapes/bundle.ts')
@@ -32,7 +37,7 @@ const record = () =>
 async function replay() {
   const recordingCode = options.record ? await record() : 0
   return (
-    (await runInForeground(process.execPath, [YOUNG_HEAP, await buildProgram(), ...process.argv.slice(2)], place)) ||
+    (await runInForeground(process.execPath, [...V8_FLAGS, await buildProgram(), ...process.argv.slice(2)], place)) ||
     recordingCode
   )
 }

@@ -12,6 +12,9 @@ import { isError, Timeline } from './timeline'
 const ROUND_TRIP_MS = 1
 const TIMED_OUT = Symbol('timed out')
 
+/** The modes of a tape share them. */
+const timelines = new WeakMap<Tape, Record<string, Timeline>>()
+
 export class Player implements Deck {
   readonly isLive = false
   /** The requests that the tape lacks, each after its peer. */
@@ -22,7 +25,9 @@ export class Player implements Deck {
   constructor(tape: Tape) {
     const { fault, injected, heal } = tape.cues
     this.#tape = tape
-    this.#timelines = mapValues(tape.samples, (requests) => new Timeline(requests, [fault, injected, heal]))
+    this.#timelines =
+      timelines.get(tape) ?? mapValues(tape.samples, (requests) => new Timeline(requests, [fault, injected, heal]))
+    timelines.set(tape, this.#timelines)
   }
 
   async exchange<Reply>(exchange: Exchange<Reply>): Promise<Reply> {

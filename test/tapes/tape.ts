@@ -94,12 +94,16 @@ function pack(samples: readonly Sample[]): PackedSample[] {
 }
 
 function unpack(packed: readonly PackedSample[]): Sample[] {
-  let tokens: string[] = []
+  let tokens: string[] | undefined
+  let text = ''
   let sentMs = 0
   return packed.map(([afterMs, tookMs, outcome, delta]) => {
-    tokens = typeof delta === 'string' ? tokensOf(delta) : Object.assign(tokens, delta)
+    if (typeof delta === 'string') {
+      text = delta
+      tokens = undefined
+    } else if (Object.keys(delta).length > 0) text = Object.assign((tokens ??= tokensOf(text)), delta).join('')
     sentMs += afterMs
-    return { sentMs, endMs: sentMs + tookMs, outcome, text: tokens.join('') }
+    return { sentMs, endMs: sentMs + tookMs, outcome, text }
   })
 }
 

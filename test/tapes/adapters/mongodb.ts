@@ -10,8 +10,18 @@ interface Wire {
 
 const isPast = (line: string): boolean => Date.parse(/"\$date":"([^"]+)"/.exec(line)?.[1] ?? '') <= Date.now()
 
+/** Like `EJSON.parse`, whose reviver is several times slower on a large reply with few BSON values. */
+function withBsonValues(value: Document): Document {
+  const keys = Object.keys(value)
+  if (keys.length === 1 && keys[0]?.startsWith('$')) return EJSON.deserialize(value)
+  for (const key of keys) {
+    if (typeof value[key] === 'object' && value[key] !== null) value[key] = withBsonValues(value[key])
+  }
+  return value
+}
+
 function decodeReply(command: Document, text: string, { retime }: Playback): Document {
-  const reply = EJSON.parse(text)
+  const reply = withBsonValues(JSON.parse(text))
   if (reply.ok !== 1) return reply
   if ('hello' in command) return { ...reply, localTime: new Date(retime(Number(reply.localTime))) }
   if (!('getLog' in command)) return reply
