@@ -4,7 +4,8 @@ import { LONG, Story } from './story'
 
 describe.runIf(canRunDocker()).concurrent('Patroni with etcd in Compose', LONG, () => {
   test('a partition and a kill: the repair saves the lost writes, and survives new containers', async (context) => {
-    const story = await Story.begin(context, 'patroni-kill', 'desktop', patroniStack())
+    // After a recreation, Patroni exits while another member answers at the address in its own key.
+    const story = await Story.begin(context, 'patroni-kill', 'desktop', patroniStack({ restart: 'unless-stopped' }))
     const writer = await story.project.startWriter()
     const former = await story.project.primary()
     const unreplicated = await story.divergeAndKill(former, writer)
