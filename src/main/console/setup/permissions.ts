@@ -25,6 +25,14 @@ fi
 [ -z "$directory" ] || [ -d "$directory" ] || [ "$(owner_of "$directory")" = "$owner" ] || may_sudo root install ||
   echo 'lacks directory'`
 
+const createDirectory = (quotedPath: string, owner: string): string =>
+  `[ -e ${quotedPath} ] || install -d -m 700 -o ${owner} ${quotedPath}`
+
+/** Root can see the data directory that is still hidden from the SSH user. */
+const createBesideUnit = (unit: string, owner: string): string =>
+  `if data=$(readlink "/proc/$(systemctl show -p MainPID --value -- ${shellQuote(unit)})/cwd") && ` +
+  `[ "$(stat -c %U "$data")" = ${owner} ]; then ${createDirectory('"$data.quorate"', owner)}; fi`
+
 /** Null if the host does not tell. `isDenied`: detection has reported a missing permission. */
 export async function missingPermissions(
   { hosts, engines, signal }: Step,
@@ -53,6 +61,8 @@ export async function missingPermissions(
       : []
   const readers = (facts('readers')[0] ?? '').split(' ').map((program) => [program])
   const commands = ['stop', 'start'].map((action) => control?.words(action).with(0, facts('program')[0] ?? '') ?? [])
+  const worksInData = examined?.ok && examined.value.sought.signature.layout?.worksInData
+  const hiddenUnit = isRepairable && !data && worksInData ? service.unit : undefined
   return {
     login,
     sudoers: [
@@ -62,7 +72,11 @@ export async function missingPermissions(
       ...(control === null ? [] : line('root', commands)),
     ],
     groups: lacks('journal') ? [JOURNAL_GROUP] : [],
-    workDirectory: lacks('directory') ? { path: directory, owner } : null,
+    directoryCommand: lacks('directory')
+      ? createDirectory(shellQuote(directory), owner)
+      : hiddenUnit
+        ? createBesideUnit(hiddenUnit, owner)
+        : null,
   }
 }
 
@@ -73,11 +87,13 @@ export const ALLOW_FUNCTION = String.raw`allow() {
 }`
 
 /** Returns shell commands for root, each of which can be repeated. Pure. */
-export function permissionCommands({ login, sudoers, groups, workDirectory }: Permissions, repairs: boolean): string[] {
-  const path = shellQuote(workDirectory?.path ?? '')
+export function permissionCommands(
+  { login, sudoers, groups, directoryCommand }: Permissions,
+  repairs: boolean,
+): string[] {
   return [
     ...sudoers.map((line) => `allow ${shellQuote(line)}`),
     ...groups.map((group) => `usermod -aG ${group} ${login} # applies once Quorate has been restarted`),
-    ...(repairs && workDirectory ? [`[ -e ${path} ] || install -d -m 700 -o ${workDirectory.owner} ${path}`] : []),
+    ...(repairs && directoryCommand !== null ? [directoryCommand] : []),
   ]
 }

@@ -52,8 +52,8 @@ export interface Permissions {
   readonly login: string
   readonly sudoers: readonly string[]
   readonly groups: readonly string[]
-  /** The directory in which repairs save lost writes, if its owner cannot create it. */
-  readonly workDirectory: { readonly path: string; readonly owner: string } | null
+  /** Creates the directory in which repairs save lost writes, if its owner may be unable to. */
+  readonly directoryCommand: string | null
 }
 
 export interface Reading extends ServiceProposal {
