@@ -6,9 +6,7 @@ export default {
       text: 'A real PostgreSQL primary is killed under load, loses writes, and is rejoined. The recording plays in under a minute.',
       more: 'Also:',
     },
-    attach: {
-      text: 'Paste the address of one member, or of each for PostgreSQL. Monitoring is read-only, and installs nothing.',
-    },
+    attach: { text: 'Enter one host, address or Compose project. Monitoring is read-only, and installs nothing.' },
     sandbox: {
       action: 'Break the sandbox',
       text: 'Three Raft members run on this machine. Kill their leader, and watch the others elect a new one.',

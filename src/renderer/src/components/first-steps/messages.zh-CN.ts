@@ -9,7 +9,7 @@ export default {
       text: '一个真实的 PostgreSQL 主节点在负载下被强制终止，丢失写入，随后重新加入。回放不到一分钟。',
       more: '另有：',
     },
-    attach: { text: '粘贴任一成员的地址；PostgreSQL 需列出每个成员。监控是只读的，无需安装任何程序。' },
+    attach: { text: '输入一台主机、一个地址或 Compose 项目即可。监控是只读的，无需安装任何程序。' },
     sandbox: {
       action: '破坏沙箱',
       text: '本机上运行三个 Raft 成员。强制终止领导者，看其余成员选出新的领导者。',

@@ -59,7 +59,7 @@ export default {
       copy: 'Copy the script',
       prefix: 'Prefix of the new logins',
       prefixRule: 'Use up to 20 lower-case letters, digits and underscores, starting with a letter.',
-      noStore: 'This system has no secret store. Keep a copy of the script, which has the generated passwords.',
+      noStore: 'Without a secret store, a restart loses the generated passwords. Keep a copy of the script.',
     },
     offers: {
       canary: 'Quorate can create the canary’s login and grants.',

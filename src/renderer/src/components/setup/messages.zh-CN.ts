@@ -61,7 +61,7 @@ export default {
       copy: '复制脚本',
       prefix: '新账号的名称前缀',
       prefixRule: '最多 20 个小写字母、数字或下划线，以字母开头。',
-      noStore: '本系统没有密钥存储。请保留一份脚本，其中含有生成的密码。',
+      noStore: '没有密钥存储时，重启会丢失生成的密码。请保留一份脚本。',
     },
     offers: {
       canary: 'Quorate 可以为金丝雀创建账号并授权。',

@@ -16,7 +16,7 @@ import {
 import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
 import { CHANGE_TIMEOUT_MS } from '#contract/resources'
 import { NO_TARGET, type SetupRequest } from '#contract/setup'
-import { isSameName, ok, type Failure, type Result } from '#core/base'
+import { isContainerAddress, isKubernetesAddress, isSameName, ok, type Failure, type Result } from '#core/base'
 import {
   failureTextWithDetail,
   useClusters,
@@ -25,6 +25,7 @@ import {
   useSystem,
   useToasts,
 } from '../../composables'
+import ComposePicker from '../../components/engines/ComposePicker.vue'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import { desktopApi } from '../../bridge'
@@ -225,8 +226,14 @@ watch(
   { immediate: true },
 )
 
-function setUpAt(where: string): void {
-  const { via, sshConfig, kubeconfig } = form
+/** The SSH host whose containers can be listed. Empty for this machine. */
+const dockerHost = computed(() => {
+  const host = showsDetails.value ? form.via.trim() : (place.value ?? '')
+  return isContainerAddress(host) || isKubernetesAddress(host) ? '' : host
+})
+
+function setUpAt(where: string, via = form.via): void {
+  const { sshConfig, kubeconfig } = form
   const given = Object.entries({ via, sshConfig, kubeconfig }).filter(([, value]) => value.trim() !== '')
   const own = form.name.trim()
   setupRequest.value = {
@@ -294,6 +301,12 @@ function onEnter(event: KeyboardEvent): void {
           /></Field>
         </details>
       </template>
+      <ComposePicker
+        v-if="!showsDetails || dockerHost !== '' || pasted.failure.value"
+        :via="dockerHost"
+        :ssh-config="form.sshConfig.trim()"
+        @pick="setUpAt($event, dockerHost)"
+      />
       <KubernetesContexts :kubeconfig="form.kubeconfig.trim()" @attach="attachFound" />
     </div>
     <LoadingState v-if="!loaded" />

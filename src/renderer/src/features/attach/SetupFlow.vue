@@ -42,16 +42,16 @@ const loginSource = computed({
 const login = reactive({ user: props.request.target.auth?.user ?? '', password: '' })
 const usesExisting = computed(() => stage.value === 'login' && loginSource.value === 'existing')
 
+const turnsOn = (wish: 'operations' | 'canary'): boolean =>
+  wishes[wish] && Boolean(setup.value?.checklist.some(({ id, state }) => id === wish && state === 'off'))
+
 /** True while there is something to approve. */
 const hasWork = computed(
   () =>
     Boolean(plan.value?.logins.length) ||
     Boolean(setup.value?.findings.length) ||
-    Boolean(
-      setup.value?.checklist.some(
-        ({ id, state }) => state === 'off' && (id === 'canary' ? wishes.canary : wishes.operations),
-      ),
-    ),
+    turnsOn('operations') ||
+    turnsOn('canary'),
 )
 
 /** The primary button. */
@@ -91,6 +91,7 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
           <Checkbox
             v-if="(item.id === 'operations' || item.id === 'canary') && item.state !== 'done'"
             v-model="wishes[item.id]"
+            class="wish"
             :disabled="busy"
             :label="t(`setup.ticks.${item.id}`)"
           />
@@ -167,7 +168,7 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
       />
     </template>
     <div class="q-row end">
-      <p v-if="setup && wishes.operations && hasWork && cluster" class="q-grow q-muted">
+      <p v-if="setup && turnsOn('operations')" class="q-grow q-muted">
         {{ t('setup.operated', { names: translate(listed(setup.operated)) }) }}
       </p>
       <Button v-if="!cluster" variant="quiet" @press="emit('back')">{{ t('setup.back') }}</Button>
@@ -197,6 +198,9 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
 }
 h1 {
   outline: none;
+}
+.wish {
+  min-width: 11em;
 }
 .host {
   display: grid;

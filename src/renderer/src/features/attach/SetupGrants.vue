@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { LOGIN_PREFIX, type GrantsPlan } from '#contract/setup'
 import { listed } from '#core/base'
 import CommandText from '../../components/operations/CommandText.vue'
+import PassphraseButton from '../../components/secrets/PassphraseButton.vue'
 import { useSystem, useTranslation } from '../../composables'
 import { CopyButton, Field, Notice, Panel, TextInput } from '../../ui'
 
@@ -53,9 +54,9 @@ const system = useSystem()
         /></Field>
         <CommandText :command="plan.script" />
       </details>
-      <Notice v-if="plan.logins.length > 0 && system.status?.secretStore === 'memory-only'">{{
-        t('setup.grants.noStore')
-      }}</Notice>
+      <Notice v-if="plan.logins.length > 0 && system.status?.secretStore === 'memory-only'"
+        >{{ t('setup.grants.noStore') }}<template #actions><PassphraseButton /></template
+      ></Notice>
     </div>
   </Panel>
 </template>
