@@ -5,7 +5,6 @@ import { expect, test } from 'vitest'
 import { inRoot } from '#scripts/setup/places.mjs'
 import { desktopEnvironment, prepareBuild, prepareDesktop } from '#scripts/setup/steps.mjs'
 import { PASSWORD } from '../../bed'
-import { STREAMING } from '../../bed/engines/postgres'
 import { canBoot, debianPatroni, DebianSite } from '../../bed/systemd'
 import { until } from '../../integration/support/until'
 import { LONG, writeSshConfig } from './support'
@@ -41,5 +40,5 @@ test.skipIf(!canBoot())('Patroni is set up in the window from one host’s name,
   await debian.machine('n1').run('systemctl kill --signal KILL patroni')
   const { code, stdout, stderr } = await story
   expect(code, stdout + stderr).toBe(0)
-  await db.until(await db.primary(), STREAMING, /2/)
+  await db.until('n1', 'select status from pg_stat_wal_receiver', /streaming/)
 })
