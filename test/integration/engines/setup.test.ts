@@ -17,7 +17,7 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
   const operated = await OperatedConsole.start({})
   const users = operated.file(`user default on >${ADMIN_PASSWORD} ~* &* +@all\nuser quorate-canary on >theirs +get\n`)
   const endpoint = await startRedis(servers, 'r1', (port) => ['--port', port, '--aclfile', users])
-  const common = ['--ssh-config', operated.file(''), '--yes', '--data', operated.dataDirectory]
+  const common = ['--ssh-config', operated.file(''), '--skip-hosts', '--yes', '--data', operated.dataDirectory]
   const setUp = (...flags: string[]) =>
     quorate(['cluster', 'setup', `redis://${endpoint}`, 'cache', ...flags, ...common], '').ended
   const asAdmin = (password: string) => ['--admin-password-file', operated.file(password)]

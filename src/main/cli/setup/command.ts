@@ -28,6 +28,7 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
     .option('--operations', 'also allow operations, with a login for changes')
     .option('--canary', 'also turn on the canary, with its own login')
     .option('--yes', 'approve the hosts, the findings and the plan without asking')
+    .option('--skip-hosts', 'read no further hosts, and go without their logs and commands')
     .option('--pick <choice>', 'which cluster to set up, if the target has several')
     .option('--admin-user <name>', "create the logins as this administrator; default: the engine's usual one")
     .option('--admin-password-file <file>', 'file with the password of the administrator, which is not stored')

@@ -18,6 +18,7 @@ export interface SetupFlags extends TargetFlags {
   readonly operations?: true
   readonly canary?: true
   readonly yes?: true
+  readonly skipHosts?: true
   readonly pick?: string
   readonly adminUser?: string
   readonly adminPasswordFile?: string
@@ -53,6 +54,7 @@ async function givenTarget(flags: SetupFlags, environment: NodeJS.ProcessEnv): P
   return {
     ...withAbsolutePaths(targetOfDraft({ security, ...Object.fromEntries(given.filter(([, value]) => value)) })),
     ...(sshConfig !== undefined && { sshConfig: path.resolve(sshConfig) }),
+    ...(flags.map && { addressMap: [...flags.map] }),
     ...kubeconfigOf({ via: KUBERNETES_SCHEME }, flags.kubeconfig, environment),
   }
 }

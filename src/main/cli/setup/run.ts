@@ -79,6 +79,8 @@ class SetupRun {
       if (setup.stage === 'login') return this.#result(setup)
     }
 
+    if (setup.stage === 'hosts' && flags.skipHosts)
+      setup = await call('setup.readHosts', { setupId, hosts: [] }, PATIENTLY)
     while (setup.stage === 'hosts') {
       const listing = paragraphs(this.#asks && formatChecklist(setup), `Hosts to read:\n${formatHosts(setup)}`)
       if (!(await this.#approves(listing, 'Read these hosts? Nothing is changed there.'))) return this.#result(setup)
