@@ -178,9 +178,13 @@ export const PARTS = {
   setup: byFile('setup', {
     about: "From a host's name to a repaired cluster on Debian's units, in the window and in a terminal",
     guards: [modules('setup', 'hosts/detection'), main('cli/setup'), DATABASES, BED, 'test/bed/systemd'],
-    guardsOf: { window: [WINDOW, drivers('etcd')] },
+    guardsOf: { window: [WINDOW, drivers('etcd')], compose: [main('docker'), 'test/bed/docker'] },
     estimatedSeconds: 400,
-    before: () => requireNeeds(NEEDS.systemd, 'Booting Debian'),
+    before: async () => {
+      await requireNeeds(NEEDS.systemd, 'Booting Debian')
+      await ensureUnpacked(DOCKER_PACKAGES)
+      await ensureCurrentEngines(['docker-compose', 'etcd', 'kafka', 'mongodb', 'patroni'])
+    },
   }),
   causes: {
     about: 'Faults whose [cause](../reference/causes.md) the incident must name',
