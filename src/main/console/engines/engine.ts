@@ -22,7 +22,7 @@ import type { MemberSource, ReadinessRules, Sheet } from './readiness'
 import type { EngineDiscovery } from './attach/discovery'
 import type { KnownMember, Membership } from './polling/membership'
 import type { EngineSessions } from './sessions/driver'
-import type { EngineSetup } from './setup'
+import type { SetupWith } from './setup'
 import type { TlsMaterial } from './connection/tls'
 import type { Tunnel, Tunnels } from './ports'
 import type { ConnectionError } from './connection/errors'
@@ -327,3 +327,5 @@ export interface DriverTestResult {
   readonly steps: readonly ConnectionTestStep[]
   readonly outcome: PollResult
 }
+
+export type EngineSetup = SetupWith<ConnectionConfig>

@@ -3,7 +3,6 @@ import type { Login, Target } from '#contract/engines'
 import type { LoginRole } from '#contract/setup'
 import type { Translations } from '#core/base'
 import type { NodeObservation } from '#core/observation'
-import type { ConnectionConfig } from './engine'
 
 export type SetupLogins = Readonly<Record<LoginRole, Login>>
 
@@ -29,7 +28,7 @@ export interface MemberAddress {
   readonly clientAddress: string | undefined
 }
 
-export interface EngineSetup {
+export interface SetupWith<Access> {
   /** Between the prefix and the role in a login's name. */
   readonly separator: '_' | '-'
   readonly grants: (logins: SetupLogins) => readonly Grant[]
@@ -39,7 +38,7 @@ export interface EngineSetup {
   readonly administrator?: {
     readonly usualName: string
     /** Logs in with `access.auth`, or throws. */
-    readonly connect: (member: MemberAddress, access: ConnectionConfig) => Promise<GrantConnection>
+    readonly connect: (member: MemberAddress, access: Access) => Promise<GrantConnection>
   }
   /** Logins are not replicated. `saving` names the commands that make a member keep them. */
   readonly perMember?: { readonly saving: string }
@@ -65,7 +64,7 @@ export interface StoreAddress {
 }
 
 export function loginsOf(
-  { separator }: Pick<EngineSetup, 'separator'>,
+  { separator }: Pick<SetupWith<never>, 'separator'>,
   prefix: string,
   passwordOf: (role: LoginRole, user: string) => string,
 ): SetupLogins {

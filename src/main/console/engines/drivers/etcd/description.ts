@@ -1,11 +1,9 @@
 import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { CHARTS } from './charts'
-import { HTTP_PORT } from './constants'
+import { CANARY_KEY, HTTP_PORT } from './constants'
 import { PROMETHEUS_SERIES } from './prometheus-series'
 import { RULES } from './rules'
-
-export const CANARY_KEY = 'quorate/canary'
 
 export const ETCD: EngineSpec = {
   id: 'etcd',

@@ -1,6 +1,6 @@
 /** Reads and writes single keys, each on a dedicated connection. */
 import type { ConnectionConfig, CanaryConnection, Driver } from '../../engine'
-import { CANARY_KEY } from './description'
+import { CANARY_KEY } from './constants'
 import { EtcdEndpoint, isAuthDisabled, isStaleToken } from './endpoint'
 import { AUTHENTICATE_TIMEOUT_MS } from './limits'
 

@@ -1,7 +1,7 @@
 /** The users that Quorate needs once authentication is enabled. */
 import type { Login } from '#contract/engines'
-import type { EngineSetup } from '../../setup'
-import { CANARY_KEY } from './description'
+import type { EngineSetup } from '../../engine'
+import { CANARY_KEY } from './constants'
 
 function repeatable(statement: string, { password }: Login): string {
   const etcdctl = 'etcdctl "$@"'

@@ -4,7 +4,7 @@ import { t, TextError } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { Driver } from '../../engine'
 import { Client, CODES, CommandError } from './client'
-import { CANARY } from './description'
+import { CANARY } from './constants'
 import { logIn } from './login'
 
 const WRITE = {

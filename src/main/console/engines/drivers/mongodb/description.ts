@@ -1,6 +1,7 @@
 import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
 import { isSeedName, SRV_SCHEME, translateParameters } from './address'
+import { CANARY } from './constants'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
@@ -8,8 +9,6 @@ import { RULES } from './rules'
 const IS_MASTER =
   '\x37\0\0\0\x01\0\0\0\0\0\0\0\xdd\x07\0\0\0\0\0\0\0' +
   '\x22\0\0\0\x10isMaster\0\x01\0\0\0\x02$db\0\x06\0\0\0admin\0\0'
-
-export const CANARY = { database: 'quorate', collection: 'canary' } as const
 
 export const MONGODB: EngineSpec = {
   id: 'mongodb',

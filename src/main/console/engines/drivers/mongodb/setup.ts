@@ -3,9 +3,10 @@ import * as v from 'valibot'
 import { parse } from 'yaml'
 import type { Login } from '#contract/engines'
 import { MemberConnection } from '../../connection/member-connection'
-import { orClose, statementsOf, withInput, type EngineSetup } from '../../setup'
+import type { EngineSetup } from '../../engine'
+import { orClose, statementsOf, withInput } from '../../setup'
 import { Client, hasCode } from './client'
-import { CANARY } from './description'
+import { CANARY } from './constants'
 import { authSourceOf, logIn } from './login'
 
 const ROLE_EXISTS = 51_002

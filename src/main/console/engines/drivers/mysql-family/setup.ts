@@ -1,7 +1,8 @@
 /** How accounts are created, and the grants that MySQL and MariaDB share. */
 import type { Login } from '#contract/engines'
 import { MemberConnection } from '../../connection/member-connection'
-import { orClose, statementsOf, withInput, type EngineSetup, type Grant, type SetupLogins } from '../../setup'
+import type { EngineSetup } from '../../engine'
+import { orClose, statementsOf, withInput, type Grant, type SetupLogins } from '../../setup'
 import { Client } from './connection'
 import type { Dialect } from './dialect'
 import { CANARY_TABLE } from './spec'

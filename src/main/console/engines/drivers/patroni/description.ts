@@ -1,6 +1,7 @@
 import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
-import { CANARY_TABLE, POSTGRES } from '../postgres/description'
+import { CANARY_TABLE } from '../postgres/constants'
+import { POSTGRES } from '../postgres/description'
 import { RULES as DATABASE_RULES } from '../postgres/rules'
 import { PROMETHEUS_SERIES } from './prometheus-series'
 import { METRICS } from './metrics'

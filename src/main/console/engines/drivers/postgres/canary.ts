@@ -4,7 +4,7 @@ import { t, TextError } from '#core/base'
 import type { ConnectionConfig, CanaryConnection } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import { openPgConnection, redactedMessage, type PgConnection } from './connection'
-import { CANARY_TABLE } from './description'
+import { CANARY_TABLE } from './constants'
 
 const WRITE = `insert into ${CANARY_TABLE} (id, written_at) values (1, pg_catalog.now())
   on conflict (id) do update set written_at = pg_catalog.now()`

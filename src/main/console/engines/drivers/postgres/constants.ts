@@ -18,3 +18,5 @@ export const ENGINE: EngineDescription = {
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   rules: RULES,
 }
+
+export const CANARY_TABLE = 'public.quorate_canary'

@@ -1,12 +1,10 @@
 import { t } from '#core/base'
 import type { EngineSpec } from '../../engine'
-import { DEFAULTS, ENGINE, SSL_REQUEST } from './constants'
+import { CANARY_TABLE, DEFAULTS, ENGINE, SSL_REQUEST } from './constants'
 import { METRICS } from './metrics'
 import { roleCheck } from './role-check'
 import { isSeedName, OPTIONS, RESOURCE } from './cloudnativepg/address'
 import { OPERATOR_RULES } from './cloudnativepg/rules'
-
-export const CANARY_TABLE = 'public.quorate_canary'
 
 export const POSTGRES: EngineSpec = {
   ...ENGINE,

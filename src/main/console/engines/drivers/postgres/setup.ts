@@ -2,11 +2,10 @@
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto'
 import { shellQuote } from '#main/ssh/shell'
 import { MemberConnection } from '../../connection/member-connection'
-import type { ConnectionConfig } from '../../engine'
-import { orClose, statementsOf, withInput, type EngineSetup, type GrantConnection } from '../../setup'
+import type { ConnectionConfig, EngineSetup } from '../../engine'
+import { orClose, statementsOf, withInput, type GrantConnection } from '../../setup'
 import { openPgConnection } from './connection'
-import { DEFAULTS } from './constants'
-import { CANARY_TABLE } from './description'
+import { CANARY_TABLE, DEFAULTS } from './constants'
 
 const SCRAM_ITERATIONS = 4_096
 

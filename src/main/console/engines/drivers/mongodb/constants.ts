@@ -1,0 +1,1 @@
+export const CANARY = { database: 'quorate', collection: 'canary' } as const
