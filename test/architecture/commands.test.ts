@@ -21,5 +21,5 @@ it("gives --server to every command but those that need this machine's files", a
   const isLocal = (command: Command): boolean =>
     (command.options.some(({ long }) => long === '--data') && !worksRemotely(command)) || command.commands.some(isLocal)
   const local = (await inertProgram()).commands.filter(isLocal).map((each) => each.name())
-  expect(local.sort()).toEqual(['backup', 'data', 'diagnose', 'restore', 'serve'])
+  expect(local.sort()).toEqual(['backup', 'data', 'diagnose', 'restore', 'serve', 'unlock'])
 })

@@ -8,7 +8,8 @@ import type { ExpectedMember, NodeObservation, ProgressFacts } from '#core/obser
 import type { ContainerTunnels, Daemons } from '#main/docker'
 import type { Kubernetes, Login, PodReference, Scope } from '#main/kubernetes'
 import type { Pace } from '../clusters/cadence'
-import { withAddressMap } from './connection/address-map'
+import { mappedEndpoint, redirectTo } from './connection/address-map'
+import { joinHostPort, splitHostPort } from './polling/membership'
 
 export type { PodReference }
 
@@ -75,6 +76,19 @@ export interface Tunnels {
   readonly containers?: ContainerTunnels
   /** For a Kubernetes control plane: the settings and credentials of its context. */
   readonly login?: Login
+}
+
+/** `tunnels` lead through an SSH host, or are null for direct connections. */
+function withAddressMap(tunnels: Tunnels | null, route: Route): Tunnels | null {
+  if (!route.addressMap?.length) return tunnels
+  return {
+    connectHost: async () => tunnels?.connectHost() ?? ok(null),
+    open: (to) => {
+      const mapped = 'path' in to ? undefined : mappedEndpoint(route, joinHostPort(to.host, to.port))
+      if (mapped === undefined) return tunnels?.open(to) ?? null
+      return tunnels?.open(splitHostPort(mapped)) ?? redirectTo(mapped)
+    },
+  }
 }
 
 /** Chooses the way to a target's members. Returns null if they are connected to directly. */

@@ -3,9 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { isSocketFile, type Route } from '#contract/engines'
 import { bySurface, errorText, fail, ok, t } from '#core/base'
-import { canonicalEndpoint, canonicalHost, joinHostPort } from '../polling/membership'
-import type { Tunnel, Tunnels } from '../ports'
-import { splitEndpoint } from './transport'
+import { canonicalEndpoint, canonicalHost, joinHostPort, splitHostPort } from '../polling/membership'
 
 export const MAPPING_HINT = bySurface(
   'To reach every member, list their published ports in the address, or add --map ANNOUNCED=REACHABLE for each (addressMap in `quorate cluster set`). For a Compose project, use compose://PROJECT.',
@@ -19,17 +17,18 @@ export function mappedEndpoint({ addressMap = [] }: Route, endpoint: string): st
   const find = (key: string): string | undefined =>
     entries.findLast(([from = '']) => canonicalEndpoint(from) === key)?.[1]
   const host = find(canonicalHost(endpoint))
-  return find(canonicalEndpoint(endpoint)) ?? (host && joinHostPort(host, splitEndpoint(endpoint).port))
+  return find(canonicalEndpoint(endpoint)) ?? (host && joinHostPort(host, splitHostPort(endpoint).port))
 }
 
-const redirectTo = (endpoint: string): Tunnel => ({
+/** Returns a tunnel that only connects to another address. */
+export const redirectTo = (endpoint: string) => ({
   via: endpoint,
   redirect: endpoint,
   file: '',
   failure: null,
   findBrokenHop: async () => null,
   dial: () => {
-    const socket = connect(splitEndpoint(endpoint))
+    const socket = connect(splitHostPort(endpoint))
     return once(socket, 'connect').then(
       () => ok(socket),
       (error: unknown) => fail('unreachable', errorText(error)),
@@ -37,16 +36,3 @@ const redirectTo = (endpoint: string): Tunnel => ({
   },
   close: () => undefined,
 })
-
-/** `tunnels` lead through an SSH host, or are null for direct connections. */
-export function withAddressMap(tunnels: Tunnels | null, route: Route): Tunnels | null {
-  if (!route.addressMap?.length) return tunnels
-  return {
-    connectHost: async () => tunnels?.connectHost() ?? ok(null),
-    open: (to) => {
-      const mapped = 'path' in to ? undefined : mappedEndpoint(route, joinHostPort(to.host, to.port))
-      if (mapped === undefined) return tunnels?.open(to) ?? null
-      return tunnels?.open(splitEndpoint(mapped)) ?? redirectTo(mapped)
-    },
-  }
-}

@@ -14,6 +14,7 @@ import { intercept } from '../../platform/seam'
 import type { ConnectionConfig, EngineSpec, Greeting } from '../engine'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { tlsOptionsOf, type TlsMaterial } from './tls'
+import { splitHostPort } from '../polling/membership'
 import type { Destination, Tunnel } from '../ports'
 import {
   fromSocketError,
@@ -37,9 +38,7 @@ const GREETING_BYTES_MAX = 16 * 1024
 
 /** A socket file has the host `localhost`, which HTTP and TLS need, and port 0. */
 export function splitEndpoint(endpoint: string): { readonly host: string; readonly port: number } {
-  if (isSocketFile(endpoint)) return { host: 'localhost', port: 0 }
-  const at = endpoint.lastIndexOf(':')
-  return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
+  return isSocketFile(endpoint) ? { host: 'localhost', port: 0 } : splitHostPort(endpoint)
 }
 
 export const destinationOf = (endpoint: string): Destination =>

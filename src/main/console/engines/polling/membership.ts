@@ -77,6 +77,11 @@ const sameAddress = (a: string, b: string): boolean => canonicalEndpoint(a) === 
 export const joinHostPort = (host: string, port: number | string): string =>
   `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`
 
+export function splitHostPort(endpoint: string): { readonly host: string; readonly port: number } {
+  const at = endpoint.lastIndexOf(':')
+  return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
+}
+
 /** Returns the known member that has this host:port. */
 export const findMemberByAddress = (known: readonly KnownMember[], endpoint: string): KnownMember | undefined =>
   known.find(({ addresses }) => addresses.some((each) => sameAddress(each, endpoint)))

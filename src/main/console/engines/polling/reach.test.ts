@@ -5,10 +5,11 @@ import { expect, onTestFinished, test } from 'vitest'
 import { isAddressMapping } from '#contract/engines'
 import { derive } from '#core/observe'
 import { conditionOf } from '#core/observe/condition'
-import { mappedEndpoint, withAddressMap } from '../connection/address-map'
+import { mappedEndpoint } from '../connection/address-map'
 import { DriverError, fromSocketError } from '../connection/errors'
 import { MemberConnection } from '../connection/member-connection'
 import type { Engine, MemberResponse } from '../engine'
+import { tunnelsTo, type EnginesPorts } from '../ports'
 import type { Membership } from './membership'
 import { buildLag, buildLogObservation, buildObservation, NOT_REPORTED } from './observation-builders'
 import { ObservedCluster } from './observed-cluster'
@@ -147,7 +148,7 @@ test('a connection goes to the mapped address', async () => {
   await using server = createServer((socket) => socket.end('here')).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const addressMap = [`127.0.0.2:1=127.0.0.1:${(server.address() as AddressInfo).port}`]
-  const tunnel = withAddressMap(null, { addressMap })?.open({ host: '127.0.0.2', port: 1 }) ?? null
+  const tunnel = tunnelsTo({ addressMap }, {} as EnginesPorts)?.open({ host: '127.0.0.2', port: 1 }) ?? null
   const connection = new MemberConnection('127.0.0.2:1', { tls: null, auth: null, tunnel })
   expect(String(await once(connection.openSocket(), 'data'))).toBe('here')
   connection.close()

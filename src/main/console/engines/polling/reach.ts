@@ -1,6 +1,6 @@
 /**
- * Tells a member that announces an unusable address, as in Docker or behind NAT, from one that has failed. Only a member
- * that has never responded can be out of reach, and only while other members see it.
+ * Tells a member that announces an unusable address, as in Docker or behind NAT, from one that has failed. Only a
+ * member that has never responded can be out of reach, and only while other members see it.
  */
 import type { Route } from '#contract/engines'
 import { isLoopbackHost } from '#contract/loopback'

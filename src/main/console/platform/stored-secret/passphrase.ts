@@ -1,6 +1,6 @@
 /**
- * Stands in for a desktop's missing secret store. Secrets are encrypted as with a key file, under a random key. That key
- * is stored encrypted by the passphrase, so a new passphrase rewrites nothing else.
+ * Stands in for a desktop's missing secret store. Secrets are encrypted as with a key file, under a random key. That
+ * key is stored encrypted by the passphrase, so a new passphrase rewrites nothing else.
  */
 import { randomBytes, scrypt } from 'node:crypto'
 import * as v from 'valibot'
