@@ -1,4 +1,4 @@
-/** Requests to the Engine API. Paths carry no version, because new daemons reject old ones, and old daemons new ones. */
+/** Requests to the Engine API. Paths carry no version, because none is accepted by both old and new daemons. */
 import type { Duplex, Readable } from 'node:stream'
 import * as v from 'valibot'
 import { errorText, fail, ok, redactMessage, t, textOf, truncate, type Result, type Text } from '#core/base'

@@ -14,13 +14,13 @@ const createdSchema = v.object({ Id: v.pipe(v.string(), v.hexadecimal()) })
 const exitSchema = v.pipe(v.string(), v.parseJson(), v.object({ StatusCode: v.number() }))
 
 export interface ContainerProcess {
-  /** Writes standard input, and reads standard output and error. Destroying it closes the input, and sends no signal. */
+  /** Writes standard input, and reads standard output and error. Destroying it only closes the input. */
   readonly stream: Duplex
   /** Call it after the output has ended. */
   exitCode(): Attempt<number>
 }
 
-/** Returns a function that strips the frame headers from consecutive chunks. A header ends with its payload's length. */
+/** Returns a function that strips the frame headers from consecutive chunks. A header ends with a length. */
 export function createUnframer(): (chunk: Buffer) => Buffer {
   let header = Buffer.alloc(0)
   let leftBytes = 0

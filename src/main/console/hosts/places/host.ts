@@ -1,11 +1,14 @@
 /** A member that runs directly on a machine with a shell. */
 import type { Service } from '#contract/operation-settings'
-import { ok } from '#core/base'
-import { runScript, sshError } from '#main/ssh'
-import type { MemberHosts } from '../member-hosts'
+import { ok, type Result } from '#core/base'
+import { runScript, sshError, type Connection } from '#main/ssh'
 import type { Place } from './place'
 
-export const hostPlace = (service: Service, connect: MemberHosts['connect'], state: Place['state']): Place => ({
+export const hostPlace = (
+  service: Service,
+  connect: (service: Service) => Promise<Result<Connection>>,
+  state: Place['state'],
+): Place => ({
   name: service.container ?? service.host,
   state,
   async read(script, signal, charactersMax) {
