@@ -46,7 +46,7 @@ export const FLOORS = [
     [...CLIENTS, 'croner'],
   ),
   floor('foresight', [...BASE, 'engines']),
-  floor('diagnosis', [...BASE, 'operations', 'engines'], ['src/main/kubernetes', 'src/main/ssh']),
+  floor('diagnosis', [...BASE, 'operations', 'engines'], ['src/main/docker', 'src/main/kubernetes', 'src/main/ssh']),
   floor(
     'alerting',
     [...BASE, 'access', 'operations', 'engines', 'foresight', 'diagnosis'],

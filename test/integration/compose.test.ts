@@ -1,5 +1,7 @@
 /** A Compose project of real Redis servers, behind a fake Engine API. */
-import { describe, expect, it } from 'vitest'
+import { writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { rootCauseOf } from '#contract/diagnosis'
 import { present } from '#core/base'
 import type { ConsoleClient } from '#wire/client'
@@ -9,6 +11,7 @@ import { derivationOf, momentOf, startConsole, value } from './support/console'
 import { FakeEngineApi } from './support/engine-api'
 import { temporaryFolder } from './support/folders'
 import { freePorts } from './support/ports'
+import { quorate } from './support/quorate'
 
 const PASSWORD = 'from-the-command'
 const PATIENTLY = { timeout: PATIENCE_MS, interval: 200 }
@@ -91,8 +94,29 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
     expect(await logOfWest()).toMatch(/Container recreated by Compose[^]*bye bye[^]*Ready to accept/)
 
     await service.stop()
-    await untilHealthy((await startConsole(directory)).client, clusterId)
+    const restarted = (await startConsole(directory)).client
+    await untilHealthy(restarted, clusterId)
+    const target = { endpoints: [`main:${port}`], tls: null, auth: { user: 'default', password: PASSWORD } }
+    value(await restarted.call('engines.authenticate', { clusterId, target }))
     expect([...api.requests].filter((each) => !each.startsWith('GET'))).toEqual(['POST /containers/ID/exec'])
+  })
+
+  it('can be declared in the configuration file, which allows its daemon', async () => {
+    const { api, port } = await startProject()
+    const folder = temporaryFolder()
+    const file = path.join(folder, 'quorate.yaml')
+    const address = `redis://main:${port},east:${port},west:${port}`
+    const compose = { project: 'shop', daemon: api.daemon }
+    writeFileSync(path.join(folder, 'password'), PASSWORD, { mode: 0o600 })
+    writeFileSync(file, JSON.stringify({ clusters: [{ name: 'shop', address, compose, passwordFile: 'password' }] }))
+    const data = ['--data', temporaryFolder()]
+    const server = quorate(['serve', '--config', file, ...data])
+    onTestFinished(async () => {
+      server.child.kill()
+      await server.ended
+    })
+    await expect.poll(() => server.told.stdout + server.told.stderr, PATIENTLY).toContain('Quorate is at')
+    await expect.poll(() => runHere('observe', 'shop', ...data), PATIENTLY).toMatchObject({ code: 0 })
   })
 
   it('is observed from the command line, which names the port to publish if nothing reaches it', async () => {

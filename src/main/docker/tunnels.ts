@@ -74,7 +74,7 @@ export class ContainerTunnels {
     this.#dialer = dialer
     const daemon = parseEndpoint(project.client.endpoint)
     this.machineName = daemon.ok && 'host' in daemon.value ? sshHostOf(daemon.value.host) : hostname()
-    this.#via = project.name === '' ? 'Docker' : containerAddressOf(project.name)
+    this.#via = containerAddressOf(project.name, project.name === '' ? '*' : '')
   }
 
   connectHost(): Attempt<null> {

@@ -167,7 +167,7 @@ export class Attachment {
     const fromFiles =
       tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
     const lacksFile =
-      this.#secrets === null &&
+      (this.#secrets === null || (!this.#secrets.dbPassword && !!this.#record.target.compose?.passwords?.dbPassword)) &&
       !this.#info.isDeclared &&
       ('whyUnusable' in this.#ports.secrets ||
         this.#record.target.compose?.passwords !== undefined ||
@@ -175,7 +175,7 @@ export class Attachment {
     if ((!fromFiles && !lacksFile) || Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS) return
     this.#certificatesReadMs = now
     const secrets = lacksFile ? await loadSecrets(this.#ports, this.#record) : this.#secrets
-    if (secrets === null) return
+    if (secrets === null || (lacksFile && !fromFiles && isDeepStrictEqual(secrets, this.#secrets))) return
     const read = await loadTls(withSecrets(this.#record.target, secrets).tls, now)
     // If the cluster was detached meanwhile, nothing would close new connections.
     if (!read.ok || this.#closed || (!lacksFile && isDeepStrictEqual(read.value, this.#observed.tls))) return

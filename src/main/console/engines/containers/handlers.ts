@@ -23,7 +23,7 @@ interface Needs {
 
 export function containerHandlers(
   needs: Needs,
-): Handlers<typeof containersContract & Pick<typeof enginesContract, 'engines.attach'>> {
+): Handlers<typeof containersContract & Pick<typeof enginesContract, 'engines.attach' | 'engines.authenticate'>> {
   const { clusters, hosts, engines, dependencies } = needs
 
   const attachedAs = (target: Target): ClusterInfo | undefined =>
@@ -58,6 +58,15 @@ export function containerHandlers(
       const { target } = input
       if (target.compose) await hosts.daemonConsent.request(daemonOf(target, target.compose.daemon), context.caller)
       return engines.handlers['engines.attach'](input, context)
+    },
+
+    // A form has no field for the project, and its services mean other hosts outside it.
+    'engines.authenticate': (input, context) => {
+      const { compose, via } = engines.targetOf(input.clusterId) ?? {}
+      const authenticate = engines.handlers['engines.authenticate']
+      if (compose === undefined || input.target.via !== via) return authenticate(input, context)
+      const { passwords: _replaced, ...place } = compose
+      return authenticate({ ...input, target: { compose: place, ...input.target } }, context)
     },
 
     'containers.list': async ({ daemon, ...route }, { caller }) => {

@@ -6,7 +6,7 @@ import type { Place } from './place'
 
 export const hostPlace = (
   service: Service,
-  connect: (service: Service) => Promise<Result<Connection>>,
+  connect: (service: Service) => Promise<Result<Pick<Connection, 'run'>>>,
   state: Place['state'],
 ): Place => ({
   name: service.container ?? service.host,
