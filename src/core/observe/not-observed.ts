@@ -1,5 +1,5 @@
 /** A single issue, with its cause, for all members that the console cannot observe. */
-import { textOf } from '../base'
+import { isContainerAddress, textOf } from '../base'
 import { membersMessage, CONSOLE } from './message-builders'
 import type { GroupState, MemberState } from './group-state'
 import type { DerivationState } from './derivation-state'
@@ -31,6 +31,8 @@ function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
   if (observation?.lacksSecret) return 'no-secret'
   // Only the reason tells an expired token from a missing privilege or an unreachable API server.
   if (observation?.reachability === 'tunnel-down' && observation.source.path === 'port-forward') return 'unread'
+  // The reason names the port to publish, or says that the daemon is down.
+  if (isContainerAddress(observation?.unreachedHost)) return 'unread'
   if (observation?.reachability === 'tunnel-down')
     return observation.unreachedHost === undefined ? 'tunnel-down' : 'host'
   // Only the reason tells a wrong password from a locked user or a missing TLS setting.
