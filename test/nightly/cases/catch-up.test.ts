@@ -2,15 +2,19 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { test, type ExpectStatic } from 'vitest'
 import type { Incident } from '#contract/incidents'
-import { canRun, DATA, mongodb, PATIENCE_MS, patroni, postgres, type Engine, type Site } from '../../bed'
-import { prepare } from '../../bed/causes/prepare'
+import { Bed, canRun, DATA, MEMBERS, mongodb, PATIENCE_MS, patroni, postgres, redis, type Engine } from '../../bed'
+import { declareWithLogs, prepare } from '../../bed/causes/prepare'
 import { FOLDERS, STREAMING } from '../../bed/engines/postgres'
 import { REPAIRABLE } from '../../bed/engines/repairable'
+import { pagesOf } from '../../bed/pages'
 import { loseWrites } from '../../bed/rejoin'
+import { Site } from '../../bed/site'
 import type { WriteReport } from '../../integration/engines/support/operations-writer'
 import { until } from '../../integration/support/until'
 
 const COMMIT_BYTES_MIN = 100
+/** A shorter pause is no gap. */
+const SLEEP_MS = 25_000
 const RESULTS = 'test-results/catch-up'
 
 interface Row {
@@ -22,8 +26,6 @@ interface Row {
   readonly losesNothing?: true
   /** The former primary's files give the number of lost transactions. */
   readonly isCounted?: boolean
-  /** Its files are counted only if the console has polled it before. */
-  readonly needsRecord?: true
   /** The former primary is started, and discards its writes, before the console returns. */
   readonly rejoins?: true
 }
@@ -36,7 +38,6 @@ const ROWS: readonly Row[] = [
   { name: 'sentinel', engine: REPAIRABLE.sentinel },
   {
     name: 'mariadb',
-    needsRecord: true,
     engine: { ...REPAIRABLE.mariadb, serviceOptions: { ...REPAIRABLE.mariadb.serviceOptions, dataDir: `${DATA}/db` } },
     isCounted: true,
     promote: async ({ db, bed }) => {
@@ -57,7 +58,7 @@ async function failOver(site: Site, { engine, promote, losesNothing }: Row): Pro
 }
 
 /** Resolves to the reconstructed incidents, and saves all of them with the logs, for a failure's analysis. */
-async function reconstructed({ quorate, bed }: Site, name: string): Promise<Incident[]> {
+async function reconstructed({ quorate, bed }: Pick<Site, 'quorate' | 'bed'>, name: string): Promise<Incident[]> {
   const clusterId = await quorate.clusterId()
   const all = await quorate.call('incidents.list', { clusterId, fromMs: 0, toMs: null, limit: 20 })
   mkdirSync(RESULTS, { recursive: true })
@@ -118,8 +119,7 @@ for (const row of ROWS)
 
       await quorate.host.stop('quorate')
       rmSync(quorate.dataDirectory, { recursive: true })
-      const isCounted = row.isCounted === true && !row.needsRecord
-      expectBounded(expect, await caughtUp(site, `${row.name}.unattached`, isCounted), truth, { ...row, isCounted })
+      expectBounded(expect, await caughtUp(site, `${row.name}.unattached`, row.isCounted), truth, row)
       if (row.rejoins) expect.soft(await losses()).toEqual([])
     })
 
@@ -144,3 +144,76 @@ test.runIf(canRun(postgres)).concurrent('a fault that lasts is dated from its lo
       },
     ])
 })
+
+test.runIf(canRun(postgres)).concurrent('two servers that sleep through a failover page once', async ({ expect }) => {
+  await using site = new Site(await Bed.start([...MEMBERS, 'app', 'console', 'console2', 'ha']), postgres)
+  const { bed, db, consoles } = site
+  const row = ROWS.find(({ engine }) => engine === postgres)!
+  await postgres.start(db, () => [])
+  const config = { clusters: declareWithLogs(site), rules: { 'host-cpu': { enabled: false } } }
+  await site.startConsoles(['console', 'console2'], { hasRoute: false, hasPager: true, config })
+  for (const each of consoles) await each.call('incidents.catchUp', { clusterId: await each.clusterId() })
+  for (const { host } of consoles) await host.freeze('quorate')
+  const wakeAtMs = Date.now() + SLEEP_MS
+  const truth = await failOver(site, row)
+  await until('the end of the sleep', PATIENCE_MS, () => Date.now() >= wakeAtMs)
+  for (const { host } of consoles) await host.thaw('quorate')
+  for (const quorate of consoles) {
+    const found = () => reconstructed({ quorate, bed }, `asleep.${quorate.host.name}`)
+    await until('the cause and the loss', PATIENCE_MS / 2, async () =>
+      (await found()).some(
+        ({ judgement }) => judgement.lostWrites?.unit === 'transactions' && judgement.cause?.kind === 'killed',
+      ),
+    )
+    expectBounded(expect, await found(), truth, row)
+    expect.soft(await found()).toMatchObject([{ reconstructed: { reason: 'out-of-sight' } }])
+  }
+  await until('a page', PATIENCE_MS / 2, () => pagesOf(bed, 0).some(({ rule }) => rule === 'data-lost'))
+  expect(pagesOf(bed, 0).filter(({ rule }) => rule === 'data-lost')).toHaveLength(1)
+  const alerts = await Promise.all(consoles.map((each) => each.alerts()))
+  expect(alerts.flat().filter(({ code }) => code === 'data-lost')).toHaveLength(1)
+})
+
+test.runIf(canRun(redis)).concurrent('a primary that restarted empty has lost its data', async ({ expect }) => {
+  await using site = await prepare(redis)
+  const { quorate, bed, db } = site
+  await (await site.startWriter()).finish()
+  await until('a poll of the keys', PATIENCE_MS, async () => {
+    const { moment } = await quorate.call('clusters.view', { clusterId: await quorate.clusterId() })
+    return moment.observations.every(({ persistence }) => persistence?.keys)
+  })
+  await quorate.host.stop('quorate')
+  const restart = await bed.host('n1').kill(redis.service)
+  await bed.host('n1').run("find . -name '*.rdb' -delete -o -name '*.aof*' -delete")
+  await restart()
+  await db.until('n2', 'dbsize', /^0$/)
+  for (const alertCount of [1, 0]) {
+    expect
+      .soft(await caughtUp(site, `wiped.${alertCount}`))
+      .toMatchObject([{ judgement: { lostWrites: { verdict: 'lost' } } }])
+    expect.soft((await quorate.alerts()).filter(({ code }) => code === 'data-lost')).toHaveLength(alertCount)
+    await quorate.host.stop('quorate')
+    rmSync(quorate.dataDirectory, { recursive: true })
+  }
+})
+
+test
+  .runIf(canRun(patroni))
+  .concurrent('a lock is not over because a restart has lost the password', async ({ expect }) => {
+    await using site = await prepare(patroni)
+    const { quorate, db } = site
+    const clusterId = await quorate.clusterId()
+    const incidents = () => quorate.call('incidents.list', { clusterId, fromMs: Date.now(), toMs: null, limit: 9 })
+    const [holder, waiter] = await Promise.all([db.open('n1'), db.open('n1', { timeoutMs: 2 * PATIENCE_MS })])
+    await holder.query('begin; lock table written')
+    waiter.query('delete from written').catch(() => undefined)
+    await until('blocked writes', PATIENCE_MS, async () => (await incidents())[0]?.judgement.writes.state === 'stopped')
+    await quorate.host.stop('quorate')
+    rmSync(site.passwordFile)
+    await quorate.start()
+    const untilMs = Date.now() + SLEEP_MS
+    await until('the time in which the lock would have been found again', PATIENCE_MS, () => Date.now() >= untilMs)
+    const { clusters } = await quorate.call('clusters.status', {})
+    expect.soft(clusters.find(({ cluster }) => cluster.id === clusterId)?.summary.writes).toBe('unknown')
+    expect.soft((await incidents()).at(-1)?.judgement).toMatchObject({ occurrences: 1, writes: { state: 'unknown' } })
+  })
