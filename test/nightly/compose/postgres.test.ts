@@ -12,7 +12,8 @@ describe.runIf(canRunDocker()).concurrent('PostgreSQL in Compose', LONG, () => {
     }
     const writer = await project.startWriter()
     const unreplicated = await story.divergeAndKill('pg1', writer)
-    await story.follow('failover', { acceptLoss: true })
+    // The incident advises a start, which would lose nothing. This operator fails over instead.
+    await story.perform('failover', { acceptLoss: true })
     await story.docker.host.run(`docker cp pg-kill-pg1-1:${PGDATA}/standby.signal .`)
     const primary = await project.primary()
     const rejoin = await story.follow('rejoin')
