@@ -4,6 +4,7 @@ import { Socket } from 'node:net'
 import path from 'node:path'
 import { present, toJson, truncate } from '#core/base'
 import { conclusionsOf } from './console'
+import { renewExhibit } from './exhibits'
 import { grade, isWorse, type Grade } from './grade'
 import { MODES, type Mode } from './modes'
 import { exitWithUsage, readOptions } from './options.mjs'
@@ -92,6 +93,7 @@ async function check(name: string): Promise<void> {
   if (!isRewriting || failures.length > failedBefore) return
   if (isAdopting) renameSync(tapeFile(folder, name), tapeFile(FOLDERS.accepted, name))
   writeFileSync(file, sections.join('\n'))
+  renewExhibit(name, present(replays.get('watched'), 'all modes were replayed').verdict, sections[0] !== stored[0])
   writeBaseline(baseline.set(name, own))
 }
 

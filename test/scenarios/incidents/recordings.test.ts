@@ -4,7 +4,6 @@ import path from 'node:path'
 import { brotliDecompressSync, gunzipSync } from 'node:zlib'
 import * as v from 'valibot'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Evidence } from '#contract/diagnosis'
 import { fromJson, present, type Result } from '#core/base'
 import { unreachableObservation, type ClusterMoment } from '#core/observation'
 import { DEFAULT_THRESHOLDS, derive, METRICS } from '#core/observe'
@@ -17,6 +16,7 @@ import { historyEntries } from '#console/recordings/history-entries'
 import { loadRecording } from '#console/recordings/load'
 import { KEPT, loadRecording as loadPolls } from '../../bed/progress/recording'
 import { replay } from '../../bed/progress/replay'
+import { loadExhibits } from '../../tapes/exhibits'
 import { Watching } from './watching'
 import { formatInEnglish } from '#console/engines/messages'
 import { ENGINES } from '#console/engines/driver-table'
@@ -46,9 +46,7 @@ function valueOf<Value>(result: Result<Value>): Value {
   return result.value
 }
 
-const CAPTURES = globSync(path.join(KEPT, '../../causes/captures/*.br')).flatMap((file): Evidence[] =>
-  JSON.parse(brotliDecompressSync(readFileSync(file)).toString()),
-)
+const EVIDENCE = loadExhibits().map(({ evidence }) => evidence)
 const SECRET = 'sesame-4711'
 const LOST_COMMITS = { commits: [{ id: '7', atMs: null, tables: [MARKER] }], total: 1, member: MARKER, host: MARKER }
 const STORE = { clusterId: `store${MARKER}`, name: `store${MARKER}`, writes: 'accepted', canLose: 1 } as const
@@ -74,7 +72,7 @@ function watch(driver: string, given: readonly ClusterMoment[]) {
     { nodeId: host, metric: 'host-volume-share', peerId: `/${MARKER}`, atMs: endMs, value: 1 },
   ])
   vi.useRealTimers()
-  const member = { ...present(CAPTURES[0]?.members[0], 'a capture'), clusterId }
+  const member = { ...present(EVIDENCE[0]?.members[0], 'a member'), clusterId }
   const sources = {
     release: '0',
     history,
@@ -166,7 +164,7 @@ test.each([...ONE_OF_EACH_SETUP, ...Object.keys(MOMENTS)])(
 )
 
 test('the evidence of every recorded fault fits the format', () => {
-  for (const { members } of CAPTURES) v.parse(evidenceSchema, { members, unrecognisedIds: [] })
+  for (const evidence of EVIDENCE) v.parse(evidenceSchema, evidence)
 })
 
 test('a viewer gets no evidence, and a caller of one cluster neither its store nor its hosts', async () => {
