@@ -10,7 +10,7 @@ import type { PgCondition } from './promotion-conditions'
 import type { Succession } from './succession'
 
 const CODE = 'lasting-address'
-/** Docker takes its first networks from here. */
+/** Docker takes its first networks from here. Ordinary hosts use this range too, so alone it only warns. */
 const CONTAINER_RANGE = /^172\.(1[7-9]|2\d|30)\./
 
 export function lastingAddressConditions(
@@ -19,10 +19,9 @@ export function lastingAddressConditions(
 ): PgCondition[] {
   const host = addressesOf(follower?.conninfo ?? {})[0]?.host ?? ''
   const usesServiceNames = addressesOf(successor.server.conninfo).some((each) => /^[a-z][\w-]*$/i.test(each.host))
-  const mayBeContainer =
-    cluster.services[successor.id]?.container !== undefined ||
-    isLocalHost(addressOf(cluster, successor.id).host) ||
-    CONTAINER_RANGE.test(host)
+  const isLikelyContainer =
+    cluster.services[successor.id]?.container !== undefined || isLocalHost(addressOf(cluster, successor.id).host)
+  const mayBeContainer = isLikelyContainer || CONTAINER_RANGE.test(host)
   if (!isIP(host) || isLocalHost(host) || !usesServiceNames || !mayBeContainer) return []
   const check = (): never => {
     throw new OperationError({
@@ -30,5 +29,13 @@ export function lastingAddressConditions(
       advice: joined(ATTACH_PROJECT, t`If the address is permanent: ${remedy.waive(CODE)}`),
     })
   }
-  return [{ code: CODE, text: t`${successor.name} keeps the address that the standbys get`, canWaive: true, check }]
+  return [
+    {
+      code: CODE,
+      text: t`${successor.name} keeps the address that the standbys get`,
+      canWaive: true,
+      ...(!isLikelyContainer && { onlyWarns: true }),
+      check,
+    },
+  ]
 }
