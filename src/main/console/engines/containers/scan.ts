@@ -53,6 +53,8 @@ const names = ({ report }: Server, other: Server): boolean =>
       ? endpoint === other.endpoint
       : splitEndpoint(endpoint).host === other.container.name,
   ) === true
+const mayJoin = ({ engine }: Server, silent: Server): boolean =>
+  engine === silent.engine || engine.id === silent.engine.fork
 const isConfiguredWith = (one: Server, other: Server): boolean =>
   mentions(one.container, other.container) || mentions(other.container, one.container)
 
@@ -63,6 +65,16 @@ const arePeers = (one: Server, other: Server): boolean =>
     names(other, one) ||
     (one.report?.clusterId === other.report?.clusterId && isConfiguredWith(one, other)))
 
+/** Replicas know only their primary, so while that is down, none of them names another. */
+const shareUpstream = (one: Server, other: Server, silent: readonly Server[]): boolean =>
+  one.engine === other.engine &&
+  one.report?.clusterId === other.report?.clusterId &&
+  silent.some(
+    (upstream) =>
+      mayJoin(one, upstream) &&
+      [one, other].every((each) => names(each, upstream) || mentions(each.container, upstream.container)),
+  )
+
 /** From the strongest evidence to the weakest: where a server belongs that cannot say so itself. */
 const AFFINITIES: readonly ((member: Server, silent: Server) => boolean)[] = [
   names,
@@ -72,14 +84,17 @@ const AFFINITIES: readonly ((member: Server, silent: Server) => boolean)[] = [
   (member) => !responds(member),
 ]
 
-function groupServers(servers: readonly Server[]): Group[] {
+export function groupServers(servers: readonly Server[]): Group[] {
+  const silent = servers.filter((each) => !responds(each))
   let groups: [Server, ...Server[]][] = []
   for (const server of servers.filter(responds)) {
-    const joined = groups.filter((group) => group.some((each) => arePeers(each, server)))
+    const joined = groups.filter((group) =>
+      group.some((each) => arePeers(each, server) || shareUpstream(each, server, silent)),
+    )
     groups = [...groups.filter((each) => !joined.includes(each)), [server, ...joined.flat()]]
   }
-  for (const server of servers.filter((each) => !responds(each))) {
-    const alike = groups.filter(([{ engine }]) => engine === server.engine || engine.id === server.engine.fork)
+  for (const server of silent) {
+    const alike = groups.filter(([first]) => mayJoin(first, server))
     const [group] = AFFINITIES.flatMap((holds) => alike.filter((all) => all.some((each) => holds(each, server))))
     if (group === undefined) groups.push([server])
     // An engine with an agreed member list names its dead members itself.
