@@ -123,6 +123,7 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
     const { api, port } = await startProject()
     const observe = (address: string, ...flags: string[]) =>
       runHere('observe', address, '--daemon', api.daemon, '--data', temporaryFolder(), ...flags)
+    expect((await observe('compose://shop', '--map', 'a=b')).stderr).toContain('--map does not apply')
     expect((await observe('compose://shpo/main')).stderr).toContain('Name one of: compose://shop')
     expect((await observe('compose://shop')).stderr).toContain('--env-passwords')
     expect(await observe('compose://shop', '--env-passwords')).toMatchObject({ code: 0, stderr: '' })

@@ -23,6 +23,8 @@ type Unattached = AttachedProject['failed'][number]
 async function requestOf(address: string, flags: TargetFlags, environment: NodeJS.ProcessEnv): Promise<ProjectRequest> {
   if (isRemote()) must({ ok: false, error: localOnly('Using Docker') })
   const { via, daemon, relay, user, dbUser, ca = null, cert = null, key = null, serverName = null } = flags
+  if (flags.map?.length)
+    abort('usage', '--map does not apply to containers.', 'Omit it: Docker supplies their addresses.')
   if (isKubernetesAddress(via)) abort('usage', '--via must name the SSH host that runs Docker.')
   if (via !== undefined && daemon?.startsWith('unix://') === false)
     abort('usage', 'With --via, --daemon must be a socket on that host.', 'Write unix://PATH.')
