@@ -56,3 +56,25 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
     ADMIN_PASSWORD,
   )
 })
+
+test.skipIf(!installed('redis-server', 'redis-server'))(
+  'a server that cannot save users is left as it was',
+  async () => {
+    const servers = new Servers('setup')
+    onTestFinished(() => servers.close())
+    const operated = await OperatedConsole.start({})
+    const endpoint = await startRedis(servers, 'r1', (port) => ['--port', port, '--requirepass', ADMIN_PASSWORD])
+    const file = operated.file(ADMIN_PASSWORD)
+    const logins = ['--user', 'default', '--password-file', file, '--admin-password-file', file]
+    const common = ['--ssh-config', operated.file(''), '--skip-hosts', '--yes', '--data', operated.dataDirectory]
+    const { stdout } = await quorate(
+      ['cluster', 'setup', `redis://${endpoint}`, '--operations', ...logins, ...common],
+      '',
+    ).ended
+    expect(stdout).toMatch(/- Operations.*aclfile/s)
+    const env = { ...process.env, REDISCLI_AUTH: ADMIN_PASSWORD }
+    expect(execFileSync('redis-cli', ['-u', `redis://${endpoint}`, 'acl', 'users'], { env }).toString()).toBe(
+      'default\n',
+    )
+  },
+)

@@ -70,7 +70,7 @@ test('the setup takes at most 8 clicks and 4 fields, and the repair needs no mor
   await click(button('Approve and run the plan'))
 
   await expect(page.getByRole('region', { name: 'What remains' })).toContainText('postgres could not log in')
-  await expect(page.getByText('5 of 7 in place')).toBeVisible()
+  await expect(page.getByText('4 of 7 in place')).toBeVisible()
   await photographStep(page, '5-wrong-password')
   await fill('Administrator’s password', STORY_PASSWORD)
   await page.keyboard.press('Enter')

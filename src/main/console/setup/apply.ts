@@ -66,11 +66,13 @@ export async function apply(
   const { call, operations } = step
   const clusterId = cluster.info.id
   const failures = await saveFindings(step)
-  for (const { id } of wishes.operations ? operatedClusters(step) : [])
-    if (operations.settings.settings(id).mode !== 'operate')
-      failures.push(...failuresOf(await call('operations.setMode', { clusterId: id, mode: 'operate' })))
   const wanted = await wantedGrants(step, wishes)
   if (wanted !== null) failures.push(...(await setUpLogins(step, cluster, wanted, wishes, admin)))
+  // Without their own login, operations would use the monitoring login, which the user has not chosen for them.
+  const lacksOperator = (await wantedGrants(step, wishes))?.roles.includes('operator')
+  for (const { id } of wishes.operations && !lacksOperator ? operatedClusters(step) : [])
+    if (operations.settings.settings(id).mode !== 'operate')
+      failures.push(...failuresOf(await call('operations.setMode', { clusterId: id, mode: 'operate' })))
   if (wishes.canary && !wanted?.roles.includes('canary') && !isCanaryOn(step, clusterId))
     failures.push(...failuresOf(await call('canary.start', { clusterId, auth: null })))
   const reported = hostCommands(step, false)

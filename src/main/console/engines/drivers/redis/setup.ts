@@ -85,9 +85,14 @@ export const SETUP: EngineSetup = {
       const connection = await orClose(logIn(transport), transport)
       return {
         async run(grant, { user, password }) {
-          const mode = modeOf(parseFields(parseString(await connection.call('info', 'server')))) ?? 'standalone'
+          const info = parseString(await connection.call('info', 'server'))
+          const mode = modeOf(parseFields(info)) ?? 'standalone'
           const rules = rulesFor(mode, grant)
           if (rules.length === 0) return
+          if (/^config_file:$/m.test(info) && (await errorReplyOf(connection.call('acl', 'save'))) !== null)
+            throw new TextError(
+              t`The server has no configuration file or ACL file, so a restart would forget a new user. Give it an aclfile, or use an existing login for operations and the canary.`,
+            )
           if ((await connection.call('acl', 'getuser', user)) === null)
             await connection.call('acl', 'setuser', user, 'on', `>${password}`)
           for (const rule of rules) {
