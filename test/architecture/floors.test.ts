@@ -40,7 +40,7 @@ it('modules import only types from the whole configuration, which lists the reso
 })
 
 it('every hook is registered once, from above', () => {
-  const texts = [...NAMES.map(textOf), service]
+  const texts = [...NAMES.map(textOf), service, read('src/main/console/secrets.ts')]
   const hooks = NAMES.flatMap((name, floor) => {
     const registered = captures(
       texts.slice(floor + 1).join('\n'),

@@ -19,7 +19,8 @@ const MARKS = {
   zookeeper: /QuorumPeerMain/,
 }
 const EXCEPTIONS = [
-  // Debian's units and a kubelet start these servers, which is what their tests are about.
+  // Debian's units, Compose files and a kubelet start these servers, which is what their tests are about.
+  'test/bed/docker/stacks.ts',
   'test/bed/systemd/packages.ts',
   'test/nightly/platforms/support/etcd-pods.ts',
   // Redis with a few flags, and no configuration file.

@@ -11,9 +11,10 @@ import { expect, onTestFinished, test } from 'vitest'
 import { ok } from '#core/base'
 import { Bridges } from './bridge'
 
+/** Searches the system's own directories: a version manager's shim does not run on a bare PATH. */
 const locate = (program: string): string =>
   process.platform === 'linux'
-    ? spawnSync('sh', ['-c', `command -v ${program}`])
+    ? spawnSync('sh', ['-c', `command -pv ${program}`])
         .stdout.toString()
         .trim()
     : ''

@@ -3,7 +3,6 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import type { App, Plugin } from 'vue'
 import { createI18n } from 'vue-i18n'
 import { ok } from '#core/base'
-import type { ConsoleClient } from '#wire/client'
 import { provideConsole } from '../../composables'
 import en from './compose-picker.en'
 import ComposePicker from './ComposePicker.vue'
@@ -12,7 +11,7 @@ it('lists projects only on request, and only for the current host', async () => 
   const containers = [true, false].map((isRunning) => ({ name: 'db', image: 'db:1', isRunning }))
   const call = vi.fn(async () => ok([{ kind: 'project', name: 'shop', address: 'compose://shop', containers }]))
   const plugins = [
-    { install: (app: App) => provideConsole(app, { call } as unknown as ConsoleClient) },
+    { install: (app: App) => provideConsole(app, { call }) },
     createI18n({ legacy: false, locale: 'en', messages: { en }, missingWarn: false }) as unknown as Plugin,
   ]
   const picker = mount(ComposePicker, { global: { plugins } })

@@ -227,7 +227,7 @@ watch(
 )
 
 /** The SSH host whose containers can be listed. Empty for this machine. */
-const dockerHost = computed(() => {
+const daemonHost = computed(() => {
   const host = showsDetails.value ? form.via.trim() : (place.value ?? '')
   return isContainerAddress(host) || isKubernetesAddress(host) ? '' : host
 })
@@ -302,10 +302,10 @@ function onEnter(event: KeyboardEvent): void {
         </details>
       </template>
       <ComposePicker
-        v-if="!showsDetails || dockerHost !== '' || pasted.failure.value"
-        :via="dockerHost"
+        v-if="!showsDetails || daemonHost !== '' || pasted.failure.value"
+        :via="daemonHost"
         :ssh-config="form.sshConfig.trim()"
-        @pick="setUpAt($event, dockerHost)"
+        @pick="setUpAt($event, daemonHost)"
       />
       <KubernetesContexts :kubeconfig="form.kubeconfig.trim()" @attach="attachFound" />
     </div>
