@@ -92,7 +92,7 @@ export const PARTS = {
     before: ensurePlatforms,
   }),
   faults: {
-    about: '[Generic faults and harmless loads](#generic-faults-and-false-alarms)',
+    about: '[Generic faults and harmless loads](test-bed.md#generic-faults-and-false-alarms)',
     guards: [CLIENTS, BED, 'test/bed/progress'],
     guardsOf: UNTAPED_GUARDS,
     // An engine that stores no users' data has no generic faults.
@@ -137,14 +137,14 @@ export const PARTS = {
     before: ensureRepairTools,
   }),
   nemesis: byFile('nemesis', {
-    about: 'Eight random rounds of [the nemesis](#the-nemesis)',
+    about: 'Eight random rounds of [the nemesis](nemesis.md)',
     guards: [OPERATING, OBSERVING, ROUTING, BED, 'test/bed/nemesis'],
     env: { TEST_CONCURRENCY: '4', NEMESIS_INSTALLATION: 'plain' },
     before: ensureRepairTools,
     reporter: 'verbose',
   }),
   'nemesis-installations': byFile('nemesis', {
-    about: 'Ten [rounds on drawn installations](#rounds-on-a-drawn-installation)',
+    about: 'Ten [rounds on drawn installations](nemesis.md#rounds-on-a-drawn-installation)',
     guards: [OPERATING, HOSTS, BED, 'test/bed/nemesis'],
     estimatedSeconds: 540,
     engines: ['mariadb', 'mysql', 'patroni', 'postgres', 'sentinel'],
@@ -153,7 +153,8 @@ export const PARTS = {
     before: ensureRepairTools,
   }),
   'nemesis-outages': byFile('nemesis-outages', {
-    about: 'Five [outages during planned work](#rounds-with-an-obedient-operator), whose next steps are followed',
+    about:
+      'Five [outages during planned work](nemesis.md#rounds-with-an-obedient-operator), whose next steps are followed',
     guards: [modules('alerting', 'diagnosis'), OPERATING, OBSERVING, BED, 'test/bed/causes', 'test/bed/nemesis'],
     estimatedSeconds: 150,
     reporter: 'verbose',
@@ -169,7 +170,8 @@ export const PARTS = {
     argv: vitest('--project=nightly', 'test/nightly/maintenance'),
   },
   systemd: byFile('systemd', {
-    about: "Detection, repairs and a reboot on [Debian's units](#hosts-with-systemd); Quorate's unit; slow units",
+    about:
+      "Detection, repairs and a reboot on [Debian's units](test-bed.md#hosts-with-systemd); Quorate's unit; slow units",
     guards: [OPERATING, HOSTS, 'resources/linux', BED, 'test/bed/systemd'],
     guardsOf: { 'slow-units': drivers('postgres', 'redis'), 'stopped-units': drivers('postgres', 'mariadb', 'redis') },
     estimatedSeconds: 600,
@@ -224,7 +226,7 @@ export const PARTS = {
     argv: vitest('--project=nightly', 'test/nightly/sessions'),
   },
   cases: byFile('cases', {
-    about: 'Known faults of routes and operations, on [the test bed](#the-test-bed)',
+    about: 'Known faults of routes and operations, on [the test bed](test-bed.md)',
     before: () => wishFor(NEEDS.harmlessDays, 'The harmless day of MariaDB cannot run'),
     guards: [BED],
     guardsOf: {
@@ -343,7 +345,8 @@ export const PARTS = {
     },
   }),
   compose: byFile('compose', {
-    about: 'Compose projects on [a real Docker daemon](#compose-projects): incidents and repairs under a writer',
+    about:
+      'Compose projects on [a real Docker daemon](test-bed.md#compose-projects): incidents and repairs under a writer',
     guards: [OBSERVING, OPERATING, HOSTS, main('docker'), BED, 'test/bed/docker'],
     guardsOf: { quorate: ['Containerfile', 'resources/compose'] },
     estimatedSeconds: 300,
