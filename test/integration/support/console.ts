@@ -163,7 +163,9 @@ async function describeCluster(client: ConsoleClient, clusterId: string): Promis
     `state: ${derivation.state}`,
     ...derivation.issues.map(({ key, sentence }) => `issue ${key}: ${line(sentence)}`),
     `operation: ${line(managed.ok ? managed.value.operation : null)}`,
-    ...moment.observations.map(({ nodeId, reachability, groups }) => `${nodeId}: ${reachability} ${line(groups[0])}`),
+    ...moment.observations.map(
+      ({ nodeId, reachability, groups, reason }) => `${nodeId}: ${reachability} ${line(groups[0] ?? reason)}`,
+    ),
   ].join('\n')
 }
 
