@@ -408,7 +408,7 @@ export const kubernetesAddressesOf = (route: Route): string[] => [
 export const usesKubeconfig = (route: Route): boolean => kubernetesAddressesOf(route).length > 0
 
 /** True for direct connections and SSH hosts. Other routes resolve the announced addresses themselves. */
-export const takesAddressMap = (route: Route): boolean =>
+export const takesAddressMap = (route: Omit<Route, 'addressMap'>): boolean =>
   !route.compose && !isControlPlane(route) && !/^(?!ssh:)\w+:\/\//.test(route.via ?? '')
 
 /**

@@ -38,7 +38,7 @@ export interface SetupHost {
 export interface SetupFinding {
   readonly cluster: string
   readonly hosts: readonly string[]
-  readonly fields: Omit<Service, 'host' | 'sshConfig'>
+  readonly fields: Omit<Service, 'host' | 'sshConfig' | 'deployment'>
 }
 
 export interface SetupChoice {
