@@ -28,7 +28,6 @@ const BRIEF_HELP = `Usage: quorate <command> [cluster] [options]
 Every day:
   status       show every cluster, worst first
   incidents    list incidents; "incidents show" gives cause and next step
-  diagnose     explain an outage from an address or from log files
   alerts       list and silence alerts
   observe      show the members of a cluster, with roles and lag
   logs         print the logs of its members, merged by time
@@ -41,6 +40,7 @@ Every day:
 Examples:
   $ quorate cluster attach 10.0.0.1:2379 orders
   $ quorate cluster setup compose://shop
+  $ quorate diagnose compose://shop
   $ quorate incidents show
 
 --json prints JSON. --server URL works on a server, with QUORATE_TOKEN.
