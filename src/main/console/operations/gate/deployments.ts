@@ -67,9 +67,7 @@ function storageOf({ deployment, directory }: Fate): 'volume' | 'memory' | 'laye
 }
 
 const edit = ({ name, file }: Deployment, change: Translations): Translations =>
-  file === null
-    ? t`Create the container ${name} anew, and ${change}.`
-    : t`In the service ${name} of ${file}, ${change}.`
+  file === null ? t`Recreate the container ${name}, and ${change}.` : t`In the service ${name} of ${file}, ${change}.`
 
 const volumeEdit = ({ deployment, directory = 'DATA_DIRECTORY' }: Fate): Translations =>
   edit(deployment, t`mount a volume, with a copy of the data: \`${deployment.name}-data:${directory}\``)
