@@ -6,6 +6,7 @@ import { HA_CONDITION } from '#contract/ha'
 import type { operationsContract, Refusable, Refusal } from '#contract/operations'
 import { isRunning, type Explanation, type Plan, type Run, type RunState } from '#contract/plans'
 import { bySurface, confirmsName, fail, ok, t, type Result } from '#core/base'
+import type { Writes } from '#core/observation'
 import type { NodeObservation } from '#core/observation'
 import type { Handlers } from '#wire/handlers'
 import type { ClusterUpdate } from '../module'
@@ -54,7 +55,9 @@ export type { Logins, OperableCluster, OperationsPorts } from './ports'
 
 /** How long a console that stops waits for a rollback, or for writes to resume. */
 const CLOSE_TIMEOUT_MS = 3_000
-/** How long a failover waits for the rollback of the repair that it cancels. */
+const writesOf = (cluster: OperableCluster): Writes => cluster.view().derivation.writes
+
+/** How long a failover or a start waits for the rollback of the repair that it cancels. */
 const YIELD_TIMEOUT_MS = 15_000
 /** The members of a run that stays stuck are asked less and less often. */
 const RECOVERY_PAUSE = { shareOfAge: 0.02, msMax: 5_000 }
@@ -190,7 +193,7 @@ export class Operations {
     const verbs = await among
     const [verb, ids] = [verbs.find(({ id }) => id === request.verb), verbs.map(({ id }) => id)]
     if (verb === undefined) return refusals.noSuchVerb(request.verb, ids)
-    const yielding = this.#yieldingTo(cluster.info.id, verb.id)?.operation.progress.plan ?? null
+    const yielding = this.#yieldingTo(cluster, verb.id)?.operation.progress.plan ?? null
     return makePlan(
       { ...request, cluster, verb, yielding, whyBusy: () => this.#whyBusy(cluster, verb.id) },
       this.#ports,
@@ -213,7 +216,8 @@ export class Operations {
       const latest = this.latestRun(clusterId)
       // Without a quorum, a stopped run can be neither continued nor undone.
       const isLastResort = request.verb === 'recover' && latest !== null && !isRunning(latest)
-      const busy = request.hasBegun || isLastResort ? null : refusals.whyBlocking(latest, request.verb)
+      const busy =
+        request.hasBegun || isLastResort ? null : refusals.whyBlocking(latest, request.verb, writesOf(cluster))
       return busy && { code: 'busy', ...busy }
     }
     const made = whyNot() ?? (await makeDirectPlan(cluster, request, this.#ports))
@@ -361,9 +365,9 @@ export class Operations {
     return this.#running.get(this.latestRun(clusterId)?.plan.id ?? '')
   }
 
-  #yieldingTo(clusterId: string, verb: string): Running | undefined {
-    const latest = this.latestRun(clusterId)
-    return latest && refusals.yieldsTo(latest, verb) ? this.#runningOn(clusterId) : undefined
+  #yieldingTo(cluster: OperableCluster, verb: string): Running | undefined {
+    const latest = this.latestRun(cluster.info.id)
+    return latest && refusals.yieldsTo(latest, verb, writesOf(cluster)) ? this.#runningOn(cluster.info.id) : undefined
   }
 
   async #mayStart(cluster: OperableCluster, member: string): Promise<boolean | null> {
@@ -382,7 +386,7 @@ export class Operations {
   }
 
   #whyBusy(cluster: OperableCluster, verb: string): refusals.Busy | null {
-    return refusals.whyBlocking(this.latestRun(cluster.info.id), verb) ?? cluster.whyBusy?.() ?? null
+    return refusals.whyBlocking(this.latestRun(cluster.info.id), verb, writesOf(cluster)) ?? cluster.whyBusy?.() ?? null
   }
 
   #whyNotApply(plan: Plan, cluster: OperableCluster, confirm: string | undefined): Refusal | null {
@@ -448,10 +452,11 @@ export class Operations {
     reason: string | null,
   ): Promise<Refusal | (() => Promise<void>)> {
     const { clusterId, verb } = operation.progress.plan
-    const yielding = this.#yieldingTo(clusterId, verb)
+    const yielding = this.#yieldingTo(runner.execution.session.cluster, verb)
+    const cancellation = refusals.CANCELLED_FOR[verb]
     if (yielding !== undefined) {
-      const failure = verb === 'failover' ? refusals.FAILOVER_COMES_FIRST : refusals.SUPERSEDED
-      if (verb === 'failover') {
+      const failure = cancellation ?? refusals.SUPERSEDED
+      if (cancellation) {
         yielding.runner.interrupt(failure)
         await withTimeoutOr(yielding.ended, YIELD_TIMEOUT_MS, undefined)
       }
@@ -459,7 +464,7 @@ export class Operations {
       if (isRunning(this.#store.runOf(yielding.operation) ?? { state: 'done' }))
         this.#store.record(yielding.operation, { type: 'state', state: 'failed', failure })
       await yielding.ended
-    } else if (verb === 'failover' && isRunning(this.latestRun(clusterId) ?? { state: 'done' }))
+    } else if (cancellation && isRunning(this.latestRun(clusterId) ?? { state: 'done' }))
       return { code: 'busy', ...refusals.STARTING }
     return this.#store.begin(operation, { type: 'applied', operator, reason }) ? () => runner.forward() : NO_JOURNAL
   }

@@ -205,7 +205,7 @@ export async function makePlan(
       waive,
       isLossAccepted: acceptsLoss(verb, request),
     })
-    const losses = await gate.losses()
+    const { losses, unread } = await gate.starts()
     const asked = [
       ...electionConditions(ports, info.id),
       ...managerConditions(procedure, snapshot),
@@ -238,7 +238,7 @@ export async function makePlan(
     const described = {
       ...procedure,
       ...statedLoss(procedure, losses),
-      warnings: [...(procedure.warnings ?? []), ...unchecked, ...unwaivable],
+      warnings: [...(procedure.warnings ?? []), ...unread, ...unchecked, ...unwaivable],
     }
     const plan = describePlan(basis, verb, described, { conditions, author, createdAtMs: ports.nowMs() })
     return { header: headerOf(plan, procedure), basis, passing }

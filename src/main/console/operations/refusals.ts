@@ -2,6 +2,7 @@
 import type { Refusal } from '#contract/operations'
 import { isRunning, needsDecision, type Explanation, type Plan, type Run } from '#contract/plans'
 import { bySurface, joined, listed, remedy, t } from '#core/base'
+import type { Writes } from '#core/observation'
 import type { JournalHeader } from './journal'
 
 const PLAN_AGAIN = t`Make a new plan.`
@@ -45,21 +46,40 @@ export const SUPERSEDED: Explanation = {
   message: t`A group is being recovered by force.`,
   advice: t`Check the shards afterwards: the move resumes, or is rolled back.`,
 }
-export const FAILOVER_COMES_FIRST: Explanation = {
+const FAILOVER_COMES_FIRST: Explanation = {
   message: t`It was cancelled for a failover.`,
   advice: t`Plan it again once the cluster has a leader.`,
 }
+const START_COMES_FIRST: Explanation = {
+  message: t`The operation was cancelled so that a member could be started while writes were stopped.`,
+  advice: t`Plan the operation again once the cluster accepts writes.`,
+}
 const YIELDING_VERBS = ['rejoin', 'reinitialize', 'start', 'stop', 'restart']
 
+/** True while the step in progress sends nothing, as when a restarted member is catching up. */
+const onlyWaits = ({ plan, steps, state }: Run): boolean =>
+  state === 'running' && plan.steps[steps.findIndex((status) => status !== 'done')]?.command === ''
+
 /**
- * A move that waits for a lost group must not block that group's recovery, nor a repair a failover. A run that has
- * paused writes may be promoting a member itself.
+ * A move that waits for a lost group must not block that group's recovery, nor a repair a failover. While writes are
+ * stopped, a run may be waiting for the very leader that a start would bring back. A run that has paused writes may be
+ * promoting a member itself.
  */
-export const yieldsTo = (run: Run, nextVerb: string): boolean =>
-  isRunning(run) &&
-  (nextVerb === 'failover'
-    ? YIELDING_VERBS.includes(run.plan.verb) && run.pausedSinceMs === null
-    : nextVerb === 'recover' && run.plan.verb === 'reshard')
+export function yieldsTo(run: Run, nextVerb: string, writes: Writes): boolean {
+  const { verb } = run.plan
+  if (!isRunning(run)) return false
+  if (nextVerb === 'recover') return verb === 'reshard'
+  if (run.pausedSinceMs !== null) return false
+  const isRepair = YIELDING_VERBS.includes(verb)
+  const isStranded = (isRepair || verb === 'rolling-restart') && writes === 'refused' && onlyWaits(run)
+  return nextVerb === 'failover' ? isRepair || isStranded : nextVerb === 'start' && isStranded
+}
+
+/** Why a run has ended, by the verb to which it yielded. Such a run is rolled back first. */
+export const CANCELLED_FOR: Readonly<Record<string, Explanation>> = {
+  failover: FAILOVER_COMES_FIRST,
+  start: START_COMES_FIRST,
+}
 
 export const INSPECTION_TIMED_OUT: Refusal = { code: 'conditions-not-met', message: t`There was no response in time.` }
 
@@ -100,8 +120,8 @@ export const NO_OTHER_OPERATION = 'no-other-operation'
 export type Busy = Explanation & { readonly canWaive?: true }
 
 /** Returns why the latest run of a cluster keeps one of `nextVerb` from starting, or null. */
-export function whyBlocking(run: Run | null, nextVerb: string): Busy | null {
-  if (run === null || !(isRunning(run) || needsDecision(run)) || yieldsTo(run, nextVerb)) return null
+export function whyBlocking(run: Run | null, nextVerb: string, writes: Writes): Busy | null {
+  if (run === null || !(isRunning(run) || needsDecision(run)) || yieldsTo(run, nextVerb, writes)) return null
   const { id, verb } = run.plan
   if (isRunning(run)) return { ...STARTING, message: t`Operation ${id} (${verb}) is in progress.` }
   const message =

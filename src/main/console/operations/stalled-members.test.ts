@@ -66,3 +66,13 @@ test.each([
 ])('a member that stores nothing can be restarted, and stands in for no other: %#', (ineligible, costs) => {
   expect(['n1', 'n3'].map((id) => costOfStopping(viewOf({ ineligible }), id))).toEqual(costs)
 })
+
+test('stopping the only writable member pauses writes, although the others keep the quorum', () => {
+  const observations = [responding('n1'), leader('n2'), responding('n3')].map((each) => {
+    const ineligible =
+      each.nodeId === 'n1' ? [] : [{ memberId: each.nodeId, reason: 'configuration', setting: '' } as const]
+    return { ...each, groups: each.groups.map((group) => ({ ...group, rule: 'last-view' as const, ineligible })) }
+  })
+  const view = { moment: momentOf(observations), derivation: viewOf({}).derivation }
+  expect(['n1', 'n3'].map((id) => costOfStopping(view, id))).toEqual(['pause', 'none'])
+})

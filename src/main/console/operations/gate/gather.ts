@@ -6,6 +6,7 @@ import { membersIn, ofKind, type Effect } from '../effects'
 import type { OperationsPorts } from '../ports'
 import { addressOf } from '../repair/address'
 import { socketsScript } from '../restart/transition'
+import type { StartReading } from '../restart/hook'
 import { Session } from '../session'
 import { snapshotOf } from '../snapshot'
 import type { ClusterSnapshot, Reason } from '../verb'
@@ -59,7 +60,8 @@ async function readStarts(
   const reader = new Session(cluster, snapshot, await ports.logins(cluster.info.id), ports.shell)
   const readings = starts.map(async (start) => {
     const reading = reader.attempt((context) => readStart(context, snapshot, start), START_READ_TIMEOUT_MS)
-    return [start.memberId, await reading.catch(() => ({}))] as const
+    const unread = (error: unknown): StartReading => ({ failure: reader.explain(error).message })
+    return [start.memberId, await reading.catch(unread)] as const
   })
   return new Map(await Promise.all(readings).finally(() => reader.close()))
 }

@@ -4,14 +4,14 @@ import { retry, sleep } from '../../platform/time/wait'
 import { ofKind, type Effect } from '../effects'
 import { SETTLING } from '../restart/hand-over'
 import type { Session } from '../session'
-import { joined, remedy, t } from '#core/base'
+import { joined, remedy, t, type Translations } from '#core/base'
 import { OperationError, type Condition, type Procedure, type Reason, type Step } from '../verb'
 import { Bystanders, type BystanderPorts } from './bystanders'
 import { deploymentConditions } from './deployments'
 import { gather, type GatherPorts, type Gathering } from './gather'
 import { judge, rulesFor, type Objection } from './judge'
 import type { GateFinding, Situation } from './situation'
-import { KEEPS_INTENT, STARTS_WITH_DATA } from './starts'
+import { KEEPS_INTENT, STARTS_WITH_DATA, unreadStarts } from './starts'
 import { effectsOf, runsCommand } from './step-effects'
 import { whyEnd } from './watch'
 
@@ -55,10 +55,12 @@ export class Gate {
     this.#isLossAccepted = isLossAccepted
   }
 
-  /** Resolves to the acknowledged writes that the plan's starts would or may discard, accepted or not. */
-  async losses(): Promise<readonly GateFinding[]> {
+  /** `losses` are the acknowledged writes that the plan's starts would or may discard, accepted or not. */
+  async starts(): Promise<{ readonly losses: readonly GateFinding[]; readonly unread: readonly Translations[] }> {
     const effects = this.#effectsOf(this.#procedure.steps).filter((each) => STARTS_WITH_DATA.concerns(each))
-    return effects.length === 0 ? [] : STARTS_WITH_DATA.whyNot(effects, await this.#gather(effects, 'plan'))
+    if (effects.length === 0) return { losses: [], unread: [] }
+    const situation = await this.#gather(effects, 'plan')
+    return { losses: STARTS_WITH_DATA.whyNot(effects, situation), unread: unreadStarts(situation) }
   }
 
   conditions(): Condition<unknown>[] {

@@ -125,6 +125,16 @@ export const STARTS_WITH_DATA: Rule = {
     }),
 }
 
+export const unreadStarts = ({ cluster, starts }: Situation): Translations[] =>
+  [...starts].flatMap(([memberId, { failure }]) =>
+    failure
+      ? joined(
+          t`Quorate could not read how ${memberName(cluster, memberId)} will start, so this plan relies on the last poll.`,
+          failure,
+        )
+      : [],
+  )
+
 function undoneOn(memberId: string, { cluster, starts }: Situation): GateFinding[] {
   const name = memberName(cluster, memberId)
   const { pausedBy = [] } = lastReport(cluster, memberId) ?? {}

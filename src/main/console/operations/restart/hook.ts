@@ -45,9 +45,11 @@ export interface StartReading extends StartFiles {
   readonly bootstrapsBy?: string
   /** The safeguards and locks that were set at run time, and that a start undoes. In the engine's spelling. */
   readonly resets?: readonly string[]
+  /** Why nothing could be read. */
+  readonly failure?: Translations
 }
 
-/** Only reads. The member may be running or down. If it throws, the gate judges by polls alone. */
+/** Only reads. The member may be running or down. If it throws, the gate judges by polls, and the plan says so. */
 export type StartReader<Control> = (
   context: Context<Control>,
   cluster: ClusterSnapshot,

@@ -55,6 +55,16 @@ function withoutMember(moment: ClusterMoment, memberId: string): ClusterMoment {
   return { ...moment, observations }
 }
 
+/** Where every member could accept writes, all others may be read-only, and yet keep the quorum. */
+function isLastWritable({ observations }: ClusterMoment, memberId: string): boolean {
+  const writable = observations.filter(({ nodeId, groups }) =>
+    groups.some(
+      ({ rule, ineligible = [] }) => rule === 'last-view' && !ineligible.some((each) => each.memberId === nodeId),
+    ),
+  )
+  return writable.length === 1 && writable[0]?.nodeId === memberId
+}
+
 /**
  * What stopping a member costs.
  * - `pause`: writes wait for it although its groups are healthy, because they have no member to spare.
@@ -86,7 +96,7 @@ export function costOfStopping(
       (margin.canLose ?? 0) < 1 &&
       (confirmsCommits || !hasQuorum(without.find((each) => each.groupId === groupId)?.state)),
   )
-  if (needing.length === 0) return 'none'
+  if (needing.length === 0) return isLastWritable(moment, memberId) ? 'pause' : 'none'
   if (needing.every(({ state, margin }) => state === 'quorate' && margin.canLose !== null)) return 'pause'
   return needing.some(({ margin }) => margin.canLose === null) ? 'unknown' : 'outage'
 }

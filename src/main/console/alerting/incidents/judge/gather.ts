@@ -212,7 +212,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     ),
     takeover: situation ? takeoverIn(situation.cluster) : undefined,
     isReadOnly,
-    run: blockingRun(latestRun, offer.verbs),
+    run: blockingRun(latestRun, offer.verbs, derivation.writes),
     symptoms,
     severity: SEVERITIES.findLast((each) => each === last?.severity || severities.includes(each)) ?? 'info',
     hasLostData: last?.hasLostData === true || incident.symptoms.some(provesLoss),

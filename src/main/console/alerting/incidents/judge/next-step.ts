@@ -35,7 +35,11 @@ const COPYING_VERBS = ['rejoin', 'reinitialize']
 function isOvertaken({ verb, atMs, subject }: TakenAction, { facts, writes }: Case): boolean {
   const repairedId = facts.members.find(({ name }) => name === subject)?.nodeId ?? ''
   const isSplit = facts.symptoms.some(({ code, nodeIds }) => code === 'two-primaries' && !nodeIds.includes(repairedId))
-  return COPYING_VERBS.includes(verb) && (isSplit || (writes.state === 'stopped' && (writes.sinceMs ?? 0) > atMs))
+  const yieldsToStart = facts.verbs.includes('start') && facts.run?.blocks.includes('start') === false
+  return (
+    (COPYING_VERBS.includes(verb) || yieldsToStart) &&
+    (isSplit || (writes.state === 'stopped' && (writes.sinceMs ?? 0) > atMs))
+  )
 }
 
 const awaitOperation: Choice = (found) => {

@@ -4,7 +4,7 @@
  */
 import { isRunning, type Explanation, type Run } from '#contract/plans'
 import { joined } from '#core/base'
-import { knownOr, type GroupObservation, type NodeObservation } from '#core/observation'
+import { knownOr, type GroupObservation, type NodeObservation, type Writes } from '#core/observation'
 import { comebackOf, soleLeaderOf } from '#core/observe'
 import { furthestReplica, isBeyond, isPromotable } from '#core/observe/furthest'
 import { compareEpochs } from '#core/observe/group-state'
@@ -119,9 +119,9 @@ export function withVerdicts(member: MemberFact, situation: Situation): MemberFa
 }
 
 /** An operation that has stopped half way raises its own alert. */
-export const blockingRun = (run: Run | null, verbs: readonly string[]): Facts['run'] =>
+export const blockingRun = (run: Run | null, verbs: readonly string[], writes: Writes): Facts['run'] =>
   run !== null && isRunning(run)
-    ? { id: run.plan.id, by: run.operator, blocks: verbs.filter((verb) => whyBlocking(run, verb) !== null) }
+    ? { id: run.plan.id, by: run.operator, blocks: verbs.filter((verb) => whyBlocking(run, verb, writes) !== null) }
     : undefined
 
 /** Finds the first group whose replicas have lost their primary, and the one of them that could take over. */
