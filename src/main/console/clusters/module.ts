@@ -20,6 +20,9 @@ import { Sight, watchOwnDelay, type SightPorts } from './sight'
 import { waitForFirstPolls } from './status'
 import { summaryHandlers, type SummarySources } from './summaries'
 
+/** Somebody is looking at a chart, so it yields to the polls only briefly. */
+const CHART_WAIT_MS_MAX = 2_000
+
 interface Needs {
   readonly platform: PlatformModule
   readonly lifecycle: Lifecycle
@@ -160,11 +163,16 @@ export class ClustersModule implements Module {
   handlers() {
     const { registry, live, recorder, placements } = this
     const { nowMs } = this.#modules.platform.options
+    const series: Recorder['handlers']['history.series'] = async (query, context) => {
+      await this.#modules.platform.spareTime.waitForTurn('chart', context.signal, CHART_WAIT_MS_MAX)
+      return recorder.handlers['history.series'](query, context)
+    }
     return {
       ...clusterHandlers({ registry, live, lists: this.lists }),
       ...summaryHandlers({ registry, live, nowMs, trafficOf: this.hooks.trafficOf, derivations: this.#derivations }),
       ...groupHandlers({ registry, live, read: recorder.read }),
       ...recorder.handlers,
+      'history.series': series,
       ...placements.handlers,
     }
   }

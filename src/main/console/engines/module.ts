@@ -281,6 +281,9 @@ export class EnginesModule implements Module {
   #register(): void {
     const { platform, clusters, hosts, operations } = this.#modules
     platform.settingsChanged.subscribe(() => this.poll())
+    platform.hooks.awaitsFirstPolls.register(() =>
+      clusters.registry.list().some(({ id }) => this.engines.attachment(id)?.observed.isPolled === false),
+    )
     clusters.hooks.viaOf.register((clusterId) => this.engines.targetOf(clusterId)?.via)
     clusters.cadence.demands.push(this.hooks.isOperating, (clusterId) => this.dependencies.hasTroubledStore(clusterId))
     if (!runsForCommand(platform.options.mode))

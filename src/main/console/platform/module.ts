@@ -24,6 +24,7 @@ import { systemHandlers } from './system/handlers'
 import { portOwner } from './system/port-owner'
 import { reportingInvalidData } from './system/stored-data-notices'
 import { createClock, type Clock } from './time/clock'
+import { SpareTime } from './time/spare-time'
 
 interface Needs {
   readonly options: ConsoleOptions
@@ -41,6 +42,7 @@ export class PlatformModule implements Module {
     judged: createHook<MetricsEndpointOptions['clusters']>(),
     isRecording: createHook<() => boolean>(),
     databaseBytes: createHook<() => SystemStatus['databaseBytes']>(),
+    awaitsFirstPolls: createHook<() => boolean>(),
     hasUnsavedSecrets: createHook<() => boolean>(),
   }
   readonly metricSources: { metricFamilies(): readonly MetricFamily[] }[] = []
@@ -48,6 +50,7 @@ export class PlatformModule implements Module {
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
   readonly clock: Clock
+  readonly spareTime: SpareTime
   readonly startedAtMs: number
   readonly notices: Notices
   /** Null for a single command, which holds nothing in memory. */
@@ -74,6 +77,7 @@ export class PlatformModule implements Module {
     const isForCommand = runsForCommand(options.mode)
     this.directory = directory
     this.clock = createClock(options.nowMs)
+    this.spareTime = new SpareTime({ isEnabled: !isForCommand, awaitsFirstPolls: this.hooks.awaitsFirstPolls })
     this.startedAtMs = options.nowMs()
     this.notices = createNotices(options.nowMs, () => this.#publishStatus(), options.log)
     this.disk = isForCommand ? null : new DiskWatch(directory, this.notices)

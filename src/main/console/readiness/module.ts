@@ -161,6 +161,7 @@ export class ReadinessModule implements Module {
   #checkNext(): void {
     const { alerting, diagnosis, platform, lifecycle } = this.#modules
     if (this.checker.running.size >= CHECKS_AT_ONCE || lifecycle.isStopping()) return
+    if (!platform.spareTime.takeTurn('readiness')) return
     // An operation changes settings for a moment.
     const isBusy = (id: string): boolean =>
       this.checker.running.has(id) || alerting.evaluator.runOf(id)?.state === 'running'

@@ -161,6 +161,11 @@ export class ObservedCluster {
     return this.#roster.expected
   }
 
+  /** True once each member has responded, or its poll has failed. */
+  get isPolled(): boolean {
+    return this.expected.every(({ id }) => this.#latest.has(id))
+  }
+
   /** True if the last poll of each member has failed. */
   get isUnreachable(): boolean {
     return this.#latest.size > 0 && [...this.#latest.values()].every(({ reachability }) => reachability !== 'ok')
