@@ -185,6 +185,17 @@ function changesOf({
   }
 }
 
+/** Omits the times that advance at every step. The card shows only the unobserved time, and rounds that. */
+function withoutClocks(record: BaseIncidentRecord): unknown {
+  const { causeAtMs: _causeAtMs, graveAtMs: _graveAtMs, calmAtMs: _calmAtMs, blindness, ...others } = record
+  return [others, blindness?.isWhole, describeUnobservedTime(record)]
+}
+
+/** While this stays the same, so does the card, which costs much more to build. */
+export function cardInputsOf({ dependents = [], ...own }: IncidentRecord): string {
+  return JSON.stringify([withoutClocks(own), dependents.map((each) => ({ ...each, kept: withoutClocks(each.kept) }))])
+}
+
 export function toIncidentCard(record: IncidentRecord): Incident {
   const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf, manager, past, isStartUnknown } = record
   const { whole: judgement, own, dependents } = judge(record)

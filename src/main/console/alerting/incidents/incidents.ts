@@ -22,7 +22,7 @@ import type { Handlers } from '#wire/handlers'
 import { createTopic } from '#wire/topic'
 import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
-import { toIncidentCard } from './card'
+import { cardInputsOf, toIncidentCard } from './card'
 import { hasLostWrites, issueOfLoss } from './failovers'
 import { addPart, addUnique, incidentRecordSchema, type IncidentRecord } from './incident-record'
 import { ClusterContexts } from './judge/contexts'
@@ -107,6 +107,8 @@ export class Incidents {
   private readonly trackers = new Map<string, IncidentTracker>()
   /** The last published state of each incident, serialized. */
   private readonly lastPublished = new WeakMap<IncidentRecord, string>()
+  /** What each incident's card was last built from. */
+  private readonly cardInputs = new WeakMap<IncidentRecord, string>()
   private ended: IncidentRecord[] = []
   private readonly dependencies = new DependencyCorrelator()
   private readonly hosts = new HostCorrelator()
@@ -151,7 +153,7 @@ export class Incidents {
     'incidents.note': ({ incidentId, text }, { caller }) =>
       this.addNote(incidentId, { atMs: Date.now(), by: caller.name, text }),
     'incidents.watch': (_input, sink) => {
-      const viewer = (incident: Incident): void => void sink.push(incident, incident.id)
+      const viewer = (incident: Incident): void => void sink.push(Object.freeze(incident), incident.id)
       this.viewers.add(viewer)
       return ok(this.watch(viewer))
     },
@@ -217,7 +219,7 @@ export class Incidents {
     const parent = this.recordOf(record.partOf)
     for (const { kept } of parent?.dependents ?? []) if (kept.id === id) kept.notes = notes
     if (parent) this.ports.store?.save(parent)
-    for (const viewer of this.viewers) viewer(toIncidentCard(parent ?? withoutParent(record)))
+    this.show(parent ?? withoutParent(record))
     return ok(note)
   }
 
@@ -384,7 +386,13 @@ export class Incidents {
     const parent = this.recordOf(record.partOf)
     for (const each of parent?.dependents ?? []) if (each.kept.id === record.id) each.kept = record
     for (const each of parent ? [record, parent] : [record]) this.ports.store?.save(each)
-    for (const viewer of this.viewers) viewer(toIncidentCard(parent ?? withoutParent(record)))
+    this.show(parent ?? withoutParent(record))
+  }
+
+  private show(record: IncidentRecord): void {
+    if (this.viewers.size === 0) return
+    const incident = toIncidentCard(record)
+    for (const viewer of this.viewers) viewer(incident)
   }
 
   /** The alert of a loss outlasts its incident, so an acknowledgement may concern one that is only in the history. */
@@ -476,7 +484,7 @@ export class Incidents {
     if (sentence !== null) parent.hostFailure = sentence
   }
 
-  private join(record: IncidentRecord, parent: IncidentRecord, relation: { storeName: string; host?: string }): void {
+  join(record: IncidentRecord, parent: IncidentRecord, relation: { storeName: string; host?: string }): void {
     const { dependents = [] } = parent
     if (
       parent.clusterId === record.clusterId ||
@@ -537,9 +545,12 @@ export class Incidents {
    * ended.
    */
   private saveAndPublish(record: IncidentRecord, shouldNotify = false): void {
+    const inputs = cardInputsOf(record)
+    if (inputs === this.cardInputs.get(record)) return
     const incident = toIncidentCard(record)
     const isOver = incident.untilMs !== null && record.isNotified
     if (isOver) record.isNotified = false
+    this.cardInputs.set(record, isOver ? cardInputsOf(record) : inputs)
     const text = JSON.stringify([incident, record.isNotified, record.hasReassured, record.keys.length, record.untilMs])
     if (text === this.lastPublished.get(record)) return
     this.lastPublished.set(record, text)
