@@ -190,6 +190,9 @@ export class Site {
     const { monitor, database, operator, replication } = db.engine.users
     const login = (user: string | undefined, prefix = ''): string[] =>
       user === undefined ? [] : [`--${prefix}user`, user, `--${prefix}password-file`, this.passwordFile]
+    const token = db.engine.monitorToken?.(db)
+    const tokenFile = `${this.passwordFile}.token`
+    if (token !== undefined) writeFileSync(tokenFile, token, { mode: 0o600 })
     await quorate.succeed(
       'cluster',
       'attach',
@@ -197,6 +200,7 @@ export class Site {
       CLUSTER,
       ...login(monitor),
       ...login(database, 'db-'),
+      ...(token === undefined ? [] : ['--token-file', tokenFile]),
     )
     await quorate.succeed('cluster', 'mode', CLUSTER, 'operate')
     if (operator !== undefined)
