@@ -16,6 +16,7 @@ import {
 } from '#console/operations/repair/steps'
 import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
+import { assertPolled } from '../unpolled-member'
 import { permitted } from './accounts'
 import type { SqlContext, SqlControl } from './control'
 import type { Copier } from './copier/copier'
@@ -124,6 +125,7 @@ async function inspect(
   copier: Copier,
   repair: Rejoin,
 ): Promise<RejoinFacts> {
+  assertPolled(repair, dialect)
   const { cluster, request } = repair
   const [member, leader] = [memberIn(cluster, repair.member), memberIn(cluster, repair.leader)]
   const [source, isUp] = [await readSource(context, dialect, repair), respondsIn(cluster, member)]
