@@ -70,6 +70,14 @@ const etcd = (seconds: number, severity: LogEntry['severity']) =>
   line(seconds, 'a', { program: 'etcd', pid: null, severity })
 const BACK = { downtime: { ...downtime, isOver: true } }
 const STALE = { engine: 'mongodb', wasLeader: false, lines: [line(300, 'Too stale to catch up')] }
+const unlockedTo = (lockCount: string) => ({
+  ...RUNNING,
+  engine: 'mongodb',
+  lines: [
+    line(-30, 'mongod is locked and no writes are allowed'),
+    line(-9, 'fsyncUnlock complete', { fields: { lockCount } }),
+  ],
+})
 const SLOW = { hostStates: [], counters: [{ kind: 'slow-command', atMs: at(-1), text: '', command: 'KEYS' }] } as const
 const full = (holds: 'data' | 'logs') => [{ mount: '/', usedBytes: 1e9, totalBytes: 1e9, inodes: null, holds: [holds] }]
 
@@ -146,6 +154,18 @@ test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
     'its stop',
     { lines: [line(0, STOP)], hostSilentAtMs: at(9), unread: [{ source: 'host', code: 'unreachable', message: '' }] },
   ],
+  [
+    'stopped',
+    'an SSH failure after the member is back',
+    {
+      ...BACK,
+      lines: [line(0, STOP)],
+      hostSilentAtMs: at(9),
+      unread: [{ source: 'host', code: 'unreachable', message: '' }],
+    },
+  ],
+  ['unknown', 'a released lock', unlockedTo('0'), { codes: ['writes-stalled'] }],
+  ['write-lock', 'one of two locks released', unlockedTo('1'), { codes: ['writes-stalled'] }],
   ['log-removed', 'a late line', { ...RUNNING, ...STALE }, { codes: ['mongodb.oplog-headroom'] }],
   ['log-removed', 'a replica that is back', { ...BACK, ...STALE }, { codes: ['refused', 'cannot-take-over'] }],
   [

@@ -158,7 +158,9 @@ function imposedEnd({ member, downAtMs, lines }: Failure, end: Finding | undefin
   if (reason) {
     return cause(variantOf(reason), member, Math.min(reason.atMs, endMs), [...reason.lines, ...(end?.lines ?? [])])
   }
-  const hostFollowed = isHostAway(member) && (member.hostSilentAtMs ?? Infinity) <= untilMs && restartMs === Infinity
+  // If the member is back, its host runs, and only SSH fails.
+  const isBack = restartMs < Infinity || member.downtime?.isOver === true
+  const hostFollowed = isHostAway(member) && (member.hostSilentAtMs ?? Infinity) <= untilMs && !isBack
   return end?.key === 'stopped' && hostFollowed ? { ...end, key: 'host-shutdown', isPresent: true } : undefined
 }
 

@@ -19,7 +19,9 @@ export const CAUSES: CauseTable = {
     ['exited', ['23138'], { isLast: true }],
     ['connection-limit', /Connection refused because there are too many open connections/],
     ['write-lock', /mongod is locked and no writes are allowed/],
-    ['routine', /fsyncUnlock completed\. mongod is now unlocked/, { clears: 'write-lock' }],
+    // Locks nest, so only the last release ends the fault.
+    ['routine', /fsyncUnlock complete/, { field: /^lockCount=0$/, clears: 'write-lock' }],
+    ['routine', /fsyncUnlock completed?\. mongod is now unlocked/, { clears: 'write-lock' }],
     ['log-removed', /Too stale to catch up/],
     ['routine', /No longer too stale/, { clears: 'log-removed' }],
     ['switchover', /Attempting to step down in response to replSetStepDown/],
