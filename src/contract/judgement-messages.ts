@@ -145,6 +145,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.first.allow': t`Allow operations on this cluster, which is read-only in Quorate. Then: {step}`,
   'step.first.sets-back': t`Do not start {name}: its replicas would discard the writes that it has not saved. {step}`,
   'step.first.data': t`Check that the files of {name} hold all that its replicas have: they will discard the rest. Then: {step}`,
+  'step.first.attach': t`Attach the cluster, and allow operations on it. Then: {step}`,
   'step.start-saving': t`Start {name} only through Quorate, which first checks for writes that the primary lacks. Starting it another way may erase them.`,
   'step.first.own-writes': t`Copy the data of {name} first: on its return, it may discard writes that only it holds. Then: {step}`,
   'step.first.second-primary': t`Keep clients away from {name} and copy its data: it returns as a second primary, whose writes may be discarded. Then: {step}`,

@@ -77,6 +77,9 @@ export async function openConsole(setup: Setup, home: string, onError: (text: st
 export const incidentsSince = ({ incidents }: Snapshot, fromMs: number): Incident[] =>
   incidents.filter(({ untilMs }) => (untilMs ?? Infinity) >= fromMs)
 
+export const failedLoginsIn = ({ summary }: Snapshot) =>
+  summary?.sentence.rest?.find(({ key }) => key === 'clients.logins-failing')
+
 /** What a replay must have in common with its live run. */
 export const conclusionsOf = (snapshot: Snapshot, faultMs: number): string[] =>
   incidentsSince(snapshot, faultMs).map(

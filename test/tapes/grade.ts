@@ -2,6 +2,7 @@
 import { newMessages } from '#contract/diagnosis'
 import type { Judgement } from '#contract/judgement'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
+import { failedLoginsIn } from './console'
 import type { Mode } from './modes'
 import type { Replay, Verdict } from './replay'
 import type { Tape, Truth } from './tape'
@@ -25,6 +26,8 @@ const isClaim = (kind: string): boolean =>
   causeByKind(kind) !== undefined && !['gone', 'exited', 'start-failed', 'host-silent', ...CONSEQUENCES].includes(kind)
 
 type Facts = Pick<Tape, 'cues' | 'writer'> & { readonly truth: Truth; readonly mode: Mode }
+
+const hasWatched = ({ mode }: Facts): boolean => mode === 'watched' || mode === 'no-hosts'
 
 function pausesOf({ writer }: Facts, fromMs: number, toMs: number): number[] {
   if (writer === null) return []
@@ -83,8 +86,7 @@ function* marksOfImpact({ severity, writes, lostWrites }: Judgement, atMs: numbe
   const pauses = pausesOf(facts, facts.cues.fault, atMs)
   const longestMs = Math.max(0, ...pauses)
   const totalMs = pauses.reduce((sum, ms) => sum + ms, 0)
-  const hasWatched = facts.mode === 'watched' || facts.mode === 'no-hosts'
-  if (hasWatched && longestMs >= PAUSE_MS.outage && severity !== 'critical')
+  if (hasWatched(facts) && longestMs >= PAUSE_MS.outage && severity !== 'critical')
     yield ['misleading', 'an outage is not critical']
   if (writes.state === 'unaffected' && longestMs > STEADY_FOR_MS) yield ['misleading', 'writes are called unaffected']
   const { atLeastMs = 0, atMostMs = Infinity } = (writes.state === 'resumed' && writes.downtime) || {}
@@ -100,6 +102,10 @@ function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>,
     return
   }
   const { incidents, atMs } = verdict
+  if (facts.truth.failsOnlyLogins && !hasWatched(facts) && incidents.length === 0 && failedLoginsIn(verdict)) {
+    yield ['unknown', 'the failed logins are only quoted']
+    return
+  }
   yield* marksOfSummary(verdict, facts)
   if (incidents.length === 0) yield markOfSilence(verdict, facts)
   if (incidents.length > 1) yield ['misleading', `${incidents.length} incidents for one fault`]

@@ -45,6 +45,8 @@ export interface Truth {
   readonly ignoresCause?: true
   /** Without a continuous writer: a real write failed during the fault. */
   readonly stopsWrites?: boolean
+  /** Clients cannot log in, and nothing else fails. A console that has not seen them write may only quote that. */
+  readonly failsOnlyLogins?: true
   /** The next steps that help. Omitted if they are not judged. */
   readonly steps?: readonly string[]
   /** Matches the log line that tells an operator what is wrong. */

@@ -1,6 +1,6 @@
 /** What a console showed, with a line for each change. */
 import { formatInEnglish } from '#console/engines/messages'
-import type { Snapshot } from './console'
+import { failedLoginsIn, type Snapshot } from './console'
 
 export class Transcript {
   readonly lines: string[] = []
@@ -15,18 +15,22 @@ export class Transcript {
     this.lines.push(`${this.#timeOf(atMs).padStart(5)}  ${topic.padEnd(9)} ${text}`.trimEnd())
   }
 
-  observe({ atMs, summary, alerts, incidents }: Snapshot): void {
+  observe(snapshot: Snapshot): void {
+    const { atMs, summary, alerts, incidents } = snapshot
     /** `state` decides what is a change, for a text with a running count. */
     const show = (id: string, topic: string, text: string, state = text): void => {
       if ((this.#shown.get(id + topic) ?? '') !== state) this.add(atMs, topic, text || 'none')
       this.#shown.set(id + topic, state)
     }
     if (summary) show('', 'summary', `${summary.state}, writes ${summary.writes}`)
+    const logins = failedLoginsIn(snapshot)
+    show('', 'logins', logins ? formatInEnglish(logins) : '', logins?.key ?? '')
     const firing = alerts.flatMap(({ phase, code }) => (phase === 'firing' ? code : []))
     show('', 'alerts', [...new Set(firing)].sort().join(', '))
-    for (const { id, sinceMs, untilMs, judgement } of incidents) {
+    for (const { id, sinceMs, untilMs, isStartUnknown, judgement } of incidents) {
       const { severity, title, cause, nextStep, lostWrites } = judgement
-      const span = `from ${this.#timeOf(sinceMs)}${untilMs === null ? '' : ` to ${this.#timeOf(untilMs)}`}`
+      const start = `${isStartUnknown ? 'before ' : ''}${this.#timeOf(sinceMs)}`
+      const span = `from ${start}${untilMs === null ? '' : ` to ${this.#timeOf(untilMs)}`}`
       show(id, 'incident', `${severity}: ${formatInEnglish(title)} (${span})`, `${severity} ${title.key} ${span}`)
       show(id, 'cause', cause ? `${cause.kind}: ${formatInEnglish(cause.sentence)}` : '', cause?.sentence.key ?? '')
       show(id, 'loss', lostWrites?.verdict ?? '')

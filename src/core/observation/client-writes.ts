@@ -42,5 +42,5 @@ export interface ClientWrites {
   /** Steady writes have ended. */
   readonly silence?: { readonly sinceMs: number; readonly earlierPerSecond: number }
   /** Logins keep failing while nothing is written. */
-  readonly hasFailingLogins?: true
+  readonly failingLogins?: Pick<ClientFailure, 'code' | 'errorsPerSecond'>
 }

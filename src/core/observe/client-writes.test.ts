@@ -56,3 +56,9 @@ test('a doubt is neither health nor an issue', () => {
   const derivation = seen({ isInDoubt: true })
   expect(derivation).toMatchObject({ writes: 'unknown', ownWrites: 'accepted', need: 'watch', issues: seen({}).issues })
 })
+
+test('failed logins alone are quoted with their code, and raise no issue', () => {
+  const derivation = seen({ failingLogins: { code: 'WRONGPASS', errorsPerSecond: 2 } })
+  expect(derivation).toMatchObject({ need: 'well', issues: seen({}).issues })
+  expect(renderMessage(derivation.sentence)).toContain('2 errors/s (WRONGPASS)')
+})

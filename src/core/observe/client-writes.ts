@@ -51,20 +51,33 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
   }
 }
 
+/** Without earlier writes, a rotated password looks like a stale client of an idle cluster, so this is only a remark. */
+function loginNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
+  const rejecting = members.flatMap(({ name, clientWrites }) =>
+    clientWrites?.failingLogins ? { name, ...clientWrites.failingLogins } : [],
+  )
+  if (rejecting[0] === undefined) return []
+  const { code } = rejecting[0]
+  return [
+    message('clients.logins-failing', {
+      names: formatNames(rejecting),
+      errorsKey: `client-errors.${code === undefined ? 'uncoded' : 'coded'}`,
+      errors: Number(rejecting.reduce((sum, each) => sum + each.errorsPerSecond, 0).toPrecision(2)),
+      ...(code !== undefined && { code }),
+    }),
+  ]
+}
+
 function idleNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
   const silent = members.flatMap(({ name, clientWrites }) =>
     clientWrites?.silence ? { name, ...clientWrites.silence } : [],
   )
-  const rejecting = members.filter(({ clientWrites }) => clientWrites?.hasFailingLogins)
   const silence = {
     names: formatNames(silent),
     sinceAtMs: Math.max(...silent.map(({ sinceMs }) => sinceMs)),
     earlier: Number(silent.reduce((sum, each) => sum + each.earlierPerSecond, 0).toPrecision(2)),
   }
-  return [
-    ...(silent.length > 0 ? [message('clients.silent', silence)] : []),
-    ...(rejecting.length > 0 ? [message('clients.logins-failing', { names: formatNames(rejecting) })] : []),
-  ]
+  return [...(silent.length > 0 ? [message('clients.silent', silence)] : []), ...loginNotes(members)]
 }
 
 /** It raises no issue, since a single failed write suffices. */

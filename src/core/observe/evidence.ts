@@ -22,7 +22,8 @@ export function evidenceOf(
     }
   if (writes === 'partial' || responding.some(({ progress }) => progress?.hasObstacle))
     return { kind: 'none', sentence: message('evidence.obstacle') }
+  const rejectsLogins = responding.some(({ clientWrites }) => clientWrites?.failingLogins)
   return times.length > 0
-    ? { kind: 'idle', sentence: message('evidence.idle') }
+    ? { kind: 'idle', sentence: message(rejectsLogins ? 'evidence.obstacle' : 'evidence.idle') }
     : { kind: 'none', sentence: message('evidence.unseen') }
 }

@@ -185,6 +185,9 @@ describe('a console that attaches during the fault', () => {
   })
 
   test('failed logins alone are only noted', () => {
-    expect(play([[60, { login: 5 }]])).toMatchObject({ failures: 0, hasFailingLogins: true })
+    expect(play([[60, { login: 5 }]])).toMatchObject({
+      failures: 0,
+      failingLogins: { code: 'login', errorsPerSecond: 5 },
+    })
   })
 })

@@ -261,11 +261,13 @@ export class ClientWatch {
   #describeIdleness(): ClientWrites | undefined {
     const periods = this.#periods
     if (periods.slice(-PERIODS.recent).some(writesIn)) return undefined
-    const hasFailingLogins = this.#allSurges.some(({ kind, isSustained }) => kind === 'login' && isSustained)
+    const logins = this.#allSurges.filter(({ kind, isSustained }) => kind === 'login' && isSustained)
+    const login = logins.find(({ code }) => code) ?? logins[0]
+    const failingLogins = login && { errorsPerSecond: rounded(login.rate), ...(login.code && { code: login.code }) }
     const silence = this.verdict?.silence ?? this.#newSilence()
     const isNews = silence !== undefined && (periods.at(-1)?.toMs ?? 0) - silence.sinceMs < SILENCE_MS_MAX
-    if (!isNews && !hasFailingLogins) return undefined
-    return { ...(isNews && { silence }), ...(hasFailingLogins && { hasFailingLogins }) }
+    if (!isNews && !failingLogins) return undefined
+    return { ...(isNews && { silence }), ...(failingLogins && { failingLogins }) }
   }
 
   #newSilence(): ClientWrites['silence'] {

@@ -15,6 +15,7 @@ import {
   postgres,
   type Site,
 } from '../../bed'
+import { declareWithLogs, deployForCauses } from '../../bed/causes/prepare'
 import { BedConsole } from '../../bed/console'
 import { patroniWith, SHORT_LEASE } from '../../bed/engines/patroni'
 import { FOLDERS, PARAMETERS } from '../../bed/engines/postgres'
@@ -104,6 +105,19 @@ describe.runIf(canRun(postgres, patroni)).concurrent('after the page', () => {
     expect(found.json).toMatchObject({
       incidents: [{ rootCause: { kind: 'no-permission' }, nextStep: { code: 'correct-permissions' } }],
     })
+  })
+})
+
+it.runIf(canRun(mariadb)).concurrent('failed logins alone are quoted, and are no incident', async ({ expect }) => {
+  await using site = await deployForCauses(mariadb)
+  const { db, bed } = site
+  await bed.host('app').serve('client', ['sh', '-c', 'while sleep 0.5; do mariadb -h n1 -u app -poutdated; done'])
+  const quorate = new BedConsole(bed, 'console', { clusters: declareWithLogs(site) })
+  await until('a failed login', PATIENCE_MS, () => bed.host('n1').log(db.engine.service).includes('Access denied'))
+  const { json } = await quorate.cli('diagnose', CLUSTER, '--config', `${DATA}/quorate.yaml`)
+  expect(json).toMatchObject({
+    incidents: [],
+    failedLogins: expect.arrayContaining([expect.objectContaining({ text: expect.stringContaining("user 'app'") })]),
   })
 })
 

@@ -146,10 +146,10 @@ export const FAULT_SITUATIONS: Situations = {
     /Access denied for user/,
     statements(["STOP SLAVE; CHANGE MASTER TO MASTER_PASSWORD = 'outdated'; START SLAVE"], [], 'n2'),
   ),
-  'mariadb.rotated-password': rejectedWrites(
-    statements(["ALTER USER app IDENTIFIED BY 'rotated'"], []),
-    /Access denied for user/,
-  ),
+  'mariadb.rotated-password': {
+    ...rejectedWrites(statements(["ALTER USER app IDENTIFIED BY 'rotated'"], []), /Access denied for user/),
+    failsOnlyLogins: true,
+  },
 
   'mysql.bad-setting': badSetting(/unknown variable/),
   'mysql.conflicting-row': CONFLICTING_ROW,

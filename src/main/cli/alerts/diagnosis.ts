@@ -32,7 +32,7 @@ const formatLine = (line: CountedLine): string =>
 /** A stack trace would fill the screen. `--evidence` shows all that is saved of it. */
 const DETAIL_CHARACTERS_MAX = 300
 
-const quote = (lines: readonly CountedLine[], detailMax = DETAIL_CHARACTERS_MAX): string[] =>
+export const quote = (lines: readonly CountedLine[], detailMax = DETAIL_CHARACTERS_MAX): string[] =>
   indented(lines.map((line) => `${formatLine(line)} ${truncate(line.detail, detailMax)}`))
 
 export const formatDiagnosis = (

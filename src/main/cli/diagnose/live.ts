@@ -24,13 +24,14 @@ interface LiveRequest extends Request {
   readonly hosts: AllowedHosts
   readonly watchMs: number
   readonly sinceMs: number
+  readonly isUnattached?: true
 }
 
 const PATIENTLY = { timeoutMs: Math.max(VIA_SSH_TIMEOUT_MS, RECORDING_LIMITS.timeoutMs) }
 const EXAMPLES = `For example: quorate diagnose ${EXAMPLE_ADDRESS}, or quorate diagnose --logs FILE`
 
 async function examine(request: LiveRequest, calls: Calls, clusterId: string, isStored = false): Promise<Outcome> {
-  const { hosts, watchMs, sinceMs, progress } = request
+  const { hosts, watchMs, sinceMs, progress, isUnattached = false } = request
   async function readPast(): Promise<Unread[]> {
     const ofHosts = hosts.names.length > 0 ? await allowHosts(calls, clusterId, hosts) : []
     return [...ofHosts, ...(await calls.call('incidents.catchUp', { clusterId, sinceMs }, PATIENTLY)).unread]
@@ -41,7 +42,7 @@ async function examine(request: LiveRequest, calls: Calls, clusterId: string, is
     reading,
     isStored ? null : watch(calls, clusterId, { watchMs, reading, progress }),
   ])
-  return report(request, calls, { clusterId, sinceMs, isStored, unread })
+  return report(request, calls, { clusterId, sinceMs, isStored, isUnattached, unread })
 }
 
 async function attach(calls: Calls, { target: given, ifAsked }: AddressTarget, hosts: AllowedHosts): Promise<string> {
@@ -97,10 +98,11 @@ export async function diagnoseLive(given: Request, [text, another]: readonly str
   const hosts = await findHosts([...new Set(splitAddresses(flags.hosts ?? ''))], sshConfig)
   const watchMs = must(parseDuration(flags.for, { bare: 's', minMs: UNIT_MS.s, maxMs: UNIT_MS.h }))
   const request = { ...given, hosts, watchMs, sinceMs: given.sinceMs ?? Date.now() - UNIT_MS.d }
+  const unattached = { ...request, isUnattached: true } as const
   progress('Connecting')
   if (isContainerAddress(text))
     return withOwnConsole(request, null, (calls) =>
-      diagnoseContainers(request, calls, text, (clusterId) => examine(request, calls, clusterId)),
+      diagnoseContainers(request, calls, text, (clusterId) => examine(unattached, calls, clusterId)),
     )
   const address = await withDetectedEngine(text, flags, flags.data, environment)
   if (!address.ok && address.error.code === 'unreachable') abort('unreachable', address.error.message, NAME_THE_ENGINE)
@@ -114,5 +116,5 @@ export async function diagnoseLive(given: Request, [text, another]: readonly str
     return examineDeclared(request, target.name, flags.config)
   }
   if (target.kind === 'named') return examineNamed(request, target.name)
-  return withOwnConsole(request, null, async (calls) => examine(request, calls, await attach(calls, target, hosts)))
+  return withOwnConsole(request, null, async (calls) => examine(unattached, calls, await attach(calls, target, hosts)))
 }

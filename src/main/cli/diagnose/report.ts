@@ -1,16 +1,20 @@
 /** Prints a cluster's state, its incidents, and what could not be read. */
 import type { Incident } from '#contract/incidents'
 import type { ExplainedIncident } from '#contract/log-files'
+import { entryText } from '#contract/logs'
 import { RECORDING_LIMITS } from '#contract/recordings'
 import { oneLine, present } from '#core/base'
+import type { NodeObservation } from '#core/observation'
 import { publicIncident } from '../../public-json/records'
 import { publicClusterStatus } from '../../public-json/status'
 import { wrapped } from '../../terminal/wrap'
+import { paragraph, quote } from '../alerts/diagnosis'
 import { incidentsBetween } from '../alerts/find-incident'
 import type { Calls, Scope } from '../context'
 import { localTime } from '../local-time'
 import { must, printed, type Outcome } from '../outcome'
 import { formatState, requestStatus, statusExitCode } from '../status-command'
+import { failedLogins } from './failed-logins'
 import type { Unread } from './hosts'
 import { formatIncidents, notes, saveRecording, type Request } from './request'
 
@@ -19,6 +23,8 @@ interface Examined {
   readonly sinceMs: number
   /** The console is the user's, and outlives the command. */
   readonly isStored: boolean
+  /** The user gave its address, so only the command's own console knows the cluster. */
+  readonly isUnattached: boolean
   readonly unread: readonly Unread[]
 }
 
@@ -33,6 +39,14 @@ const TO_OPERATE = 'Quorate can plan and run this repair once the cluster is att
 const urgencyOf = ({ untilMs, judgement }: Incident): number =>
   2 * Number(untilMs === null) + Number(judgement.severity === 'critical')
 
+/** The read-only mode of the command's own console is no setting that the user could change. */
+function withAttachFirst(incident: Incident): Incident {
+  const { judgement } = incident
+  if (judgement.nextStep?.sentence.key !== 'step.first.allow') return incident
+  const sentence = { ...judgement.nextStep.sentence, key: 'step.first.attach' }
+  return { ...incident, judgement: { ...judgement, nextStep: { ...judgement.nextStep, sentence } } }
+}
+
 /** Lists each problem once. Where detection has failed, that says more than the lack of host access. */
 function merged(all: readonly Unread[], isStored: boolean) {
   const failed = all.flatMap(({ source, code, members }) => (source === 'host' && code !== 'no-host' ? members : []))
@@ -45,8 +59,7 @@ function merged(all: readonly Unread[], isStored: boolean) {
 }
 
 /** Returns why each address that has never responded could not be polled. */
-async function silentAddresses(calls: Calls, clusterId: string): Promise<Unread[]> {
-  const { observations } = (await calls.call('clusters.view', { clusterId })).moment
+function silentAddresses(observations: readonly NodeObservation[]): Unread[] {
   return observations.flatMap(({ name, isUnidentified, reachability, reason }) =>
     isUnidentified && reason ? { members: [name], source: 'engine', code: reachability, message: reason } : [],
   )
@@ -63,12 +76,14 @@ export async function report(request: Request, calls: Calls, examined: Examined)
   const incidents: ExplainedIncident[] = []
   const listed = await incidentsBetween(calls, clusterId, sinceMs)
   for (const incident of listed.toSorted((one, other) => urgencyOf(other) - urgencyOf(one))) {
-    incidents.push({ incident, evidence: await calls.call('incidents.evidence', { incidentId: incident.id }) })
+    const evidence = await calls.call('incidents.evidence', { incidentId: incident.id })
+    incidents.push({ incident: examined.isUnattached ? withAttachFirst(incident) : incident, evidence })
   }
   const open = incidents.flatMap(({ incident }) => (incident.untilMs === null ? incident : []))
-  const silent = await silentAddresses(calls, clusterId)
+  const { observations } = (await calls.call('clusters.view', { clusterId })).moment
+  const logins = await failedLogins(calls, observations)
   const unread = merged(
-    [...silent, ...examined.unread, ...open.flatMap(({ diagnosis }) => diagnosis?.unread ?? [])],
+    [...silentAddresses(observations), ...examined.unread, ...open.flatMap(({ diagnosis }) => diagnosis?.unread ?? [])],
     isStored,
   )
   const recording = await saveRecording(request, incidents, async ({ incident }) => {
@@ -84,6 +99,7 @@ export async function report(request: Request, calls: Calls, examined: Examined)
     ...(incidents.length > 0
       ? formatIncidents(incidents, nameOf, isStored)
       : [`No incident was found since ${localTime(sinceMs)}${unread.length > 0 ? ' in what could be read' : ''}.`]),
+    ...paragraph('Failed logins', quote(logins)),
     ...(!isStored && open.some(({ judgement }) => judgement.nextStep?.action.kind === 'operation') ? [TO_OPERATE] : []),
     ...(recording ? [oneLine(`The recording is in ${recording}.`)] : []),
     ...notes(
@@ -96,6 +112,12 @@ export async function report(request: Request, calls: Calls, examined: Examined)
     sinceMs,
     cluster: publicClusterStatus(status),
     incidents: incidents.map(({ incident, evidence }) => publicIncident(incident, nameOf, evidence)),
+    failedLogins: logins.map((line) => ({
+      member: line.member,
+      atMs: line.atMs,
+      count: line.count,
+      text: entryText(line),
+    })),
     unread,
     recording,
   })

@@ -23,6 +23,8 @@ function kindOf(entry: LogEntry): ClientErrorKind | null {
   return isError ? 'other' : null
 }
 
+export const isFailedLogin = (entry: LogEntry): boolean => kindOf(entry) === 'login'
+
 function errorsOf(entry: LogEntry): LoggedError[] {
   const { atMs, code, isClientText } = entry
   const kind = kindOf(entry)

@@ -181,7 +181,7 @@ const clientWrites = fields(
       { code: term, earlierPerSecond: number, hadCommits: flag },
     ),
     silence: fields({ sinceMs: time, earlierPerSecond: number }),
-    hasFailingLogins: flag,
+    failingLogins: fields({ errorsPerSecond: number }, { code: term }),
     isInDoubt: flag,
   },
 )
