@@ -121,6 +121,9 @@ for (const row of ROWS)
       rmSync(quorate.dataDirectory, { recursive: true })
       expectBounded(expect, await caughtUp(site, `${row.name}.unattached`, row.isCounted), truth, row)
       if (row.rejoins) expect.soft(await losses()).toEqual([])
+      if (row.name !== 'mariadb') return
+      const refused = await quorate.plan('rejoin', db.endpoint('n1'))
+      expect(JSON.stringify(refused.json)).toContain('read_only=ON')
     })
 
 test.runIf(canRun(postgres)).concurrent('a fault that lasts is dated from its log line', async ({ expect }) => {
@@ -172,6 +175,20 @@ test.runIf(canRun(postgres)).concurrent('two servers that sleep through a failov
   expect(pagesOf(bed, 0).filter(({ rule }) => rule === 'data-lost')).toHaveLength(1)
   const alerts = await Promise.all(consoles.map((each) => each.alerts()))
   expect(alerts.flat().filter(({ code }) => code === 'data-lost')).toHaveLength(1)
+})
+
+test.runIf(canRun(patroni)).concurrent('a store’s outage and its effect are one incident', async ({ expect }) => {
+  await using site = await prepare(patroni)
+  const { quorate, bed, db } = site
+  await quorate.host.stop('quorate')
+  const restart = await bed.host('store').kill('etcd')
+  await until('a demotion', PATIENCE_MS, () => bed.host('n1').log('patroni').includes('demoted self'))
+  await restart()
+  await db.until(await db.primary(), STREAMING, /2/)
+  await caughtUp(site, 'store')
+  await expect
+    .poll(() => reconstructed(site, 'store'), { timeout: PATIENCE_MS / 4 })
+    .toMatchObject([{ dependents: [{}], judgement: { cause: { kind: 'killed' }, writes: { state: 'resumed' } } }])
 })
 
 test.runIf(canRun(redis)).concurrent('a primary that restarted empty has lost its data', async ({ expect }) => {

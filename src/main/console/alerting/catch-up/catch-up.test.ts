@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Gap } from '#contract/incidents'
+import type { Capture } from '../../diagnosis/causes/capture'
 import { findEpisodes } from '../../diagnosis/past/episodes'
 import { at, END, evidenceOf, poll, PRIMARY, REWINDS, TAKES_OVER, type Log } from '../../diagnosis/past/past.fixture'
 import { formatInEnglish } from '../../engines/messages'
@@ -135,4 +136,24 @@ test('a sleep is a gap although its moments are backdated, and no response that 
     return gaps.observe({ moment } as unknown as ClusterUpdate, 3_000)?.gap
   })
   expect(ended.slice(1)).toEqual([undefined, { fromMs: at(1), toMs: at(62), reason: 'out-of-sight' }])
+})
+
+test('a fault that has ended since the gap does not date a later incident', () => {
+  const stalled = (id: string): IncidentRecord => ({
+    ...foundDown(),
+    id,
+    head: { ...foundDown().head, family: 'effect' },
+  })
+  const records = [stalled('first')]
+  const gap = { fromMs: at(0), toMs: at(END), reason: 'closed' } as const
+  const onsets = [{ explain: () => ({ sinceMs: at(100) }) as Capture }]
+  const placement = new Placement(
+    { gap, episodes: [], onsets, absentIds: [], isProvisional: false },
+    { records: () => records, save: () => undefined, onFound: () => undefined, mayAlert: () => true },
+  )
+  placement.step(at(END))
+  records[0]!.untilMs = at(END + 10)
+  records.push({ ...stalled('second'), sinceMs: at(END + 30) })
+  placement.step(at(END + 30))
+  expect(records.map(({ past }) => past?.sinceMs)).toEqual([at(100), undefined])
 })

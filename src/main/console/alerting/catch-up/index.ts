@@ -7,6 +7,7 @@ import type { ClustersModule } from '../../clusters/module'
 import type { DiagnosisModule } from '../../diagnosis/module'
 import type { PastFindings } from '../../diagnosis/past'
 import type { Episode } from '../../diagnosis/past/episodes'
+import type { EnginesModule } from '../../engines/module'
 import type { ClusterUpdate } from '../../module'
 import type { OperationsModule } from '../../operations/module'
 import { runsForCommand } from '../../options'
@@ -17,6 +18,7 @@ import { INCIDENT_LIMITS } from '../incidents/limits'
 import { takeoverMessage } from '../incidents/reconstruction'
 import { Gaps, LOOK_BACK_MS, storedGapsSchema, type EndedGap } from './gaps'
 import { Placement, type Findings } from './placement'
+import { blamesStore, coincides } from './store-outage'
 
 const LIMITS = {
   /** Clusters that are read at once. */
@@ -35,6 +37,7 @@ interface Needs {
   readonly platform: PlatformModule
   readonly clusters: ClustersModule
   readonly operations: OperationsModule
+  readonly engines: EnginesModule
   readonly diagnosis: DiagnosisModule
 }
 
@@ -86,6 +89,7 @@ export class CatchUp {
       if (placement.isWaiting || this.#incidents.hasOpen(clusterId)) placement.step(atMs)
       if (placement.isExpired(atMs)) watched.placements.delete(key)
     }
+    if (watched.placements.size > 0 && this.#incidents.hasOpen(clusterId)) this.#joinStore(watched)
     if (ended !== null || Math.abs(atMs - watched.checkedAtMs) >= LIMITS.checkMs) this.#readDue(watched, atMs)
   }
 
@@ -203,6 +207,7 @@ export class CatchUp {
       )
       const lane = this.#lanes.length < LIMITS.lanesMax ? undefined : this.#lanes.shift()
       watched.reading = Promise.all([watched.reading, lane, settled])
+        .then(() => this.#modules.platform.spareTime.waitForTurn('catch-up', stop.signal))
         .then(() => this.#read(watched, ended))
         .catch((error: unknown) => {
           retryAtMs.delete(ended)
@@ -252,7 +257,7 @@ export class CatchUp {
 
   #place(watched: Watched, ended: EndedGap, findings: Findings): void {
     const { clusterId, placements } = watched
-    const { platform, clusters, diagnosis } = this.#modules
+    const { platform, clusters, engines, diagnosis } = this.#modules
     const episodes = findings.episodes.filter((each) => !this.#wasOperated(clusterId, each))
     const placement = new Placement(
       { ...findings, episodes },
@@ -282,5 +287,31 @@ export class CatchUp {
     watched.isMuted ||= !platform.ha.mayNotify()
     placements.set(ended, placement)
     placement.step(platform.options.nowMs())
+    // Either the store or its dependent may be read first.
+    for (const each of this.#watched.values())
+      if (each === watched || engines.dependencies.dependencyOf(each.clusterId) === clusterId) this.#joinStore(each)
+  }
+
+  /** Makes what a cluster suffered from its store's outage in the latest gap a part of the store's incident. */
+  #joinStore({ clusterId, gaps }: Watched): void {
+    const { engines, clusters } = this.#modules
+    const storeId = engines.dependencies.dependencyOf(clusterId)
+    const fromMs = gaps.ended.at(-1)?.gap.fromMs
+    if (storeId === null || fromMs === undefined) return
+    const nameOf = (id: string): string => clusters.registry.get(id)?.name ?? id
+    const recordsOf = (id: string) =>
+      this.#incidents.recordsSince(id, fromMs).filter(({ isDraft, partOf }) => !isDraft && partOf === undefined)
+    for (const record of recordsOf(clusterId).filter(blamesStore)) {
+      const parent = recordsOf(storeId).find((each) => coincides(each, record))
+      if (parent === undefined || parent.dependents?.some(({ kept }) => kept.id === record.id)) continue
+      const relation = { storeName: nameOf(storeId) }
+      if (record.untilMs === null) this.#incidents.join(record, parent, relation)
+      else if ((parent.dependents?.length ?? 0) < INCIDENT_LIMITS.dependentsMax) {
+        // `join` would announce both to receivers and functions, although they are over.
+        record.partOf = parent.id
+        parent.dependents = [...(parent.dependents ?? []), { name: nameOf(clusterId), ...relation, kept: record }]
+        for (const each of [parent, record]) this.#incidents.saveReconstructed(each)
+      }
+    }
   }
 }

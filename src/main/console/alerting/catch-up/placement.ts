@@ -8,6 +8,7 @@ import { hasLostWrites } from '../incidents/failovers'
 import type { IncidentRecord } from '../incidents/incident-record'
 import { INCIDENT_LIMITS as LIMITS } from '../incidents/limits'
 import { addFailovers, pastOf, recordOfEpisode } from '../incidents/reconstruction'
+import { isStanding } from '../incidents/symptoms'
 
 /** A fault that was there at the end of a gap has its incident within this time. */
 const CONFIRMED_MS = 90_000
@@ -36,13 +37,16 @@ export interface PlacementPorts {
 /** A record that only an episode has made has had no symptom. */
 const isPolled = ({ keys }: IncidentRecord): boolean => keys.length > 0
 
+/** Writes resume with a failover, but the partition behind it may go on. */
+const lasts = ({ untilMs, isStillCutOff }: Episode): boolean => untilMs === null || isStillCutOff
+
 /** True if the polls have opened the incident for what the episode has left behind. */
 function continues(record: IncidentRecord, episode: Episode, gap: Gap): boolean {
   const { head, facts, failover, sinceMs, untilMs } = record
   const { nodeIds } = episode.capture
   const isOver = episode.untilMs !== null
   if (!isPolled(record) || (untilMs ?? Infinity) < gap.toMs - LIMITS.aftermathMs) return false
-  if (sinceMs > gap.toMs + (isOver ? LIMITS.togetherMs : CONFIRMED_MS)) return false
+  if (sinceMs > gap.toMs + (lasts(episode) ? CONFIRMED_MS : LIMITS.togetherMs)) return false
   if (failover !== undefined && failover.to === episode.failovers.at(-1)?.to.name) return true
   const isNamed = head.nodeIds.some((id) => nodeIds.includes(id))
   const states = facts?.members.flatMap(({ nodeId, state }) => (nodeIds.includes(nodeId) && state) || []) ?? []
@@ -51,6 +55,7 @@ function continues(record: IncidentRecord, episode: Episode, gap: Gap): boolean 
   if (episode.failovers.length === 0 || episode.kind === 'switchover') return false
   return (
     (isNamed && head.family === 'member' && sinceMs < gap.fromMs) ||
+    (isNamed && episode.isStillCutOff && !isStanding(head)) ||
     (isNamed && head.cause === 'two-primaries') ||
     states.some((state) => state !== 'down')
   )
@@ -100,7 +105,7 @@ export class Placement {
     const records = this.#ports.records()
     this.#waiting = this.#waiting.filter((episode) => !this.#place(episode, records, nowMs))
     for (const record of records)
-      if (record.untilMs === null && !record.isDraft && !this.#placed.has(record.id)) this.#date(record)
+      if (record.untilMs === null && !record.isDraft && !this.#placed.has(record.id)) this.#date(record, records)
   }
 
   /** Returns false if the episode must wait for an incident that may yet open. */
@@ -119,7 +124,7 @@ export class Placement {
     const draft = fitting.find((each) => each.untilMs === null)
     // The failover confirms a symptom that is still pending. The next update publishes its incident.
     if (draft && !known && untilMs === null && kind === 'failover') draft.isDraft = false
-    const mayOpen = draft !== undefined || (untilMs === null && nowMs - gap.toMs < LIMITS.aftermathMs)
+    const mayOpen = draft !== undefined || (lasts(episode) && nowMs - gap.toMs < LIMITS.aftermathMs)
     if (isProvisional || (mayOpen && !known && !this.isExpired(nowMs))) return false
     const record = recordOfEpisode(episode, gap, gap.reason !== 'unattached' && this.#ports.mayAlert(), known)
     // A member that is down without an incident was stopped on purpose, or has only been slow to respond.
@@ -149,7 +154,7 @@ export class Placement {
   }
 
   /** Dates an incident without an episode from its fault's first line, or else as older than the first poll. */
-  #date(record: IncidentRecord): void {
+  #date(record: IncidentRecord, records: readonly IncidentRecord[]): void {
     const { gap, onsets, absentIds } = this.#findings
     const { id, head, facts, sinceMs, past } = record
     if (past || isUnobserved(head) || sinceMs < gap.fromMs || sinceMs > gap.toMs + CONFIRMED_MS) return
@@ -157,7 +162,13 @@ export class Placement {
     const codes = [...new Set([head.cause, ...(facts?.symptoms ?? []).map(({ code }) => code)])]
     if (this.#examined.get(id) === codes.join()) return
     this.#examined.set(id, codes.join())
-    const [capture] = onsets.flatMap((onset) => onset.explain({ codes, nodeIds: head.nodeIds }) ?? [])
+    // The onsets are as of the end of the gap. A fault whose incident has ended since then explains no later one.
+    const endedOnsetsMs = records.flatMap((each) =>
+      each.past?.kind === 'fault' && each.untilMs !== null && each.partOf !== id ? each.past.sinceMs : [],
+    )
+    const capture = onsets
+      .flatMap((onset) => onset.explain({ codes, nodeIds: head.nodeIds }) ?? [])
+      .find((each) => !endedOnsetsMs.includes(each.sinceMs))
     const startMs = Math.min(sinceMs, facts?.stop?.firstSinceMs ?? Infinity)
     const isDatedByEngine = startMs < gap.toMs - LIMITS.aftermathMs
     if (capture !== undefined) {

@@ -157,8 +157,9 @@ export function recordOfEpisode(episode: Episode, gap: Gap, mayAlert: boolean, k
   const head = headOf(episode)
   // The tracker counts from 1, so no id is taken twice.
   const id = `${capture.clusterId}-${sinceMs.toString(36)}-0`
-  const record: IncidentRecord = {
-    ...(known ?? createDraftRecord(id, capture.clusterId, sinceMs, head)),
+  const record = known ?? createDraftRecord(id, capture.clusterId, sinceMs, head)
+  // In place, since an open incident may refer to the record as its parent.
+  Object.assign(record, {
     sinceMs,
     untilMs: Math.max(sinceMs, Math.round(episode.untilMs ?? gap.toMs)),
     isDraft: false,
@@ -175,7 +176,7 @@ export function recordOfEpisode(episode: Episode, gap: Gap, mayAlert: boolean, k
       verbs: [],
       lacksHostAccess: false,
     },
-  }
+  } satisfies Partial<IncidentRecord>)
   if (failovers.some(({ after }) => after?.rule === 'primary')) record.cost.hasPrimary = true
   addFailovers(record, episode, mayAlert)
   for (const loss of episode.untilMs === null ? [] : (record.losses ?? [])) loss.formerPrimary = 'rejoined'

@@ -1,4 +1,5 @@
 /** Captures evidence while an incident is open, and gives the incident its diagnosis. Nothing waits for it. */
+import { hash } from 'node:crypto'
 import { rootCauseOf, type Diagnosis, type Evidence } from '#contract/diagnosis'
 import { affectedClusterIds, type Incident } from '#contract/incidents'
 import type { Log } from '#contract/ports'
@@ -29,6 +30,8 @@ export interface CausePorts extends Readers {
     readonly members: readonly ExpectedMember[]
   } | null
   readonly hostOf: (clusterId: string, nodeId: string) => string | null
+  /** False while evidence has to wait for the polls. */
+  readonly takeTurn?: () => boolean
   readonly load: (incidentId: string) => unknown
   readonly save: (incident: Incident, capture: Capture) => void
 }
@@ -76,6 +79,8 @@ interface Job {
   incident: Incident
   readonly owner: IncidentPorts
   capture: OpenCapture | null
+  /** Of the capture as last saved, without the times of its reads. */
+  savedDigest?: string
   /** These times are monotonic. */
   newsAtMs: number
   dueAtMs: number
@@ -108,6 +113,8 @@ export class Causes {
   readonly #ports: CausePorts
   readonly #sightings = new Map<string, Sightings>()
   readonly #jobs = new Map<string, Job>()
+  /** By cluster: the past of an incident that is not published yet, because it waits for that of its store. */
+  readonly #unclaimed = new Map<string, { readonly incidentId: string; readonly past: Capture }>()
   /** By host: its latest reads. */
   readonly #lanes = new Map<string, Promise<void>[]>()
   #timer: NodeJS.Timeout | undefined
@@ -147,13 +154,15 @@ export class Causes {
       const idle = { capture: null, isRunning: false, reading: new Set<OpenMember>(), overdue: new Set<OpenMember>() }
       this.#jobs.set(id, { ...idle, incident, owner, newsAtMs: nowMs, dueAtMs: nowMs, stop: new AbortController() })
       this.#timer ??= setInterval(() => this.#tick(), LIMITS.tickMs).unref()
+      const unclaimed = this.#unclaimed.get(clusterId)
+      if (unclaimed?.incidentId === id && this.#unclaimed.delete(clusterId)) this.backdate(id, unclaimed.past)
     }
   }
 
   /** Moves the start of an open incident's capture to before the first poll, with the evidence from that time. */
   backdate(incidentId: string, past: Capture): void {
     const job = this.#jobs.get(incidentId)
-    if (job === undefined) return
+    if (job === undefined) return void this.#unclaimed.set(past.clusterId, { incidentId, past })
     const known = this.#update(job)
     for (const member of known.members) {
       const earlier = past.members.find((each) => isSame(each, member))
@@ -175,6 +184,7 @@ export class Causes {
 
   forget(clusterId: string): void {
     this.#sightings.delete(clusterId)
+    this.#unclaimed.delete(clusterId)
     for (const [id, { incident }] of this.#jobs) if (incident.clusterId === clusterId) this.#end(id)
   }
 
@@ -225,6 +235,7 @@ export class Causes {
     const due = idle
       .filter(({ dueAtMs }) => dueAtMs <= performance.now())
       .sort((one, other) => one.dueAtMs - other.dueAtMs)
+    if (due.length === 0 || this.#ports.takeTurn?.() === false) return
     for (const job of due.slice(0, LIMITS.roundsMax - (this.#jobs.size - idle.length))) {
       Object.assign(job, { isRunning: true, dueAtMs: Infinity })
       this.#round(job).catch((error: unknown) => this.#fail(job, error))
@@ -247,7 +258,12 @@ export class Causes {
     )
     // A cause is not unknown before anything has been read.
     if (members.every((each) => isBlank(each) && !each.sessions) && job.reading.size > 0) return
-    this.#ports.save(job.incident, capture)
+    const digest = hash(
+      'sha1',
+      JSON.stringify(capture, (key, value: unknown) => (key === 'readAtMs' ? null : value)),
+    )
+    if (digest !== job.savedDigest) this.#ports.save(job.incident, capture)
+    job.savedDigest = digest
     job.owner.publish(job.incident.id, diagnose({ ...capture, members }, tables, job.incident.untilMs === null))
   }
 

@@ -53,6 +53,7 @@ export function openCauses(modules: Needs, logs: Logs): Causes {
         : readSessions(modules, clusterId, nodeId, signal)
     },
     inspect: (...request) => engines.inspect(...request),
+    takeTurn: () => platform.spareTime.takeTurn('evidence'),
     load: (incidentId) => stored?.capture(incidentId),
     save: (incident, capture) => stored?.saveCapture(incident, capture),
   })

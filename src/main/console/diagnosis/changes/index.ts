@@ -14,6 +14,8 @@ interface Ports extends ChangePorts {
   /** False in a console that runs for one command, which reads nothing for a fingerprint. */
   readonly isLive: boolean
   isAttached(clusterId: string): boolean
+  /** False while comparisons have to wait for the polls. */
+  takeTurn(): boolean
 }
 
 const COMPARISONS_AT_ONCE = 4
@@ -84,7 +86,7 @@ export class Changes {
     const cluster = [...this.#waiting].find(
       (each) => !this.#running.has(each) && nowMs >= (this.#pauses.get(each)?.untilMs ?? 0),
     )
-    if (cluster === undefined || this.#running.size >= COMPARISONS_AT_ONCE) return
+    if (cluster === undefined || this.#running.size >= COMPARISONS_AT_ONCE || !this.#ports.takeTurn()) return
     const last = this.#pauses.get(cluster)
     const forMs = last && nowMs < last.untilMs + last.forMs ? Math.min(2 * last.forMs, PAUSE_MS.max) : PAUSE_MS.min
     this.#pauses.set(cluster, { forMs, untilMs: nowMs + forMs })

@@ -30,6 +30,7 @@ export function openChanges({ platform, clusters, hosts, operations, engines }: 
     inspect: (...request) => engines.inspect(...request),
     operatorUserOf: (clusterId) => operations.settings.settings(clusterId).operatorUser,
     isAttached: (clusterId) => registry.get(clusterId)?.isManaged === false,
+    takeTurn: () => platform.spareTime.takeTurn('changes'),
     async surveyOf(clusterId) {
       await clusters.polled()
       const rules = (await engines.engineOf(clusterId)?.loadReadiness?.())?.READINESS

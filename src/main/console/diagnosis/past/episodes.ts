@@ -10,6 +10,7 @@ import { absencesOf } from './absences'
 import { captureOf } from './capture'
 import { disruptionsOf, type Disruption, type Vacancy } from './disruptions'
 import { groupOf, signsOf, witnessesOf, type PastEvidence, type Period, type Witness } from './evidence'
+import { hasLaterTerm } from './leadership'
 
 const { slackMs, togetherMs, faultMs } = TIMING
 /** The newest are kept. */
@@ -44,6 +45,8 @@ export interface Episode {
   /** All of them were shut down in order. */
   readonly isClean: boolean
   readonly failovers: readonly PastFailover[]
+  /** A deposed leader ran on, and had not heard of its successor by the end of the period. */
+  readonly isStillCutOff: boolean
   /** The leader that had no successor yet at the end of the period. */
   readonly lostLeader: Named | null
   readonly writes: 'unaffected' | 'stopped' | 'resumed' | 'unknown'
@@ -122,6 +125,11 @@ function failoverOf({ member, promotion }: Disruption, all: readonly Disruption[
   ]
 }
 
+const isStillCutOff = ({ member, absence, promotion }: Disruption): boolean =>
+  absence === undefined &&
+  groupOf(member?.after)?.leaderId !== promotion?.member.nodeId &&
+  hasLaterTerm({ before: member?.after, after: promotion?.member.after })
+
 function kindOf(run: readonly Disruption[], failovers: readonly PastFailover[]): Episode['kind'] {
   if (run.every(({ isPlanned }) => isPlanned)) return 'switchover'
   if (failovers.length > 0) return 'failover'
@@ -183,6 +191,7 @@ function episodeOf(
     members,
     isClean: run.every(({ absence }) => absence?.ending === 'clean' && !absence.hasFailedToStart),
     failovers,
+    isStillCutOff: run.some(isStillCutOff),
     lostLeader: lostLeader ? named(lostLeader) : null,
     writes: isHarmless ? 'unaffected' : isStopped ? 'stopped' : downtime ? 'resumed' : 'unknown',
     stoppedAtMs: finite(Math.min(...vacancies.map((each) => each.stoppedAtMs ?? Infinity))),

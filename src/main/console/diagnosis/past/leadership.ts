@@ -57,7 +57,7 @@ function rememberedPromotions(members: readonly Witness[]): Promotion[] {
   })
 }
 
-function hasLaterTerm({ before, after }: Witness): boolean {
+export function hasLaterTerm({ before, after }: Pick<Witness, 'before' | 'after'>): boolean {
   const [earlier, later] = [before, after].map((each) => knownOr(groupOf(each)?.fence, undefined))
   return earlier !== undefined && later !== undefined && TERM_KINDS.includes(later.kind) && later.value > earlier.value
 }
