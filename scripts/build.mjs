@@ -1,51 +1,43 @@
 // npm run build [-- --force --without-window]: builds the app into out/, and does nothing where no input changed since
 // the last build. --without-window leaves the window's page as it was, for work on the processes behind it.
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { SBOM, sbomOf } from './package/sbom.mjs'
+import { isBuildVerified, listInputs, markBuildVerified } from './setup/build-inputs.mjs'
 import { SetupFailure } from './setup/failure.mjs'
 import { withLock } from './setup/lock.mjs'
 import { root } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 
-const INPUTS = [
-  'src',
-  // The window bundles the manual.
-  'docs/guide',
-  'docs/reference',
-  'electron.vite.config.ts',
-  'scripts/package/utility-programs.mjs',
-  'package.json',
-  'package-lock.json',
-  'tsconfig.base.json',
-  'tsconfig.web.json',
-]
 const out = path.join(root, 'out')
 const stampFile = path.join(out, 'stamp')
 
-function* filesUnder(entry) {
-  const stat = statSync(entry, { throwIfNoEntry: false })
-  if (stat === undefined) return
-  if (!stat.isDirectory()) return yield { file: entry, stat }
-  for (const name of readdirSync(entry).sort()) {
-    if (!name.endsWith('.test.ts')) yield* filesUnder(path.join(entry, name))
-  }
-}
-
 /** Names and contents of every input: times of change differ between a checkout and a copy of it. */
-export function inputsHash() {
+function inputsHash() {
   const hash = createHash('sha256')
-  for (const input of INPUTS) {
-    for (const { file } of filesUnder(path.join(root, input))) {
-      hash.update(path.relative(root, file)).update('\0').update(readFileSync(file)).update('\0')
-    }
-  }
+  for (const { name } of listInputs(root))
+    hash
+      .update(name)
+      .update('\0')
+      .update(readFileSync(path.join(root, name)))
+      .update('\0')
   return hash.digest('hex')
 }
 
-const readStamp = () => (existsSync(stampFile) ? readFileSync(stampFile, 'utf8') : '')
+const readStamp = () =>
+  existsSync(stampFile) && existsSync(path.join(out, 'main', 'cli.js')) ? readFileSync(stampFile, 'utf8') : ''
+
+/** Compares metadata first, and contents only if that differs. */
+function isUpToDate() {
+  if (isBuildVerified(root)) return true
+  const listedAtMs = Date.now()
+  const inputs = listInputs(root)
+  if (readStamp() !== inputsHash()) return false
+  markBuildVerified(root, inputs, listedAtMs)
+  return true
+}
 
 /** Builds beside the old output and swaps it in whole, so that a running app never sees half a build. */
 async function buildInto(next) {
@@ -89,7 +81,7 @@ function writeSbom() {
 
 export async function buildApp({ force = false, withoutWindow = false } = {}) {
   if (withoutWindow) process.env.QUORATE_BUILD_WITHOUT_WINDOW = '1'
-  if (!force && readStamp() === inputsHash()) return 'unchanged'
+  if (!force && isUpToDate()) return 'unchanged'
   return withLock('build', async () => {
     const hash = inputsHash()
     if (!force && readStamp() === hash) return 'unchanged'
