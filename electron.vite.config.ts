@@ -97,22 +97,29 @@ const workersShareChunks: Plugin = {
 
 /**
  * Puts what the first screen imports into two files, since the desktop's main process pays for each request. Workers
- * have no DOM, so the part that they share stays apart.
+ * have no DOM, so the part that they share stays apart. The entry, which paints before those load, is a third.
  */
 function firstScreenChunks(): Plugin {
-  const [ofPage, ofWorkers] = [new Set<string>(), new Set<string>()]
-  const group = (name: string, test: (id: string) => boolean) => ({ name, test, tags: ['$initial' as const] })
-  const groups = [group('shared', (id) => ofPage.has(id) && ofWorkers.has(id)), group('shell', (id) => ofPage.has(id))]
+  const ofEntry = new Set<string>()
+  const ofPage = new Set<string>()
+  const ofWorkers = new Set<string>()
+  const groups = [
+    { name: 'start', test: (id: string) => ofEntry.has(id) },
+    { name: 'shared', test: (id: string) => ofPage.has(id) && ofWorkers.has(id) },
+    { name: 'shell', test: (id: string) => ofPage.has(id) },
+  ]
   return {
     name: 'quorate:first-screen-chunks',
     apply: 'build',
     config: () => ({ build: { rolldownOptions: { output: { codeSplitting: { groups } } } } }),
     buildEnd() {
       for (const id of this.getModuleIds()) {
+        if (id.endsWith('/index.html')) ofEntry.add(id)
         if (id.endsWith('/app/main.ts')) ofPage.add(id)
         if (id.startsWith(WORKER_PREFIX)) ofWorkers.add(id.slice(WORKER_PREFIX.length))
       }
-      for (const id of ofPage) for (const each of this.getModuleInfo(id)?.importedIds ?? []) ofPage.add(each)
+      for (const ids of [ofEntry, ofPage])
+        for (const id of ids) for (const each of this.getModuleInfo(id)?.importedIds ?? []) ids.add(each)
       for (const id of ofWorkers) {
         const { importedIds = [], dynamicallyImportedIds = [] } = this.getModuleInfo(id) ?? {}
         for (const each of [...importedIds, ...dynamicallyImportedIds]) ofWorkers.add(each)
@@ -165,6 +172,8 @@ const main = {
     rolldownOptions: {
       checks,
       input: present(mainEntries),
+      // Both `core` folders are pure, so a process need not load all that their index files export.
+      treeshake: { moduleSideEffects: [{ test: /[\\/]src[\\/](managed[\\/])?core[\\/].*\.ts$/, sideEffects: false }] },
       output: {
         format: 'es' as const,
         entryFileNames: '[name].js',

@@ -1,5 +1,6 @@
-// npm run bench -- start [--only sandbox|attached|commands] [--runs N] [--deb FILE]: the start of the installed
-// package, against the same Electron with an empty app. Prints JSON. --deb measures a package that was built before.
+// npm run bench -- start [--only sandbox|attached|commands|launcher] [--runs N] [--deb FILE]: the start of the
+// installed package, against the same Electron with an empty app, and the checkout's launcher against the bundle.
+// Prints JSON. --deb measures a package that was built before.
 // --against COMMIT compares the rows sandbox and attached with that commit; --unpackaged then runs the checkouts.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -16,6 +17,7 @@ import { BASELINE } from './compare/builds.ts'
 import { measureCommands } from './start/commands.mjs'
 import { compareStarts } from './start/compared.mjs'
 import { startEtcd } from './start/etcd.mjs'
+import { measureLauncher } from './start/launcher.mjs'
 import { measureWindow } from './start/window.mjs'
 
 const ROWS = {
@@ -25,13 +27,15 @@ const ROWS = {
   attached: (stage) =>
     withAttachedEtcd(stage.trial, 'attached', async (args, stopConsole) => {
       await stopConsole()
-      return measureWindow(stage, args, { usableRatio: 2, memoryRatio: 1.4 })
+      return measureWindow(stage, args, { lastKnownRatio: 1.7, usableRatio: 2.6, memoryRatio: 1.4 })
     }),
   /** `--version`, and `status` against a running console. */
   commands: (stage) =>
     withAttachedEtcd(stage.trial, 'commands', (args) =>
       measureCommands(stage, args, { versionRatio: 1.5, statusRatio: 2.5 }),
     ),
+  /** `--version` in the checkout. It needs no package. */
+  launcher: ({ runs }) => measureLauncher(runs, { launcherRatio: 2.5 }),
 }
 
 /** Runs `measure` while a console, with its data in the folder `name`, observes a real etcd of 3 members. */
@@ -94,8 +98,12 @@ await runStep(async () => {
   const unknown = values.only.find((name) => !rows.includes(name))
   if (unknown !== undefined)
     throw new SetupFailure(`There is no row ${unknown}.`, `give --only one of ${rows.join(', ')}.`)
-  await prepareTests()
   const runs = Math.max(1, Number(values.runs))
+  if (values.only.every((name) => name === 'launcher')) {
+    process.stdout.write(`${JSON.stringify({ launcher: ROWS.launcher({ runs }) }, null, 2)}\n`)
+    return
+  }
+  await prepareTests()
   if (BASELINE) {
     const result = await compareStarts(values.only, runs, !values.unpackaged)
     process.stdout.write(`${JSON.stringify(result, null, 2)}\n`)

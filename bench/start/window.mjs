@@ -74,7 +74,7 @@ export async function measureWindow({ trial, runs, env, emptyApp }, args, budget
       run === 0 ? CACHING_MS : 0,
     )
     console.error(
-      `run ${run}: empty window ${empty.firstPaintMs} ms, first paint ${own.firstPaintMs} ms, shell ${own.shellMs} ms, usable ${own.usableMs} ms`,
+      `run ${run}: empty window ${empty.firstPaintMs} ms, first paint ${own.firstPaintMs} ms, last known ${own.lastKnownMs ?? '-'} ms, shell ${own.shellMs} ms, usable ${own.usableMs} ms`,
     )
     rounds.push({ ...own, emptyMs: empty.firstPaintMs, emptyMemory: empty.memory })
   }
@@ -82,16 +82,19 @@ export async function measureWindow({ trial, runs, env, emptyApp }, args, budget
   const [emptyMs, firstPaintMs, shellMs, usableMs] = ['emptyMs', 'firstPaintMs', 'shellMs', 'usableMs'].map((name) =>
     median(all(name)),
   )
+  const lastKnownMs = median(all('lastKnownMs').map((ms) => ms ?? Infinity))
   const { memory: idle, emptyMemory } = rounds.at(-1)
   const figures = {
     pssMegabytes: idle.pssMegabytes,
     memoryRatio: idle.pssMegabytes / emptyMemory.pssMegabytes,
     firstPaintRatio: firstPaintMs / emptyMs,
+    lastKnownRatio: lastKnownMs / emptyMs,
     usableRatio: usableMs / emptyMs,
   }
   return {
     firstRunMs: rounds[0].usableMs,
     firstPaintMs,
+    lastKnownMs,
     shellMs,
     usableMs: {
       median: usableMs,

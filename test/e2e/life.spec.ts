@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
 import type { ElectronApplication } from '@playwright/test'
-import { expect, launchDesktop, processTree, test } from './support'
+import { expect, launchDesktop, launchServe, processTree, screenshotPath, test } from './support'
 import { root } from './support/places'
 
 const isAlive = (pid: number): boolean => {
@@ -107,6 +107,33 @@ test('a second start on the same data ends and leaves the first alone', async ({
   })
   expect((await once(second, 'exit'))[0]).toBe(0)
   expect(await quorate.app!.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1)
+})
+
+test('a launch shows the last known clusters until the console responds', { tag: '@variant' }, async () => {
+  test.slow()
+  const first = await launchWithCluster()
+  const { dataDirectory } = first
+  await expect
+    .poll(() => first.page.evaluate(() => localStorage.getItem('quorate.last-known')), { timeout: 60_000 })
+    .toContain('healthy')
+  await first.close()
+
+  // A server holds the data directory, so the window's console cannot start.
+  const server = await launchServe({ dataDirectory })
+  const failing = await launchDesktop({ dataDirectory, isConsoleFailing: true })
+  try {
+    await expect(failing.page.locator('main .last-known')).toContainText(/ ago.*Was /)
+    await expect(failing.page.locator('.bands')).toContainText('console service', { timeout: 60_000 })
+    await expect(failing.page.locator('.healthy')).toHaveCount(0)
+    await failing.page.screenshot({ path: screenshotPath('last-known') })
+  } finally {
+    await failing.close()
+    await server.close()
+  }
+
+  const live = await launchDesktop({ dataDirectory })
+  await expect(live.page.locator('main tr.row')).toHaveCount(1)
+  await live.close()
 })
 
 test('closing leaves no process behind', async () => {

@@ -90,14 +90,14 @@ export class Desktop {
     )
   }
 
-  /** The service starts first, because its way to the first summary is longer than the window's (ADR 26). */
+  /** The window opens first. The service does not wait for its paint, since it has the longer way (ADR 26). */
   start(): void {
-    this.#console.start()
     serveApp(session.defaultSession, path.join(this.#settings.out, 'renderer'))
     const calls = desktopCalls(this.#settings.log, (isOn) => this.#setStartsAtLogin(isOn))
     bindDesktop(calls, (contents) => this.#console.connect(contents), this.#settings.log)
-    if (startsInTray()) return void this.#startInTray()
-    const window = this.#open()
+    const window = startsInTray() ? null : this.#open()
+    this.#console.start()
+    if (window === null) return void this.#startInTray()
     if (app.commandLine.hasSwitch('report-start')) void reportStartupTiming(window.webContents)
     void firstPaint(window).then(() => {
       this.#refreshMenus()

@@ -8,11 +8,15 @@ import { output } from '../terminal/output'
  */
 const TIMING_SCRIPT = `new Promise((resolve) => {
   let shellAtMs
+  let lastKnownAtMs
+  new PerformanceObserver((painted) => {
+    lastKnownAtMs ??= Math.round(performance.timeOrigin + painted.getEntries()[0].startTime)
+  }).observe({ type: 'element', buffered: true })
   const look = () => {
     const [paint] = performance.getEntriesByName('first-contentful-paint')
     if (document.querySelector('main')) shellAtMs ??= Date.now()
     if (!paint || !document.querySelector('main .healthy')) return setTimeout(look, 10)
-    requestAnimationFrame(() => resolve({ firstPaintAtMs: Math.round(performance.timeOrigin + paint.startTime), shellAtMs, usableAtMs: Date.now() }))
+    requestAnimationFrame(() => resolve({ firstPaintAtMs: Math.round(performance.timeOrigin + paint.startTime), lastKnownAtMs, shellAtMs, usableAtMs: Date.now() }))
   }
   look()
 })`

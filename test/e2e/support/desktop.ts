@@ -7,6 +7,8 @@ export interface DesktopOptions {
   readonly dataDirectory?: string
   /** Start a local cluster on the first run. Default: no. */
   readonly firstCluster?: boolean
+  /** Do not wait for the console service. */
+  readonly isConsoleFailing?: boolean
   readonly arguments?: readonly string[]
   readonly environment?: Readonly<Record<string, string>>
 }
@@ -46,10 +48,13 @@ export async function launchDesktop(options: DesktopOptions = {}): Promise<Deskt
   })
   const page = await app.firstWindow()
   await page.waitForLoadState('load')
-  // The service starts after the first paint.
+  const run = { app, page, dataDirectory, pid: app.process().pid ?? 0, close: () => app.close() }
+  if (options.isConsoleFailing) return run
   await expect
     .poll(() => app.evaluate((electron) => electron.app.getAppMetrics().map(({ name }) => name)), { timeout: 60_000 })
     .toContain('Quorate console')
   await expect(page.locator('main')).not.toBeEmpty({ timeout: 60_000 })
-  return { app, page, dataDirectory, pid: app.process().pid ?? 0, close: () => app.close() }
+  // The last known clusters have the same names as the live ones.
+  await expect(page.locator('.last-known')).toHaveCount(0, { timeout: 60_000 })
+  return run
 }

@@ -2,10 +2,7 @@ import { createPinia } from 'pinia'
 import { createApp, type Plugin } from 'vue'
 // At equal specificity, the shared styles below override those of the controls.
 import '../ui'
-import '@fontsource-variable/inter/wght.css'
 import '@fontsource-variable/jetbrains-mono/wght.css'
-import '../ui/tokens.css'
-import '../ui/base.css'
 import '../ui/controls.css'
 import '../ui/layouts.css'
 import { OPEN_RECORDING } from '#contract/desktop-api'
@@ -13,10 +10,9 @@ import { connectConsole, desktopApi, notifyInBrowser } from '../bridge'
 import { provideConsole, useTime } from '../composables'
 import { usePlayer } from '../composables/recordings/player'
 import App from './App.vue'
-import { applyTheme, loadAppearance } from './appearance'
 import { reportErrors } from './errors'
 import { escapeControlsBelow } from './escape-controls'
-import { createAppI18n, setLanguage, systemLanguage } from './i18n'
+import { createAppI18n, setLanguage, type Language } from './i18n'
 import { createAppRouter } from './router'
 
 /** Returns the CSP nonce for the styles that components insert; undefined if the page is served without one. */
@@ -25,26 +21,10 @@ function readCspNonce(): string | undefined {
   return nonce && !nonce.startsWith('%') ? nonce : undefined
 }
 
-/** Timeout for the first frame, since a hidden window renders none. */
-const FRAME_WAIT_MS_MAX = 100
-
-/** Waits for the first frame, so that the window can open before the whole page is built. */
-const afterFrame = (): Promise<void> =>
-  new Promise((resolve) => {
-    requestAnimationFrame(() => setTimeout(resolve))
-    setTimeout(resolve, FRAME_WAIT_MS_MAX)
-  })
-
-async function start(): Promise<void> {
-  const { theme, language } = loadAppearance()
-  applyTheme(theme)
+export async function mountApp(language: Language): Promise<void> {
   const desktop = desktopApi()
-  if (desktop) await afterFrame()
   const i18n = createAppI18n()
-  const [client] = await Promise.all([
-    connectConsole(),
-    setLanguage(i18n, language === 'system' ? systemLanguage() : language),
-  ])
+  const [client] = await Promise.all([connectConsole(), setLanguage(i18n, language)])
   if ('isSignedIn' in client) {
     const { default: SignInPage } = await import('./sign-in/SignInPage.vue')
     createApp(SignInPage, { i18n, singleSignOnUrl: client.singleSignOnUrl })
@@ -75,5 +55,3 @@ async function start(): Promise<void> {
   desktop?.onOpenPage((path) => void (path === OPEN_RECORDING ? usePlayer().pick() : router.push(path)))
   desktop?.onOpenLink((link) => void router.push({ name: 'theory', query: { link } }))
 }
-
-void start()

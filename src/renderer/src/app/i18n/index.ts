@@ -2,16 +2,11 @@
 import { createI18n, type I18n } from 'vue-i18n'
 import type { UiMessages } from '../../ui'
 import english from './en'
+import type { Language } from './language'
 
-export type Language = 'en' | 'zh-CN'
+export { systemLanguage, type Language } from './language'
 
 type Catalogue = typeof english
-
-/** Returns the first supported language among those that the system prefers. */
-export function systemLanguage(preferred: readonly string[] = navigator.languages): Language {
-  const first = preferred.find((tag) => /^(en|zh)\b/i.test(tag))
-  return first !== undefined && /^zh\b/i.test(first) ? 'zh-CN' : 'en'
-}
 
 export type AppI18n = I18n<Record<string, Catalogue>, Record<never, never>, Record<never, never>, string, false>
 

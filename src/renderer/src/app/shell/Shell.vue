@@ -13,6 +13,9 @@ import { useTour } from '../../composables/tour/tour'
 import Captions from '../../components/first-steps/Captions.vue'
 import NoAccess from '../../components/access/NoAccess.vue'
 import { LoadingState } from '../../ui'
+import LastKnownClusters from '../last-known/LastKnownClusters.vue'
+import { lastKnownAtLaunch } from '../last-known/storage'
+import { useSavedClusters } from '../last-known/useSavedClusters'
 import HostPrompts from '../prompts/HostPrompts.vue'
 import GlobalBanners from './GlobalBanners.vue'
 import Drawer from './Drawer.vue'
@@ -42,6 +45,7 @@ const page = useTemplateRef<HTMLElement>('page')
 useKeyDispatch()
 useRecordingSources()
 useDroppedFiles()
+useSavedClusters()
 useShellCommands({ openPalette: () => (paletteOpen.value = true), openKeys: () => (keysOpen.value = true) })
 useScenarioCommands(paletteOpen)
 useTourCommands()
@@ -73,6 +77,7 @@ const skip = (): void => page.value?.focus()
       <ErrorBoundary>
         <NoAccess v-if="route.meta.isForAdmins && !access.canAll('admin')" />
         <RouterView v-else-if="ready" v-slot="{ Component }"><component :is="Component" :key="clusterId" /></RouterView>
+        <LastKnownClusters v-else-if="lastKnownAtLaunch && route.path === '/'" :known="lastKnownAtLaunch" />
         <div v-else class="waiting">
           <LoadingState
             :rows="6"
