@@ -1,9 +1,6 @@
 /** The charts whose data comes from the REST API. */
 import type { EngineMetric } from '#contract/engines'
 import { t } from '#core/base'
-import type { NodeObservation } from '#core/observation'
-import { acceptsWrites, walEndOf } from './responses'
-import { dcsAgeMs, type ApiPollResult } from './poll-result'
 
 export const METRICS = [
   {
@@ -44,25 +41,3 @@ export const METRICS = [
     help: t`Stays below loop_wait while the member reaches the store (dcs_last_seen in /patroni).`,
   },
 ] as const satisfies readonly EngineMetric[]
-
-export function metricsOf(result: ApiPollResult): NonNullable<NodeObservation['metrics']> {
-  const {
-    own,
-    own: { xlog },
-  } = result
-  const [end, replayed] = [walEndOf(own), acceptsWrites(own) ? null : xlog?.replayed_location]
-  const values: Record<(typeof METRICS)[number]['name'] | 'patroni.timeline', number | bigint | null | undefined> = {
-    'patroni.wal-rate': result.walBytesPerSecond,
-    'patroni.lag': result.lag,
-    'patroni.store-age': dcsAgeMs(result),
-    // It is recorded and exported, and has no chart.
-    'patroni.timeline': own.timeline,
-    'patroni.replay-backlog': end && replayed ? end - replayed : null,
-    'patroni.streaming': xlog && own.replication.filter(({ state }) => state === 'streaming').length,
-  }
-  return Object.fromEntries(
-    Object.entries(values).flatMap(([name, value]) =>
-      value === null || value === undefined ? [] : [[name, Number(value)]],
-    ),
-  )
-}

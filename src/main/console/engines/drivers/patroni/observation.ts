@@ -23,7 +23,7 @@ import {
   startedAt,
 } from '../../polling/observation-builders'
 import { isVersionAtLeast } from '../../versions'
-import { metricsOf } from './metrics'
+import { metricsOf } from './metric-values'
 import { lockHolderOf, acceptsWrites, type ClusterMember, type MemberStatus } from './responses'
 import {
   failoverTagBlocker,
