@@ -20,14 +20,14 @@ export const TOKENS_MAX = 1_000
 export const SCOPE_CLUSTERS_MAX = 1_000
 /** Without spaces and brackets, so that it cannot pass for a local caller such as `root (terminal)`. */
 export const USER_NAME = /^[\p{L}\p{N}][\p{L}\p{N}._@+-]{0,63}$/u
-export const USER_NAME_RULE = t`A name has up to 64 letters, digits or any of . _ @ + -, and starts with a letter or digit.`
+export const USER_NAME_RULE = t`A name can have up to 64 letters, digits or any of . _ @ + -, and must start with a letter or digit.`
 export const userName = marked(v.pipe(v.string(), v.regex(USER_NAME)), 'audited')
 
 const ALL_SITES = '*'
 const GRANTED_SITES_MAX = 200
 const siteGrant = v.pipe(
   v.string(),
-  v.regex(new RegExp(String.raw`^(\*|${SITE_NAME})$`), saying(t`Give the name of a site, or * for all.`)),
+  v.regex(new RegExp(String.raw`^(\*|${SITE_NAME})$`), saying(t`Specify a site name, or * for all sites.`)),
 )
 export const siteGrants = marked(v.pipe(v.array(siteGrant), v.maxLength(GRANTED_SITES_MAX)), 'audited')
 

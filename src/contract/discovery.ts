@@ -16,7 +16,7 @@ export const SERVICE_INSTANCES_MAX = 256
 
 /** One DNS label. It is also safe in a path, a tag and a proxy's configuration. */
 export const DNS_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/i
-export const LABEL_RULE = t`Use 1 to 63 of the letters a-z, digits and inner hyphens.`
+export const LABEL_RULE = t`Use 1 to 63 letters (a-z), digits or hyphens, with no hyphen at the start or end.`
 const label = marked(v.pipe(v.string(), v.regex(DNS_LABEL, saying(LABEL_RULE)), v.toLowerCase()), 'audited')
 export const serviceName = label
 export const isServiceRole = (text: string): text is ServiceRole => SERVICE_ROLES.some((each) => each === text)
@@ -44,7 +44,7 @@ export function parseHostPort(text: string): HostPort | null {
 
 export const isUnspecifiedHost = (host: string): boolean => /^[0:.]+$/.test(host)
 
-export const ADDRESS_RULE = t`Give a host and a port, such as 10.0.0.5:8080.`
+export const ADDRESS_RULE = t`Specify a host and a port, such as 10.0.0.5:8080.`
 export const instanceAddress = marked(
   v.pipe(
     v.string(),
@@ -58,7 +58,7 @@ export const instanceAddress = marked(
   'text',
 )
 
-export const HTTP_URL_RULE = t`Give an http:// or https:// address without a login.`
+export const HTTP_URL_RULE = t`Specify an http:// or https:// address without a login.`
 export const httpUrl = marked(
   v.pipe(
     v.string(),
@@ -74,10 +74,10 @@ export const CHECK_DURATION = { minMs: 100, maxMs: 3_600_000 } as const
 const checkMs = v.pipe(
   v.number(),
   v.integer(),
-  v.minValue(CHECK_DURATION.minMs, saying(t`Give at least 100 ms.`)),
-  v.maxValue(CHECK_DURATION.maxMs, saying(t`Give at most 1 h.`)),
+  v.minValue(CHECK_DURATION.minMs, saying(t`Specify at least 100 ms.`)),
+  v.maxValue(CHECK_DURATION.maxMs, saying(t`Specify at most 1 h.`)),
 )
-const THRESHOLD_RULE = t`Give a whole number from 1 to 100.`
+const THRESHOLD_RULE = t`Specify a whole number from 1 to 100.`
 export const checkThreshold = v.pipe(
   v.number(saying(THRESHOLD_RULE)),
   v.integer(saying(THRESHOLD_RULE)),
@@ -97,7 +97,7 @@ export type ServiceCheck = v.InferOutput<typeof checkSchema>
 export const instanceSchema = v.object({
   name: serviceName,
   address: marked(instanceAddress, 'audited', 'address'),
-  tags: v.pipe(v.array(serviceTag), v.maxLength(16, saying(t`Give at most 16 tags.`))),
+  tags: v.pipe(v.array(serviceTag), v.maxLength(16, saying(t`Specify at most 16 tags.`))),
   check: checkSchema,
 })
 export type Instance = v.InferOutput<typeof instanceSchema>
@@ -129,9 +129,17 @@ export function parseInstance(draft: InstanceDraft): Result<Instance, 'invalid-i
   const { name, address, tags = [], check = 'tcp', ttlMs } = draft
   const given = (['intervalMs', 'timeoutMs', 'rise', 'fall'] as const).filter((key) => draft[key] !== undefined)
   if (ttlMs !== undefined && draft.check !== undefined)
-    return fail('invalid-input', t`An instance has either a check or a TTL.`, t`Give one of them.`)
+    return fail(
+      'invalid-input',
+      t`An instance cannot have both a health check and a TTL.`,
+      t`Specify only one of the two.`,
+    )
   if ((ttlMs !== undefined || check === 'none') && given.length > 0)
-    return fail('invalid-input', t`Interval, timeout, rise and fall apply only to TCP and HTTP checks.`, t`Omit them.`)
+    return fail(
+      'invalid-input',
+      t`Interval, timeout, rise and fall apply only to TCP and HTTP checks.`,
+      t`Omit these settings.`,
+    )
   const timing = { ...CHECK_DEFAULTS, ...Object.fromEntries(given.map((key) => [key, draft[key]])) }
   const tcp = /^tcp(?::\/\/(.*))?$/i.exec(check)
   const parsed = v.safeParse(instanceSchema, {
@@ -153,7 +161,7 @@ export function parseInstance(draft: InstanceDraft): Result<Instance, 'invalid-i
   const field = path === 'check.address' ? 'check' : (/^(?:check\.)?(\w+)/.exec(path)?.[1] ?? '')
   const hint =
     field === 'url'
-      ? t`Give an http:// or https:// address without a login, tcp://HOST:PORT, or none.`
+      ? t`Specify an http:// or https:// address without a login, tcp://HOST:PORT, or none.`
       : issueText(issue)
   return fail('invalid-input', t`The ${FIELD_NAMES[field] ?? field} is not valid.`, hint)
 }
@@ -173,7 +181,7 @@ export function parseLagLimit(text: string): Result<LagLimit, 'invalid-input'> {
     else if (size) limit = { ...limit, bytes: Number(size[1]) * (SIZE_UNITS[size[2]?.toLowerCase() ?? ''] ?? 1) }
     else if (entries) limit = { ...limit, entries: Number(entries[1]) }
     else if (duration.ok) limit = { ...limit, seconds: duration.value / 1_000 }
-    else return fail('invalid-input', t`The lag limit is not valid.`, t`Give it with a unit: 5s, 16MB or 1000entries.`)
+    else return fail('invalid-input', t`The lag limit is not valid.`, t`Include a unit: 5s, 16MB or 1000entries.`)
   }
   return ok(limit)
 }
@@ -214,7 +222,7 @@ export interface InstanceStatus extends Instance {
   readonly enabled?: boolean
 }
 
-export const LISTEN_RULE = t`Give a port, or an IP address and a port, such as 127.0.0.1:8600.`
+export const LISTEN_RULE = t`Specify a port, or an IP address and a port, such as 127.0.0.1:8600.`
 const listenSchema = marked(
   v.object({
     host: v.pipe(v.string(), v.check(isIpAddress, saying(LISTEN_RULE))),

@@ -351,7 +351,10 @@ export function isAddressMapping(text: string): boolean {
 export const addressMappingSchema = v.pipe(
   marked(v.string(), 'audited', 'address'),
   v.maxLength(1_024),
-  v.check(isAddressMapping, saying(t`Write ANNOUNCED=REACHABLE, as in db2:5432=localhost:5433 or db2=192.0.2.7.`)),
+  v.check(
+    isAddressMapping,
+    saying(t`Use the form ANNOUNCED=REACHABLE, as in db2:5432=localhost:5433 or db2=192.0.2.7.`),
+  ),
 )
 
 /** How to connect to a cluster. Files are given as PEM text, or as a path that the console may read. */

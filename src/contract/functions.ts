@@ -36,20 +36,20 @@ const visible = (charactersMax: number) =>
   v.pipe(
     v.string(),
     v.maxLength(charactersMax),
-    v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, saying(t`It must be visible text on one line.`)),
+    v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, saying(t`The value must be one line of printable text.`)),
   )
 
 export const FUNCTION_NAME = /^[A-Za-z\d][\w.-]{0,63}$/
 export const functionName = marked(
   v.pipe(
     v.string(),
-    v.regex(FUNCTION_NAME, saying(t`A name has up to 64 letters, digits, dots, hyphens and underscores.`)),
+    v.regex(FUNCTION_NAME, saying(t`A name can have up to 64 letters, digits, dots, hyphens and underscores.`)),
   ),
   'audited',
 )
 export const variableName = v.pipe(
   v.string(),
-  v.regex(/^[A-Za-z_]\w{0,255}$/, saying(t`This is not the name of an environment variable.`)),
+  v.regex(/^[A-Za-z_]\w{0,255}$/, saying(t`This is not a valid environment variable name.`)),
   v.check(
     (name) => !/^QUORATE_(FUNCTION|EVENT_ID|RUN_ID|ATTEMPT)$/.test(name),
     saying(t`Quorate sets this variable itself.`),
@@ -57,7 +57,7 @@ export const variableName = v.pipe(
 )
 export const variableValue = marked(visible(1_000), 'text')
 export const hostName = marked(
-  v.pipe(v.string(), v.regex(/^[^\s\p{C}-][^\s\p{C}]{0,254}$/u, saying(t`This is not an SSH host.`))),
+  v.pipe(v.string(), v.regex(/^[^\s\p{C}-][^\s\p{C}]{0,254}$/u, saying(t`This is not a valid SSH host.`))),
   'audited',
   'address',
 )
@@ -131,9 +131,9 @@ export function triggerMistake({
   onFailure,
 }: Pick<NewFunction, 'on' | 'schedule' | 'operations' | 'onFailure'>): readonly [key: string, message: Text] | null {
   if (on.length === 0 && schedule === undefined) return ['on', t`A function needs a trigger or a schedule.`]
-  if (on.includes('schedule') && schedule === undefined) return ['on', t`The trigger schedule needs a cron schedule.`]
+  if (on.includes('schedule') && schedule === undefined) return ['on', t`The schedule trigger needs a cron schedule.`]
   if (operations !== undefined && !on.some((each) => each.startsWith('operation.')))
-    return ['operations', t`Only a function with a trigger of operations can be limited to some of them.`]
+    return ['operations', t`Only a function with an operation trigger can be limited to specific operations.`]
   const unknown = operations?.find((each) => !VERB_IDS.some((id) => id === each))
   if (unknown !== undefined)
     return ['operations', t`There is no operation ${unknown}. Choose from ${VERB_IDS.join(', ')}.`]

@@ -79,9 +79,9 @@ export function deriveView(
   const [similar, any] = [matchingIds(name, NAMES_HINTED_MAX), matchingIds('', NAMES_HINTED_MAX)]
   const hint =
     similar.length > 0
-      ? t`Did you mean ${listed(similar)}?`
+      ? t`Did you mean ${listed(similar, 'choices')}?`
       : any.length > 0
-        ? t`Its groups include ${listed(any)}.`
-        : t`It has a single group. Do not specify one.`
+        ? t`The cluster’s groups include ${listed(any)}.`
+        : t`The cluster has a single group. Do not specify one.`
   return fail('not-found', t`The cluster has no group called ${name}.`, hint)
 }

@@ -45,15 +45,16 @@ export function caveatsOf(report: LogFilesReport): Text[] {
   const truncated = members.flatMap(({ name, isTruncated }) => (isTruncated ? name : []))
   return [
     likelierEngine !== null &&
-      t`These logs look like those of ${likelierEngine}, not ${engine.name}, so the result may be wrong.`,
-    t`This comes from the logs alone. The cluster’s present state is unknown.`,
+      t`These logs appear to be from ${likelierEngine}, not ${engine.name}, so the result may be wrong.`,
+    t`This diagnosis comes from the logs alone. The cluster’s current state is unknown.`,
     assumedTimeZone === null
       ? undated.length < members.length && t`The time zone was taken from the lines that state a zone or a Unix time.`
       : t`Times without a zone were read as ${assumedTimeZone}.`,
     assumedYear !== null && t`Dates without a year were read as ${String(assumedYear)}.`,
-    undated.length > 0 && t`The lines of ${listed(undated)} have no timestamps, so only their order is known.`,
-    truncated.length > 0 && t`The messages of ${listed(truncated)} are too varied to keep, so older ones were skipped.`,
-    ignored.length > 0 && t`Skipped, because ${engine.name} did not write them: ${listed(ignored)}.`,
+    undated.length > 0 && t`The log lines from ${listed(undated)} have no timestamps, so only their order is known.`,
+    truncated.length > 0 &&
+      t`There are too many distinct messages from ${listed(truncated)} to keep, so older ones were skipped.`,
+    ignored.length > 0 && t`Skipped, because they are not ${engine.name} logs: ${listed(ignored)}.`,
     emptyFiles.length > 0 && t`Skipped as empty: ${listed(emptyFiles)}.`,
     members.length === 1 && t`Only one member’s log was read. Add the others to see failovers and lost writes.`,
   ].filter((each) => each !== false)

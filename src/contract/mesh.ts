@@ -9,7 +9,7 @@ import { marked } from './marks'
 import { ROUTE_LIMITS } from './routes'
 
 export const MESH_RULES_MAX = 1_000
-export const RULE_END_RULE = t`${LABEL_RULE} A * stands for every identity.`
+export const RULE_END_RULE = t`${LABEL_RULE} Use * to match every identity.`
 
 export const isIdentity = (text: string): boolean => v.is(serviceName, text)
 export const isRuleEnd = (text: string): boolean => text === ANY_IDENTITY || isIdentity(text)

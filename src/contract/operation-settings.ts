@@ -20,10 +20,13 @@ export const managerSettingSchema = marked(
   v.pipe(
     v.string(),
     v.trim(),
-    v.maxLength(MANAGER_CHARACTERS_MAX, saying(t`A manager's name has at most ${MANAGER_CHARACTERS_MAX} characters.`)),
+    v.maxLength(
+      MANAGER_CHARACTERS_MAX,
+      saying(t`A manager's name can have at most ${MANAGER_CHARACTERS_MAX} characters.`),
+    ),
     v.check(
       (name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name),
-      saying(t`Give the name of a manager on one line, or none, or auto.`),
+      saying(t`Specify a manager’s name (on one line), none or auto.`),
     ),
     v.transform((name) => (/^(auto|none)$/i.test(name) ? name.toLowerCase() : name)),
   ),
@@ -41,8 +44,8 @@ const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
 
 export const LOG_FILES_MAX = 16
 export const SERVICES_MAX = 1_000
-const hostPath = v.pipe(line, v.regex(/^\/\P{Cc}*$/u, saying(t`Give an absolute path on the host.`)))
-const unitName = v.pipe(line, v.regex(/^\w[\w.:@\\-]{0,255}$/, saying(t`Give the name of a unit or a container.`)))
+const hostPath = v.pipe(line, v.regex(/^\/\P{Cc}*$/u, saying(t`Specify an absolute path on the host.`)))
+const unitName = v.pipe(line, v.regex(/^\w[\w.:@\\-]{0,255}$/, saying(t`Specify the name of a unit or a container.`)))
 
 /** Where a member runs, and how it is stopped and started. It permits Quorate to connect to that SSH host. */
 export const serviceSchema = marked(

@@ -15,7 +15,7 @@ import { optionSchema } from './fields'
 export function parseInteger(text: string, low: number, high: number, what: string): Result<number, 'usage'> {
   const value = Number(text)
   if (/^\d+$/.test(text) && value >= low && value <= high) return ok(value)
-  return fail('usage', t`${text} is not a valid ${what}.`, t`Give a whole number from ${low} to ${high}.`)
+  return fail('usage', t`${text} is not a valid ${what}.`, t`Specify a whole number from ${low} to ${high}.`)
 }
 
 /** Parses assignments such as `reads=lease`, `forwarding=on`, `snapshot-after=5000` and `prefer=n2,n1`. */
@@ -27,8 +27,8 @@ export function parseAssignments(assignments: readonly string[]): Result<Protoco
     if (name === undefined)
       return fail(
         'usage',
-        t`${text} sets no option.`,
-        t`Give ${OPTION_NAMES.map((each) => `${OPTIONS[each].notation}=${valuesOf(OPTIONS[each])}`).join(', ')}.`,
+        t`${text} does not set an option.`,
+        t`Specify ${OPTION_NAMES.map((each) => `${OPTIONS[each].notation}=${valuesOf(OPTIONS[each])}`).join(', ')}.`,
       )
     typed.push([name, value])
   }
@@ -64,7 +64,7 @@ function parseValue(option: OptionDescription, text: string, nodes?: number): Re
   if (parsed.success) return ok(parsed.output)
   const hint =
     option.kind === 'members'
-      ? t`Give up to ${option.max} names of members, each once, the first choice first: n2,n1.`
-      : t`Give ${valuesOf(option)}.`
+      ? t`Specify up to ${option.max} distinct member names in order of preference, such as n2,n1.`
+      : t`Specify ${valuesOf(option)}.`
   return fail('usage', t`${text} is not a valid value for ${option.notation}.`, hint)
 }

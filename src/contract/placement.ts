@@ -10,7 +10,7 @@ import { marked } from './marks'
 
 export const IMPACT_NAMES_MAX = 1_000
 
-const NAME_RULE = t`A name has 1 to ${DOMAIN_CHARACTERS_MAX} characters, and no control characters.`
+const NAME_RULE = t`A name must have 1 to ${DOMAIN_CHARACTERS_MAX} characters, and no control characters.`
 export const domainName = marked(
   v.pipe(
     v.string(),

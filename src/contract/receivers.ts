@@ -107,14 +107,14 @@ export const receiverName = marked(
     v.maxLength(RECEIVER_LIMITS.nameCharactersMax),
     v.check(
       (name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name) && name === name.trim(),
-      saying(t`A name must be visible text.`),
+      saying(t`A name must be printable text.`),
     ),
   ),
   'audited',
 )
 export const headerName = v.pipe(
   v.string(),
-  v.regex(/^[\w!#$%&'*+.^`|~-]{1,100}$/, saying(t`This is not the name of a header.`)),
+  v.regex(/^[\w!#$%&'*+.^`|~-]{1,100}$/, saying(t`This is not a valid header name.`)),
   v.check(
     (name) => !/^(connection|content-length|transfer-encoding|proxy-authorization)$/i.test(name),
     saying(t`Quorate sets this header itself.`),
@@ -125,7 +125,7 @@ export const mailAddress = marked(
     text(320),
     v.regex(
       /^([^<>@",;\r\n]*<[^\s<>@,;]+@[^\s<>@,;]+>|[^\s<>@,;]+@[^\s<>@,;]+)$/,
-      saying(t`Give one e-mail address, such as ops@example.com.`),
+      saying(t`Specify one e-mail address, such as ops@example.com.`),
     ),
   ),
   'text',

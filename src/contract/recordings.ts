@@ -16,7 +16,7 @@ export const RECORDING_LIMITS = {
   timeoutMs: 120_000,
 } as const
 
-export const RECORDING_TOO_LARGE = fail('too-large', t`This file is larger than a recording can be (3 MB).`)
+export const RECORDING_TOO_LARGE = fail('too-large', t`This file exceeds the maximum size of a recording (3 MB).`)
 
 /** The names of the files in resources/recordings. */
 export const SHIPPED_RECORDINGS = ['failover', 'lock-queue', 'store-quorum'] as const

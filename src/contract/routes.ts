@@ -16,7 +16,7 @@ export const ROUTE_LIMITS = {
   changeTimeoutMs: 90_000,
 } as const
 
-export const ROUTE_NAME_RULE = t`A route name has up to 40 lower-case letters, digits or dashes, such as orders-primary.`
+export const ROUTE_NAME_RULE = t`A route name can have up to 40 lower-case letters, digits or dashes, such as orders-primary.`
 export const routeName = marked(
   v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, saying(ROUTE_NAME_RULE))),
   'audited',
@@ -42,7 +42,7 @@ const listenAddress = marked(
 const shortText = (charactersMax: number) =>
   v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax), v.regex(/^\P{Cc}*$/u))
 
-const SPLIT_RULE = t`Give each tag a whole percentage, at most 100 in all.`
+const SPLIT_RULE = t`Specify a whole percentage for each tag. The total must not exceed 100.`
 /** The percentage of connections for each tag. Instances with none of the tags get the rest. */
 const splitSchema = marked(
   v.pipe(
@@ -73,7 +73,7 @@ export const routeFields = {
     marked(
       v.pipe(
         shortText(64),
-        v.check((text) => parseLagLimit(text).ok, saying(t`Give it with a unit: 5s, 16MB or 1000entries.`)),
+        v.check((text) => parseLagLimit(text).ok, saying(t`Include a unit: 5s, 16MB or 1000entries.`)),
       ),
       'audited',
     ),
@@ -106,15 +106,15 @@ export function whyInconsistent(
   isService: boolean,
 ): Text | null {
   if (route.callAs !== undefined && (route.serveAs !== undefined || route.split !== undefined || !isService))
-    return t`A route that calls through the mesh leads to an identity, and neither serves as one nor splits traffic.`
+    return t`A route that makes outbound mesh calls must target an identity. It cannot also serve as an identity or split traffic.`
   if (route.serveAs !== undefined && /^(0\.0\.0\.0|\[[0:]+\]):/.test(String(route.listen)))
-    return t`A route that serves in the mesh listens on one IP address, at which its callers reach it.`
+    return t`A route that accepts mesh calls must listen on a single IP address that its callers can reach.`
   if (isService && ((route.to ?? 'any') !== 'any' || route.group !== undefined))
-    return t`A service has no roles or groups: its route leads to any healthy instance.`
-  if (!isService && route.split !== undefined) return t`Only the traffic of a service can be split by tag.`
-  if (route.to !== 'replica' && route.fallback === true) return t`Only a route to replicas has a fallback.`
+    return t`A service has no roles or groups: its route points to any healthy instance.`
+  if (!isService && route.split !== undefined) return t`Only traffic to a service can be split by tag.`
+  if (route.to !== 'replica' && route.fallback === true) return t`Only a route to replicas can have a fallback.`
   if ((isService || (route.to ?? 'primary') === 'primary') && route.maxLag !== undefined)
-    return t`Only a route to replicas or to any member has a lag limit.`
+    return t`Only a route to replicas or to any member can have a lag limit.`
   return route.sshConfig !== undefined && route.host === undefined ? t`An SSH configuration needs a host.` : null
 }
 

@@ -22,9 +22,9 @@ export const SHARDS_MAX = GROUPS_MAX
 export const SHARD_NODES_MIN = REPLICAS
 export const SHARD_NODES_MAX = 9
 export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies readonly ShardTable['commit'][]
-const THREE_PHASE_RISK = t`Three-phase commit is for learning. During a partition, one group may commit what another aborts.`
+const THREE_PHASE_RISK = t`Three-phase commit is for learning only. During a partition, one group may commit a transaction that another aborts.`
 export const THREE_PHASE_WARNING = THREE_PHASE_RISK.en
-export const ALREADY_BALANCED = t`Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.`
+export const ALREADY_BALANCED = t`Nothing to balance: no group exceeds its slot limit, and replicas and leaders are evenly spread.`
 export const ALREADY_BALANCED_MESSAGE = ALREADY_BALANCED.en
 
 export interface ShardedClusterSpec {
@@ -56,7 +56,7 @@ export function checkShards({
   if (PROTOCOLS[protocol].mayShard !== true)
     return refused(
       t`A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`,
-      t`Choose the protocol raft, or leave the shards out.`,
+      t`Choose the raft protocol, or omit the shards.`,
     )
   if (!Number.isInteger(nodes) || nodes < SHARD_NODES_MIN || nodes > SHARD_NODES_MAX) {
     return refused(
@@ -65,7 +65,10 @@ export function checkShards({
     )
   }
   if (commit === 'three-phase' && isOnHosts)
-    return refused(t`${THREE_PHASE_RISK} So only local clusters have it.`, t`Choose two-phase, or leave the hosts out.`)
+    return refused(
+      t`${THREE_PHASE_RISK} It is therefore available only in local clusters.`,
+      t`Choose two-phase, or omit the hosts.`,
+    )
   return checkShardOptions(options)
 }
 
@@ -78,7 +81,7 @@ export function checkShardOptions({ prefer = [] }: ProtocolOptions = {}): Result
     ? ok()
     : fail(
         'invalid-input',
-        t`A sharded cluster has no option prefer: each group has its own leader.`,
+        t`A sharded cluster does not support the prefer option: each group has its own leader.`,
         bySurface(
           'Use `quorate cluster transfer NODE --group GROUP`.',
           t`Transfer the leadership of each group instead.`,

@@ -62,7 +62,7 @@ export const NODE_FILE = /^((\/|[A-Za-z]:\\)\P{Cc}{1,4000})?$/u
 
 /** A smaller size is a forgotten unit. */
 export const isHistorySize = (text: string): boolean => text === '' || (parseSize(text) ?? 0) >= 1024 ** 2
-export const HISTORY_SIZE_RULE = t`Give a size of at least 1M, such as 500M or 20G.`
+export const HISTORY_SIZE_RULE = t`Specify a size of at least 1M, such as 500M or 20G.`
 
 export const settingsSchema = v.object({
   theme: marked(v.picklist(['system', 'light', 'dark']), 'audited'),
@@ -112,7 +112,9 @@ type PollSettings = Pick<Settings, 'pollIntervalMs' | 'isPollIntervalFixed'>
 export function parsePollInterval(text: string): Result<number | 'auto'> {
   if (text.trim().toLowerCase() === 'auto') return ok('auto')
   const parsed = parseDuration(text, { minMs: 200, maxMs: 60_000 })
-  return parsed.ok ? parsed : fail('usage', textOf(parsed.error, 'message'), t`Give auto, or 200ms to 1m.`)
+  return parsed.ok
+    ? parsed
+    : fail('usage', textOf(parsed.error, 'message'), t`Specify auto, or a duration from 200ms to 1m.`)
 }
 
 export const pollSettings = (interval: number | 'auto'): PollSettings => ({

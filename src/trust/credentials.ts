@@ -179,12 +179,12 @@ function parseFile(content: string): ParsedFile | null {
 /** @param readKeyFile reads the separate key file, if `content` has no private key */
 export function parseCredentials(content: string, readKeyFile?: () => string): Result<Credentials, 'bad-key'> {
   const found = parseFile(content)
-  if (found === null) return fail('bad-key', t`its credentials file does not hold what is expected.`)
+  if (found === null) return fail('bad-key', t`its credentials file has unexpected content.`)
   const { certificate, authority, privateKey: embeddedKey, ...holder } = found
   try {
     const key = embeddedKey ?? readKeyFile?.() ?? ''
     const privateKey = createPrivateKey(key)
-    if (!certificate.checkPrivateKey(privateKey)) return fail('bad-key', t`its key does not belong to its certificate.`)
+    if (!certificate.checkPrivateKey(privateKey)) return fail('bad-key', t`its key does not match its certificate.`)
     const context = tls.createSecureContext({
       key,
       cert: certificate.toString(),

@@ -123,9 +123,9 @@ class Connection {
     if (definition?.kind !== kind)
       return failure(
         'not-found',
-        kind === 'call' ? t`There is no call of this name.` : t`There is no stream of this name.`,
+        kind === 'call' ? t`There is no API call with this name.` : t`There is no stream with this name.`,
       )
-    if (!fits) return failure('too-large', t`The input of ${called} is too large.`)
+    if (!fits) return failure('too-large', t`The input to ${called} is too large.`)
     const parsed = v.safeParse(definition.input, input, { abortEarly: true })
     if (parsed.success)
       return { ok: true, value: { name: called, definition, input: parsed.output, caller: this.caller } }
@@ -134,8 +134,8 @@ class Connection {
     return failure(
       'invalid-input',
       place
-        ? t`The input of ${called} is not valid at "${place.slice(0, 80)}".`
-        : t`The input of ${called} is not valid.`,
+        ? t`The input to ${called} is not valid at "${place.slice(0, 80)}".`
+        : t`The input to ${called} is not valid.`,
     )
   }
 
@@ -220,7 +220,11 @@ class Connection {
     const logId = `E${Date.now().toString(36)}-${logSequence}`
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     this.log.error(`${logId} ${called}: ${redact(text, input)}`)
-    return failure('internal', t`${called} failed unexpectedly.`, t`The console's log has the details under ${logId}.`)
+    return failure(
+      'internal',
+      t`${called} failed unexpectedly.`,
+      t`For details, search the console's log for ${logId}.`,
+    )
   }
 
   private async open(streamId: number, called: string, input: unknown, fits: boolean): Promise<void> {

@@ -104,7 +104,7 @@ test(
       await page.screenshot({ path: screenshotPath('attach-database-login') })
       await page.getByLabel('Database password').fill(MONITOR.password)
       await page.getByRole('button', { name: 'Test connection' }).click()
-      await expect(page.getByText('User and password are accepted.')).toBeVisible()
+      await expect(page.getByText('The user and password were accepted.')).toBeVisible()
       await expect(page.getByLabel('Name', { exact: true })).toHaveAttribute('placeholder', 'shop')
       await page.getByRole('button', { name: 'Attach', exact: true }).click()
       await expect(page.getByText('shop is attached').first()).toBeVisible()

@@ -110,7 +110,7 @@ async function addRoute(page: Page, host: SshHost, patroni: PatroniCluster, port
   await dialog.getByLabel('Cluster or service').selectOption('shop')
   await listen.fill('70000')
   await listen.press('Enter')
-  await expect(dialog).toContainText('Give a port, or an IP address with a port.')
+  await expect(dialog).toContainText('Enter a port, or an IP address with a port.')
   await inspect(page, 'route-refused')
   await dialog.getByLabel('SSH host').fill(JUMP_HOST)
   await dialog.getByLabel('Custom SSH configuration', { exact: true }).fill(host.config)

@@ -38,7 +38,7 @@ test(
         .first()
         .click()
       await page.getByRole('tab', { name: 'Logs' }).click()
-      await expect(page.getByText('Set up host access to read its logs.')).toBeVisible()
+      await expect(page.getByText('Set up host access to read the member’s logs.')).toBeVisible()
 
       await cluster.sql('p1', `select 'sesame'::int`).catch(() => undefined)
       writeFileSync(at('db.log'), cluster.servers.logOf('p1'))
@@ -66,7 +66,7 @@ test(
       await expect(entries).not.toContainText('no action')
       await page.getByLabel('Level').selectOption({ label: 'All levels' })
       await page.getByRole('radio', { name: 'Whole cluster' }).click()
-      await expect(page.getByText('Set up host access to read its logs.')).toBeVisible()
+      await expect(page.getByText('Set up host access to read the member’s logs.')).toBeVisible()
       await inBothThemes(page, 'member-logs')
       expect((await accessibilityOf(page)).violations).toEqual([])
 

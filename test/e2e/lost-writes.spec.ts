@@ -41,7 +41,7 @@ test(
       expect(replay).toBeGreaterThan(1)
       process.kill(replay, 'SIGSTOP')
       await write()
-      await expect(page.getByText(/^(Commits seen|No obstacle seen)/)).toBeVisible()
+      await expect(page.getByText(/^(Commits seen|Nothing appears to block writes)/)).toBeVisible()
       await expect(sentence(page)).toContainText(`${standby} cannot take over`, PATIENT)
       for (const tab of ['Topology', 'Role history', 'Replication'] as const) {
         await goTo(page, tab)

@@ -98,7 +98,7 @@ test('a damaged member is shown as such, and refilled from the others out of its
   flipByteOf(dataDirectory, damaged)
   await actions.getByRole('button', { name: 'Start' }).click()
   await expect(sentence(page)).toContainText(
-    `${damaged} is damaged and does not participate; losing one more stops writes.`,
+    `${damaged} is damaged and is not participating; losing one more stops writes.`,
   )
   await expect(actions.getByRole('button', { name: 'Rebuild…' })).toBeVisible()
   await inBothThemes(page, `members-damaged-${transport}`)

@@ -26,7 +26,7 @@ test(
       await dialog.getByRole('combobox', { name: 'Mesh' }).selectOption({ label: role })
       await submit(fields)
     }
-    await addRoute('Accept only callers of the mesh', { 'Listens on': String(served), 'Its own identity': 'store' })
+    await addRoute('Accept only callers in the mesh', { 'Listens on': String(served), 'Its own identity': 'store' })
     await addRoute('Call through the mesh', {
       'The identity that it calls': 'store',
       'Listens on': String(called),

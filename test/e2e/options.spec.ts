@@ -242,7 +242,7 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
   await expect(sentence(page)).toHaveText(QUORATE)
 
   await operate(page, 'Add a witness')
-  await expect(dialog).toContainText('Starts a member that votes, holds no data and never leads.')
+  await expect(dialog).toContainText('Starts a member that votes, but holds no data and never becomes leader.')
   await inBothThemes(page, `options-witness-${transport}`)
   await applyPlan(page)
   await expect(page.getByRole('row', { name: /^n5/ }).first()).toContainText('Witness', { timeout: 30_000 })

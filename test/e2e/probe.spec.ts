@@ -16,7 +16,7 @@ test('a probe that is cancelled undoes its faults; the next one draws its verdic
   // The same button cancels, so the focus stays.
   await page.keyboard.press('Enter')
   await expect(page.getByRole('region', { name: 'Inconclusive: causal' })).toContainText(
-    'The test was cancelled. All its faults have been cleared.',
+    'The test was cancelled. All the test’s faults have been cleared.',
     SLOW,
   )
 

@@ -72,7 +72,7 @@ test('a failover is exported, and plays the same elsewhere', async ({ quorate, t
   const [{ page }, client] = [fresh, await clientOf(fresh)]
   try {
     await dropFile(page, 'cut.qrec', readFileSync(file).subarray(0, 500))
-    await expect(page.getByText(/This recording is damaged: It is cut short/).first()).toBeVisible()
+    await expect(page.getByText(/This recording is damaged: The file is truncated/).first()).toBeVisible()
     await dropFile(page, 'failover.qrec', readFileSync(file))
     const incident = page.getByRole('article')
     await expect(incident.locator('.title h2')).toHaveText(source.title)

@@ -51,7 +51,7 @@ test('an incident names its cause, and quotes it to operators only', { tag: '@va
     await expect(card.getByText('Host of p3:')).toBeVisible()
     await inBothThemes(page, 'respond-cause')
     await card.getByRole('button', { name: 'Show all evidence' }).press('Enter')
-    await expect(card.getByRole('group', { name: 'Saved evidence' })).toContainText('p1 has no process.')
+    await expect(card.getByRole('group', { name: 'Saved evidence' })).toContainText('No p1 process was found.')
     expect.soft((await accessibilityOf(page)).violations).toEqual([])
     await card.getByRole('button', { name: 'Acknowledge' }).press('Enter')
     await page.locator('input:focus').press('Enter')

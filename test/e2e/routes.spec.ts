@@ -18,7 +18,7 @@ test('a route is added by keyboard, shown with its target, and removed', async (
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Listens on').fill('db1:1')
   await page.keyboard.press('Enter')
-  await expect(dialog).toContainText('Give a port, or an IP address with a port.')
+  await expect(dialog).toContainText('Enter a port, or an IP address with a port.')
   await inBothThemes(page, 'route-form')
   await dialog.getByLabel('Listens on').fill(String(port))
   await page.keyboard.press('Enter')

@@ -54,7 +54,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(page.locator('.matrix .byzantine')).toHaveCount(1)
   await inBothThemes(page, 'protocols-consensus-liar')
   await goTo(page, 'Alerts and events')
-  await expect(page.getByText(new RegExp(`^${primary} broke the protocol, according to `)).first()).toBeVisible({
+  await expect(page.getByText(new RegExp(`^${primary} violated the protocol, according to `)).first()).toBeVisible({
     timeout: 30_000,
   })
 

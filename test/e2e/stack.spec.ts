@@ -49,11 +49,13 @@ test(
       await inBothThemes(page, 'stack-attach')
       await page.getByRole('button', { name: 'Attach', exact: true }).click()
       await expect(page.getByRole('heading', { level: 1 })).toHaveText('shop')
-      await expect(sentence(page)).toContainText('2 standbys follow; can lose 2.', PATIENT)
+      await expect(sentence(page)).toContainText('2 standbys are following; can lose 2.', PATIENT)
       await expect(page.locator('header').getByText(cluster.databaseOf(leader))).toBeVisible()
       await inBothThemes(page, 'stack-suggested')
       await page.getByRole('button', { name: 'Include in fault tolerance' }).click()
-      await expect(sentence(page)).toContainText('Losing one member of dcs, which it depends on, stops writes.')
+      await expect(sentence(page)).toContainText(
+        'Losing one member of dcs, which this cluster depends on, stops writes.',
+      )
 
       await cluster.sql(leader, CREATE_CANARY.join('\n'))
       await goTo(page, 'Settings')
@@ -84,7 +86,7 @@ test(
 
       await cluster.store.kill('n1')
       await expect(sentence(page)).toHaveText(
-        /^Writes have stopped.* dcs, which this cluster depends on, accepts no writes\./,
+        /^Writes have stopped.* dcs, which this cluster depends on, is not accepting writes\./,
         PATIENT,
       )
       await inBothThemes(page, 'stack-store-down')

@@ -23,7 +23,7 @@ test('a student guesses, takes an assumption away, forks, and runs it on real pr
   await page.getByRole('link', { name: 'Read your writes' }).focus()
   await page.keyboard.press('r')
   await expect(page.getByRole('listitem').filter({ hasText: 'Read your writes' })).toContainText(
-    /holds\s*breaks as it must/,
+    /holds\s*breaks as expected/,
   )
   await page.keyboard.press('Enter')
   await button(page, 'It asks a leader').click()

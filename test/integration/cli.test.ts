@@ -138,7 +138,7 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
     expect(lost.summary.state).toBe('no-quorum')
     expect(lost.nodes.filter((node) => node.reachability === 'refused')).toHaveLength(2)
     await until('both have told it', 60_000, () =>
-      [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters responds')),
+      [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters is responding')),
     )
     for (const { child } of [lines, documents]) child.kill('SIGINT')
     expect(await Promise.all([lines.ended, documents.ended])).toMatchObject([

@@ -34,7 +34,7 @@ test('a kubeconfig is enough to find, attach, export and check a cluster', async
     via: 'k8s://arn:aws:eks/me@prod/db',
     options: { cnpg: 'pg' },
   })
-  expect(await attach('cnpg://test')).toContain('Write cnpg://CONTEXT/NAMESPACE/NAME.')
+  expect(await attach('cnpg://test')).toContain('Use the format cnpg://CONTEXT/NAMESPACE/NAME.')
   expect(await attach('cnpg://test/db/other')).toContain('has no CloudNativePG cluster other')
   operator.api.forbidden = /proxy/
   expect(await attach()).toContain('may not get pods/proxy')
@@ -138,7 +138,7 @@ test('the operator’s switchover is no incident, and a deleted primary is one, 
   operator.putPod('pg-2', { deletionTimestamp: new Date().toISOString() }, 'DELETED')
   operator.faults.set('pg-2', SHUTTING_DOWN)
   operator.update({ phase: 'Failing over', targetPrimary: 'pending' })
-  await until('The pod of pg-2 was deleted', 'incidents', '--json')
+  await until('The pod running pg-2 was deleted', 'incidents', '--json')
   operator.promote('pg-3')
   await until('none-known', 'incidents', '--json')
   expect(JSON.parse(await said('incidents', '--json'))).toMatchObject({ incidents: [{}] })

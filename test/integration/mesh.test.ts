@@ -66,7 +66,9 @@ describe.skipIf(!haproxyInstalled())('the mesh', () => {
       return code === 0 ? stdout + stderr : `failed: ${stderr}`
     }
     const [web, shop, blog] = [await freeAddress(), await freeAddress(), await freeAddress()]
-    expect(await route('add', 'web', '--call-as', 'shop', '--listen', shop)).toContain('No route serves as web.')
+    expect(await route('add', 'web', '--call-as', 'shop', '--listen', shop)).toContain(
+      'No route provides the service web.',
+    )
     expect(await route('add', 'web', '--serve-as', 'web', '--listen', '0.0.0.0:1')).toContain('one IP address')
     expect(await route('deny', 'a"\n server evil', 'web')).toMatch(/^failed: .*Use 1 to 63/s)
     expect(await route('add', 'web', '--serve-as', 'web', '--listen', web, '--no-check')).toMatch(/^Added route web:/)

@@ -122,7 +122,7 @@ test('a login reaches a mail server only over TLS that is trusted', async () => 
   expect(await tryOut({ ...login, ca: TLS.cert, url })).toBe('delivered')
   expect(await tryOut({ ...login, ca: TLS.cert, url: `smtps://localhost:${secure.port}` })).toBe('delivered')
   expect([...starting.logins, ...secure.logins]).toEqual([true, true, true])
-  expect(secure.mails).toEqual([expect.stringContaining('Subject: [Info] test: A test from Quorate.')])
+  expect(secure.mails).toEqual([expect.stringContaining('Subject: [Info] test: This is a test from Quorate.')])
 })
 
 test('HTTPS passes a proxy in a tunnel, and needs the private authority', async () => {

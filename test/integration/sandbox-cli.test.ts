@@ -57,7 +57,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect(lied).toMatchObject({ code: 0, stdout: expect.stringContaining('lie:n1: n1 lies: silent') as string })
   await until('the others miss it', 30_000, async () =>
     (await observed('generals')).summary.sentence.endsWith(
-      'n1 sends nothing to the others; losing one more stops writes.',
+      'n1 is sending nothing to the others; losing one more stops writes.',
     ),
   )
   expect(await run('sandbox', 'lie', 'generals', 'n9', 'forge')).toMatchObject({ code: 2 })

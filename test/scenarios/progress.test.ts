@@ -227,7 +227,7 @@ describe('a limit', () => {
     expect(pass(10, using(20))).toMatchObject({ writes: 'accepted', ever: ['limit-near'] })
     const reached = pass(10, using(20))
     expect(reached).toMatchObject({ writes: 'partial', codes: ['limit-reached'] })
-    expect(reached.says).toContain('n2 rejects some new connections: 20 of 20 are in use under LIMIT.')
+    expect(reached.says).toContain('n2 is rejecting some new connections: 20 of 20 are in use under LIMIT.')
     expect(pass(1, using(2))).toMatchObject({ writes: 'accepted', codes: [] })
   })
 

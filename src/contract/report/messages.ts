@@ -15,7 +15,7 @@ const WORDS = {
   lostWrites: t`Lost writes`,
   operations: t`Operations`,
   findings: t`Open findings`,
-  method: t`Time that was unobserved, stopped on purpose or read-only by design counts as neither up nor down.`,
+  method: t`Time during which a cluster was unobserved, stopped on purpose or read-only by design counts as neither up nor down.`,
   none: t`None.`,
   noneKnown: t`None known.`,
   unread: t`Could not be read:`,

@@ -46,7 +46,7 @@ export function formatExactly(ms: number): string {
 function sumParts(text: string, bare: DurationUnit | undefined): number | Text {
   if (text.length > CHARACTERS_MAX) return t`it is too long`
   if (/^-\d/.test(text)) return t`it is negative`
-  if (/\d,\d/.test(text)) return t`a number takes a decimal point, and no comma`
+  if (/\d,\d/.test(text)) return t`use a decimal point, not a comma`
   if (BARE_NUMBER.test(text)) return bare === undefined ? t`it has no unit` : Number(text) * UNIT_MS[bare]
   const parts = text.replace(ISO_DURATION, '$1$2')
   let ms = 0
@@ -73,7 +73,7 @@ export function measureDuration(text: string, rule: DurationRule): number | Text
 }
 
 /** What was typed, as the subject of a refusal. */
-export const asSubject = (text: string): Text => (text.trim() === '' ? t`An empty text` : text)
+export const asSubject = (text: string): Text => (text.trim() === '' ? t`An empty value` : text)
 
 /** Parses "90s", "2H", "1h 30m", "1.5 days", "2小时" or "PT5M" into milliseconds. */
 export function parseDuration(text: string, rule: DurationRule = {}): Result<number, 'usage'> {
@@ -87,9 +87,11 @@ export function parseDuration(text: string, rule: DurationRule = {}): Result<num
       ? t`${asSubject(text)} is not a valid duration.`
       : t`${asSubject(text)} is not a valid duration: ${measured}.`,
     joined(
-      rule.maxMs === undefined ? undefined : t`Give ${formatExactly(minMs)} to ${formatExactly(maxMs)}.`,
+      rule.maxMs === undefined
+        ? undefined
+        : t`Specify a duration from ${formatExactly(minMs)} to ${formatExactly(maxMs)}.`,
       t`For example: ${examples}.`,
-      bare && t`The unit of a bare number is ${bare}.`,
+      bare && t`Without a unit, a number is read as ${bare}.`,
     ),
   )
 }

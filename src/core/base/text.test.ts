@@ -34,7 +34,7 @@ describe('decodeText', () => {
     expect(failureOf(Uint8Array.of(0x1f, 0x8b, 8))).toBe('F is compressed with gzip.')
     expect(failureOf(Uint8Array.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0))).toBe('F is in UTF-32.')
     expect(failureOf(Buffer.concat([Buffer.from('first\n'), utf16('appended')]))).toBe(
-      'F is not text: line 2 has a zero byte.',
+      'F is not text: line 2 contains a NUL byte.',
     )
   })
 

@@ -16,8 +16,8 @@ export interface DecodeOptions {
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-const SAVE_HINT = t`Save it as UTF-8 text.`
-const UNPACK_HINT = t`Unpack it first.`
+const SAVE_HINT = t`Save the file as UTF-8 text.`
+const UNPACK_HINT = t`Unpack the file first.`
 /** Files that are mistaken for text, by their first bytes. */
 const SIGNATURES: readonly (readonly [bytes: readonly number[], what: Text, hint: Text])[] = [
   [[0xff, 0xfe, 0, 0], t`in UTF-32`, SAVE_HINT],
@@ -89,7 +89,7 @@ export function decodeText(
     const zero = text.indexOf('\0')
     const invalid = valid === null ? firstInvalid(text, bytes, encoding) : Infinity
     if (zero >= 0 && zero < invalid)
-      return fail('not-text', t`${name} is not text: line ${lineAt(text, zero)} has a zero byte.`, SAVE_HINT)
+      return fail('not-text', t`${name} is not text: line ${lineAt(text, zero)} contains a NUL byte.`, SAVE_HINT)
     if (valid === null)
       return fail(
         'not-text',

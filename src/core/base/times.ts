@@ -65,10 +65,11 @@ function sinceMidnightMs({ hour = '0', minute = '0', second = '0', half }: Field
 /** Returns the time, or the cause of the refusal. */
 function resolve(fields: Fields, { nowMs, direction, timeZone }: TimeRule): number | Text {
   const zone = fields['zone'] === undefined ? namedZone(timeZone) : parseZone(fields['zone'])
-  if (zone === null) return t`write its zone as UTC, as an offset (+01:00) or by name (Europe/Berlin)`
+  if (zone === null) return t`specify the time zone as UTC, as an offset (+01:00) or by name (Europe/Berlin)`
   const clockMs = sinceMidnightMs(fields)
   if (clockMs === null) return t`there is no such time of day`
-  const on = (midnightMs: number) => fromWallClock(midnightMs + clockMs, zone) ?? t`the clocks skip it on that day`
+  const on = (midnightMs: number) =>
+    fromWallClock(midnightMs + clockMs, zone) ?? t`a clock change skips that time on that day`
   const { year, month, day, word } = fields
   if (year !== undefined) {
     const date = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day)))

@@ -13,7 +13,7 @@ export function logDecoder(head: Uint8Array, name: string): Result<(bytes: Uint8
   const decoded = decodeText(head.subarray(0, HEAD_BYTES), name, { isLenient: true })
   if (!decoded.ok) return decoded
   const text = decoded.value
-  if (text.startsWith('ustar', 257)) return fail('not-text', t`${name} is a tar archive.`, t`Unpack it first.`)
+  if (text.startsWith('ustar', 257)) return fail('not-text', t`${name} is a tar archive.`, t`Unpack the file first.`)
   const controls = text.replace(/\p{Cc}\[|[\t\n]|\0{8,}|\P{Cc}+/gu, '')
   return controls.length > CONTROL_SHARE_MAX * text.length
     ? fail('not-text', t`${name} is a binary file, not a log.`, t`Choose the server’s log, as plain text or gzip.`)

@@ -18,13 +18,20 @@ const DOWN: readonly unknown[] = ['trouble.refused', 'trouble.ended']
 const BACKGROUND =
   /^(layout\.|manager\.|leads\.(named|line|any|quorums|mutual|sources)$|margin\.(domain|failover|standbys|view)\.|groups\.(one\.)?small$)/
 
+/** A member whose process is gone is simply down, however that shows. */
+function briefly(parameters: LocalizedMessage['parameters']): LocalizedMessage['parameters'] {
+  if (!DOWN.includes(parameters['whoKey'])) return parameters
+  const isLasting = parameters['troubleKey'] === 'trouble.lasting'
+  return { ...parameters, whoKey: 'trouble.down', ...(isLasting && { troubleKey: 'trouble.down-for' }) }
+}
+
 export const remarksOf = ({ rest = [] }: LocalizedMessage): LocalizedMessage[] =>
   rest
     .filter(({ key }) => !SHOWN_AS_FIELD.some((pattern) => pattern.test(key)))
     .map(({ key, parameters, localized }) => ({
       ...(localized && { localized }),
       key: SHORTER[key] ?? key,
-      parameters: DOWN.includes(parameters['whoKey']) ? { ...parameters, whoKey: 'trouble.down' } : parameters,
+      parameters: briefly(parameters),
     }))
 
 /** The status line under a headline; null if there is none. A summary names its worst fault first. */

@@ -65,7 +65,7 @@ describe('a group in which members may lie', () => {
   test('one that lost its log does not count until it votes again, nor does the group end where it is the primary', () => {
     const moment = group(FOUR, { n1: { role: 'learner', leader: null, refill: 'view' } })
     expect(spoken(moment)).toBe(
-      'Writes go on. The others still report n1 as leader (view 0). n1 is being rebuilt and does not vote yet: it waits for a later view; losing one more stops writes.',
+      'Writes go on. The others still report n1 as leader (view 0). n1 is being rebuilt and does not vote yet: it is waiting for a later view; losing one more stops writes.',
     )
     expect(derive(moment, NOW)).toMatchObject({
       margin: { agreeing: 3, canLose: 0 },
@@ -81,18 +81,18 @@ describe('a group in which members may lie', () => {
   test('a liar counts as lost, though it answers and agrees', () => {
     const moment = group(FOUR, { n2: { accuses: ['n1'] }, n3: { accuses: ['n1'] } })
     expect(spoken(moment)).toBe(
-      'Writes go on. n1 leads (view 0). n1 has broken the protocol, according to other members; losing one more stops writes.',
+      'Writes go on. n1 leads (view 0). n1 has violated the protocol, according to other members; losing one more stops writes.',
     )
     expect(derive(moment, NOW).margin).toMatchObject({ agreeing: 4, faulty: 1, canLose: 0, critical: FOUR })
     expect(spoken(group(SEVEN, { n2: { accuses: ['n1'] } }))).toBe(
-      'Writes go on. n1 leads (view 0). n1 has broken the protocol, according to other members; can lose 1 more.',
+      'Writes go on. n1 leads (view 0). n1 has violated the protocol, according to other members; can lose 1 more.',
     )
   })
 
   test('more liars than the group tolerates are no matter of margin', () => {
     const accused = { accuses: ['n1', 'n2'] }
     expect(spoken(group(FOUR, { n3: accused, n4: accused }))).toBe(
-      'Do not trust this cluster. n1, n2 have broken the protocol, according to other members, and the group tolerates only 1.',
+      'Do not trust this cluster. n1, n2 have violated the protocol, according to other members, and the group tolerates only 1.',
     )
   })
 
@@ -102,7 +102,7 @@ describe('a group in which members may lie', () => {
     })
     const moment = group(FOUR, { n2: silentTo('n4'), n3: silentTo('n4') })
     expect(spoken(moment)).toBe(
-      'Writes go on. n1 leads (view 0). n4 sends nothing to the others; losing one more stops writes.',
+      'Writes go on. n1 leads (view 0). n4 is sending nothing to the others; losing one more stops writes.',
     )
     expect(derive(moment, NOW).margin).toMatchObject({ answering: 4, agreeing: 3, canLose: 0 })
     // One word is not enough: whoever says it may lie.
@@ -114,7 +114,7 @@ describe('a group in which members may lie', () => {
     const told = issues.filter(({ code }) => code === 'misbehaviour' || code === 'engine-alarm')
     expect(told).toMatchObject([{ key: 'misbehaviour:n1', severity: 'critical', nodeId: 'n1', by: ['n2', 'n3'] }])
     expect(told.map((each) => renderMessage(each.sentence))).toEqual([
-      'n1 broke the protocol, according to n2, n3. It proposed two different batches at view 3, sequence 17.',
+      'n1 violated the protocol, according to n2, n3. It proposed two different batches at view 3, sequence 17.',
     ])
   })
 
@@ -167,12 +167,12 @@ describe('a group in which members may lie', () => {
     }
     const words = eventsBetween(before, after).map((each) => renderMessage(each.sentence))
     expect(words).toContain('n2 is primary in view 1.')
-    expect(words).toContain('The view went from 0 to 1.')
+    expect(words).toContain('The view changed from 0 to 1.')
     const asking = group(FOUR, { n3: { role: 'candidate', leader: null, fence: view(1) } })
     expect(eventsBetween(before, asking).map((each) => renderMessage(each.sentence))).toContain('n3 requests view 1.')
     const accusing = group(FOUR, { n2: { accuses: ['n1'] } })
     expect(eventsBetween(before, accusing).map((each) => renderMessage(each.sentence))).toEqual([
-      'n2 reports that n1 broke the protocol. It proposed two different batches at view 3, sequence 17.',
+      'n2 reports that n1 violated the protocol. It proposed two different batches at view 3, sequence 17.',
     ])
     expect(eventsBetween(accusing, accusing)).toEqual([])
   })

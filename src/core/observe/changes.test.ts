@@ -65,7 +65,7 @@ describe('events', () => {
 
   test('a candidate that tells no fence is told of once, not with each answer', () => {
     expect(eventsBetween(calm, electingWithoutFences()).map(({ sentence }) => renderMessage(sentence))).toContain(
-      'n1 looks for a leader.',
+      'n1 is looking for a leader.',
     )
     expect(kinds(electingWithoutFences(), electingWithoutFences())).toEqual([])
   })

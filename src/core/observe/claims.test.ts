@@ -103,7 +103,7 @@ describe('writes', () => {
     const readings = [{ rule: 'e.doubt' } as const]
     expect(seen(trio({ writesInDoubt: 'e.doubt' }, { readings }))).toMatchObject({
       writes: 'unknown',
-      text: 'Writes may be rejected. n1 leads (timeline 2). n1 cannot save. 2 standbys follow; can lose 2.',
+      text: 'Writes may be rejected. n1 leads (timeline 2). n1 cannot save. 2 standbys are following; can lose 2.',
     })
     const confirmed = (atMs: number) =>
       seen(trio({ writesInDoubt: 'e.doubt' }, { readings, canary: { outcome: 'confirmed', atMs, latencyMs: 4 } }))
@@ -153,7 +153,7 @@ describe('writes', () => {
       state: 'quorate',
       writes: 'partial',
       need: 'needs-you',
-      text: 'Writes go on for 2 of 3 queues. 1 of 3 queues accepts no writes (q1). mq2 is full.',
+      text: 'Writes go on for 2 of 3 queues. 1 of 3 queues is not accepting writes (q1). mq2 is full.',
     })
   })
 
@@ -179,7 +179,7 @@ describe('writes', () => {
       isReadOnly: true,
       need: 'well',
       codes: [],
-      text: 'Read-only by design. n1 leads (timeline 2). 2 standbys follow; can lose 2. It is a mirror.',
+      text: 'Read-only by design. n1 leads (timeline 2). 2 standbys are following; can lose 2. It is a mirror.',
     })
   })
 
@@ -199,7 +199,7 @@ describe('the margin', () => {
       need: 'well',
       codes: [],
       canLose: 1,
-      text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 1. n3 cannot take over: excluded by priority (x).',
+      text: 'Writes go on. n1 leads (timeline 2). 2 standbys are following; can lose 1. n3 cannot take over: excluded by priority (x).',
     })
   })
 
@@ -215,17 +215,22 @@ describe('the margin', () => {
       need: 'needs-you',
       codes: ['cannot-take-over', 'cannot-take-over'],
       canLose: 0,
-      text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow, and no member can take over. n2, n3 cannot take over: too far behind (x).',
+      text: 'Writes go on. n1 leads (timeline 2). 2 standbys are following, but no member can take over. n2, n3 cannot take over: too far behind (x).',
     })
   })
 
   test.each([
-    [{ writes: 'accepted', canLose: 0 }, false, 0, 'Losing one member of dcs, which it depends on, stops writes.'],
+    [
+      { writes: 'accepted', canLose: 0 },
+      false,
+      0,
+      'Losing one member of dcs, which this cluster depends on, stops writes.',
+    ],
     [{ writes: 'accepted', canLose: 1 }, false, 1, 'Can lose 1, limited by dcs'],
     [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode keeps the primary'],
     [{ writes: 'accepted', canLose: 2 }, false, 2, 'can lose 2. It depends on dcs.'],
     [{ writes: 'unknown', canLose: null }, false, null, 'Fault tolerance is unknown'],
-    [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, accepts no writes.'],
+    [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, is not accepting writes.'],
   ] as const)('with a dependency that is %o, failsafe %s', (status, hasFailsafe, canLose, text) => {
     const dependency: DependencyStatus = { clusterId: 'c2', name: 'dcs', ...status }
     expect(seen(trio(hasFailsafe ? { hasFailsafe } : {}).map((each) => ({ ...each, dependency })))).toMatchObject({
@@ -314,7 +319,7 @@ describe('intended layouts', () => {
     expect(both).toMatchObject({
       state: 'quorate',
       codes: [],
-      text: 'Writes go on. n1, n2 accept writes and follow each other. Can lose 1.',
+      text: 'Writes go on. n1, n2 accept writes and replicate from each other. Can lose 1.',
     })
     expect(both.lag.map(({ by, nodeId }) => `${by}>${nodeId}`)).toEqual(['n1>n2', 'n2>n1'])
     expect(seen([following('n1', 'n3'), following('n2', 'n1'), following('n3', 'n2')]).codes).toEqual([])
@@ -336,7 +341,7 @@ describe('intended layouts', () => {
     ] as const
     expect(seen([member('n1', 'n1', { peers }), member('n2', null, { isFedFromArchive: true })])).toMatchObject({
       state: 'quorate',
-      text: 'Writes go on. n1 leads (timeline 2). 1 standby follows; can lose 1. n2 is fed from the archive. barman archives the log. reports is a logical subscriber.',
+      text: 'Writes go on. n1 leads (timeline 2). 1 standby is following; can lose 1. n2 replicates from the log archive. barman archives the log. reports is a logical subscriber.',
     })
   })
 })

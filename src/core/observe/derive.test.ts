@@ -15,7 +15,7 @@ describe('a member whose data is damaged', () => {
   test('does not count, and is called by what it is', () => {
     expect(found).toMatchObject({ state: 'at-risk', margin: { agreeing: 2, canLose: 0 } })
     expect(renderMessage(found.sentence)).toBe(
-      'Writes go on. n2 leads (term 7). n3 is damaged and does not participate; losing one more stops writes.',
+      'Writes go on. n2 leads (term 7). n3 is damaged and is not participating; losing one more stops writes.',
     )
   })
   test('is one issue, with the way to fill it again', () => {
@@ -78,7 +78,7 @@ describe('the state in words', () => {
         unreachable('n2', 'refused'),
         unreachable('n3'),
       ]),
-      'Writes have stopped for 48 s. 1 of 3 voters responds. n2, n3 are not responding for 48 s.',
+      'Writes have stopped for 48 s. 1 of 3 voters is responding. n2, n3 are not responding for 48 s.',
       [
         quorate(NOW - 49_000),
         momentOf(
@@ -91,7 +91,7 @@ describe('the state in words', () => {
     [
       'nobody leads',
       momentOf(['n1', 'n2', 'n3'].map((id) => responding(id, { leader: null }))),
-      'Writes have stopped. No leader, though 3 of 3 voters respond.',
+      'Writes have stopped. No leader, though 3 of 3 voters are responding.',
     ],
     [
       'nothing heard for long',
@@ -117,7 +117,7 @@ describe('the state in words', () => {
     [
       'behind a broken tunnel',
       momentOf([responding('n1'), unreachable('n2', 'tunnel-down'), unreachable('n3', 'tunnel-down')]),
-      'Unknown. 1 of 3 voters responds, too few to determine the state. The tunnel to n2, n3 is down.',
+      'Unknown. 1 of 3 voters is responding, too few to determine the state. The tunnel to n2, n3 is down.',
     ],
     [
       'every question timed out, so the console itself may be cut off',
@@ -128,12 +128,12 @@ describe('the state in words', () => {
     [
       'every connection was refused',
       momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'refused'))),
-      'Writes have stopped. 0 of 3 voters respond. n1, n2, n3 refuse connections.',
+      'Writes have stopped. 0 of 3 voters are responding. n1, n2, n3 refuse connections.',
     ],
     [
       'before the first election',
       momentOf(['n1', 'n2'].map((id) => responding(id, { leader: null, term: 0, last: 0, committed: 0, applied: 0 }))),
-      'Starting. 2 of 3 voters respond; no leader has been elected yet.',
+      'Starting. 2 of 3 voters are responding; no leader has been elected yet.',
     ],
     [
       'stopped on purpose',
@@ -564,7 +564,7 @@ describe('acknowledged data that is lost', () => {
     const found = derive(momentOf([ahead, shortened, follower]), NOW)
     expect(found).toMatchObject({ state: 'at-risk', margin: { voters: 3, agreeing: 2, canLose: 0 } })
     expect(renderMessage(found.sentence)).toBe(
-      'Writes go on. n2 leads (term 8). Acknowledged writes are lost, as n1 proves; losing one more stops writes.',
+      'Writes go on. n2 leads (term 8). The log on n1 proves that acknowledged writes were lost; losing one more stops writes.',
     )
     expect(found.issues.find(({ code }) => code === 'data-lost')).toMatchObject({
       severity: 'critical',
@@ -613,7 +613,7 @@ describe('acknowledged data that is lost', () => {
     expect(found).toMatchObject({ state: 'at-risk', margin: { canLose: 0 } })
     expect(
       found.issues.filter(({ code }) => code === 'data-lost').map((issue) => renderMessage(issue.sentence)),
-    ).toEqual(['Acknowledged writes are lost. n1 has committed entries that n2, a later leader, lacks.'])
+    ).toEqual(['Acknowledged writes were lost. n1 has committed entries that n2, a later leader, lacks.'])
     const codesWith = (n1: NodeObservation) =>
       derive(momentOf([n1, leader('n2'), responding('n3')]), NOW, undefined, [told]).issues.map(({ code }) => code)
     expect(codesWith(unreachable('n1', 'ended'))).toContain('data-lost')

@@ -19,18 +19,18 @@ export const DIAGNOSIS_MESSAGE_PARAMETERS = {
 } as const
 
 export const DIAGNOSIS_MESSAGES = {
-  'stall.unhealthy': t`no new writes are stored`,
-  'stall.replay-stopped': t`no new writes are applied`,
-  'stall.syncing': t`the full copy keeps starting again`,
+  'stall.unhealthy': t`new writes are not being stored`,
+  'stall.replay-stopped': t`new writes are not being applied`,
+  'stall.syncing': t`the full copy keeps restarting`,
   'margin.stalled': t`{names} cannot take over: {reasonKey}.`,
   'margin.evicts': t`{names} would evict data after a promotion.`,
-  'margin.elects-stalled': t`{name} would still be elected, so the leader cannot be lost.`,
+  'margin.elects-stalled': t`{name} would still be elected, so the cluster cannot tolerate losing its leader.`,
   'margin.used-up': t`{agreeing} of {voters} voters agree, but a fault has left no redundancy.`,
-  'margin.standbys.used-up': t`{count} {standbyTerm} follows, but a fault has left no redundancy. | {count} {standbyTerm}s follow, but a fault has left no redundancy.`,
-  'impact.elects-stalled': t`A stalled member would be elected, and would accept no writes. Switch over first.`,
+  'margin.standbys.used-up': t`{count} {standbyTerm} is following, but a fault has left no redundancy. | {count} {standbyTerm}s are following, but a fault has left no redundancy.`,
+  'impact.elects-stalled': t`A stalled member would be elected, and would be unable to accept writes. Switch over first.`,
   'reachability.error': t`{error}`,
-  'cause.stands-still': t`It is not merely slow: its replication stands still.`,
-  'advice.stands-still': t`Read its log, and check what its replication waits for. Do not promote it meanwhile.`,
-  'cause.view-not-formed': t`All known members respond, but form no view.`,
-  'advice.form-view': t`Check the network between the members first. Only if it works and no view forms, bootstrap one on the one member that has committed most.`,
+  'cause.stands-still': t`The member is not merely slow: its replication has stalled.`,
+  'advice.stands-still': t`Read the member’s log, and check what its replication is waiting for. Do not promote it meanwhile.`,
+  'cause.view-not-formed': t`All known members are responding, but have not formed a membership view.`,
+  'advice.form-view': t`Check the network between the members first. Only if it works and no view forms, bootstrap a view on exactly one member: the one with the most committed transactions.`,
 } satisfies Readonly<Record<keyof typeof DIAGNOSIS_MESSAGE_PARAMETERS, Translations>>

@@ -30,7 +30,7 @@ describe('a cluster of several groups', () => {
     expect([well.state, well.issues]).toEqual(['quorate', []])
     const ill = derive(hurt, NOW + 1, undefined, [calm])
     expect(renderMessage(ill.sentence)).toBe(
-      'Writes go on for 1 of 2 groups. 1 of 2 groups accepts no writes (mail). n4, n5 are down.',
+      'Writes go on for 1 of 2 groups. 1 of 2 groups is not accepting writes (mail). n4, n5 are down.',
     )
     expect(
       ill.groups.map(({ groupId, state, margin, sentence }) => [
@@ -41,7 +41,7 @@ describe('a cluster of several groups', () => {
         renderMessage(sentence),
       ]),
     ).toEqual([
-      ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters responds. n4, n5 are down.'],
+      ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters is responding. n4, n5 are down.'],
       ['orders', 'quorate', 3, 1, 'Writes go on. n1 leads (term 7). 3 of 3 voters agree; can lose 1.'],
     ])
   })
@@ -50,7 +50,10 @@ describe('a cluster of several groups', () => {
     expect(
       derive(hurt, NOW + 1, undefined, [calm]).issues.map(({ key, sentence }) => [key, renderMessage(sentence)]),
     ).toEqual([
-      ['quorum-lost@groups', 'Group mail: Quorum lost. 1 of 3 voters responds; 2 are needed. Writes have stopped.'],
+      [
+        'quorum-lost@groups',
+        'Group mail: Quorum lost. 1 of 3 voters is responding; 2 are needed. Writes have stopped.',
+      ],
       ['node-failed:n4', 'n4 is not responding: its process is not running.'],
       ['node-failed:n5', 'n5 is not responding: its process is not running.'],
     ])
@@ -58,7 +61,7 @@ describe('a cluster of several groups', () => {
       'n4 stopped responding: its process is not running.',
       'n5 stopped responding: its process is not running.',
       'Group mail: n4 is no longer leader in term 12.',
-      'Group mail: Quorum lost: 1 of 3 voters responds.',
+      'Group mail: Quorum lost: 1 of 3 voters is responding.',
     ])
   })
 

@@ -17,17 +17,17 @@ it.each<[string, Partial<HostStatus>, readonly string[]]>([
   [
     'fell silent with a full disk',
     { isReachable: false, diskShare: 0.956 },
-    ['db1 is not responding over SSH.', 'The disk of db1 is 95 % full; the limit is 90 %.'],
+    ['db1 is not responding over SSH.', 'The disk on db1 is 95 % full; the limit is 90 %.'],
   ],
   [
     'is short of memory and processor time',
     { memoryShare: 0.97, cpuShare: 1 },
-    ['db1 uses 97 % of its memory; the limit is 95 %.', 'db1 uses 100 % of its CPU; the limit is 95 %.'],
+    ['db1 is using 97 % of its memory; the limit is 95 %.', 'db1 is using 100 % of its CPU; the limit is 95 %.'],
   ],
   [
     'has a clock that is behind',
     { clock: { aheadMs: -2_000, uncertaintyMs: 20 } },
-    ['The clock of db1 is 2 s behind this one; the limit is 500 ms.'],
+    ['The clock on db1 is 2 s behind this computer’s; the limit is 500 ms.'],
   ],
   ['is so far away that its clock may be right', { clock: { aheadMs: 2_000, uncertaintyMs: 1_900 } }, []],
 ])('a host that %s', (_what, change, said) => {

@@ -29,7 +29,7 @@ describe('a chain or a star', () => {
       'quorate',
       1,
       '',
-      'Writes go on. n1 leads as head, n3 is the tail (configuration 1). Can lose 1 more: 2 of 3 must agree on the membership.',
+      'Writes go on. n1 is the head and n3 is the tail (configuration 1). Can lose 1 more: 2 of 3 must agree on the membership.',
     ],
     [
       'with witnesses',
@@ -37,7 +37,7 @@ describe('a chain or a star', () => {
       'quorate',
       2,
       '',
-      'n1 leads as primary (configuration 1). Can lose 2 more: 3 of 5',
+      'n1 is the primary (configuration 1). Can lose 2 more: 3 of 5',
     ],
     [
       'with more witnesses than it needs',
@@ -45,7 +45,7 @@ describe('a chain or a star', () => {
       'quorate',
       2,
       '',
-      'Can lose 2 more: one member with the data must be left.',
+      'Can lose 2 more: at least one member with the data must remain.',
     ],
     ['a witness dies', { witnesses, down: ['w1'] }, 'at-risk', 1, '', 'w1 is down. Can lose 1 more'],
     [
@@ -54,7 +54,7 @@ describe('a chain or a star', () => {
       'no-quorum',
       -1,
       'quorum-lost',
-      'Every write waits for n3, or for a new configuration.',
+      'Every write is waiting for n3, or for a new configuration.',
     ],
     ['the head dies', { down: ['n1'] }, 'no-quorum', -1, 'no-leader', 'Every write waits for n1'],
     [
@@ -105,7 +105,7 @@ describe('a chain or a star', () => {
       'link-failed',
       'n2 leads as head',
     ],
-    ['an old head returns', { ...WITHOUT_HEAD, unaware: ['n1'] }, 'at-risk', 1, '', 'n1 has yet to join.'],
+    ['an old head returns', { ...WITHOUT_HEAD, unaware: ['n1'] }, 'at-risk', 1, '', 'n1 has not joined yet.'],
   ])('%s', (_, scene, state, canLose, issues, words) => {
     expect(told(ordered(scene))).toEqual([state, canLose, issues, expect.stringContaining(words)])
   })
@@ -176,7 +176,7 @@ describe('a chain or a star', () => {
     expect(timelineOf(ordered(), shorter.observations, NOW, NOW + 2).marks).toEqual([])
     expect(events(ordered(), ordered(WITHOUT_HEAD))).toEqual([
       'Configuration 2: n2, n3. n1 was excluded.',
-      'n2 leads as head, n3 is the tail (configuration 2).',
+      'n2 is the head and n3 is the tail (configuration 2).',
     ])
   })
 })
@@ -195,7 +195,7 @@ describe('without a leader', () => {
       'quorate',
       1,
       '',
-      'Writes go on. A write needs 2 of 3 members, a read 2. All 3 respond; can lose 1.',
+      'Writes go on. A write needs 2 of 3 members, and a read needs 2. All 3 members are responding; can lose 1.',
     ],
     [
       'quorums, one cut off',
@@ -203,7 +203,7 @@ describe('without a leader', () => {
       'at-risk',
       0,
       'link-failed',
-      'Only n2, n3 accept them.',
+      'Only n2, n3 can accept writes.',
     ],
     [
       'quorums, no side large enough',
@@ -227,9 +227,16 @@ describe('without a leader', () => {
       'at-risk',
       2,
       'link-failed',
-      'Each side accepts its own, so conflicts may follow. n3 is isolated from the others; can lose 2 more. 27 acknowledged updates are on one disk only.',
+      'Each side of the partition is accepting its own writes, so conflicts may follow. n3 is isolated from the others; can lose 2 more. 27 acknowledged updates exist on only one disk.',
     ],
-    ['primaries, healed', leaderless(1, 1, {}, SIBLINGS), 'quorate', 2, '', 'There are siblings to merge in 4 keys.'],
+    [
+      'primaries, healed',
+      leaderless(1, 1, {}, SIBLINGS),
+      'quorate',
+      2,
+      '',
+      '4 keys have conflicting versions (siblings) to merge.',
+    ],
   ])('%s', (_, moment, state, canLose, issues, words) => {
     expect(told(moment)).toEqual([state, canLose, issues, expect.stringContaining(words)])
   })
@@ -268,8 +275,8 @@ describe('without a leader', () => {
     ).toEqual([0, 0, 27])
     const [calm, conflicting] = [leaderless(1, 1), leaderless(1, 1, {}, SIBLINGS)]
     expect([...events(calm, conflicting), ...events(conflicting, calm)]).toEqual([
-      'There are siblings to merge in 4 keys.',
-      'All siblings are merged.',
+      '4 keys have conflicting versions (siblings) to merge.',
+      'All conflicting versions (siblings) have been merged.',
     ])
   })
 })

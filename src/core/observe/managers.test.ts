@@ -33,8 +33,8 @@ function seen(manager: Manager, ...observations: NodeObservation[]) {
 
 test.each([
   [OPERATOR, 'Op manages failover.', 'leader-change'],
-  [{ ...OPERATOR, isOptIn: true } as const, 'Op manages failover, if that is enabled there.', 'unknown'],
-  [CHART, 'Chart fixes the roles', 'stops-writes'],
+  [{ ...OPERATOR, isOptIn: true } as const, 'Op manages failover, if configured to do so.', 'unknown'],
+  [CHART, 'Chart assigns fixed roles', 'stops-writes'],
 ])('summary and impact name %j', (manager, words, outcome) => {
   const subject = seen(manager, member('n1'), member('n2'))
   expect(renderMessage(subject.derivation.sentence)).toContain(words)

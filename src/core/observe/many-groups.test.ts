@@ -68,7 +68,7 @@ describe('4,180 queues on three brokers', () => {
     expect(told(killed, [calm])).toEqual([
       'no-quorum',
       'needs-you',
-      'Writes go on for 2,787 of 4,180 queues. 1,393 of 4,180 queues accept no writes (q2, q5, q8, …). 2,787 of 4,180 queues cannot lose another member. mq3 refuses connections.',
+      'Writes go on for 2,787 of 4,180 queues. 1,393 of 4,180 queues are not accepting writes (q2, q5, q8, …). 2,787 of 4,180 queues cannot lose another member. mq3 refuses connections.',
       'no-leader@groups',
       'node-failed:mq3',
     ])
@@ -83,7 +83,7 @@ describe('4,180 queues on three brokers', () => {
 
   test('what happens to many is one event', () => {
     expect(events(calm, killed)).toEqual([
-      'mq3 stopped responding: the connection is refused.',
+      'mq3 stopped responding: the connection was refused.',
       'Queue q2: mq3 is no longer leader in term 3. Likewise in 1,392 more (q5, q8, q11, …).',
     ])
     expect(events(killed, after)).toContain(
@@ -203,7 +203,7 @@ describe('4,180 queues on three brokers', () => {
   test('what a broker says of itself reaches the sentence', () => {
     const full = at([{ ...mq1, storage: { usedBytes: 90n, inUseBytes: 90n, quotaBytes: 100n } }, mq2, mq3])
     expect(told(full)[2]).toBe(
-      'Writes go on. Each of 4,180 queues can lose 1. The database of mq1 uses 90 % of its quota (warning from 80 %).',
+      'Writes go on. Each of 4,180 queues can lose 1. The database on mq1 is using 90 % of its quota (warning at 80 %).',
     )
   })
 })
@@ -247,7 +247,7 @@ test('shards: each member has its role, and one shard stops alone', () => {
   expect(told(lost, [calm]).slice(0, 3)).toEqual([
     'no-quorum',
     'needs-you',
-    'Writes go on for 2 of 3 shards. 1 of 3 shards accepts no writes (c). c1, c2 refuse connections.',
+    'Writes go on for 2 of 3 shards. 1 of 3 shards is not accepting writes (c). c1, c2 refuse connections.',
   ])
 })
 
@@ -269,7 +269,7 @@ describe('groups that take no writes', () => {
   const calm = of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), watcher('s3'))
 
   test('without its watchers the data goes on, and nobody can fail over', () => {
-    const own = 'Writes go on. r1 leads. 1 standby follows; can lose 1.'
+    const own = 'Writes go on. r1 leads. 1 standby is following; can lose 1.'
     expect(told(calm)).toEqual(['quorate', 'well', `${own} 3 of 3 sentinels agree; they can lose 1.`])
     expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), unreachable('s3')))).toEqual([
       'at-risk',
@@ -280,7 +280,7 @@ describe('groups that take no writes', () => {
     expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), unreachable('s3')))).toEqual([
       'at-risk',
       'needs-you',
-      'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 sentinels agree, and it takes 3. s3 is unreachable.',
+      'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 sentinels agree, and a failover needs 3. s3 is unreachable.',
       'quorum-lost@watchers',
       'node-failed:s3',
     ])
@@ -294,7 +294,7 @@ describe('groups that take no writes', () => {
   test('a new primary is an event, and watchers alone do not say that writes go on', () => {
     const watchers = calm.observations.slice(2)
     expect(events(calm, of(unreachable('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain(
-      'Group cache: r2 accepts writes as primary.',
+      'Group cache: r2 is accepting writes as primary.',
     )
     expect(told(of(unreachable('r1', 'refused'), unreachable('r2', 'refused'), ...watchers))[0]).toBe('no-quorum')
   })

@@ -38,7 +38,7 @@ test('every member takes writes, none leads, and each tells its own backlog', ()
     state: 'quorate',
     codes: [],
     leader: { value: null },
-    text: 'Writes go on. Any member of view 3 accepts them. 3 of 3 voters agree; can lose 1.',
+    text: 'Writes go on. Any member of view 3 accepts writes. 3 of 3 voters agree; can lose 1.',
   })
   expect(whole.lag).toMatchObject(['n1', 'n2', 'n3'].map((id) => ({ nodeId: id, by: id, entries: 4n })))
   expect(whole.store).toBeUndefined()
@@ -51,7 +51,7 @@ test('a silent member holds up commits only while it may be in the view', () => 
   expect(seen(member('n1', 4, 2), member('n2', 4, 2), unreachable('n3'))).toMatchObject({
     state: 'at-risk',
     codes: ['node-failed'],
-    text: 'Writes go on. Any member of view 4 accepts them. n3 is unreachable; losing one more stops writes.',
+    text: 'Writes go on. Any member of view 4 accepts writes. n3 is unreachable; losing one more stops writes.',
   })
 })
 
@@ -60,7 +60,7 @@ test('a member that wakes up in an old view does not agree', () => {
     state: 'at-risk',
     codes: ['members-disagree'],
     margin: { agreeing: 2, canLose: 0 },
-    text: 'Writes go on. Any member of view 4 accepts them. n1 is not in that view; losing one more stops writes.',
+    text: 'Writes go on. Any member of view 4 accepts writes. n1 is not in that view; losing one more stops writes.',
   })
 })
 
@@ -86,7 +86,7 @@ test('a view that no majority confirms proves nothing, and without any view writ
   expect(seen(...after)).toMatchObject({
     state: 'no-quorum',
     codes: ['quorum-lost'],
-    text: 'Writes have stopped. No responding member has a majority of the last view.',
+    text: 'Writes have stopped. No responding member is in contact with a majority of the last membership view.',
   })
   expect(eventsBetween(all(...before), all(...after)).map(({ kind }) => kind)).toContain('quorum-lost')
 })
@@ -115,7 +115,7 @@ test.each([
 
 test('two whole views are a split, and a view that spreads is none', () => {
   expect(seen(member('n1', 4, 2), member('n2', 4, 2), member('n3', 4, 1)).text).toContain(
-    'n1, n2, n3 accept writes in separate views.',
+    'n1, n2, n3 are accepting writes in separate views.',
   )
   expect(seen(member('n1', 4, 1), member('n2', 4, 1)).codes).toContain('two-primaries')
   expect(seen(member('n1', 4, 2), member('n2', 4, 2), member('n3', 5)).codes).not.toContain('two-primaries')

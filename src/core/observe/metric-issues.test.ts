@@ -21,7 +21,7 @@ test('each figure beyond its limit is an issue of its member', () => {
     ),
   ).toEqual([
     expect.stringMatching(/^quota:n1 .* 95 % of its quota/),
-    'certificate-expiry:n1 The certificate of n1 expires in 3 d.',
+    'certificate-expiry:n1 The certificate for n1 expires in 3 d.',
     expect.stringMatching(/^slow-disk:n1 .* 250 ms/),
     expect.stringMatching(/^clock-offset:n1 .* 5 s behind/),
   ])
@@ -41,7 +41,7 @@ test('what is not known is no issue and no sample', () => {
 
 test('a member that is gone is told with its expired certificate, or its full disk', () => {
   expect(told(whereN1(unreachable('n1')), [whereN1({ vitals: { 'certificate-ends-at': NOW - 5_000 } })])).toContain(
-    'certificate-expiry:n1 The certificate of n1 expired 5 s ago.',
+    'certificate-expiry:n1 The certificate for n1 expired 5 s ago.',
   )
   expect(told(whereN1({ ...unreachable('n1', 'ended'), alarms: [{ code: NO_SPACE, text: '' }] }))).toContain(
     'quota:n1 The disk of n1 is full.',

@@ -46,7 +46,7 @@ test('standbys follow directly or through each other', () => {
   expect(seen([member('n1', 'n1'), member('n2', 'n1'), member('n3', 'n2')])).toMatchObject({
     state: 'quorate',
     codes: [],
-    text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 2. Quorate sees no automatic failover.',
+    text: 'Writes go on. n1 leads (timeline 2). 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
   })
 })
 
@@ -70,12 +70,12 @@ test('synchronous standbys bound the margin, and stop writes when too few can co
   const waiting = (...among: string[]) => member('n1', 'n1', 2, { waitsFor: { count: 1, among } })
   expect(seen([waiting('n2'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({
     canLose: 0,
-    text: expect.stringContaining('2 standbys follow; every commit waits for n2.') as string,
+    text: expect.stringContaining('2 standbys are following; every commit waits for n2.') as string,
   })
   expect(seen([waiting(), unreachable('n2'), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'quorum-lost'],
-    text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is unreachable.',
+    text: 'Writes have stopped. Every commit on n1 waits for 1 standby, with 0 available to confirm. n2 is unreachable.',
   })
 })
 
@@ -93,7 +93,7 @@ test('a primary whose commits wait is still the primary', () => {
 test('if no member answers, the alert does not guess how many are needed', () => {
   const { issues } = seen(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'refused')))
   expect(issues.filter(({ code }) => code === 'quorum-lost').map(({ sentence }) => renderMessage(sentence))).toEqual([
-    'Quorum lost. None of 3 members responds. Writes have stopped.',
+    'Quorum lost. None of the 3 members is responding. Writes have stopped.',
   ])
 })
 
@@ -106,7 +106,7 @@ test('members that ask for credentials are not said to have given no answer', ()
 test('an old primary that takes writes again is named, although a standby still follows it', () => {
   const { text, codes } = seen([{ ...member('n1', 'n1', 1), rivalOf: 'n2' }, member('n2', 'n2'), member('n3', 'n1', 1)])
   expect(text).toBe(
-    'Split brain. n1, n2 each accept writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
+    'Split brain. n1, n2 are each accepting writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
   )
   expect(codes).toEqual(['two-primaries', 'standby-astray'])
 })
@@ -122,13 +122,13 @@ test.each([
 
 test('a standby on a dead timeline has words of its own', () => {
   expect(seen([member('n1', null, 1), member('n2', 'n2'), member('n3', 'n2')]).text).toContain(
-    'n1 is left behind in timeline 1; n2 writes in timeline 2.',
+    'n1 was left behind in timeline 1; n2 is writing in timeline 2.',
   )
 })
 
 test('a standby that cannot be asked is named on the word of its primary', () => {
   expect(seen([member('n1', 'n1', 2, { peers: [{ ...peer('x', 0), name: 'db9' }] })]).text).toContain(
-    'It replicates to db9, whose address is unknown.',
+    'The primary replicates to db9, whose address is unknown.',
   )
 })
 

@@ -63,7 +63,7 @@ describe('a leader dies', () => {
         at(300, headless),
         at(400, elected),
       ).filter((line) => line.includes('Quorum')),
-    ).toEqual(['critical: Quorum lost: 1 of 3 voters responds.', 'info: Quorum regained: 2 of 3 voters agree.'])
+    ).toEqual(['critical: Quorum lost: 1 of 3 voters is responding.', 'info: Quorum regained: 2 of 3 voters agree.'])
   })
 
   test.each([[[]], [[at(300, headless)]]])(
@@ -74,7 +74,7 @@ describe('a leader dies', () => {
         told(at(0, calm), at(100, both('refused')), at(200, both('unknown')), ...between, at(400, elected)).filter(
           (line) => line.includes('Quorum'),
         ),
-      ).toEqual(['critical: Quorum lost: 1 of 3 voters responds.', 'info: Quorum regained: 2 of 3 voters agree.'])
+      ).toEqual(['critical: Quorum lost: 1 of 3 voters is responding.', 'info: Quorum regained: 2 of 3 voters agree.'])
     },
   )
 

@@ -88,5 +88,5 @@ test('a standby that is promoted is not said to be elected', () => {
     momentOf([standby('n2')]),
     momentOf([leader('n2', { rule: 'primary', role: 'primary', term: 8 })]),
   )
-  expect(events.map(({ sentence }) => renderMessage(sentence))).toContain('n2 is the primary now, in term 8.')
+  expect(events.map(({ sentence }) => renderMessage(sentence))).toContain('n2 is now the primary, in term 8.')
 })

@@ -22,7 +22,9 @@ test('a higher number of the writer makes no primary the later one', () => {
     momentOf([member('n1', 'n1', 1), member('n2', 'n1', 1), member('n3', 'n3', 3)]),
     NOW,
   )
-  expect(renderMessage(sentence)).toBe('Split brain. n1, n3 each accept writes as primary. Their data is diverging.')
+  expect(renderMessage(sentence)).toBe(
+    'Split brain. n1, n3 are each accepting writes as primary. Their data is diverging.',
+  )
   expect(topology.nodes.filter(({ isDeposed }) => isDeposed)).toEqual([])
 })
 
@@ -38,7 +40,7 @@ test('a failover to a lower number is one event and one mark, and the first writ
       .filter(({ kind }) => /leader-|epoch/.test(kind))
       .map(({ sentence }) => renderMessage(sentence)),
   )
-  expect(told).toEqual([['n3 no longer accepts writes.'], ['n1 accepts writes as primary.'], []])
+  expect(told).toEqual([['n3 no longer accepts writes.'], ['n1 is accepting writes as primary.'], []])
   const { marks } = timelineOf(
     stages[0] ?? momentOf([]),
     stages.slice(1).flatMap(({ observations }) => observations),

@@ -27,7 +27,7 @@ Exit codes:
 const checkDatabase = (file: string): string | null => checkSnapshot(file, nativeBinding())
 
 function parseFile(text: string): string {
-  if (text === '-' || text.trim() === '') throw new InvalidArgumentError('Name a regular file.')
+  if (text === '-' || text.trim() === '') throw new InvalidArgumentError('Specify a regular file.')
   return text
 }
 
@@ -41,7 +41,7 @@ const command = (name: string, description: string, dataDirectory: string): Comm
 
 /** `stop` returns the signal of Ctrl-C. */
 export const backupCommand = (options: BackupCommandOptions, stop: () => AbortSignal, finish: Finish): Command =>
-  command('backup', "copy the console's own data to a file, also while it runs", options.dataDirectory).action(
+  command('backup', "back up the console's own data to a file, even while it is running", options.dataDirectory).action(
     async (to: string, { data }: { data: string }) => {
       const backup = await createBackup(data, to, {
         version: options.version,
@@ -52,7 +52,7 @@ export const backupCommand = (options: BackupCommandOptions, stop: () => AbortSi
       })
       if (!backup.ok) return finish(failed(backup.error))
       const { file, bytes, createdAtMs, files } = backup.value
-      const text = `${path.resolve(data)} is backed up in ${file} (${String(Math.ceil(bytes / 1024))} KiB). It may hold secrets: keep it private.\n${LEFT_OUT}`
+      const text = `${path.resolve(data)} was backed up to ${file} (${String(Math.ceil(bytes / 1024))} KiB). The backup may contain secrets: keep it private.\n${LEFT_OUT}`
       finish(printed(text, EXIT.ok, { backup: { file, bytes, createdAtMs, files } }))
     },
   )
@@ -64,14 +64,14 @@ async function restoredOutcome(restored: Restored): Promise<Outcome> {
     ({ clusterId, nodes }) => managedClusterIds.includes(clusterId) && nodes.some(({ host }) => host === undefined),
   )
   const lines = [
-    `${directory} is restored from the backup of ${new Date(createdAtMs).toISOString()}.`,
-    ...(previous === null ? [] : [`The files that it replaced are in ${previous}.`]),
+    `${directory} was restored from the backup of ${new Date(createdAtMs).toISOString()}.`,
+    ...(previous === null ? [] : [`The replaced files are in ${previous}.`]),
     ...(files.includes('tokens.json')
-      ? ['Tokens that were revoked since then are valid again: repeat their revocation.']
+      ? ['Tokens that were revoked since the backup are valid again: revoke them again.']
       : []),
     ...withoutMembers.map(
       ({ name, clusterId }) =>
-        `${name} lacks its members' data: copy their directories to ${path.join(directory, 'sandboxes', clusterId)}, or remove the cluster.`,
+        `The member data of ${name} is missing: copy the members' directories to ${path.join(directory, 'sandboxes', clusterId)}, or remove the cluster.`,
     ),
   ]
   return printed(lines.join('\n'), EXIT.ok, { restored: { directory, previous, createdAtMs, files } })

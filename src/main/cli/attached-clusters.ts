@@ -73,7 +73,7 @@ async function dbLoginWarning({ attempt }: Context, target: Target): Promise<str
 
 /** Formats a detected dependency, with the command that records it. */
 export const formatDependencySuggestion = (cluster: AttachedCluster, store: AttachedCluster): string =>
-  `${cluster.name} stores its leader lock in ${store.name}. To count that in its margin: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
+  `${cluster.name} stores its leader lock in ${store.name}. To include that cluster in its fault tolerance: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
 
 /** Lists the detected dependencies that involve the new cluster, in either direction. */
 async function dependencySuggestions({ attempt }: Context, newId: string): Promise<string> {
@@ -111,7 +111,7 @@ async function renewSecrets(
     { clusterId: cluster.id, target: { ...target, endpoints }, passwordFiles },
     TUNNEL_CALL_OPTIONS,
   )
-  return clusterOutcome(`${cluster.name} has its credentials restored.`, cluster)
+  return clusterOutcome(`The credentials for ${cluster.name} were restored.`, cluster)
 }
 
 /** Approves the commands on the target's route when the console asks, which then stores the approval. */
@@ -142,7 +142,7 @@ const ATTACH_ANYWAY = 'If the cluster is down, list every member’s address, an
 async function downNotice({ attempt }: Context, { id, name }: ClusterInfo): Promise<string> {
   const view = await attempt('clusters.view', { clusterId: id })
   if (!view.ok || view.value.moment.observations.some(({ reachability }) => reachability === 'ok')) return ''
-  return `\nNo member responds. To find out why, set up host access: ${pasteable(commandLine(['quorate', 'cluster', 'service', name, '--detect']))}`
+  return `\nNo member is responding. To find out why, set up host access: ${pasteable(commandLine(['quorate', 'cluster', 'service', name, '--detect']))}`
 }
 
 export async function attachAddress(
@@ -174,7 +174,7 @@ export async function attachAddress(
     const storedTarget = await context.attempt('engines.target', { clusterId: attached.id })
     const warning =
       storedTarget.ok && storedTarget.value.secretsHeld === 'memory'
-        ? '\nThis console has no secret store. After a restart, repeat this command to give it the password again.'
+        ? '\nThis console has no secret store. After a restart, repeat this command to provide the password again.'
         : ''
     return clusterOutcome(
       `${attached.name} is attached: ${attached.engine}.${notice}${warning}${await dbLoginWarning(context, target)}${await dependencySuggestions(context, attached.id)}`,
@@ -192,7 +192,7 @@ export const forgetMember = async (context: Context, _cluster: string, member: s
   const view = await context.call('clusters.view', { clusterId: cluster.id })
   const { expected } = view.moment
   const [found, another] = filterByName(expected, member, (each) => [each.id, each.name, each.endpoint])
-  const hint = `Name one of ${expected.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
+  const hint = `Specify one of ${expected.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
   if (found === undefined)
     return failed({ code: 'not-found', message: `${cluster.name} has no member ${member}.`, hint })
   if (another !== undefined) return failed({ code: 'usage', message: `Several members are called ${member}.`, hint })
@@ -201,8 +201,8 @@ export const forgetMember = async (context: Context, _cluster: string, member: s
 }
 
 const HISTORY_RETAINED =
-  'Its history, incidents, alert rules and functions are retained, and restored if it is attached again. To delete them, repeat this with --delete-history.'
-const HISTORY_DELETED = 'Its history, incidents, alert rules and functions are deleted.'
+  "The cluster's history, incidents, alert rules and functions are retained, and restored if it is attached again. To delete them, repeat this command with --delete-history."
+const HISTORY_DELETED = "The cluster's history, incidents, alert rules and functions are deleted."
 
 export async function detach(
   { flags, call, attempt }: Context<{ readonly deleteHistory?: boolean }>,
@@ -221,7 +221,7 @@ export async function detach(
   for (const { id, name } of listed.filter(({ isManaged }) => !isManaged)) {
     const dependency = await attempt('dependencies.get', { clusterId: id })
     if (dependency.ok && dependency.value.on === cluster.id)
-      lines.push(`${name} no longer depends on it, so its margin leaves it out.`)
+      lines.push(`${name} no longer depends on this cluster, so its fault tolerance no longer accounts for it.`)
   }
   const routes = await attempt('routes.list', {})
   for (const { name } of routes.ok ? routes.value.filter(({ clusterId }) => clusterId === cluster.id) : [])

@@ -29,12 +29,12 @@ function formatCanaryStatus(name: string, { isOn, target, isInMemory, result }: 
   if (!isOn) return `The canary of ${name} is off.`
   const last =
     result === null
-      ? 'It is not writing now: it is waiting for a leader that accepts writes.'
+      ? 'The canary is not writing now: it is waiting for a leader that accepts writes.'
       : result.outcome === 'confirmed'
-        ? `Its last write was confirmed in ${result.latencyMs} ms.`
+        ? `The canary's last write was confirmed in ${result.latencyMs} ms.`
         : result.outcome === 'blocked'
-          ? 'Its last write is blocked.'
-          : `Its last write ${result.outcome === 'failed' ? 'failed' : 'was rejected'}: ${result.error}`
+          ? "The canary's last write is blocked."
+          : `The canary's last write ${result.outcome === 'failed' ? 'failed' : 'was rejected'}: ${result.error}`
   return [
     `The canary of ${name} is on, and writes ${target}.`,
     last,
@@ -50,22 +50,23 @@ async function runCanary(
 ): Promise<Outcome> {
   const { flags } = context
   if (requestedState !== undefined && requestedState !== 'on' && requestedState !== 'off')
-    return usageError('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
+    return usageError("The canary's state must be on or off.", `For example: quorate cluster canary ${name} on`)
   const file = engineTokenFile(flags) ?? flags.passwordFile
   if (requestedState !== 'on' && (flags.user ?? file) !== undefined)
-    return usageError('Credentials apply only when the canary is switched on.', 'Add the word on.')
+    return usageError('Credentials apply only when the canary is switched on.', 'Add "on" after the cluster name.')
   const read = must(await readPassword(file))
   // The password in the environment may belong to the monitoring user, so it is used only together with --user.
   const password = read ?? (flags.user === undefined ? undefined : environment['QUORATE_PASSWORD'])
   const cluster = await context.cluster('attached')
   const [clusterId, engine] = [cluster.id, engineOf({ engine: cluster.kind ?? '' })]
   // The token in the environment is the monitor's, or the operator's own.
-  const tokenHint = engine?.tokenVariable && 'Give the canary its own token with --token-file FILE.'
-  if (tokenHint && flags.user !== undefined) return usageError(`${engine.name} takes a token, and no user.`, tokenHint)
+  const tokenHint = engine?.tokenVariable && 'Specify a dedicated token for the canary with --token-file FILE.'
+  if (tokenHint && flags.user !== undefined)
+    return usageError(`${engine.name} authenticates with a token, not a user.`, tokenHint)
   must(secretFileOf(engine, flags))
   const user = flags.user ?? (password === undefined ? undefined : engine?.defaultUser)
   if (user === undefined && password !== undefined)
-    return usageError('A password requires a user.', 'Name the user with --user NAME.')
+    return usageError('A password requires a user.', 'Specify the user with --user NAME.')
   const auth = user === undefined ? null : { user, password: password ?? '' }
   const status = await (requestedState === 'on'
     ? context.attempt('canary.start', {
@@ -84,7 +85,7 @@ async function runCanary(
 async function runDepends(context: Context<Flags>): Promise<Outcome> {
   const { on, none } = context.flags
   if (on !== undefined && none === true)
-    return usageError('--on and --none are mutually exclusive.', 'Give one of them.')
+    return usageError('--on and --none are mutually exclusive.', 'Specify only one of them.')
   const cluster = await context.cluster('attached')
   const listed = await context.call('clusters.list', {})
   const find = (text: string | null | undefined) => lookUpCluster(listed, text)
@@ -106,11 +107,11 @@ async function runDepends(context: Context<Flags>): Promise<Outcome> {
 async function addAddress(context: Context, _cluster: string, text: string): Promise<Outcome> {
   const cluster = await context.cluster('attached')
   const [endpoint, another] = splitAddresses(text)
-  if (another !== undefined) return usageError('Several addresses are given.', 'Add one at a time.')
+  if (another !== undefined) return usageError('More than one address was specified.', 'Add one address at a time.')
   if (!v.is(givenEndpointSchema, endpoint))
-    return usageError('The address is not host:port.', 'For example: db2.example.com:5432')
+    return usageError('The address is not in host:port format.', 'For example: db2.example.com:5432')
   await context.call('engines.addEndpoint', { clusterId: cluster.id, endpoint }, { timeoutMs: VIA_SSH_TIMEOUT_MS })
-  return clusterOutcome(`${endpoint} is observed as a member of ${cluster.name}.`, cluster)
+  return clusterOutcome(`${endpoint} is now monitored as a member of ${cluster.name}.`, cluster)
 }
 
 const CLUSTER = ['<cluster>', 'name or id of an attached cluster'] as const
@@ -124,13 +125,13 @@ export function attachedSettingCommands(environment: NodeJS.ProcessEnv): Command
       run: (context: Context<Flags>, name: string, state?: string) => runCanary(context, name, state, environment),
     })
       .argument(...CLUSTER)
-      .argument('[on|off]', 'default: show its state')
-      .option('--user <name>', 'its own login, which may write the key or table below')
-      .option('--password-file <file>', 'file with its password; default: QUORATE_PASSWORD')
-      .addOption(tokenFileOption('file with its token, for an engine that takes one'))
+      .argument('[on|off]', "default: show the canary's state")
+      .option('--user <name>', 'dedicated canary user, with write access to the key or table below')
+      .option('--password-file <file>', "file containing the user's password; default: QUORATE_PASSWORD")
+      .addOption(tokenFileOption("file containing the canary's token, for engines that use tokens"))
       .addHelpText(
         'after',
-        `\nWhat it writes:\n${formatColumns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
+        `\nWhat the canary writes:\n${formatColumns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
       ),
     defineCommand({
       name: 'depends',
@@ -139,15 +140,15 @@ export function attachedSettingCommands(environment: NodeJS.ProcessEnv): Command
       run: runDepends,
     })
       .argument(...CLUSTER)
-      .option('--on <other>', 'the name of that cluster')
+      .option('--on <other>', 'name of the cluster that this one depends on')
       .option('--none', 'remove the dependency'),
     defineCommand({
       name: 'add-address',
-      description: 'observe a member whose address the others do not report',
+      description: 'monitor a member whose address the other members do not report',
       intent: 'saves',
       run: addAddress,
     })
       .argument(...CLUSTER)
-      .argument('<address>', 'host:port; it gets the credentials of the cluster'),
+      .argument('<address>', "host:port; polled with the cluster's credentials"),
   ]
 }

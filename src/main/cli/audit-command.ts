@@ -60,7 +60,7 @@ function formatVerdict({ entries, head, fault }: AuditVerdict): string {
   const what = {
     changed: `line ${line} was changed`,
     missing: `an entry was removed or moved at line ${line}`,
-    cut: 'it does not contain the kept or given head. Its end was cut, or the head was changed or removed',
+    cut: 'it does not contain the stored or specified head hash. The log was truncated, or the head was changed or removed',
   }[fault.kind]
   return `The audit log is NOT intact: ${what}.${head === null ? '' : `\nIntact before that: ${count}, up to ${head}`}`
 }
@@ -84,20 +84,23 @@ async function verify(context: Context<{ readonly head?: string }>): Promise<Out
 
 function parseHash(text: string): string {
   if (/^[0-9a-f]{64}$/i.test(text.trim())) return text.trim()
-  throw new InvalidArgumentError('A head is 64 hexadecimal digits, as `quorate audit verify` prints it.')
+  throw new InvalidArgumentError('A head hash must be 64 hexadecimal digits, as printed by `quorate audit verify`.')
 }
 
 export function auditCommand(): Command {
   const verifyCommand = defineCommand({
     name: 'verify',
-    description: 'check the hash chain of the log, and print its head',
+    description: "verify the audit log's hash chain, and print its head hash",
     run: verify,
   })
-    .option('--head <hash>', 'a head that you noted earlier; the log must still contain it', parseHash)
-    .addHelpText('after', '\nExit codes:\n  0  intact\n  1  an entry was changed, removed or moved, or the end was cut')
+    .option('--head <hash>', 'a head hash that you noted earlier; the log must still contain it', parseHash)
+    .addHelpText(
+      'after',
+      '\nExit codes:\n  0  intact\n  1  an entry was changed, removed or moved, or the log was truncated',
+    )
   return defineCommand({
     name: 'audit',
-    description: 'list who changed what, or verify that record',
+    description: 'list who changed what, or verify the audit log',
     console: 'history',
     run: list,
   })

@@ -44,7 +44,7 @@ function format(backups: Backups): string {
         'Source',
         source
           ? `${source.tool}${place}; overdue after ${formatDuration(source.maxAgeMs)}`
-          : 'none, so nothing alerts; set one with --tool',
+          : 'none, so no backup alerts fire; set one with --tool',
       ],
       ['Newest backup', event(newest)],
       ...repositories.map((each) => [`  in ${each.name}`, `${event(each.newest)}${each.isOverdue ? '; overdue' : ''}`]),
@@ -108,7 +108,7 @@ async function run(context: Context<Flags>, name: string): Promise<Outcome> {
 export const backupsCommand = (): Command =>
   defineCommand({
     name: 'backups',
-    description: 'show the backups of a cluster, set their source, or report one',
+    description: "show a cluster's backups, set their source, or report a backup",
     console: 'existing',
     intent: (flags) => (flags.report || setsSource(flags) ? 'operates' : 'reads'),
     run,
@@ -117,13 +117,16 @@ export const backupsCommand = (): Command =>
     .addOption(
       new Option('--report <result>', 'record a backup, its failure, or a tested restore').choices(BACKUP_REPORTS),
     )
-    .option('--note <text>', 'with --report: its label, or why it failed')
+    .option('--note <text>', "with --report: the backup's label, or why it failed")
     .addOption(
-      new Option('--tool <tool>', 'what takes the backups; a job reports in').choices([...BACKUP_TOOLS, 'none']),
+      new Option('--tool <tool>', 'the backup tool, or job for a script that reports its own backups').choices([
+        ...BACKUP_TOOLS,
+        'none',
+      ]),
     )
-    .option('--max-age <duration>', 'alert if the newest backup is older; default: 26h')
+    .option('--max-age <duration>', 'alert if the newest backup is older than this; default: 26h')
     .option('--host <host>', 'the SSH host on which the tool runs')
     .option('--stanza <name>', "pgBackRest's stanza, or Barman's server")
     .option('--run-as <user>', 'the system user that runs the tool')
-    .option('--tool-config <path>', "the tool's configuration file on that host")
-    .option('--ssh-config <file>', 'an SSH configuration other than your own')
+    .option('--tool-config <path>', "the tool's configuration file on the SSH host")
+    .option('--ssh-config <file>', 'use this SSH configuration instead of yours')

@@ -22,7 +22,7 @@ function beforeArgumentsAreChecked(command: Command, rewrite: (named: string | u
 }
 
 const namedTwice = (command: Command): never =>
-  command.error('The cluster is named twice: as an argument and with --cluster.')
+  command.error('The cluster is specified twice: as an argument and with --cluster.')
 
 /** Inserts the value of `--cluster` as the argument at `position`. */
 function acceptOption(command: Command, position: number): void {

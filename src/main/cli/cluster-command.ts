@@ -130,7 +130,7 @@ function upCommand(options: ClusterCommandOptions): Command {
   const command = defineCommand({
     name: 'up',
     description:
-      'create a managed cluster, or start an existing one; a local one keeps a console in the foreground if none is running',
+      'create a managed cluster, or start an existing one; for a local cluster, runs a console in the foreground if none is running',
     options: hostOptions,
     async run({ flags }: Context<CreateFlags>, name?: string) {
       const outcome = await createFromFlags(name, flags, options)
@@ -144,11 +144,11 @@ function upCommand(options: ClusterCommandOptions): Command {
     .addOption(new Option('--protocol <protocol>', 'replication protocol (default: raft)').choices(PROTOCOL_NAMES))
     .option(
       '--hosts <list>',
-      'run it on these hosts of your SSH configuration, where it needs no console; db2=10.0.0.5 sets the address that the other hosts connect to',
+      'run the cluster on these hosts from your SSH configuration, where it needs no console; db2=10.0.0.5 sets the address that the other hosts connect to',
     )
     .option(
       '--port <port>',
-      'the port of the member on each host, also of later members; further members on a host get the following ports (default: any free ports)',
+      'member port on each host, also used for members added later; additional members on a host use the next ports (default: any free ports)',
     )
     .addOption(
       new Option('--nodes <count>', `how many nodes hold the data (default: 3; 4 for pbft; ${SHARDED_COUNTS})`)
@@ -194,8 +194,8 @@ async function createFromFlags(
   if (nameArgument !== undefined && flags.name !== undefined && !isSameName(nameArgument, flags.name))
     return failed({
       code: 'usage',
-      message: `The cluster is named twice: ${nameArgument} and ${flags.name}.`,
-      hint: 'Name it once.',
+      message: `The cluster is specified twice: ${nameArgument} and ${flags.name}.`,
+      hint: 'Specify the cluster only once.',
     })
   const name = nameArgument ?? flags.name ?? LOCAL_CLUSTER
   if (name.trim() === '') return failed({ code: 'usage', message: 'The name of the cluster is empty.' })
@@ -210,7 +210,7 @@ async function createFromFlags(
     return failed({
       code: 'usage',
       message: `A ${title} cluster cannot have ${String(nodes)} nodes.`,
-      hint: `Give --nodes one of ${sizes.join(', ')}.${hosts === undefined ? '' : ' Hosts may run several of them.'}`,
+      hint: `Set --nodes to one of ${sizes.join(', ')}.${hosts === undefined ? '' : ' A host can run several nodes.'}`,
     })
   }
   const port = flags.port === undefined ? null : must(parseInteger(flags.port, PORT_MIN, PORT_MAX, 'port for a member'))
@@ -253,7 +253,7 @@ const lifeCycleCommands = (): Command[] => [
   })
     .argument('[cluster]')
     .alias('down')
-    .option('--delete', 'also delete its directories and its history'),
+    .option('--delete', "also delete the cluster's directories and history"),
   defineCommand({
     name: 'start',
     description: 'start a stopped cluster; a local one needs a running console',
@@ -275,12 +275,12 @@ const lifeCycleCommands = (): Command[] => [
         ? removeCluster(context)
         : abort(
             'usage',
-            `If Quorate runs ${name}, all its data would be lost.`,
-            'Repeat this with --yes to confirm. For an attached cluster, use `quorate cluster detach`, which changes nothing in it.',
+            `If ${name} is a managed cluster, all its data would be lost.`,
+            'Repeat this command with --yes to confirm. For an attached cluster, use `quorate cluster detach`, which leaves the cluster unchanged.',
           ),
   })
     .argument('<cluster>')
-    .option('--yes', 'confirm that its data is deleted'),
+    .option('--yes', "confirm deletion of the cluster's data"),
   defineCommand({ ...ADOPT, options: hostOptions }).arguments('<host> [cluster]'),
   defineCommand({
     name: 'status',
@@ -295,7 +295,7 @@ const attachCommands = (environment: NodeJS.ProcessEnv): Command[] => [
   withTargetOptions(
     defineCommand({
       name: 'attach',
-      description: 'let the running console observe an existing cluster',
+      description: 'monitor an existing cluster from the running console',
       intent: 'saves',
       options: hostOptions,
       async run(context: Context<Flags & AttachFlags>, typed: string, name?: string) {
@@ -312,7 +312,7 @@ const attachCommands = (environment: NodeJS.ProcessEnv): Command[] => [
     }),
   )
     .arguments('<address> [cluster]')
-    .option('--allow-down', 'attach even if no member responds; name the engine, and every member’s address')
+    .option('--allow-down', 'attach even if no member responds; requires the engine and every member’s address')
     .addHelpText('after', `\n${ADDRESSES_HELP}`),
   defineCommand({
     name: 'detach',
@@ -324,11 +324,11 @@ const attachCommands = (environment: NodeJS.ProcessEnv): Command[] => [
     .argument('<cluster>')
     .option(
       '--delete-history',
-      'delete its history, incidents, alert rules and functions too; also works on a detached cluster',
+      "delete the cluster's history, incidents, alert rules and functions too; also works on a detached cluster",
     ),
   defineCommand({
     name: 'forget',
-    description: 'stop expecting a member that its engine no longer lists',
+    description: 'forget a member that the engine no longer lists',
     intent: 'saves',
     options: hostOptions,
     run: forgetMember,
@@ -393,7 +393,7 @@ Examples:
   $ quorate cluster stop demo
   $ quorate cluster remove demo --yes
 
-Give a cluster's name or id as the first argument, or with --cluster NAME. [cluster] is optional if only one is managed.
+Specify a cluster's name or id as the first argument, or with --cluster NAME. [cluster] is optional if only one is managed.
 ${EXIT_CODES_HELP}`,
   )
 }

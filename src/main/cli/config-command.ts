@@ -16,7 +16,7 @@ const counted = (count: number, noun: string): string => `${String(count)} ${nou
 /** What a failed template leaves. */
 const EMPTY = {
   ok: false,
-  mistakes: [{ line: 1, column: 1, key: '', message: 'The file is empty. If that is meant, write: clusters: []' }],
+  mistakes: [{ line: 1, column: 1, key: '', message: 'The file is empty. If that is intended, write: clusters: []' }],
 } as const
 
 async function check(file: string, environment: NodeJS.ProcessEnv): Promise<Outcome> {
@@ -74,11 +74,11 @@ export function configCommand(environment: NodeJS.ProcessEnv, finish: Finish): C
     .description('check or write the configuration file of `quorate serve`')
     .addCommand(
       new Command('check')
-        .description('name the line of every mistake; reads the secrets, and connects to nothing')
+        .description('report every error with its line number; reads secrets, but makes no connections')
         .argument('<file>', 'the YAML file')
         .addOption(jsonOption())
         .action(async (file: string) => finish(await check(file, environment)))
-        .addHelpText('after', '\nExit codes: 0 the file is valid, 2 it has mistakes or cannot be read.'),
+        .addHelpText('after', '\nExit codes: 0 the file is valid, 2 it has errors or cannot be read.'),
     )
     .addCommand(
       defineCommand({
@@ -101,7 +101,7 @@ export function configCommand(environment: NodeJS.ProcessEnv, finish: Finish): C
         console: 'history',
         intent: (_flags, [size]) => (size === undefined ? 'reads' : 'adds'),
         run: historySize,
-      }).argument('[size]', 'such as 500M or 20G, or none', parseHistorySize),
+      }).argument('[size]', 'a size such as 500M or 20G, or none', parseHistorySize),
     )
     .addCommand(
       defineCommand({
@@ -113,7 +113,7 @@ export function configCommand(environment: NodeJS.ProcessEnv, finish: Finish): C
       }).argument('[interval]', 'auto, or from 200ms to 1min', parseInterval),
     )
     .addCommand(
-      new Command('schema').description("print the file's JSON Schema, for editors").action(async () => {
+      new Command('schema').description("print the configuration file's JSON Schema, for editors").action(async () => {
         const { configJsonSchema } = await import('../config/json-schema')
         finish(printed(configJsonSchema()))
       }),

@@ -101,7 +101,7 @@ export const NO_LOG: Log = { info: () => undefined, warn: () => undefined, error
 export const noConsoleFailure = (dataDirectory: string): Failure => ({
   code: 'no-console',
   message: `No console is running on ${dataDirectory}.`,
-  hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or name another data directory with --data DIR.',
+  hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or specify another data directory with --data DIR.',
 })
 
 export interface AcquireConsoleOptions {

@@ -9,7 +9,9 @@ const rest = (more: number): string[] => (more > 0 ? [`… and ${formatCount(mor
 
 export const consumerGroupLines = ({ rows, omitted, silent }: ConsumerGroups, limit = rows.length): string[] => [
   ...(rows.length === 0
-    ? [`No consumer group is visible.${silent.length > 0 ? '' : ' Listing them needs the right to describe groups.'}`]
+    ? [
+        `No consumer group is visible.${silent.length > 0 ? '' : ' Listing consumer groups requires permission to describe groups.'}`,
+      ]
     : tableLines(
         [
           ['CONSUMER GROUP', 'STATE', 'MEMBERS', 'PARTITIONS', 'LAG', 'TREND', 'NO COMMIT FOR', 'COORDINATOR', 'ISSUE'],
@@ -30,7 +32,9 @@ export const consumerGroupLines = ({ rows, omitted, silent }: ConsumerGroups, li
         ['COORDINATOR', 'PARTITIONS', 'MEMBERS', 'NO COMMIT FOR', 'TREND'],
       )),
   ...rest(omitted + Math.max(0, rows.length - limit)),
-  ...(silent.length > 0 ? [`Any groups still coordinated by ${silent.join(', ')} are missing.`] : []),
+  ...(silent.length > 0
+    ? [`Any consumer groups still coordinated by ${silent.join(', ')} are missing from this list.`]
+    : []),
 ]
 
 export const consumedPartitionLines = ({ partitions, partitionCount }: ConsumerGroupRow): string[] => [

@@ -14,7 +14,7 @@ async function showConsumers({ call }: Context, cluster: string, group: string |
   const view = await call('clusters.view', { clusterId })
   const { moment, derivation } = view
   if (!moment.observations.some(({ reachability }) => reachability === 'ok'))
-    return failed({ code: 'unreachable', message: `No member of ${name} responds.` })
+    return failed({ code: 'unreachable', message: `No member of ${name} is responding.` })
   if (derivation.consumerGroups === undefined)
     return failed({ code: 'not-found', message: `No member of ${name} reports consumer groups.` })
   const all = consumerGroupsOf(moment, derivation)

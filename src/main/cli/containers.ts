@@ -24,10 +24,10 @@ async function requestOf(address: string, flags: TargetFlags, environment: NodeJ
   if (isRemote()) must({ ok: false, error: localOnly('Using Docker') })
   const { via, daemon, relay, user, dbUser, ca = null, cert = null, key = null, serverName = null } = flags
   if (flags.map?.length)
-    abort('usage', '--map does not apply to containers.', 'Omit it: Docker supplies their addresses.')
+    abort('usage', '--map does not apply to containers.', "Omit --map: Docker supplies the containers' addresses.")
   if (isKubernetesAddress(via)) abort('usage', '--via must name the SSH host that runs Docker.')
   if (via !== undefined && daemon?.startsWith('unix://') === false)
-    abort('usage', 'With --via, --daemon must be a socket on that host.', 'Write unix://PATH.')
+    abort('usage', 'With --via, --daemon must be a socket on that host.', 'Use the format unix://PATH.')
   const password = must(await readPassword(flags.passwordFile ?? flags.tokenFile)) ?? environment['QUORATE_PASSWORD']
   const dbPassword = must(await readPassword(flags.dbPasswordFile)) ?? ''
   const { sshConfig } = sshOptions(flags)
@@ -65,7 +65,7 @@ function unattachedOutcome(cluster: Unattached): Outcome {
     ...failure,
     message: `${engineOf({ engine })?.name ?? engine}: ${failure.message}`,
     ...(needsPassword(cluster) && {
-      hint: 'Add --env-passwords to use the password that its containers were given, or use --user and --password-file.',
+      hint: 'Add --env-passwords to use the password configured in the containers, or use --user and --password-file.',
     }),
   })
 }
@@ -87,7 +87,11 @@ function requireOne(flag: string, targets: readonly Target[]): void {
     containerAddressOf(compose?.project ?? '', first.replace(/:\d+$/, '')),
   )
   if (targets.length > 1)
-    abort('usage', `${flag} takes one cluster.`, `Choose it by one of its services: ${addresses.join(' or ')}`)
+    abort(
+      'usage',
+      `${flag} accepts only one cluster.`,
+      `Select the cluster by one of its services: ${addresses.join(' or ')}`,
+    )
 }
 
 async function attachAll(

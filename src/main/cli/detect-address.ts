@@ -10,7 +10,7 @@ import { kubeconfigOf, useTunnels } from './tunnels'
 import { EXAMPLE_ADDRESS, isClientSetting, type TargetFlags } from './target'
 
 const LIST_TIMEOUT_MS = 2_000
-export const NAME_THE_ENGINE = `The engine of a cluster that is down cannot be detected. Name it, as in ${EXAMPLE_ADDRESS}.`
+export const NAME_THE_ENGINE = `The engine of a cluster that is down cannot be detected. Specify the engine, as in ${EXAMPLE_ADDRESS}.`
 
 /** A cluster may be named like an endpoint. Its name takes precedence. */
 async function isClusterName(text: string, dataDirectory: string): Promise<boolean> {
@@ -41,7 +41,7 @@ async function detect(
     fail(
       'wrong-engine',
       `No supported engine was detected at ${endpoints.join(', ')}.`,
-      `Check the port, give --cert and --key if the server requires them, or name the engine, as in ${EXAMPLE_ADDRESS}.`,
+      `Check the port, specify --cert and --key if the server requires them, or specify the engine, as in ${EXAMPLE_ADDRESS}.`,
     )
   )
 }

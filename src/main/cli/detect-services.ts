@@ -22,10 +22,10 @@ export interface DetectFlags extends SshFlags {
 }
 
 const formatHost = ({ name, endpoint, host }: HostSuggestion): string =>
-  `${name} (${endpoint}): ${host || 'no host; name it with MEMBER --detect --host HOST'}`
+  `${name} (${endpoint}): ${host || 'no host; specify one with MEMBER --detect --host HOST'}`
 
 const formatProposal = (name: string, { service, problems }: ServiceProposal): string[] => [
-  `${name}:${service ? '' : ' left as it is'}`,
+  `${name}:${service ? '' : ' left unchanged'}`,
   ...(service ? serviceArguments(service).map((each) => `  ${verbatim(commandLine(each))}`) : []),
   ...problems.map(({ message, hint }) => `  ! ${message}${hint ? `\n    What to do: ${hint}` : ''}`),
 ]
@@ -61,7 +61,11 @@ export async function detectServices(
     .map((each) => (flags.host ? { ...each, host: flags.host, isApproved: true } : each))
   const members = all.filter(({ host }) => host !== '')
   if (members.length === 0)
-    return failed({ code: 'not-found', message: 'No SSH host matches a member.', hint: 'Name it with --host.' })
+    return failed({
+      code: 'not-found',
+      message: 'No SSH host matches a member.',
+      hint: 'Specify the host with --host.',
+    })
   const memberOf = (id: string) => ({ id, name: all.find(({ nodeId }) => nodeId === id)?.name ?? id })
   const hosts = all.map(({ nodeId, host }) => ({ member: memberOf(nodeId), host: host || null }))
   const question = members.every(({ host }) => host === THIS_MACHINE)
@@ -105,7 +109,7 @@ export async function detectServices(
       `${text}\n\nNothing was saved. Add this to ${cluster.name} in the configuration file:\n\n${verbatim(yaml)}`,
     )
   }
-  const declined = await unlessApproved(flags, text, 'Save this?', outcomeOf)
+  const declined = await unlessApproved(flags, text, 'Save these settings?', outcomeOf)
   if (declined) return declined
   await call('operations.setServices', { clusterId, services })
   const summary = `Saved host access for ${services.length} of ${all.length} members.`

@@ -68,7 +68,7 @@ async function examine(flags: Flags): Promise<Result<DoctorReport>> {
   if (running !== null) return running.ok ? ask(running.value).finally(() => running.value.close()) : running
   return existsSync(flags.data)
     ? examineStopped(flags)
-    : fail('not-found', `No data directory was found at ${flags.data}.`, 'Name it with --data DIR.')
+    : fail('not-found', `No data directory was found at ${flags.data}.`, 'Specify the data directory with --data DIR.')
 }
 
 async function doctor(flags: Flags): Promise<Outcome> {
@@ -90,15 +90,18 @@ async function doctor(flags: Flags): Promise<Outcome> {
 export const doctorCommand = (): Command =>
   defineCommand({
     name: 'doctor',
-    description: 'check this installation, and say how to mend each fault',
+    description: 'check this installation, and suggest a fix for each problem',
     run: ({ flags }: Context<Flags>) => doctor(flags),
   })
-    .option('--config <file>', 'also check this file and, if no server is running, its clusters and receivers')
+    .option(
+      '--config <file>',
+      'also check this configuration file and, if no server is running, its clusters and receivers',
+    )
     .addHelpText(
       'after',
       `
 Checks the disk, the database, the clock, certificates, secrets, the receivers' last deliveries, and each cluster's
-login and grants. It changes nothing, and sends nothing to receivers. On a server it needs the role admin.
+login and grants. It changes nothing, and sends nothing to receivers. On a server it needs the admin role.
 
 Examples:
   $ quorate doctor

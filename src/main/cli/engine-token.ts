@@ -13,8 +13,11 @@ export interface SecretFlags {
 
 const VARIABLES = ENGINES.flatMap(({ tokenVariable }) => tokenVariable ?? []).join(', ')
 
-export const tokenFileOption = (what = `file with the cluster's token; default: ${VARIABLES}`): Option =>
-  new Option('--token-file <file>', `${what}; with --server it holds the server's token, so use --password-file`)
+export const tokenFileOption = (what = `file containing the cluster's token; default: ${VARIABLES}`): Option =>
+  new Option(
+    '--token-file <file>',
+    `${what}; with --server this file holds the server's token, so use --password-file instead`,
+  )
 
 /** With a server, `--token-file` holds the server's token, which must never reach an engine. */
 export const engineTokenFile = ({ tokenFile }: SecretFlags): string | undefined => (isRemote() ? undefined : tokenFile)
@@ -29,17 +32,21 @@ export function secretFileOf(
   if (takesEither && tokenFile !== undefined)
     return (flags.user ?? flags.passwordFile) === undefined
       ? ok(tokenFile)
-      : fail('usage', 'A token takes the place of the user and the password.', 'Give one of them.')
+      : fail('usage', 'A token cannot be combined with a user or password.', 'Specify only one of them.')
   if (engine?.tokenVariable === undefined)
     return tokenFile === undefined
       ? ok(flags.passwordFile)
       : engine
-        ? fail('usage', `${engine.name} takes no token.`, 'Use --user and --password-file.')
+        ? fail('usage', `${engine.name} does not accept a token.`, 'Use --user and --password-file.')
         : fail('usage', '--token-file needs a server, or the address of a cluster.', 'Add --server URL.')
   if (flags.user !== undefined)
-    return fail('usage', `${engine.name} takes a token, and no user.`, `Use --token-file or ${engine.tokenVariable}.`)
+    return fail(
+      'usage',
+      `${engine.name} authenticates with a token, not a user.`,
+      `Use --token-file or ${engine.tokenVariable}.`,
+    )
   return tokenFile !== undefined && flags.passwordFile !== undefined
-    ? fail('usage', '--token-file and --password-file both give the token.', 'Give one of them.')
+    ? fail('usage', '--token-file and --password-file both specify the token.', 'Specify only one of them.')
     : ok(tokenFile ?? flags.passwordFile)
 }
 

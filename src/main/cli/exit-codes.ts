@@ -48,4 +48,4 @@ Exit codes:
   4  status, observe: writes are rejected: no quorum, stopped, full or read-only
   5  a certificate, key, user or password was rejected, or another engine responds
   6  the console could not execute the command
-  impact, plan, apply, check, data and probe have their own: see their --help`
+  impact, plan, apply, check, data and probe have their own exit codes: see their --help`

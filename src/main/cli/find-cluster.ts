@@ -9,9 +9,9 @@ type Named = Pick<ClusterInfo, 'id' | 'name'> & Partial<Pick<ClusterInfo, 'isMan
 export type ClusterKind = 'managed' | 'attached'
 
 const HOW_TO_ADD = {
-  managed: 'Create one with `quorate cluster up`.',
-  attached: 'Attach one with `quorate cluster attach ADDRESS`.',
-  any: 'Attach one with `quorate cluster attach ADDRESS`, or create one with `quorate cluster up`.',
+  managed: 'Create a cluster with `quorate cluster up`.',
+  attached: 'Attach a cluster with `quorate cluster attach ADDRESS`.',
+  any: 'Attach a cluster with `quorate cluster attach ADDRESS`, or create one with `quorate cluster up`.',
 } as const
 export const NO_CLUSTERS = `There are no clusters. ${HOW_TO_ADD.any}`
 
@@ -27,10 +27,10 @@ export function findCluster<Cluster extends Named>(
   )
   const names = candidates.map((each) => each.name).join(', ')
   if (name === undefined && candidates.length > 1)
-    return fail('usage', `There are several ${noun}s: ${names}.`, 'Name one with --cluster NAME.')
+    return fail('usage', `There are several ${noun}s: ${names}.`, 'Specify one with --cluster NAME.')
   const found = name === undefined ? candidates[0] : lookUpCluster(candidates, name)
   if (found !== undefined) return ok(found)
-  const hint = names === '' ? HOW_TO_ADD[kind ?? 'any'] : `Name one of: ${names}.`
+  const hint = names === '' ? HOW_TO_ADD[kind ?? 'any'] : `Specify one of: ${names}.`
   if (name === undefined) return fail('not-found', `There is no ${noun}.`, hint)
   // A pasted address or command line may contain a password, so the message does not repeat it.
   const called = /:\S*@|^\S+:\d+$|\s--?[a-z]/i.test(name) ? 'of that name' : `called ${name}`

@@ -20,7 +20,7 @@ export const jsonOption = (): Option => new Option('--json', 'print JSON, as des
 export const clusterOption = (description = 'name or id of the cluster (required if there are several)'): Option =>
   new Option('--cluster <name>', description)
 
-export const wideOption = (): Option => new Option('--wide', 'in a terminal, show every column and wrap nothing')
+export const wideOption = (): Option => new Option('--wide', 'in a terminal, show every column without wrapping')
 
 export const verboseOption = (): Option =>
-  new Option('--verbose', "add the met conditions, and Quorate's own commands and scripts")
+  new Option('--verbose', "also show the conditions that are met, and Quorate's own commands and scripts")

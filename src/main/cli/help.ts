@@ -25,13 +25,13 @@ export const REGROUPED: Readonly<Record<string, string>> = {
 /** It fits 80 columns and 24 lines. */
 const BRIEF_HELP = `Usage: quorate <command> [cluster] [options]
 
-Every day:
+Common commands:
   status       show every cluster, worst first
   incidents    list incidents; "incidents show" gives cause and next step
   alerts       list and silence alerts
   observe      show the members of a cluster, with roles and lag
-  logs         print the logs of its members, merged by time
-  sessions     show who holds the connections, and who blocks whom
+  logs         print the members' logs, merged by time
+  sessions     show connections, and which sessions are blocking others
   readiness    check what the next failover or restart would do
   plan         plan a switchover, a repair or another change
   apply        run a plan
@@ -57,7 +57,7 @@ Examples:
   $ quorate cluster up demo
   $ quorate data put demo greeting hello
 
-Give a cluster's name or id as the first argument, or with --cluster NAME.
+Specify a cluster's name or id as the first argument, or with --cluster NAME.
 Every command has its own --help.${isPackaged ? ' Without a command, quorate opens its window.' : ''}
 ${SERVER_HELP}
 ${EXIT_CODES_HELP}`
@@ -96,7 +96,7 @@ function fullHelp(program: Command): string {
 
 export function helpCommand(program: Command, finish: Finish): Command {
   return new Command('help')
-    .description('show the help of a command')
+    .description('show help for a command')
     .argument('[command...]', 'for example: cluster attach')
     .option('--all', 'list every command')
     .action((words: readonly string[], { all }: { all?: boolean }) => {

@@ -62,7 +62,7 @@ async function runListHosts(name: string | undefined, flags: SshFlags & { readon
   }
   if (hosts.length === 0)
     return printed(
-      'There are no hosts in your SSH configuration (~/.ssh/config). Add one there, and `ssh` and Quorate both know it.',
+      'There are no hosts in your SSH configuration (~/.ssh/config). Add one there to use it with both `ssh` and Quorate.',
     )
   return printed(
     formatTable([
@@ -95,11 +95,11 @@ async function runHosts(name: string | undefined, flags: HostsFlags, environment
     return failed({
       code: 'usage',
       message: '--kubeconfig requires a Kubernetes context.',
-      hint: 'Name it as k8s://CONTEXT.',
+      hint: 'Specify the context as k8s://CONTEXT.',
     })
   if (name === undefined)
     return flags.whatRuns === true
-      ? failed({ code: 'usage', message: '--what-runs needs a host.', hint: 'Name the host.' })
+      ? failed({ code: 'usage', message: '--what-runs needs a host.', hint: 'Specify the host.' })
       : runListHosts(name, flags)
   const route = { via: name, ...sshOptions(flags), ...kubeconfigOf({ via: name }, flags.kubeconfig, environment) }
   if (flags.whatRuns === true) return whatRuns(route, flags)
@@ -109,7 +109,7 @@ async function runHosts(name: string | undefined, flags: HostsFlags, environment
 export function hostsCommand(environment: NodeJS.ProcessEnv): Command {
   return defineCommand({
     name: 'hosts',
-    description: 'list the hosts of your SSH configuration and their routes',
+    description: 'list the hosts in your SSH configuration and their routes',
     options: () => [sshConfigOption(), kubeconfigOption()],
     async run(context: Context<HostsFlags & { readonly members?: boolean }>, name?: string) {
       if (context.flags.members) return (await import('./host-members')).listHostMembers(context, name)
@@ -118,12 +118,12 @@ export function hostsCommand(environment: NodeJS.ProcessEnv): Command {
         : runHosts(name, context.flags, environment)
     },
   })
-    .argument('[host]', 'only this one, as `ssh` resolves it; or k8s://CONTEXT[/NAMESPACE]')
+    .argument('[host]', 'only this host, as `ssh` resolves it; or k8s://CONTEXT[/NAMESPACE]')
 
     .option('--members', "list the members of all clusters by host instead, and each host's metrics")
     .option(
       '--what-runs',
-      'connect, and find the engines on the host by process, port and configuration file, or those in pods',
+      'connect and detect the engines on the host (by process, port and configuration file) or in pods',
     )
     .addOption(acceptNewOption())
     .addOption(allowCommandsOption())
@@ -161,7 +161,7 @@ async function runSshDebug(name: string, flags: SshFlags & { readonly json?: boo
   })
   const connection = await network.connect(name)
   const channel = connection.ok ? await connection.value.run('exit') : connection
-  if (connection.ok) trace.push({ host: name, step: traceStep('channel', channel, 'A command can be run.') })
+  if (connection.ok) trace.push({ host: name, step: traceStep('channel', channel, 'Commands can be run on the host.') })
   network.close()
   // Orders hosts from nearest to farthest, as they are connected. Names are resolved in the reverse order, and
   // resolution may be the only step that ran.
@@ -201,7 +201,7 @@ async function formatSkippedCommands(name: string, configFile: string | null): P
 export function sshDebugCommand(finish: Finish): Command {
   return new Command('ssh-debug')
     .description('trace the SSH connection to a host, hop by hop')
-    .argument('<host>', 'a host of your SSH configuration, or user@address:port')
+    .argument('<host>', 'a host from your SSH configuration, or user@address:port')
     .addOption(jsonOption())
     .addOption(sshConfigOption())
     .addOption(acceptNewOption())

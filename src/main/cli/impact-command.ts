@@ -54,8 +54,8 @@ async function noSuchDomain({ attempt }: Calls, names: readonly string[]): Promi
     message: `No member is in a host, rack, zone or region called ${names.join(' or ')}.`,
     hint:
       known.length === 0
-        ? 'No member is placed. Use: quorate cluster place CLUSTER MEMBER --host H --zone Z'
-        : `Name one of: ${known.slice(0, DOMAINS_HINTED_MAX).join(', ')}${known.length > DOMAINS_HINTED_MAX ? ', …' : '.'}`,
+        ? 'No member has a known location. Use: quorate cluster place CLUSTER MEMBER --host H --zone Z'
+        : `Specify one of: ${known.slice(0, DOMAINS_HINTED_MAX).join(', ')}${known.length > DOMAINS_HINTED_MAX ? ', …' : '.'}`,
   })
 }
 
@@ -79,7 +79,7 @@ async function showImpact(context: Context, names: string[]): Promise<Outcome> {
       ? [`To move the leaders beforehand:\n${commands.map((each) => `  ${pasteable(each)}`).join('\n')}`]
       : []),
     ...(impacts.some(({ unplaced }) => unplaced.length > 0)
-      ? ['To place a member: quorate cluster place CLUSTER MEMBER --host H --zone Z']
+      ? ["To set a member's location: quorate cluster place CLUSTER MEMBER --host H --zone Z"]
       : []),
   ]
   return printed(paragraphs.join('\n\n'), impactExitCode(impacts), { names, clusters: impacts.map(publicImpact) })
@@ -90,8 +90,8 @@ function runImpact(context: Context, given: readonly string[]): Outcome | Promis
   if (names.length > IMPACT_NAMES_MAX)
     return failed({
       code: 'usage',
-      message: `More than ${IMPACT_NAMES_MAX} names are given.`,
-      hint: 'Name their zones.',
+      message: `More than ${IMPACT_NAMES_MAX} names were specified.`,
+      hint: 'Specify their zones instead.',
     })
   return invalidDomainName(names) ?? showImpact(context, names)
 }
@@ -103,20 +103,20 @@ export const impactCommand = (): Command =>
     console: 'embedded',
     run: runImpact,
   })
-    .argument('<name...>', 'hosts, racks, zones or regions, which go down together')
+    .argument('<name...>', 'hosts, racks, zones or regions assumed to go down together')
     .addHelpText(
       'after',
       `
-Nothing is changed. Members are placed by their addresses, their engine's tags, or \`quorate cluster place\`.
+Nothing is changed. Member locations come from their addresses, their engine's tags, or \`quorate cluster place\`.
 
 Examples:
   $ quorate impact eu-1a
   $ quorate impact db1 db2 --json
 
 Exit codes:
-  0  every cluster keeps writing, after an automatic leader change at most
-  1  the impact on a cluster is unknown, or it has unplaced members
+  0  every cluster keeps accepting writes, after an automatic leader change at most
+  1  the impact on a cluster is unknown, or it has members without a location
   2  usage error, or a name matches nothing
   3  the console does not respond
-  4  a cluster stops writes, or needs a person to promote a standby`,
+  4  a cluster stops accepting writes, or needs a manual promotion`,
     )

@@ -89,7 +89,7 @@ function notesOf({ sources }: LogPage): string[] {
   for (const { member, kind, problem, isTruncated } of sources) {
     const note = problem
       ? `${kind === 'kernel' ? 'No kernel messages. ' : ''}${problem.message} ${pasteableHint(problem.hint)}`.trim()
-      : isTruncated && 'Older entries were left out. Read them with --until, or raise --limit.'
+      : isTruncated && 'Older entries were left out. To see them, use --until or raise --limit.'
     if (note) members.set(note, (members.get(note) ?? new Set<string>()).add(member))
   }
   return [...members].map(([note, names]) => `${oneLine(`! ${[...names].join(', ')}: ${note}`)}\n`)
@@ -193,21 +193,19 @@ export const logsCommand = (watcher: () => Watcher): Command =>
   })
     .argument('<cluster>', 'name or id of a cluster')
     .argument('[member]', 'only this member')
-    .option('--since <time>', 'from when: 5m, 03:12 or "2030-01-31 13:00" (default: an hour before the end)')
-    .option('--until <time>', 'up to when (default: now)')
-    .option('--grep <text>', 'only entries with this text, in any case')
+    .option('--since <time>', 'start time: 5m, 03:12 or "2030-01-31 13:00" (default: an hour before the end)')
+    .option('--until <time>', 'end time (default: now)')
+    .option('--grep <text>', 'only entries containing this text (case-insensitive)')
     .addOption(
-      new Option('--level <level>', 'only this level and higher ones, and lines that state none').choices(
-        LOG_SEVERITIES,
-      ),
+      new Option('--level <level>', 'minimum log level; lines without a level are included').choices(LOG_SEVERITIES),
     )
-    .option('--kernel', 'also kernel lines that concern neither the member nor its disks, memory or network link')
+    .option('--kernel', 'also show kernel lines unrelated to the member and its disks, memory or network link')
     .option('--limit <count>', 'how many of the newest entries to print', String(LOG_LIMITS.entriesMax))
     .addOption(new Option('-f, --follow', 'keep printing new entries, until Ctrl-C').conflicts('until'))
     .addHelpText(
       'after',
       `
-Passwords and literals are redacted, as a best effort. Standard error names what could not be read.
+Passwords and literals are redacted on a best-effort basis. Standard error lists what could not be read.
 
 Examples:
   $ quorate logs orders --since 5m

@@ -17,7 +17,7 @@ interface Flags {
 
 const SLOW = { timeoutMs: ROUTE_LIMITS.changeTimeoutMs }
 const RULES_HELP = `
-The most specific rule decides; without one, every identity of the mesh may call. Quote * for the shell.
+The most specific rule applies; without one, calls from every mesh identity are allowed. Quote * for the shell.
 
 Examples:
   $ quorate route deny '*' web --audit
@@ -27,7 +27,7 @@ Examples:
 export async function warnIfNoConsole({ connect, warn }: Context): Promise<void> {
   if ((await connect()).isEmbedded)
     warn(
-      'No console is running, so a route follows a change only if its proxy asks the engine itself. Those of a configuration file are not listed.',
+      'No console is running, so a route follows a change only if its proxy checks the engine directly. Routes declared in a configuration file are not listed.',
     )
 }
 
@@ -91,7 +91,7 @@ async function changed(
     (each) => each !== '*' && status.ok && !status.value.identities.some(({ name }) => name === each),
   )
   const warnings = [
-    ...pendingRoutes.map((each) => `The proxy of ${each} does not enforce it yet. See: quorate route list`),
+    ...pendingRoutes.map((each) => `The proxy of ${each} does not enforce the rule yet. See: quorate route list`),
     ...unknown.map((each) => `No route has the identity ${each} yet.`),
   ]
   return {
@@ -119,15 +119,15 @@ export function meshCommands(): Command[] {
       return changed(context, await context.call('mesh.setRule', rule, SLOW), text, { rule }, [from, to])
     }).addHelpText('after', RULES_HELP)
   return [
-    setRule('allow', 'let an identity of the mesh call another', 'only exempt it from audit rules'),
+    setRule('allow', 'allow one mesh identity to call another', 'only exempt these calls from audit rules'),
     setRule(
       'deny',
-      'refuse the calls of an identity to another, and close its connections',
-      'only record what it would deny',
+      'deny calls from one identity to another, and close their connections',
+      'only record what the rule would deny',
     ),
     ruleCommand(
       'forget',
-      'remove a rule of the mesh',
+      'remove a mesh rule',
       'remove the audit rule instead of the enforced one',
       async (context, from, to) => {
         const { audit = false } = context.flags
@@ -138,7 +138,7 @@ export function meshCommands(): Command[] {
     ),
     defineCommand({
       name: 'mesh',
-      description: 'show who calls whom, the rules and the identities',
+      description: "show the mesh's calls, rules and identities",
       console: 'embedded',
       async run(context: Context) {
         await warnIfNoConsole(context)

@@ -54,7 +54,7 @@ export function observeCommand(environment: NodeJS.ProcessEnv, watcher: () => Wa
       'keep polling until Ctrl-C, and print a line at each change (with --json: one document per line)',
     )
     .option('--group <name>', 'show one queue, shard or stream only, as a cluster of its own')
-    .option('--timeout <time>', 'response timeout of a member: 5s, or milliseconds', '1500')
+    .option('--timeout <time>', 'response timeout per member: 5s, or milliseconds', '1500')
   return withTargetOptions(command).addHelpText(
     'after',
     `

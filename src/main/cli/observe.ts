@@ -138,8 +138,8 @@ export async function observeMembers(
 }
 
 const CREDENTIALS_HINT =
-  'A user is named with --user NAME, and a password comes from --password-file FILE or QUORATE_PASSWORD.'
-const OTHER_MEMBER_HINT = 'The state of the cluster is unknown: give the address of another member.'
+  'Specify the user with --user NAME, and the password with --password-file FILE or QUORATE_PASSWORD.'
+const OTHER_MEMBER_HINT = 'The state of the cluster is unknown: specify the address of another member.'
 
 async function diagnoseConnection(engine: Engine, target: Target, tunnels: Tunnels | null): Promise<Failure | null> {
   const connectionTest = await runConnectionTest(engine, target, Date.now, tunnels)

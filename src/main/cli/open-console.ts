@@ -80,7 +80,7 @@ export async function openConsole(directory: string, request: Request): Promise<
   const { need, intent, warn } = request
   const isMissing = (need === 'history' || need === 'settings') && isDataMissing(directory)
   const creates = intent === 'adds' || intent === 'operates'
-  if (isMissing) warn(`No data directory was found at ${directory}.${creates ? ' A new one is used.' : ''}`)
+  if (isMissing) warn(`No data directory was found at ${directory}.${creates ? ' A new one will be used.' : ''}`)
   if (!isMissing || creates) return openIn(directory, request)
   const empty = mkdtempSync(path.join(tmpdir(), 'quorate-empty-'))
   const remove = (): void => rmSync(empty, { recursive: true, force: true })

@@ -59,16 +59,16 @@ const runMode = async (context: Context, _cluster: string, mode: Mode | undefine
     ? context.call('operations.settings', { clusterId })
     : context.call('operations.setMode', { clusterId, mode }))
   const meaning = settings.mode === 'operate' ? 'may change it' : 'does not change it'
-  return clusterOutcome(`${cluster.name} is in mode ${settings.mode}: Quorate ${meaning}.`, cluster, {
+  return clusterOutcome(`${cluster.name} is in ${settings.mode} mode: Quorate ${meaning}.`, cluster, {
     mode: settings.mode,
   })
 }
 
 function describeManager(cluster: string, { setting, manager, isOwn }: ManagerStatus): string {
   if (isOwn) return `${cluster} is managed by ${manager?.name ?? 'its engine'} itself, and Quorate operates through it.`
-  if (setting === 'none') return `${cluster} is declared to have no manager: Quorate ignores the marks of any.`
-  if (manager === null) return `Quorate detects no manager of ${cluster}.`
-  const effect = manager.failsOver ? `fails over${manager.isOptIn ? ' if that is enabled' : ''}` : 'fixes the roles'
+  if (setting === 'none') return `${cluster} is declared to have no manager: Quorate ignores any signs of one.`
+  if (manager === null) return `Quorate detects no manager for ${cluster}.`
+  const effect = manager.failsOver ? `fails over${manager.isOptIn ? ' if that is enabled' : ''}` : 'assigns fixed roles'
   return `${cluster} is managed by ${manager.name} (${manager.source}), which ${effect}.`
 }
 
@@ -112,7 +112,7 @@ async function readLogin(
   defaultPassword = '',
 ): Promise<Result<NewLogin | undefined>> {
   if (user === undefined && file === undefined) return ok(undefined)
-  if (!user) return fail('usage', 'A login requires a user.', `Name the user with ${flag} NAME.`)
+  if (!user) return fail('usage', 'A login requires a user.', `Specify the user with ${flag} NAME.`)
   const password = await readPassword(file)
   if (!password.ok) return password
   return ok({
@@ -128,9 +128,9 @@ function loginsOutcome(cluster: ClusterInfo, settings: OperationSettings): Outco
     `Operations on ${cluster.name} use ${operatorUser === null ? 'the monitoring login' : `the login ${operatorUser}`}.`,
     replicationUser !== null && `A demoted primary replicates as ${replicationUser}.`,
     lacksSecret
-      ? 'A password is unavailable. Give it again with --password-file or --replication-password-file.'
+      ? 'A password is unavailable. Provide it again with --password-file or --replication-password-file.'
       : isInMemory &&
-        'This console has no secret store, and loses the password when it stops. Give it in a regular file, which the next console reads again.',
+        'This console has no secret store, and loses the password when it stops. Provide the password in a regular file, which the next console reads again.',
   ]
   return clusterOutcome(lines.filter(Boolean).join('\n'), cluster, {
     operator: { user: operatorUser, replicationUser, lacksSecret, isInMemory },
@@ -148,7 +148,7 @@ async function runOperator(context: Context<OperatorFlags>, environment: NodeJS.
   const { flags } = context
   const { user, replicationUser, replicationPasswordFile, none = false } = flags
   const setsLogin = hasLogin(flags)
-  if (none && setsLogin) return usageError('--none removes both logins.', 'Give either --none or a login.')
+  if (none && setsLogin) return usageError('--none removes both logins.', 'Specify either --none or a login.')
   const cluster = await context.cluster('attached')
   const engine = engineOf({ engine: cluster.kind })
   const file = must(secretFileOf(engine, flags))
@@ -173,15 +173,19 @@ function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
   const keys = Object.keys(fields)
   if (flags.detect)
     return flags.none || flags.host === '' || keys.some((key) => key !== 'host' && key !== 'sshConfig')
-      ? fail('usage', '--detect finds the settings itself.', 'Give it only --host, --yes and the options for SSH.')
+      ? fail(
+          'usage',
+          '--detect finds these settings automatically.',
+          'Combine --detect only with --host, --yes and the SSH options.',
+        )
       : ok(undefined)
   if (keys.length === 0) return ok(flags.none === true ? null : undefined)
-  if (flags.none === true) return fail('usage', '--none removes the commands.', 'Give either --none or commands.')
+  if (flags.none === true) return fail('usage', '--none removes the commands.', 'Specify either --none or commands.')
   if ((flags.stop === undefined) !== (flags.start === undefined))
     return fail(
       'usage',
       `--${flags.stop === undefined ? 'stop' : 'start'} is missing.`,
-      'Give --stop and --start together.',
+      'Specify --stop and --start together.',
     )
   const parsed = v.safeParse(serviceSchema, fields)
   if (parsed.success) return ok(parsed.output)
@@ -192,7 +196,7 @@ function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
     : fail(
         'usage',
         `${flag} is missing, empty or too long.`,
-        `Give at least --host (${THIS_MACHINE} for this machine), or use --detect.`,
+        `Specify at least --host (${THIS_MACHINE} for this machine), or use --detect.`,
       )
 }
 
@@ -210,7 +214,7 @@ function findMember(members: readonly Member[], text: string, cluster: ClusterIn
   const byId = members.filter(({ id }) => id === text)
   const [found, another] =
     byId.length > 0 ? byId : filterByName(members, text, (each) => [each.id, each.name, each.endpoint])
-  const hint = `Name one of ${members.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
+  const hint = `Specify one of ${members.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
   if (found === undefined) return fail('not-found', `${cluster.name} has no member ${text}.`, hint)
   return another === undefined ? ok(found) : fail('usage', `Several members are called ${text}.`, hint)
 }
@@ -251,7 +255,7 @@ async function runService(
   const { flags } = context
   const parsed = must(parseService(flags))
   if (parsed !== undefined && memberName === undefined)
-    return usageError('Host commands belong to one member.', 'Name the member after the cluster.')
+    return usageError('Host commands are set per member.', 'Specify the member after the cluster name.')
   const cluster = await context.cluster('attached')
   const clusterId = cluster.id
   const view = await context.call('clusters.view', { clusterId })
@@ -302,17 +306,20 @@ export function operationSettingsCommands(environment: NodeJS.ProcessEnv): Comma
       run: runManager,
     })
       .argument(...CLUSTER)
-      .argument('[manager]', 'its name, none to ignore all marks, or auto to detect it; default: show it'),
+      .argument(
+        '[manager]',
+        'manager name, none to ignore any signs of a manager, or auto to detect it; default: show the current setting',
+      ),
     defineCommand({
       name: 'critical',
-      description: 'show or set whether `apply` needs the name of a cluster to pause writes or lose data',
+      description: "show or set whether `apply` requires the cluster's name to confirm a write pause or data loss",
       intent: (flags, words) => (flags.approval === undefined ? savesIfGiven(flags, words) : 'saves'),
       run: runCritical,
     })
       .argument(...ANY_CLUSTER)
       .addArgument(new Argument('[mark]', 'default: show it').choices(['on', 'off']))
       .option('--approval', 'also require `quorate approve` from a second person for every change')
-      .option('--no-approval', 'stop requiring that; this needs approval too'),
+      .option('--no-approval', 'stop requiring approval; this needs approval too'),
     defineCommand({
       name: 'operator',
       description: 'show or set the login for changes; without one, operations use the monitoring login',
@@ -320,11 +327,11 @@ export function operationSettingsCommands(environment: NodeJS.ProcessEnv): Comma
       run: (context: Context<OperatorFlags>) => runOperator(context, environment),
     })
       .argument(...CLUSTER)
-      .option('--user <name>', 'the user that makes changes')
-      .option('--password-file <file>', 'file with its password; default: QUORATE_PASSWORD')
-      .addOption(tokenFileOption('file with the token that makes changes'))
+      .option('--user <name>', 'the user that operations run as')
+      .option('--password-file <file>', "file containing the user's password; default: QUORATE_PASSWORD")
+      .addOption(tokenFileOption('file containing the token used for changes'))
       .option('--replication-user <name>', 'the user that a demoted primary replicates as')
-      .option('--replication-password-file <file>', 'file with the password of that user')
+      .option('--replication-password-file <file>', "file containing the replication user's password")
       .option('--none', 'remove both logins'),
     defineCommand({
       name: 'service',
@@ -334,21 +341,24 @@ export function operationSettingsCommands(environment: NodeJS.ProcessEnv): Comma
     })
       .argument(...CLUSTER)
       .argument('[member]', 'id, name or address; default: show all')
-      .option('--host <host>', 'the host of your SSH configuration that runs the member, or local:// for this machine')
-      .option('--stop <command>', 'stops the member, and exits when it has stopped')
-      .option('--start <command>', 'starts the member in the background, and exits')
-      .option('--detect', 'propose the hosts, and then the unit or container, data directory and log files on each')
-      .option('--yes', 'with --detect: approve both without a prompt')
-      .option('--unit <unit>', 'its systemd unit')
-      .option('--container <name>', 'its container')
+      .option('--host <host>', 'the host in your SSH configuration that runs the member, or local:// for this machine')
+      .option('--stop <command>', 'command that stops the member, and exits when it has stopped')
+      .option('--start <command>', 'command that starts the member in the background, and exits')
+      .option(
+        '--detect',
+        'detect and propose the hosts, and then the unit or container, data directory and log files on each',
+      )
+      .option('--yes', 'with --detect: approve the hosts and the detected settings without a prompt')
+      .option('--unit <unit>', "the member's systemd unit")
+      .option('--container <name>', "the member's container")
       .option('--log-file <file>', 'a log file on the host; repeatable', (file, files: string[] = []) => [
         ...files,
         file,
       ])
-      .option('--config-file <file>', 'its configuration file on the host')
-      .option('--data-dir <directory>', 'its data directory on the host')
-      .option('--pgdata <directory>', 'another name for --data-dir')
-      .option('--bin-dir <directory>', "the directory of its engine's programs")
+      .option('--config-file <file>', "the member's configuration file on the host")
+      .option('--data-dir <directory>', "the member's data directory on the host")
+      .option('--pgdata <directory>', 'alias for --data-dir')
+      .option('--bin-dir <directory>', "directory containing the engine's binaries")
       .option('--run-as <user>', 'the system user that owns the data')
       .option('--none', "remove the member's host access")
       .addOption(sshConfigOption())

@@ -22,7 +22,7 @@ async function showOutlook({ call, scope, warn, flags: { all = false, at } }: Co
   const time = at === undefined ? (isLive ? null : nowMs) : must(parseTime(at, { nowMs, direction: 'past' }))
   const [atMs, isComplete] = [time && Math.min(nowMs, time), all || clusterId !== null]
   const listed = await call('outlook.list', { clusterId, atMs, isComplete }, CALL_OPTIONS)
-  if (!isLive && at === undefined) warn('No console is running, so the forecasts rest on what was last recorded.')
+  if (!isLive && at === undefined) warn('No console is running, so the forecasts are based on the last recorded data.')
   const outlook = listed.map((item) => publicOutlookItem(item, nameOf(item.clusterId)))
   return tableOutcome(
     ['EXPECTED', 'CLUSTER', 'FORECAST'],
@@ -33,7 +33,7 @@ async function showOutlook({ call, scope, warn, flags: { all = false, at } }: Co
     ]),
     isComplete
       ? 'No member reports a limit that could be forecast.'
-      : 'Nothing is expected to run out. --all also lists what is too early to tell.',
+      : 'Nothing is expected to run out. --all also lists forecasts that need more history.',
     { outlook, isLive },
   )
 }
@@ -46,6 +46,6 @@ export const outlookCommand = (): Command =>
     run: showOutlook,
   })
     .addOption(clusterOption('name or id of the cluster (default: all)'))
-    .option('--all', 'also list what is too early to tell, or not in sight; the default for one cluster')
-    .option('--at <time>', 'the forecasts as they were then: 2h, 23:00 or 2030-01-31')
+    .option('--all', 'also list forecasts that need more history or reach no limit; the default for a single cluster')
+    .option('--at <time>', 'show the forecasts as of this time: 2h, 23:00 or 2030-01-31')
     .addHelpText('after', '\nExamples:\n  $ quorate outlook\n  $ quorate outlook orders --json')

@@ -43,6 +43,6 @@ export function parsePartitionGroups(text: string): Result<string[][], 'usage'> 
     return fail('usage', `${text} has an empty group.`, 'For example: n1,n2/n3')
   const duplicate = all.find((each, i) => all.indexOf(each) !== i)
   if (duplicate !== undefined)
-    return fail('usage', `${duplicate} is in two groups.`, 'A node is in one group only, for example: n1,n2/n3')
+    return fail('usage', `${duplicate} is in two groups.`, 'A node can be in only one group, for example: n1,n2/n3')
   return ok(groups)
 }

@@ -5,7 +5,7 @@ import { processTerminal } from '../terminal/prompts'
 import { standardInput } from '../terminal/input'
 
 const FILE_BYTES_MAX = 64 * 1024
-const HINT = 'Give a file that holds the password on one line.'
+const HINT = 'Specify a file that holds the password on one line.'
 
 /** Returns the one line of the file that is not blank, or undefined if no file is given. */
 export async function readPassword(
@@ -22,6 +22,6 @@ export async function readPassword(
   // Both can be meant, but more often explain a rejected login.
   if (password === '') warn(`Warning: ${name} is empty.`)
   else if (password !== password.trim())
-    warn(`Warning: ${name} has white space at the start or end of its line, which is taken as part of the password.`)
+    warn(`Warning: ${name} has white space at the start or end of its line, which is treated as part of the password.`)
   return ok(password)
 }

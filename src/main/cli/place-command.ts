@@ -16,7 +16,9 @@ type Changes = Partial<Record<DomainLevel, string | null>>
 /** Returns the usage error for the first name that no failure domain can have; null if there is none. */
 export function invalidDomainName(names: readonly string[]): Outcome | null {
   const hint = names.flatMap((name) => v.safeParse(domainName, name).issues ?? [])[0]?.message
-  return hint === undefined ? null : failed({ code: 'usage', message: 'That is no name of a failure domain.', hint })
+  return hint === undefined
+    ? null
+    : failed({ code: 'usage', message: 'That is not a valid failure domain name.', hint })
 }
 
 const listMembers = (cluster: AttachedCluster, members: readonly MemberPlacement[]): Outcome =>
@@ -48,7 +50,7 @@ async function place(context: Context, member: string | undefined, changes: Chan
   const members = await context.call('placement.get', { clusterId: cluster.id })
   if (member === undefined) return listMembers(cluster, members)
   const [chosen, another] = filterByName(members, member, (each) => [each.id, each.name, each.endpoint])
-  const hint = `Name one of ${members.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
+  const hint = `Specify one of ${members.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
   if (chosen === undefined)
     return failed({ code: 'not-found', message: `${cluster.name} has no member ${member}.`, hint })
   if (another !== undefined) return failed({ code: 'usage', message: `Several members are called ${member}.`, hint })
@@ -68,8 +70,8 @@ function runPlace(context: Context<Flags>, _cluster: string, member?: string): O
   if (savesChanges && member === undefined)
     return failed({
       code: 'usage',
-      message: 'No member is named.',
-      hint: 'Write: quorate cluster place CLUSTER MEMBER --host H',
+      message: 'No member was specified.',
+      hint: 'Use: quorate cluster place CLUSTER MEMBER --host H',
     })
   return invalidDomainName(DOMAIN_LEVELS.flatMap((level) => flags[level] ?? [])) ?? place(context, member, changes)
 }
@@ -82,13 +84,13 @@ export const placeCommand = (): Command =>
     intent: (flags) => (flags.clear || DOMAIN_LEVELS.some((level) => level in flags) ? 'saves' : 'reads'),
     run: runPlace,
   })
-    .argument('<cluster>', 'name or id')
+    .argument('<cluster>', 'cluster name or id')
     .argument('[member]', 'name, id or address (default: show all)')
-    .option('--host <name>', 'its machine or node; default: the host of its address')
-    .option('--rack <name>', 'its rack')
-    .option('--zone <name>', 'its zone')
-    .option('--region <name>', 'its region')
-    .option('--clear', 'restore the defaults of the levels that are not given')
+    .option('--host <name>', "the member's machine or node; default: the host of its address")
+    .option('--rack <name>', "the member's rack")
+    .option('--zone <name>', "the member's zone")
+    .option('--region <name>', "the member's region")
+    .option('--clear', 'reset any unspecified host, rack, zone or region to its default')
     .addHelpText(
       'after',
       '\nExamples:\n  $ quorate cluster place orders\n  $ quorate cluster place orders m1 --host db1 --zone eu-1a',

@@ -40,7 +40,7 @@ test.each([
 test.each([
   [['put', 'k'], "missing required argument 'value'"],
   [['cas', 'k', 'v'], 'The new value is missing'],
-  [['cas', '--absent', 'k', 'v', 'w'], 'With --absent there is no expected value'],
+  [['cas', '--absent', 'k', 'v', 'w'], '--absent cannot be combined with an expected value'],
   [['get', ''], 'is empty'],
   [['add', 'c', 'many'], 'cannot be added'],
   [['scan', '--limit', '0'], 'not a valid number of keys'],

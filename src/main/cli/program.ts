@@ -142,9 +142,7 @@ export async function createProgram(
   verb?: string,
 ): Promise<Command> {
   const program = new Command('quorate')
-    .description(
-      'Shows who leads a cluster, in which epoch, how far replication lags, and how many members it can lose.',
-    )
+    .description("Shows a cluster's leader, epoch and replication lag, and how many members it can lose.")
     .version(options.version, '-V, --version')
 
   const all = Object.entries(commandLoaders(program, options, finish)).flatMap(([group, loaders]) =>

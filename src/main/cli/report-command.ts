@@ -72,11 +72,11 @@ export const periodReportCommand = (): Command =>
     console: 'existing',
     run: showReport,
   })
-    .argument('[cluster]', 'name or id; without it, all clusters')
-    .option('--since <time>', 'how far back (8h, 30d), or from when (2030-01-01)', '30d')
-    .option('--until <time>', 'until when, in the same forms; without it, now')
-    .option('--html <file>', 'write it as one self-contained file')
-    .addOption(new Option('--lang <language>', 'of the text or the file').choices(REPORT_LANGUAGES).default('en'))
+    .argument('[cluster]', 'cluster name or id (default: all clusters)')
+    .option('--since <time>', 'start of the period: a duration (8h, 30d) or a date (2030-01-01)', '30d')
+    .option('--until <time>', 'end of the period, in the same format as --since (default: now)')
+    .option('--html <file>', 'write the report as one self-contained file')
+    .addOption(new Option('--lang <language>', 'language of the report').choices(REPORT_LANGUAGES).default('en'))
     .addHelpText(
       'after',
       '\nExamples:\n  $ quorate report --since 30d\n  $ quorate report orders --since 7d --html orders.html',

@@ -51,16 +51,19 @@ const targetsOf = ({ targets }: RouteStatus): string =>
 const placeOf = ({ listen, host }: Route): string => (host === undefined ? listen : `${listen} on ${host}`)
 
 function warningsOf({ name, state, problem, targets, reasons, failover, enabled }: RouteStatus): string[] {
-  if (enabled === false) return state === 'stopped' ? [] : [`! ${name}: It is disabled, but its proxy may still run.\n`]
+  if (enabled === false)
+    return state === 'stopped' ? [] : [`! ${name}: The route is disabled, but its proxy may still be running.\n`]
   return [
     ...(problem ? [`${problem.message} ${problem.hint ?? ''}`] : []),
-    ...(state === 'stopped' ? ['Its proxy does not run. The window or `quorate serve` starts it.'] : []),
+    ...(state === 'stopped'
+      ? ["The route's proxy is not running. Open the window or run `quorate serve` to start it."]
+      : []),
     ...reasons.filter(({ key }) => state === 'empty' || key === 'route.ignored').map(formatInEnglish),
     ...(failover && needsConsole({ failover })
       ? [formatInEnglish({ key: `route.failover.${failover}`, parameters: {} })]
       : []),
     ...targets.flatMap((each) =>
-      each.problem === null ? [] : `The proxy does not use ${each.name}: ${each.problem}.`,
+      each.problem === null ? [] : `The proxy is not using ${each.name}: ${each.problem}.`,
     ),
   ].map((text) => `! ${oneLine(`${name}: ${text}`.trim())}\n`)
 }
@@ -158,13 +161,13 @@ async function remove({ scope, call }: Context, text: string): Promise<Outcome> 
     return abort(
       'usage',
       `${text} has several routes.`,
-      `Name one of: ${[route, ...others].map((each) => each.name).join(', ')}.`,
+      `Specify one of: ${[route, ...others].map((each) => each.name).join(', ')}.`,
     )
   const removed = await call('routes.remove', { name }, SLOW)
   const { isStopped } = removed
   return {
     ...printed(`Removed route ${name}.`, EXIT.ok, { removed: name, isStopped }),
-    ...(!isStopped && { stderr: '! Its proxy could not be stopped yet. A running console keeps trying.\n' }),
+    ...(!isStopped && { stderr: "! The route's proxy could not be stopped yet. A running console keeps trying.\n" }),
   }
 }
 
@@ -188,12 +191,12 @@ function parseLag(text: string): string {
 function parseShares(text: string, before: Route['split'] = {}): Route['split'] {
   const split = parseSplit([...Object.entries(before).map((each) => each.join('=')), text].join())
   if (split !== null) return split
-  throw new InvalidArgumentError('Give each tag once, with a whole percentage, at most 100 in all: v2=5')
+  throw new InvalidArgumentError('Specify each tag once, with a whole percentage, totalling at most 100: v2=5')
 }
 
 export function routeCommand(): Command {
   const route = new Command('route')
-    .description('give applications a port that always leads to the right member, through HAProxy')
+    .description('give applications a port that always routes to the right member, through HAProxy')
     .addCommand(
       defineCommand({
         name: 'add',
@@ -203,21 +206,21 @@ export function routeCommand(): Command {
         run: add,
       })
         .argument('<target>', 'the cluster or the service')
-        .requiredOption('--listen <address>', 'the port, or IP:PORT; a port alone is on 127.0.0.1', parseAddress)
-        .addOption(new Option('--to <role>', 'the members to lead to; default: primary').choices(SERVICE_ROLES))
+        .requiredOption('--listen <address>', 'the port, or IP:PORT; a port alone listens on 127.0.0.1', parseAddress)
+        .addOption(new Option('--to <role>', 'the members to route to; default: primary').choices(SERVICE_ROLES))
         .option('--name <name>', "the route's name; default: TARGET-ROLE", parseName)
-        .option('--group <id>', 'the shard, queue or stream, in a cluster of many groups')
-        .option('--max-lag <lag>', 'leave out replicas that lag more: 5s, 16MB or 1000entries', parseLag)
-        .option('--fallback', 'with --to replica: use the primary while no replica qualifies')
+        .option('--group <id>', 'the shard, queue or stream, in a cluster with several groups')
+        .option('--max-lag <lag>', 'exclude replicas that lag more than this: 5s, 16MB or 1000entries', parseLag)
+        .option('--fallback', 'with --to replica: fall back to the primary when no replica qualifies')
         .option(
           '--split <tag=percent>',
-          "the share of a service's instances with this tag; may be repeated",
+          "the percentage of traffic for a service's instances with this tag; may be repeated",
           parseShares,
         )
         .option('--http', 'balance HTTP requests instead of TCP connections')
-        .option('--copy-key', "with --host: copy the cluster's client key there, for the proxy's checks")
-        .option('--no-check', 'do not let HAProxy check the members itself')
-        .option('--serve-as <identity>', 'accept only callers of the mesh, by mutual TLS', parseIdentity)
+        .option('--copy-key', "with --host: copy the cluster's client key to that host, for the proxy's checks")
+        .option('--no-check', "disable HAProxy's own health checks of the members")
+        .option('--serve-as <identity>', 'accept only callers in the mesh, using mutual TLS', parseIdentity)
         .option('--call-as <identity>', 'call through the mesh; the target is the identity to call', parseIdentity)
         .option('--host <host>', "run the proxy on this SSH host instead of the console's machine")
         .option('--ssh-config <file>', 'use this SSH configuration instead of yours, like `ssh -F`')
@@ -226,7 +229,7 @@ export function routeCommand(): Command {
         .addHelpText(
           'after',
           `
-The proxy goes on when the console stops. \`quorate route remove\` stops it.
+The proxy keeps running when the console stops. \`quorate route remove\` stops it.
 
 Examples:
   $ quorate route add orders --to primary --listen 127.0.0.1:6432
@@ -239,7 +242,7 @@ Examples:
     .addCommand(
       defineCommand({
         name: 'list',
-        description: 'list the routes, where each leads, and its traffic',
+        description: 'list the routes, with their targets and traffic',
         console: 'embedded',
         run: list,
       }),
@@ -251,7 +254,7 @@ Examples:
         console: 'embedded',
         intent: 'operates',
         run: remove,
-      }).argument('<route>', 'its name or port, or a cluster or service that has only one'),
+      }).argument('<route>', "the route's name or port, or a cluster or service that has only one route"),
     )
   for (const each of meshCommands()) route.addCommand(each)
   return route

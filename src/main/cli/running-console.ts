@@ -39,18 +39,22 @@ export const isDataMissing = (dataDirectory: string): boolean => !isRemote() && 
 export const localOnly = (what: string): Failure => ({
   code: 'usage',
   message: `${what} works only on this machine, not through a server.`,
-  hint: "Run it on the server's host. To run it here, leave out --server, and unset QUORATE_SERVER or add --data DIR.",
+  hint: "Run the command on the server's host. To run it here, omit --server, and unset QUORATE_SERVER or add --data DIR.",
 })
 
 async function readToken({ token: given, tokenFile }: Server): Promise<Result<string>> {
   if (tokenFile === undefined)
     return given === undefined
-      ? fail('unauthorized', 'A server needs a token.', 'Set QUORATE_TOKEN, or give --token-file FILE.')
+      ? fail(
+          'unauthorized',
+          'A token is required to connect to a server.',
+          'Set QUORATE_TOKEN, or specify --token-file FILE.',
+        )
       : ok(given)
   const { readTextFile } = await import('../text-file')
   // The name is not repeated, since it may be the token itself.
   const text = await readTextFile(tokenFile, { bytesMax: TOKEN_BYTES_MAX, name: 'The token file', standardInput })
-  return text.ok ? text : fail('usage', text.error.message, 'Give a file that holds the token on one line.')
+  return text.ok ? text : fail('usage', text.error.message, 'Specify a file that holds the token on one line.')
 }
 
 /** Returns null if no server is selected. */

@@ -40,14 +40,17 @@ export function serveCommand({ dataDirectory, serve }: ServeCommandOptions, fini
     .description('run the console for browsers and as a service, until Ctrl-C')
     .option('--config <file>', 'declare clusters, rules, receivers and users in this YAML file; SIGHUP reloads it')
     .option('--port <port>', 'port to listen on; 0, the default, picks a free one')
-    .option('--listen <address>', 'IP:PORT to listen on (default: 127.0.0.1); beyond loopback it needs TLS or a proxy')
+    .option(
+      '--listen <address>',
+      'IP:PORT to listen on (default: 127.0.0.1); a non-loopback address requires TLS or a proxy',
+    )
     .option('--tls-cert <file>', 'serve HTTPS with this certificate chain; a renewed file is picked up')
     .option('--tls-key <file>', 'the private key of the certificate')
-    .option('--url <url>', 'the address that people open, with its sub-path')
+    .option('--url <url>', 'the URL that users open, including any sub-path')
     .option('--behind-proxy', 'a reverse proxy terminates TLS; needs --url')
     .option('--trusted-proxy <network...>', 'trust X-Forwarded-For from these addresses (default: loopback)')
-    .option('--dns-port <port>', 'serve the DNS zone quorate on this port of 127.0.0.1, or on IP:PORT')
-    .option('--check-port <port>', 'serve 200-or-503 checks for load balancers there')
+    .option('--dns-port <port>', 'serve the "quorate" DNS zone on this port of 127.0.0.1, or on IP:PORT')
+    .option('--check-port <port>', 'serve HTTP health checks (200 or 503) for load balancers on this port or address')
     .addOption(
       new Option('--log-format <format>', 'log every event in this format (default with --config: json)').choices(
         LOG_FORMATS,

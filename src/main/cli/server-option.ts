@@ -7,7 +7,7 @@ import { localOnly, useServer, type Server } from './running-console'
 const LOCAL_OPTIONS = ['--ssh-config', '--accept-new', '--allow-commands', '--node-file']
 
 export const SERVER_HELP = `
-To work on a \`quorate serve\` elsewhere, add --server URL or set QUORATE_SERVER.
+To use a remote \`quorate serve\`, add --server URL or set QUORATE_SERVER.
 The token is in QUORATE_TOKEN, or in --token-file FILE (QUORATE_TOKEN_FILE).
 --server-ca FILE (QUORATE_SERVER_CA) names a private certificate authority.`
 
@@ -52,7 +52,7 @@ function serverOf(command: Command, { environment, version }: Context): Result<S
   const variable = (name: string): string | undefined => (environment[name] === '' ? undefined : environment[name])
   const hasData = command.getOptionValueSourceWithGlobals('data') === 'cli'
   if (hasData && flags.server !== undefined && worksRemotely(command))
-    return fail('usage', '--server and --data name two different consoles.', 'Give one of them.')
+    return fail('usage', '--server and --data refer to two different consoles.', 'Specify only one of them.')
   const ignoresVariable = hasData || flags.data === undefined || command.name() === 'serve'
   const url = flags.server ?? (ignoresVariable ? undefined : variable('QUORATE_SERVER'))
   if (url === undefined)

@@ -32,12 +32,12 @@ function treeLines(row: BlockingRow, plan: string): string[] {
   const { id, ref, depth, blocks, kind, application, waitsFor, holds, isInferred, statement, whyNot } = row
   const facts = [application, loginOf(row), kind !== 'client' && kind, stateOf(row), blocks > 0 && `blocks ${blocks}`]
   const details = [
-    waitsFor && `Waits for: ${waitsFor}${isInferred ? ' (its blocker is inferred)' : ''}`,
+    waitsFor && `Waiting for: ${waitsFor}${isInferred ? ' (its blocker is inferred)' : ''}`,
     holds && `Holds: ${holds}`,
     statement && `${row.state.startsWith('idle') ? 'Last statement' : 'Statement'}: ${brief(statement)}`,
     depth === 0 &&
       blocks > 0 &&
-      (whyNot.terminate?.en ?? `To end it: ${pasteable(`${plan} --session ${commandLine([ref])}`)}`),
+      (whyNot.terminate?.en ?? `To terminate the session: ${pasteable(`${plan} --session ${commandLine([ref])}`)}`),
   ]
   const indent = indentOf(row)
   return [
@@ -135,10 +135,10 @@ async function showSessions({ call, attempt }: Context, cluster: string, member:
 export const sessionsCommand = (): Command =>
   defineCommand({
     name: 'sessions',
-    description: 'show who holds the connections, long transactions, and the tree of blockers',
+    description: 'show connections by client, long transactions, and the blocking tree',
     console: 'existing',
     run: showSessions,
   })
     .argument('<cluster>', 'name or id of the cluster')
-    .argument('[member]', 'id, name or address of a member; default: all that hold data')
+    .argument('[member]', 'id, name or address of a member; default: all members that hold data')
     .addHelpText('after', '\nExamples:\n  $ quorate sessions orders\n  $ quorate sessions orders pg2 --json')

@@ -48,8 +48,8 @@ async function add(context: Context<AddFlags>, name: string, url: string): Promi
   if (isRemote() && flags.tokenFile.length > 1)
     abort(
       'usage',
-      "Here, --token-file holds the site's token.",
-      "Give the server's in QUORATE_TOKEN or QUORATE_TOKEN_FILE.",
+      "For this command, --token-file specifies the site's token.",
+      "Specify the server's token in QUORATE_TOKEN or QUORATE_TOKEN_FILE.",
     )
   const tokenFile = flags.tokenFile.at(-1) ?? ''
   const token = must(await readNonEmpty(tokenFile, 'token', SITE_LIMITS.tokenCharactersMax))
@@ -73,7 +73,7 @@ async function add(context: Context<AddFlags>, name: string, url: string): Promi
     return {
       ...printed(text, EXIT.ok, { site: publicSite(added) }),
       ...(!isTokenSaved && {
-        stderr: `! The token is not saved, and ends with the console. ${isRemote() ? 'Set QUORATE_SECRET_KEY_FILE for the server, and give it again.' : 'Give it in a regular file that stays in place.'}\n`,
+        stderr: `! The token is not saved, and is lost when the console stops. ${isRemote() ? 'Set QUORATE_SECRET_KEY_FILE for the server, and provide the token again.' : 'Provide the token in a regular file that stays in place.'}\n`,
       }),
     }
   }
@@ -121,27 +121,27 @@ export function siteCommand(): Command {
     .addCommand(
       defineCommand({
         name: 'add',
-        description: 'connect to a server; with the name and URL of a site, replace its token',
+        description: "connect to a server; given an existing site's name and URL, replace its token",
         console: 'embedded',
         intent: 'saves',
         run: add,
       })
-        .argument('<name>', 'the name under which its clusters are listed', parseName)
-        .argument('<url>', "the address of the server's page")
+        .argument('<name>', "the name under which the site's clusters are listed", parseName)
+        .argument('<url>', "the URL of the server's web interface")
         .requiredOption(
           '--token-file <file>',
-          'the file with a token from `quorate token create`',
+          'file containing a token from `quorate token create`',
           (file, earlier: string[] = []) => [...earlier, file],
         )
-        .option('--ca <file>', "the certificate of the authority that issued the server's")
-        .option('--via <host>', 'reach the URL from this SSH host')
+        .option('--ca <file>', 'CA certificate for verifying the server')
+        .option('--via <host>', 'connect to the URL through this SSH host')
         .addOption(sshConfigOption())
         .addOption(acceptNewOption())
         .addOption(allowCommandsOption())
         .addHelpText(
           'after',
           `
-The token goes to the desktop app's secret store. Without one, the file is read again at each connection.
+The token is saved in the desktop app's secret store. Without one, the file is read again at each connection.
 
 Examples:
   $ quorate site add eu-1 https://ops.example:8443/ --token-file eu-1.token

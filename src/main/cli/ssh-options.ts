@@ -34,7 +34,7 @@ export const hostOptions = (): Option[] => [
   ...sshConnectOptions(),
   new Option(
     '--node-file <file>',
-    'upload this Node binary or archive to hosts without one, instead of downloading it; saved until you give ""',
+    'upload this Node binary or archive to hosts without one, instead of downloading it; saved until you specify ""',
   ).argParser((file) => file && path.resolve(file)),
 ]
 

@@ -17,7 +17,7 @@ type SecretPrompt = Extract<HostPrompt, { isRepeated: boolean }>
 /** Secrets already entered, keyed by what they unlock. Several connections of one command may need the same secret. */
 const secretCache = new Map<string, string>()
 
-const SECRET_LABELS = { password: 'Password of', passphrase: 'Passphrase of', answer: '' } as const
+const SECRET_LABELS = { password: 'Password for', passphrase: 'Passphrase for', answer: '' } as const
 
 async function promptForSecret(
   { kind, host, text, isVisible, isRepeated }: SecretPrompt,
@@ -50,7 +50,7 @@ async function confirm(
     terminal.printLine(
       alternative === null
         ? 'Type yes or no.'
-        : 'Type yes, no, or the fingerprint that you were given. It is not the same as the one above.',
+        : 'Type yes, no, or the fingerprint that you were given. Your input does not match the fingerprint above.',
     )
   }
 }
@@ -67,7 +67,7 @@ async function promptUser(question: HostPrompt, terminal: TerminalIo, signal: Ab
   }
   if (question.kind === 'commands') {
     terminal.printLine(
-      `To reach ${question.host}, your ${isKubernetesAddress(question.host) ? 'kubeconfig' : 'SSH configuration'} runs on this computer:\n${question.commands.map(({ option, text, file, line }) => `  ${option} ${text} (${file}, line ${line})`).join('\n')}`,
+      `To reach ${question.host}, your ${isKubernetesAddress(question.host) ? 'kubeconfig' : 'SSH configuration'} runs the following on this computer:\n${question.commands.map(({ option, text, file, line }) => `  ${option} ${text} (${file}, line ${line})`).join('\n')}`,
     )
     return (await confirm('Allow this from now on? (yes/no) ', null, terminal, signal)) ? '' : null
   }

@@ -25,7 +25,7 @@ const RESPONSE_TIMEOUT_MS = 12_000
 /** A data directory with none of these has no clusters. */
 const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes', 'sites.json']
 
-const DECLARED_UNKNOWN = 'No server is running, so the clusters of its configuration file are not observed.'
+const DECLARED_UNKNOWN = 'No server is running, so the clusters in its configuration file are not being monitored.'
 
 /** A server records the clusters of its configuration file, but too little to poll them without it. */
 export function hasDeclaredClusters(dataDirectory: string): boolean {
@@ -159,7 +159,7 @@ const LIST: Listing = {
 function formatServers({ name, role, peers }: HaStatus): string {
   const rows = (peers ?? []).map((each) => [each.name, each.isActive ? 'active' : 'standby', each.url ?? ''])
   const table = formatTable([['SERVER', 'ROLE', 'ADDRESS'], [name, role, 'this server'], ...rows])
-  return peers === null ? `${table}\nThe other servers are unknown.` : table
+  return peers === null ? `${table}\nThe state of the other servers is unknown.` : table
 }
 
 async function listClusters(listing: Listing, context: Context, name?: string): Promise<Outcome> {
@@ -169,7 +169,11 @@ async function listClusters(listing: Listing, context: Context, name?: string): 
   const omitsDeclared = !isLive && hasDeclaredClusters(dataDirectory)
   // A server that has died must not pass for one without clusters.
   if (omitsDeclared && all.length === 0)
-    return failed({ code: 'no-console', message: DECLARED_UNKNOWN, hint: 'Start it: quorate serve --config FILE' })
+    return failed({
+      code: 'no-console',
+      message: DECLARED_UNKNOWN,
+      hint: 'Start the server: quorate serve --config FILE',
+    })
   const named = name === undefined ? null : clusterNamed(all, name)
   if (named?.ok === false) return failed(named.error)
   const clusters = all.filter(({ cluster }) => named === null || cluster.id === named.value.id)
@@ -243,7 +247,7 @@ export const statusCommand = (): Command =>
       'after',
       `
 Without a running console, every cluster is polled once and no member is started. A cluster that needs a stored
-password is unknown then. Clusters that were stopped on purpose do not affect the exit code; silenced ones do.
+password is then reported as unknown. Clusters that were stopped on purpose do not affect the exit code; silenced ones do.
 
 Examples:
   $ quorate status

@@ -222,10 +222,10 @@ function leaderlessLines({ pairs, onOneDisk, heldUp }: LeaderlessDerivation, nam
 }
 
 const SYNC_DESCRIPTIONS = {
-  sync: 'each commit waits for it',
-  quorum: 'one of those that may confirm a commit',
-  potential: 'steps in if a synchronous one fails',
-  async: 'no commit waits for it',
+  sync: 'each commit waits for this standby',
+  quorum: 'one of the standbys that can acknowledge a commit',
+  potential: 'takes over if a synchronous standby fails',
+  async: 'no commit waits for this standby',
 } as const
 
 function slotLines({ observations }: ClusterMoment): string[] {

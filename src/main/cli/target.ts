@@ -65,7 +65,7 @@ export interface TargetOptions {
 const usageError = (message: string, hint: string) => fail('usage', message, hint)
 export const EXAMPLE_ADDRESS = exampleAddress(ENGINES[0])
 const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
-const DETECTION_HINT = 'Give only HOST:PORT, and Quorate detects the engine.'
+const DETECTION_HINT = 'Specify only HOST:PORT, and Quorate detects the engine.'
 const CREDENTIALS_IN_TARGET_ERROR = usageError(
   'Passwords and tokens do not belong in the target, where other users can read them.',
   'Use --user with --password-file or QUORATE_PASSWORD, or --token-file.',
@@ -83,7 +83,7 @@ function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
   return usageError(
     `Quorate does not support ${scheme}:// addresses.`,
     suggestedAddresses.length > 0
-      ? `Write ${suggestedAddresses.join(' or ')}`
+      ? `Use ${suggestedAddresses.join(' or ')}`
       : `${DETECTION_HINT} It supports ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`,
   )
 }
@@ -120,25 +120,28 @@ export function parseTarget(
   if (!addressDraft.ok) return addressDraft
   const { ignored, user } = addressDraft.value
   if (address.credentials !== null && (options.user ?? user) !== user)
-    return usageError('The address and --user name different users.', 'Name the user once.')
+    return usageError('The address and --user name different users.', 'Specify the user only once.')
   const { cert, via = address.via, sshConfig, kubeconfig, map, ...given } = options
   const invalidMapping = map?.find((each) => !v.safeParse(addressMappingSchema, each).success)
   if (invalidMapping !== undefined)
     return usageError(
-      `--map ${invalidMapping} is not ANNOUNCED=REACHABLE.`,
+      `--map ${invalidMapping} is not in ANNOUNCED=REACHABLE format.`,
       'For example: --map db2:5432=localhost:5433',
     )
   if (map && !takesAddressMap({ engine: engine.id, via: via ?? '' }))
-    return usageError('--map applies only to direct connections and SSH hosts.', 'Leave --map out.')
-  if (via !== (address.via ?? via)) return usageError('The address names its route already.', 'Leave --via out.')
+    return usageError('--map applies only to direct connections and SSH hosts.', 'Omit --map.')
+  if (via !== (address.via ?? via)) return usageError('The address already specifies a route.', 'Omit --via.')
   if (kubeconfig !== undefined && !usesKubeconfig({ engine: engine.id, via: via ?? '' }))
-    return usageError('--kubeconfig requires a Kubernetes context.', 'Name it with --via k8s://CONTEXT/NAMESPACE.')
+    return usageError(
+      '--kubeconfig requires a Kubernetes context.',
+      'Specify the context with --via k8s://CONTEXT/NAMESPACE.',
+    )
   if (sshConfig !== undefined && via === undefined)
-    return usageError('--ssh-config requires an SSH host.', 'Name the host with --via HOST.')
+    return usageError('--ssh-config requires an SSH host.', 'Specify the host with --via HOST.')
   if (engine.addressOption !== undefined && (cert !== undefined || Object.keys(given).length > 0))
     return usageError(
       `${engine.name} takes its certificates and credentials from the kubeconfig.`,
-      'Leave those options out.',
+      'Omit those options.',
     )
   const draft: TargetDraft = { ...addressDraft.value, ...given, ...(cert !== undefined && { certificate: cert }) }
   const built = targetOf(
@@ -168,24 +171,24 @@ function targetOf(engine: Engine, draft: TargetDraft, route: Route): Result<Targ
   const candidate = { ...targetOfDraft(draft, engine.defaultUser), ...route }
   if (candidate.tls === null && [ca, certificate, key, serverName].some((each) => each !== undefined)) {
     return usageError(
-      `Certificates are given, but the target is ${engine.id}:// without TLS.`,
-      `Write ${targetAddressOf(engine, candidate, true)}`,
+      `Certificates were specified, but the target is ${engine.id}:// without TLS.`,
+      `Use ${targetAddressOf(engine, candidate, true)}`,
     )
   }
   if ((certificate === undefined) !== (key === undefined))
-    return usageError('--cert and --key must be given together.', 'Give both, or neither.')
+    return usageError('--cert and --key must be given together.', 'Specify both, or neither.')
   if (user !== undefined && password === undefined && engine.needsPassword === true)
-    return usageError(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
+    return usageError(`There is no password for ${user}.`, 'Specify --password-file FILE, or set QUORATE_PASSWORD.')
   if (draft.secondPassword !== undefined && engine.secondPassword === undefined)
-    return usageError(`${engine.name} takes no second password.`, 'Leave --second-password-file out.')
+    return usageError(`${engine.name} does not use a second password.`, 'Omit --second-password-file.')
   if ((draft.dbUser ?? draft.dbPassword) !== undefined && engine.takesDbAuth !== true) {
-    return usageError(`${engine.name} takes no database login.`, 'Use --user and --password-file.')
+    return usageError(`${engine.name} does not use a database login.`, 'Use --user and --password-file.')
   }
   if (draft.dbPassword !== undefined && draft.dbUser === undefined) {
-    return usageError('A database password requires a user.', 'Name the user with --db-user NAME.')
+    return usageError('A database password requires a user.', 'Specify the user with --db-user NAME.')
   }
   if (password !== undefined && candidate.auth === null)
-    return usageError('A password requires a user.', 'Name the user with --user NAME.')
+    return usageError('A password requires a user.', 'Specify the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
   if (parsed.success) return ok(parsed.output)
   const invalidEndpoint = candidate.endpoints.find((endpoint) => !v.safeParse(givenEndpointSchema, endpoint).success)
@@ -215,29 +218,35 @@ const WITH_DATABASES = ENGINES.flatMap(({ name, takesDbAuth }) => (takesDbAuth ?
 
 export const withTargetOptions = (command: Command): Command =>
   command
-    .option('--ca <file>', 'certificate authority of the cluster (PEM)')
+    .option('--ca <file>', "the cluster's CA certificate (PEM)")
     .option('--cert <file>', 'client certificate (PEM)')
-    .option('--key <file>', 'its private key (PEM)')
+    .option('--key <file>', "the client certificate's private key (PEM)")
     .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
-    .option('--user <name>', 'a user of the cluster')
-    .option('--password-file <file>', 'file with the password; default: QUORATE_PASSWORD')
+    .option('--user <name>', 'user to log in to the cluster as')
+    .option('--password-file <file>', 'file containing the password; default: QUORATE_PASSWORD')
     .addOption(tokenFileOption())
-    .option('--second-password-file <file>', `file with a password of some members (${SECOND_PASSWORDS})`)
+    .option(
+      '--second-password-file <file>',
+      `file containing a second password that some members use (${SECOND_PASSWORDS})`,
+    )
     .option(
       '--db-user <name>',
-      `a user of the databases that the members manage, which are then queried too (${WITH_DATABASES})`,
+      `user for the databases that the members manage, which are then queried too (${WITH_DATABASES})`,
     )
-    .option('--db-password-file <file>', 'file with the password of that user')
+    .option('--db-password-file <file>', "file containing the database user's password")
     .option(
       '--via <host>',
-      'reach all members through this host of your SSH configuration, or through port-forward with k8s://CONTEXT/NAMESPACE; their addresses are resolved there',
+      'reach all members through this host from your SSH configuration, or through port-forward with k8s://CONTEXT/NAMESPACE; their addresses are resolved there',
     )
-    .option('--env-passwords', 'with compose://: log in with the passwords that the containers were given')
+    .option('--env-passwords', 'with compose://: log in with the passwords configured in the containers')
     .option('--daemon <address>', 'with compose://: the Docker daemon; default: DOCKER_HOST, or the current context')
-    .option('--relay <image>', 'with compose://: allow temporary containers from this local image to reach ports')
+    .option(
+      '--relay <image>',
+      "with compose://: allow temporary relay containers from this local image, to reach the members' ports",
+    )
     .option(
       '--map <announced=reachable>',
-      'connect to a member at another address than it announces, as in db2:5432=localhost:5433; repeatable',
+      'connect to a member at a different address from the one it announces, as in db2:5432=localhost:5433; repeatable',
       (value: string, earlier: readonly string[] = []) => [...earlier, ...value.split(',')],
     )
     .addOption(kubeconfigOption())
@@ -258,7 +267,10 @@ export async function readTarget(
 ): Promise<Result<ObserveTarget, 'usage'>> {
   const { ca, cert, key, serverName, user, dbUser, via, secondPasswordFile, dbPasswordFile } = options
   if (options.envPasswords ?? options.daemon ?? options.relay)
-    return usageError('--env-passwords, --daemon and --relay apply only to containers.', 'Write compose://PROJECT.')
+    return usageError(
+      '--env-passwords, --daemon and --relay apply only to containers.',
+      'Use the format compose://PROJECT.',
+    )
   if (hasLonePassword(text)) return CREDENTIALS_IN_TARGET_ERROR
   const { engine, via: implied = '' } = parseAddress(text, ENGINES) ?? {}
   const passwordFile = secretFileOf(engine, options)

@@ -31,7 +31,7 @@ const clustersOf = ({ clusters, sites = [] }: TokenInfo): string =>
 const expiryOf = ({ expiresAtMs }: TokenInfo): string =>
   expiresAtMs === null ? 'never' : `${localTime(expiresAtMs)}${expiresAtMs <= Date.now() ? ' (expired)' : ''}`
 function checkName(name: string): void {
-  if (!USER_NAME.test(name)) abort('usage', `${name || 'An empty text'} is not a valid name.`, USER_NAME_RULE)
+  if (!USER_NAME.test(name)) abort('usage', `${name || 'An empty string'} is not a valid name.`, USER_NAME_RULE)
 }
 
 async function create({ flags, call }: Context<CreateFlags>, name: string): Promise<Outcome> {
@@ -39,7 +39,7 @@ async function create({ flags, call }: Context<CreateFlags>, name: string): Prom
   checkName(name)
   const lifetimeMs = expires === undefined ? null : must(parseDuration(expires))
   if (!v.is(tokenFields.clusters, given ?? null))
-    abort('usage', '--cluster needs the name of a cluster.', 'Omit it to allow all.')
+    abort('usage', '--cluster needs the name of a cluster.', 'Omit --cluster to allow all clusters.')
   if (!v.is(siteGrants, sites ?? [])) abort('usage', "--site needs the name of a site, or '*' for all.")
   const isAtSite = (text: string): boolean => text.includes('/') && isGranted(sites, text.split('/')[0] ?? '')
   const listed = await call('clusters.list', {})
@@ -58,9 +58,11 @@ async function create({ flags, call }: Context<CreateFlags>, name: string): Prom
     ...(given ?? []).flatMap((text) =>
       find(text) || isAtSite(text) ? [] : [`! No cluster is named ${text} yet. Check the spelling.`],
     ),
-    ...(sites && given && !given.some(isAtSite) ? ['! It sees no cluster of a site without --cluster SITE/NAME.'] : []),
-    ...(sites && !info.sites ? ['! The server is too old to grant sites.'] : []),
-    `Token ${info.id} for ${name}: ${role}; clusters: ${clustersOf(info)}; expires: ${expiryOf(info)}. It is shown only now.`,
+    ...(sites && given && !given.some(isAtSite)
+      ? ["! The token cannot see any site's clusters without --cluster SITE/NAME."]
+      : []),
+    ...(sites && !info.sites ? ['! The server is too old to grant access to sites.'] : []),
+    `Token ${info.id} for ${name}: ${role}; clusters: ${clustersOf(info)}; expires: ${expiryOf(info)}. It is shown only once.`,
   ]
   return { ...printed(token, EXIT.ok, { token, ...info }), stderr: notes.map((each) => `${oneLine(each)}\n`).join('') }
 }
@@ -85,12 +87,12 @@ async function revoke({ call }: Context, name: string): Promise<Outcome> {
   checkName(name)
   const revoked = await call('tokens.revoke', { name })
   const names = revoked.map((each) => `${each.id} of ${each.name}`).join(', ')
-  return messageOutcome(`Revoked, with any open sessions: token ${names}.`, { revoked })
+  return messageOutcome(`Revoked token ${names}, and ended any open sessions.`, { revoked })
 }
 
 export const tokenCommand = (): Command =>
   new Command('token')
-    .description('create, list or revoke the tokens with which people and programs sign in to a server')
+    .description('create, list or revoke tokens for signing in to a server')
     .addCommand(
       defineCommand({
         name: 'create',
@@ -99,19 +101,19 @@ export const tokenCommand = (): Command =>
         intent: 'adds',
         run: create,
       })
-        .argument('<name>', 'the person or program, as silences, operations and the audit log will show it')
-        .addOption(new Option('--role <role>', 'what it may do').choices(TOKEN_ROLES).makeOptionMandatory())
+        .argument('<name>', 'name of the person or program, as shown in silences, operations and the audit log')
+        .addOption(new Option('--role <role>', "the token's role").choices(TOKEN_ROLES).makeOptionMandatory())
         .option(
           '--cluster <name>',
-          'limit it to this cluster; may be repeated',
+          'limit the token to this cluster; may be repeated',
           (text, before: readonly string[] = []) => [...before, text],
         )
         .option(
           '--site <name>',
-          "let it view this site, or '*' for all; may be repeated",
+          "let the token view this site, or '*' for all; may be repeated",
           (text, before: readonly string[] = []) => [...before, text],
         )
-        .option('--expires <span>', 'how long it is valid: 12h, 90d; default: until it is revoked'),
+        .option('--expires <span>', 'how long the token is valid: 12h, 90d; default: until it is revoked'),
     )
     .addCommand(
       defineCommand({
@@ -128,5 +130,5 @@ export const tokenCommand = (): Command =>
         console: 'history',
         intent: 'saves',
         run: revoke,
-      }).argument('<name>', "a token's id, or a name for all of its tokens"),
+      }).argument('<name>', 'a token ID, or a name to revoke all tokens with that name'),
     )

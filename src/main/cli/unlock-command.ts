@@ -22,14 +22,16 @@ async function readPassphrase(flags: Flags): Promise<Result<string>> {
   const ask = (text: string) => terminal.prompt(text, { isVisible: false, signal: new AbortController().signal })
   const typed = terminal.answers ? await ask('Passphrase: ') : null
   if (typed === null)
-    return fail('usage', 'No passphrase was given.', 'Type it in a terminal, or use --passphrase-file.')
-  return flags.new && (await ask('Repeat it: ')) !== typed ? fail('usage', 'The passphrases differ.') : ok(typed)
+    return fail('usage', 'No passphrase was given.', 'Enter the passphrase in a terminal, or use --passphrase-file.')
+  return flags.new && (await ask('Repeat the passphrase: ')) !== typed
+    ? fail('usage', 'The passphrases do not match.')
+    : ok(typed)
 }
 
 export const unlockCommand = (): Command =>
   defineCommand({
     name: 'unlock',
-    description: 'unlock the passwords that the desktop app keeps under a passphrase',
+    description: "unlock the desktop app's passphrase-protected passwords",
     remote: false,
     json: false,
     async run({ flags, call }: Context<Flags>) {
@@ -38,7 +40,7 @@ export const unlockCommand = (): Command =>
         return failed({
           code: 'usage',
           message: 'A new passphrase would discard the locked passwords.',
-          hint: 'Unlock them first, or add --discard.',
+          hint: 'Unlock the passwords first, or add --discard.',
         })
       const passphrase = await readPassphrase(flags)
       if (!passphrase.ok) return failed(passphrase.error)
@@ -53,5 +55,5 @@ export const unlockCommand = (): Command =>
     },
   })
     .option('--new', 'set or change the passphrase')
-    .option('--discard', 'with --new: give up the passwords under a forgotten passphrase')
-    .option('--passphrase-file <file>', 'file with the passphrase; default: ask')
+    .option('--discard', 'with --new: discard the passwords protected by a forgotten passphrase')
+    .option('--passphrase-file <file>', 'file containing the passphrase; default: ask')

@@ -10,7 +10,7 @@ const GRANT_LIFETIME = { defaultMs: 60_000, minMs: 5_000, maxMs: 3_600_000 }
 const whyUnusable = (secret: string): Text | null =>
   secret.length >= SECRET_CHARACTERS_MIN
     ? null
-    : t`The secret has at least ${SECRET_CHARACTERS_MIN} characters. Make one with: openssl rand -hex 32`
+    : t`The secret must have at least ${SECRET_CHARACTERS_MIN} characters. Generate one with: openssl rand -hex 32`
 
 export const drainGuardSection = (source: Source) =>
   v.pipe(

@@ -87,7 +87,7 @@ export const requireOneOf = <Input>(...keys: readonly string[]) =>
 /** The message of a union of text and a reference: what is wrong with the alternative that was meant. */
 export function textOrReferenceMessage(issue: v.BaseIssue<unknown>): string {
   const meant = issue.issues?.find(({ kind }) => kind !== 'schema')
-  return saying(meant ? issueText(meant) : t`Give text, { valueFile } or { valueEnv }.`)(issue)
+  return saying(meant ? issueText(meant) : t`Specify a string, { valueFile } or { valueEnv }.`)(issue)
 }
 
 /** An optional key with its description. */
@@ -105,7 +105,7 @@ export const filePath = ({ directory }: Source) =>
     v.maxLength(PATH_CHARACTERS_MAX),
     converting((file: string) =>
       /:\/\/|\p{Cc}|-----BEGIN/u.test(file)
-        ? new TextError(t`Give the path of a file, not its content.`)
+        ? new TextError(t`Specify the path of a file, not its content.`)
         : path.resolve(directory, file),
     ),
   )
@@ -133,7 +133,7 @@ export const secretFile = (source: Source) =>
       if (value === undefined) return new TextError(t`${file} is empty.`)
       return others.length === 0
         ? { value, file }
-        : new TextError(t`${file} has several lines of text. It must have one.`)
+        : new TextError(t`${file} has several lines of text, but must have only one.`)
     }),
   )
 
@@ -141,7 +141,7 @@ export const secretEnv = ({ environment }: Source) =>
   v.pipe(
     marked(v.string(), 'secret', 'local'),
     converting((name: string): Secret | Error => {
-      if (!VARIABLE.test(name)) return new TextError(t`Give the name of an environment variable, without $.`)
+      if (!VARIABLE.test(name)) return new TextError(t`Specify the name of an environment variable, without $.`)
       const value = Object.hasOwn(environment, name) ? environment[name] : undefined
       // Any other spelling may be the secret itself.
       const shown = name === name.toUpperCase() ? ` ${name}` : ''
@@ -199,7 +199,7 @@ export const instant = ({ isRequest }: Source) =>
   v.pipe(
     marked(v.string(), 'audited'),
     converting((given: string) => {
-      if (!isRequest && !/^\d{4}\D/.test(given)) return new TextError(t`Give a date, such as 2030-01-31T18:00:00Z.`)
+      if (!isRequest && !/^\d{4}\D/.test(given)) return new TextError(t`Specify a date, such as 2030-01-31T18:00:00Z.`)
       const parsed = parseTime(given, { nowMs: Date.now(), direction: 'future' })
       return parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))
     }),
@@ -208,7 +208,7 @@ export const instant = ({ isRequest }: Source) =>
 /** Yields milliseconds. */
 export const duration = (rule: DurationRule = {}) =>
   v.pipe(
-    marked(v.union([v.string(), v.number()], saying(t`Give a duration, such as 30s.`)), 'audited'),
+    marked(v.union([v.string(), v.number()], saying(t`Specify a duration, such as 30s.`)), 'audited'),
     converting((given: string | number) => {
       const parsed = parseDuration(String(given), given === 0 ? { ...rule, bare: 'ms' } : rule)
       return parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))

@@ -4,7 +4,7 @@ import { joined, listed, t, type Text } from '#core/base'
 import { suggestion } from './fields'
 
 const TYPES: Readonly<Record<string, Text>> = {
-  string: t`text`,
+  string: t`a string`,
   number: t`a number`,
   boolean: t`true or false`,
   Array: t`a list`,
@@ -13,8 +13,8 @@ const TYPES: Readonly<Record<string, Text>> = {
 
 function askFor(choices: readonly Text[]): Text {
   const [first = '', second] = choices
-  if (choices.length > 2) return t`Give one of ${listed(choices)}.`
-  return second === undefined ? t`Give ${first}.` : t`Give ${first} or ${second}.`
+  if (choices.length > 2) return t`Specify one of ${listed(choices, 'choices')}.`
+  return second === undefined ? t`Specify ${first}.` : t`Specify ${first} or ${second}.`
 }
 
 export function issueMessage({ kind, type, input, expected, requirement }: BaseIssue<unknown>): Text {
@@ -25,7 +25,7 @@ export function issueMessage({ kind, type, input, expected, requirement }: BaseI
     const wanted = askFor([...new Set(choices)].map((each) => TYPES[each] ?? each))
     if (input === null) return t`The value is missing. ${wanted}`
     if (typeof input === 'string') return expected?.includes('"') ? joined(wanted, suggestion(input, choices)) : wanted
-    return type === 'string' && typeof input !== 'object' ? t`Give text: put the value in quotes.` : wanted
+    return type === 'string' && typeof input !== 'object' ? t`Specify a string: put the value in quotes.` : wanted
   }
   const unit = typeof input === 'string' ? t.context('length')`characters` : t.context('length')`entries`
   switch (type) {
@@ -33,21 +33,21 @@ export function issueMessage({ kind, type, input, expected, requirement }: BaseI
     case 'min_length':
     case 'min_entries':
       return requirement === undefined || requirement === 1
-        ? t`It must not be empty.`
-        : t`Give at least ${bound} ${unit}.`
+        ? t`The value must not be empty.`
+        : t`Specify at least ${bound} ${unit}.`
     case 'max_length':
     case 'max_entries':
-      return t`Give at most ${bound} ${unit}.`
+      return t`Specify at most ${bound} ${unit}.`
     case 'min_value':
-      return t`Give at least ${bound}.`
+      return t`Specify at least ${bound}.`
     case 'max_value':
-      return t`Give at most ${bound}.`
+      return t`Specify at most ${bound}.`
     case 'integer':
-      return t`Give a whole number.`
+      return t`Specify a whole number.`
     case 'url':
-      return t`Give a URL.`
+      return t`Specify a URL.`
     case 'email':
-      return t`Give an e-mail address.`
+      return t`Specify an e-mail address.`
     default:
       return t`The value is not valid.`
   }

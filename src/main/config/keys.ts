@@ -27,14 +27,14 @@ const isSecretKey = (key: string, known: readonly string[]): boolean =>
 
 function unknownKey(key: string, known: readonly string[]): Text {
   if (!isPlainKey(key)) return t`Unknown key. Put a space after each colon, and quotes around a value with a comma.`
-  if (isSecretKey(key, known)) return t`A secret does not belong in this file. Use ${key}File or ${key}Env.`
+  if (isSecretKey(key, known)) return t`Do not put a secret in this file. Use ${key}File or ${key}Env.`
   const stem = closestName(
     key,
     known.flatMap((each) => (each.endsWith('File') ? [each.slice(0, -'File'.length)] : [])),
   )
   const closest = closestName(key, known) ?? (stem && `${stem}File`)
   return closest === undefined
-    ? t`Unknown key. The keys here are ${known.join(', ')}.`
+    ? t`Unknown key. Valid keys here are ${known.join(', ')}.`
     : t`Unknown key. Did you mean ${closest}?`
 }
 
@@ -88,7 +88,7 @@ export function withKnownKeys(shape: Shape, value: unknown, findings: ConfigFind
         hidesKey: each === null,
         isUnknownKey: !isSecretKey(key, Object.keys(entries ?? {})),
       })
-    else if (rival) findings.push({ path: at, message: t`Give ${rival} or ${key}, not both.` })
+    else if (rival) findings.push({ path: at, message: t`Specify ${rival} or ${key}, not both.` })
     else kept.push([key, withKnownKeys(child, each, findings, at)])
   }
   return Object.fromEntries(kept)

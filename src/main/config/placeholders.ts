@@ -21,10 +21,10 @@ export function* placeholdersIn(value: unknown, path: KeyPath = []): Iterable<Co
     yield {
       path,
       message: joined(
-        t`Variables are not substituted.`,
+        t`Variables are not expanded in this file.`,
         key === 'url' && (path[0] === 'receivers' || path[0] === 'heartbeat')
-          ? t`Put the whole URL into one, and give its name as urlEnv.`
-          : t`Write the value itself. A secret has a key for its variable, such as passwordEnv.`,
+          ? t`Put the whole URL in an environment variable, and set urlEnv to its name.`
+          : t`Specify the value itself. To read a secret from a variable, use a key such as passwordEnv.`,
       ),
     }
 }

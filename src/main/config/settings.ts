@@ -12,7 +12,7 @@ export const settingsSection = v.pipe(
   v.strictObject({
     pollInterval: optional(
       v.pipe(
-        marked(v.union([v.string(), v.number()], saying(t`Give a duration, such as 30s.`)), 'audited'),
+        marked(v.union([v.string(), v.number()], saying(t`Specify a duration, such as 30s.`)), 'audited'),
         converting((given: string | number) => {
           const parsed = parsePollInterval(String(given))
           return parsed.ok ? parsed.value : new TextError(messageWithHint(parsed.error))

@@ -111,7 +111,7 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
           settle(
             fail(
               'start-failed',
-              t`The process of ${name} was not started within ${FORK_TIMEOUT_MS / 1000} s.`,
+              t`The process for ${name} did not start within ${FORK_TIMEOUT_MS / 1000} s.`,
               t`The machine may be overloaded; try again.`,
             ),
           ),

@@ -15,7 +15,7 @@ import { RESOURCES } from './resources'
 
 const NO_PASSPHRASE = fail(
   'invalid-input',
-  t`Only the desktop app keeps passwords under a passphrase.`,
+  t`Only the desktop app protects passwords with a passphrase.`,
   t`On a server, set QUORATE_SECRET_KEY_FILE.`,
 )
 

@@ -25,7 +25,7 @@ export class Agents {
 
   fork(id: number, name: string, post: PostToConsole): void {
     if (this.#running.size >= AGENTS_MAX) {
-      post({ kind: 'fork-failed', id, message: t`No more than ${AGENTS_MAX} node processes run at the same time.` })
+      post({ kind: 'fork-failed', id, message: t`No more than ${AGENTS_MAX} node processes can run at the same time.` })
       return
     }
     const { port1, port2 } = new MessageChannelMain()

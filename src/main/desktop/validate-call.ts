@@ -32,7 +32,7 @@ export function withCallValidation(name: keyof DesktopContract, handler: CallHan
       log.write(`call failed: ${name}`, error)
       return fail(
         'internal',
-        t`The desktop could not do this.`,
+        t`The desktop app could not complete this action.`,
         t`The file desktop.log in the data directory has the details.`,
       )
     }

@@ -53,7 +53,7 @@ export class DockerClient {
     const parsed = v.safeParse(schema, v.safeParse(jsonSchema, body.value.toString() || 'null').output)
     return parsed.success
       ? ok(parsed.output)
-      : fail('bad-answer', t`${this.endpoint} does not respond like a Docker daemon.`)
+      : fail('bad-answer', t`${this.endpoint} does not appear to be a Docker daemon.`)
   }
 
   /** The timeout covers `read`. */
@@ -102,7 +102,7 @@ export class DockerClient {
     return fail(
       'unreachable',
       t`Docker is unreachable at ${this.endpoint} (${reason}).`,
-      t`Check that Docker is running, and that this user may open its socket, as members of the docker group may.`,
+      t`Check that Docker is running, and that this user can open its socket, for example as a member of the docker group.`,
     )
   }
 

@@ -82,7 +82,7 @@ export async function exec(
     const state = await client.get(`${path}/json`, v.object({ ExitCode: v.nullable(v.number()) }))
     if (!state.ok) return state
     const code = state.value.ExitCode
-    return code === null ? fail('unreachable', t`The connection was lost before the command ended.`) : ok(code)
+    return code === null ? fail('unreachable', t`The connection was lost before the command finished.`) : ok(code)
   }
   return ok({ stream: unframed(socket.value), exitCode })
 }
@@ -158,7 +158,7 @@ export async function collect(
   else process.stream.end(input)
   const output = await tailOf(process.stream, charactersMax).catch(() => null)
   signal.removeEventListener('abort', abort)
-  if (output === null) return fail('unreachable', t`The command did not end in time.`)
+  if (output === null) return fail('unreachable', t`The command did not finish in time.`)
   const exitCode = await process.exitCode()
   return exitCode.ok ? ok({ exitCode: exitCode.value, output }) : exitCode
 }

@@ -54,9 +54,9 @@ function whyDown(project: Project, name: string): DialFailure | null {
   const hasDied = last?.action === 'die' && last.id === container.id && last.atMs > container.startedAtMs
   const { status, exitCode } = hasDied ? { ...last, status: 'exited' } : container
   if (status === 'running') return null
-  if (status === 'paused') return down(t`The container of ${name} is paused.`, false)
-  if (status === 'created') return down(t`The container of ${name} has not started.`)
-  return down(t`The container of ${name} exited with code ${exitCode}.`)
+  if (status === 'paused') return down(t`${name}’s container is paused.`, false)
+  if (status === 'created') return down(t`${name}’s container has not started.`)
+  return down(t`${name}’s container exited with code ${exitCode}.`)
 }
 
 export class ContainerTunnels {
@@ -139,7 +139,7 @@ export class ContainerTunnels {
         isSlow && this.#whyDown(to) === null
           ? noWay(
               t`Docker is slow to open a connection.`,
-              t`Publish the member’s port, or reduce the load on Docker’s machine.`,
+              t`Publish the member’s port, or reduce the load on the Docker host.`,
             )
           : null
       const found = broken ?? slow
@@ -191,7 +191,7 @@ export class ContainerTunnels {
     if (ended) return ended
     if (dialled === 'refused' || now?.startedAtMs !== container?.startedAtMs)
       return down(t`Nothing is listening on port ${port} in the container of ${name}.`)
-    if (dialled === 'silent') return down(t`Port ${port} of ${name} does not respond.`, false)
+    if (dialled === 'silent') return down(t`Port ${port} of ${name} is not responding.`, false)
     const { relayFailure } = this.#dialer
     return noWay(
       joined(
@@ -199,7 +199,7 @@ export class ContainerTunnels {
         relayFailure ? textOf(relayFailure, 'message') : '',
       ),
       joined(
-        t`Publish it with \`ports: ["127.0.0.1::${port}"]\`.`,
+        t`Publish the port with \`ports: ["127.0.0.1::${port}"]\`.`,
         bySurface('Or attach with --relay IMAGE, naming a local image that has bash or BusyBox.', ''),
       ),
     )

@@ -81,7 +81,7 @@ export async function openWorkshop(client: DockerClient, member: Container): Att
   const started = await post(client, `/containers/${name}/start`)
   if (started.ok) return ok(null)
   if (started.error.message.includes('executable file not found'))
-    return fail('commands-refused', t`The image of ${member.name} has no shell.`)
+    return fail('commands-refused', t`${member.name}’s image has no shell.`)
   return created.ok ? started : created
 }
 

@@ -90,7 +90,7 @@ export class ApiClient {
     if (status !== 200 && status !== 201) return { ok: false, error: this.refusal(what, status, text) }
     const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text)
     if (parsed.success) return ok({ ...(parsed.output as object), dateMs })
-    const message = t`${this.#subject} sent a response that is not of Kubernetes.`
+    const message = t`${this.#subject} did not send a valid Kubernetes response.`
     return {
       ok: false,
       error: { code: 'bad-answer', ...localize({ message, hint: t`Check the server in the kubeconfig.` }) },
@@ -170,8 +170,8 @@ export class ApiClient {
         status,
         code: 'auth-failed',
         ...localize({
-          message: t`${this.#subject} rejects the credentials: the token or certificate has expired or was revoked.`,
-          hint: t`Log in again, or renew them in the kubeconfig, until \`kubectl --context ${context} version\` works. They are read again by themselves.`,
+          message: t`${this.#subject} rejected the credentials: the token or certificate has expired or was revoked.`,
+          hint: t`Log in again, or renew the credentials in the kubeconfig, until \`kubectl --context ${context} version\` works. Quorate reloads them automatically.`,
         }),
       }
     if (status === 403)
@@ -179,8 +179,8 @@ export class ApiClient {
         status,
         code: 'no-rights',
         ...localize({
-          message: t`The user of context ${context} may not ${privilege}.`,
-          hint: t`Grant that in a Role or ClusterRole.`,
+          message: t`The user of context ${context} is not allowed to ${privilege}.`,
+          hint: t`Grant that permission in a Role or ClusterRole.`,
         }),
       }
     const parsed = v.safeParse(statusSchema, text)
@@ -191,7 +191,7 @@ export class ApiClient {
         message: parsed.success
           ? t`${this.#subject} responded with ${status}: ${quote(parsed.output.message)}.`
           : t`${this.#subject} responded with ${status}.`,
-        hint: t`Check it with \`kubectl --context ${context} get --raw /readyz\`.`,
+        hint: t`Check the API server with \`kubectl --context ${context} get --raw /readyz\`.`,
       }),
     }
   }
@@ -236,9 +236,9 @@ export class ApiClient {
           code: 'unreachable',
           ...localize({
             message: english(reason).includes('ECONNREFUSED')
-              ? t`${this.#subject} refuses connections.`
+              ? t`${this.#subject} is refusing connections.`
               : t`${this.#subject} is unreachable: ${reason}.`,
-            hint: t`Check the network and the VPN, and that the server runs.`,
+            hint: t`Check the network and the VPN, and that the server is running.`,
           }),
         }
   }

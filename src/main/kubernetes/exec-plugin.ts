@@ -81,7 +81,7 @@ const notStarted = (plugin: ExecPlugin, context: Context, error: unknown): Resul
     t`${subjectOf(plugin, context)} cannot be started (${(error as NodeJS.ErrnoException).code ?? t`unknown error`}).`,
     quote(plugin.installHint)
       ? `${quote(plugin.installHint)}.`
-      : t`Install it, or give its full path in the kubeconfig.`,
+      : t`Install the plug-in, or specify its full path in the kubeconfig.`,
   )
 
 async function readOutput(
@@ -91,7 +91,7 @@ async function readOutput(
 ): Promise<Result<string, 'plugin-failed'>> {
   const { command, args, env, file } = plugin
   const subject = subjectOf(plugin, context)
-  const logIn = t`Run \`kubectl --context ${context.name} version\` in a terminal, and log in there if it asks.`
+  const logIn = t`Run \`kubectl --context ${context.name} version\` in a terminal, and log in if prompted.`
   const child = spawnProgram(
     path.basename(command) === command ? command : path.resolve(path.dirname(file), command),
     args,
@@ -130,7 +130,8 @@ async function readOutput(
     child.stderr.setEncoding('utf8').on('data', (part: string) => (errors = (errors + part).slice(-OUTPUT_BYTES_MAX)))
     child.on('error', (error) => finish(notStarted(plugin, context, error)))
     child.on('close', (exitCode, signalName) => {
-      const reason = quote(errors.trim().split('\n').at(-1) ?? '') || t`it ended with ${String(exitCode ?? signalName)}`
+      const reason =
+        quote(errors.trim().split('\n').at(-1) ?? '') || t`it exited with ${String(exitCode ?? signalName)}`
       finish(exitCode === 0 ? ok(output) : fail('plugin-failed', t`${subject} failed: ${reason}.`, logIn))
     })
   })
@@ -157,7 +158,7 @@ export async function runPlugin(
       t`Context ${context.name} runs a command on this computer, which has not been allowed: ${command.text} (${file}, line ${line}).`,
       bySurface(
         'Read it. If it is yours, allow it in the window, with --allow-commands, or with allowCommands in the configuration file.',
-        t`Read it. If it is yours, allow it when the window asks. On a server, set allowCommands in the configuration file.`,
+        t`Review the command. If it is yours, allow it when the desktop app prompts you. On a server, set allowCommands in the configuration file.`,
       ),
     )
   const output = options.signal.aborted
@@ -169,7 +170,7 @@ export async function runPlugin(
     return fail(
       'plugin-failed',
       t`The exec plug-in of context ${context.name} printed no token or certificate.`,
-      t`It must print an ExecCredential as JSON. Try the context with kubectl.`,
+      t`The plug-in must print an ExecCredential as JSON. Try the context with kubectl.`,
     )
   const { token, clientCertificateData, clientKeyData, expirationTimestamp } = parsed.output.status
   const expiresAtMs = Date.parse(expirationTimestamp) || Infinity

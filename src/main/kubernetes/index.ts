@@ -73,13 +73,17 @@ export class Kubernetes {
     if (namespace !== null && !NAMESPACE.test(namespace))
       return fail(
         'bad-name',
-        t`${namespace} is not the name of a namespace.`,
-        t`Write ${KUBERNETES_SCHEME}CONTEXT/NAMESPACE.`,
+        t`${namespace} is not a valid namespace name.`,
+        t`Use the form ${KUBERNETES_SCHEME}CONTEXT/NAMESPACE.`,
       )
     const context = await resolveContext(config.value, name)
     if (!context.ok) return context
     if (!NAMESPACE.test(namespace ?? context.value.namespace))
-      return fail('bad-kubeconfig', t`The namespace of context ${context.value.name} is invalid.`, t`Correct it.`)
+      return fail(
+        'bad-kubeconfig',
+        t`The namespace of context ${context.value.name} is invalid.`,
+        t`Correct the namespace.`,
+      )
     return ok({
       cluster: this.#cluster(context.value.name, kubeconfig),
       context: context.value.name,

@@ -79,7 +79,8 @@ export class Informer<Item extends ApiObject> {
     const [root, resource] = group ? [`/apis/${group}/v1`, `${plural}.${group}`] : ['/api/v1', plural]
     const selector = name ? `fieldSelector=metadata.name%3D${encodeURIComponent(name)}&` : ''
     this.#path = `${root}/${namespace === null ? '' : `namespaces/${namespace}/`}${plural}?${selector}`
-    this.#scope = namespace === null ? t`${resource} of the whole cluster` : t`${resource} in namespace ${namespace}`
+    this.#scope =
+      namespace === null ? t`${resource} across the whole cluster` : t`${resource} in namespace ${namespace}`
     this.#schema = schema
   }
 
@@ -137,7 +138,7 @@ export class Informer<Item extends ApiObject> {
     }
     return {
       code: 'bad-answer',
-      ...localize({ message: t`There are too many ${this.#scope}.`, hint: t`Name one namespace.` }),
+      ...localize({ message: t`There are too many ${this.#scope}.`, hint: t`Specify one namespace.` }),
     }
   }
 

@@ -84,7 +84,7 @@ test('the kubeconfig decides where a context with slashes ends', async () => {
   expect(await scopeOf(`k8s://${context}/db`)).toMatchObject({ value: { context, namespace: 'db' } })
   expect(await scopeOf('k8s:///db')).toMatchObject({ value: { context, namespace: 'db' } })
   expect(await scopeOf(`k8s://${context}/..`)).toMatchObject({ error: { code: 'bad-name' } })
-  expect(await scopeOf('k8s://prod/db')).toMatchObject({ error: { hint: `Name one of ${context}.` } })
+  expect(await scopeOf('k8s://prod/db')).toMatchObject({ error: { hint: `Specify one of ${context}.` } })
 })
 
 test('the approved command shows its environment, but no secrets', () => {

@@ -112,7 +112,9 @@ async function readConfigFile(file: string): Promise<Read<ConfigFile | null>> {
   }
   const parsed = v.safeParse(fileSchema, content ?? {}, { abortEarly: true })
   if (!parsed.success)
-    return invalid(t`The kubeconfig ${file} has an invalid value at ${v.getDotPath(parsed.issues[0]) ?? t`its top`}.`)
+    return invalid(
+      t`The kubeconfig ${file} has an invalid value at ${v.getDotPath(parsed.issues[0]) ?? t`the top level`}.`,
+    )
   const execLineOf = (userIndex: number): number => lines.linePos(offsetOf(['users', userIndex, 'user', 'exec'])).line
   return ok({ ...parsed.output, file, execLineOf })
 }
@@ -175,15 +177,15 @@ export function unknownContext(name: string, { paths, files, contexts }: Kubecon
       t`There is no kubeconfig at ${paths.join(' or ')}.`,
       bySurface(
         'Name the file with --kubeconfig or KUBECONFIG. In the window, enter it under Kubeconfig.',
-        t`Enter its path under Kubeconfig.`,
+        t`Enter the file’s path under Kubeconfig.`,
       ),
     )
   const more = contexts.length > CONTEXTS_NAMED_MAX ? ', …' : ''
   return invalid(
     name === '' ? t`The kubeconfig has no current context.` : t`The kubeconfig has no context named ${name}.`,
     contexts.length === 0
-      ? t`Add one with kubectl.`
-      : t`Name one of ${contexts.slice(0, CONTEXTS_NAMED_MAX).join(', ')}${more}.`,
+      ? t`Add a context with kubectl.`
+      : t`Specify one of ${contexts.slice(0, CONTEXTS_NAMED_MAX).join(', ')}${more}.`,
   )
 }
 
@@ -206,7 +208,7 @@ async function readSetting(what: Text, base64: string, file: string, configFile:
   const read = await readTextFile(full, { ...FILE_OPTIONS, name: t.context('file')`The ${what} ${full}` })
   return read.ok
     ? read
-    : invalid(textOf(read.error, 'message'), t`Check that the file exists, and that this user may read it.`)
+    : invalid(textOf(read.error, 'message'), t`Check that the file exists, and that this user can read it.`)
 }
 
 function parseUrl(given: string): URL | null {

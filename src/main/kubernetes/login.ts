@@ -83,7 +83,7 @@ export class Login {
       return fail(
         'bad-kubeconfig',
         t`The client certificate or key of context ${name} is not usable.`,
-        t`They must be a matching pair in PEM form, and the key must have no passphrase.`,
+        t`The certificate and key must be a matching pair in PEM format, and the key must have no passphrase.`,
       )
     }
   }

@@ -119,7 +119,7 @@ describe('privileges', () => {
     [/portforward/, 'get and create pods/portforward in namespace db'],
   ])('a missing one is named: %s', async (forbidden, privilege) => {
     mock.forbidden = forbidden
-    const message = `The user of context test may not ${privilege}.`
+    const message = `The user of context test is not allowed to ${privilege}.`
     expect(await open().ask('db-0')).toMatchObject({ isBehindHost: false, code: 'no-rights', message })
   })
 

@@ -113,7 +113,8 @@ export class PodTunnels {
   open(to: PodDestination | { readonly path: string }) {
     const state: { refusal: ForwardFailure | null; isDoubted: boolean } = { refusal: null, isDoubted: false }
     const dial = async (): Promise<Attempt<Duplex>> => {
-      if ('path' in to) state.refusal = behindHost(t`Port-forward reaches no socket files.`, t`Give a port.`, false)
+      if ('path' in to)
+        state.refusal = behindHost(t`Port forwarding cannot reach socket files.`, t`Specify a port.`, false)
       const dialled = 'path' in to ? null : await this.#dial(to, state)
       if (dialled) return ok(dialled)
       const { refusal } = state
@@ -144,7 +145,7 @@ export class PodTunnels {
     const message = t`The login to ${this.#via} has not finished yet.`
     return {
       code: 'unreachable',
-      ...localize({ message, hint: t`Its exec plug-in may be running, or waiting for your consent.` }),
+      ...localize({ message, hint: t`The context’s exec plug-in may be running, or waiting for your consent.` }),
     }
   }
 
@@ -206,7 +207,7 @@ export class PodTunnels {
       joined(t`No pod or service in namespace ${String(own?.name)} has this address.`, unlisted),
       bySurface(
         `Check the namespace, and list the pods with \`quorate hosts ${this.#via} --what-runs\`.`,
-        t`Check the namespace, and which pods run in ${this.#via}.`,
+        t`Check the namespace, and which pods are running in ${this.#via}.`,
       ),
       // Its siblings are there, so the name is valid and the pod is missing.
       own?.pods.all().some(({ hostname }) => hostname.endsWith(`.${service}`)) === true,
@@ -224,7 +225,7 @@ export class PodTunnels {
       if (!/refused|not running|not found|failed to find|no such/i.test(text)) return
       state.refusal = behindHost(
         `${text}.`,
-        t`Check that the member runs, and listens on ${endpointOf(to)} and on localhost.`,
+        t`Check that the member is running, and listens on ${endpointOf(to)} and on localhost.`,
         true,
       )
     }
@@ -261,7 +262,7 @@ export class PodTunnels {
         : cause.code === 'ECONNRESET' && (await this.#scope.cluster.ping(REQUEST_TIMEOUT_MS)).ok
     return isOfNode
       ? behindHost(
-          t`The node ${pod.node} does not forward to pod ${pod.name}. ${textOf(forwarded.error, 'message')}`,
+          t`The node ${pod.node} is not forwarding connections to pod ${pod.name}. ${textOf(forwarded.error, 'message')}`,
           hint,
           false,
         )

@@ -93,6 +93,6 @@ export async function openConnection(to: Destination, proxy: URL | null, deadlin
   const socket = await connectToProxy(proxy, deadline)
   const step = isSocks(proxy) ? requestSocks(socket, proxy, to.host, to.port) : requestTunnel(socket, proxy, to)
   return established(socket, step, deadline).catch((error: unknown) => {
-    throw error instanceof ProxyError ? error : new ProxyError(t`opened no tunnel (${reasonOf(error)})`)
+    throw error instanceof ProxyError ? error : new ProxyError(t`did not open a tunnel (${reasonOf(error)})`)
   })
 }

@@ -124,7 +124,8 @@ export async function download(from: URL, { timeoutMs, signal }: Deadline, bytes
     if (typeof result !== 'string') return result
     // Only a relative location inherits the login.
     const next = new URL(result, url)
-    if (next.protocol !== 'https:' && next.protocol !== url.protocol) throw new TextError(t`a redirect leaves HTTPS`)
+    if (next.protocol !== 'https:' && next.protocol !== url.protocol)
+      throw new TextError(t`a redirect points to a non-HTTPS URL`)
     url = next
   }
   throw new TextError(t`there are too many redirects`)

@@ -10,15 +10,15 @@ const [VERSION, LOGIN_VERSION, CONNECT, SUCCESS] = [5, 1, 1, 0]
 const METHOD = { none: 0, password: 2 } as const
 const ADDRESS = { ipv4: 1, name: 3, ipv6: 4 } as const
 const REPLIES: Readonly<Record<number, Text>> = {
-  2: t`its rules forbid that`,
+  2: t`its rules forbid the connection`,
   3: t`there is no route`,
   4: t`there is no route`,
-  5: t`the server refuses it`,
+  5: t`the server refused the connection`,
 }
 
 function counted(text: string): number[] {
   const bytes = Buffer.from(text)
-  if (bytes.length > 255) throw new ProxyError(t`takes no name or password of more than 255 bytes`)
+  if (bytes.length > 255) throw new ProxyError(t`does not accept a user name or password of more than 255 bytes`)
   return [bytes.length, ...bytes]
 }
 

@@ -64,7 +64,10 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
     return fail(
       'unauthorized',
       t`The token is empty or malformed.`,
-      bySurface('Copy it as `quorate token create` printed it.', t`Copy it as it was shown when it was created.`),
+      bySurface(
+        'Copy it as `quorate token create` printed it.',
+        t`Copy the token exactly as it was shown when it was created.`,
+      ),
     )
   const unmet = isTls ? postQuantumFailure() : null
   if (unmet !== null) return { ok: false, error: unmet }

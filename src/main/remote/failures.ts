@@ -24,8 +24,8 @@ export function connectionFailure(
       'untrusted-certificate',
       t`The certificate of ${url.host} is not trusted (${code}).`,
       code === 'ERR_TLS_CERT_ALTNAME_INVALID'
-        ? t`Use a name that the certificate is issued for.`
-        : t`Check its validity, and give the certificate of the authority that issued it.`,
+        ? t`Use a host name that is listed in the certificate.`
+        : t`Check that the certificate is valid, and specify the CA certificate that issued it.`,
     )
   if (/ALERT.(HANDSHAKE.FAILURE|PROTOCOL.VERSION)/i.test(`${code} ${message}`))
     return fail(
@@ -33,7 +33,7 @@ export function connectionFailure(
       t`${url.host} has no TLS version, cipher or key exchange in common with this machine.`,
       isPostQuantumRequired()
         ? t`This machine requires post-quantum key exchange. The server, or its proxy, must offer ${POST_QUANTUM_GROUP}.`
-        : t`The server may require post-quantum key exchange, which needs a current Node.js 24 here.`,
+        : t`The server may require post-quantum key exchange, which needs an up-to-date Node.js 24 on this machine.`,
     )
   if (/^ERR_SSL_(WRONG_VERSION|PACKET_LENGTH)|^EPROTO$/.test(code))
     return fail('not-a-server', t`${url.host} does not accept TLS connections.`, t`Check the scheme and the port.`)
@@ -70,8 +70,8 @@ export function handshakeFailure(
   if (protocol === 0 && !isFromBefore)
     return fail(
       'not-a-server',
-      t`${url.href} did not respond as a Quorate server (HTTP ${status}).`,
-      t`Check the address and its sub-path. A reverse proxy must pass WebSockets.`,
+      t`${url.href} did not respond like a Quorate server (HTTP ${status}).`,
+      t`Check the address and its sub-path. Any reverse proxy must forward WebSockets.`,
     )
   const version = serverVersion(response)
   const server = version === null ? t`The server at ${url.host}` : t`The server at ${url.host} (${version})`
@@ -85,10 +85,10 @@ export function handshakeFailure(
     )
   if (status === 101) return null
   const hint = joined(
-    t`It may have expired or been revoked.`,
+    t`The token may have expired or been revoked.`,
     bySurface(
       'An administrator creates one with `quorate token create`.',
-      t`An administrator creates one in the server’s Settings, under Access.`,
+      t`An administrator can create a token in the server’s Settings, under Access.`,
     ),
   )
   if (status === 401) return fail('unauthorized', t`${server} did not accept the token.`, hint)
@@ -97,6 +97,6 @@ export function handshakeFailure(
   return fail(
     'not-a-server',
     t`${server} refused the address ${url.href} (HTTP ${status}).`,
-    t`Use the server's own URL, with its sub-path. A reverse proxy must pass WebSockets.`,
+    t`Use the server's own URL, with its sub-path. Any reverse proxy must forward WebSockets.`,
   )
 }

@@ -9,7 +9,7 @@ export function parseServerUrl(text: string): Result<URL, 'invalid-input'> {
   if (url === null || !['http:', 'https:'].includes(url.protocol))
     return fail('invalid-input', t`A server's address must be a URL that starts with https:// or http://.`, HINT)
   if (url.username !== '' || url.password !== '')
-    return fail('invalid-input', t`A server's address cannot contain a login.`, t`Give the token separately.`)
+    return fail('invalid-input', t`A server's address cannot contain a login.`, t`Specify the token separately.`)
   // An address copied from the browser has the page's route or the token in its fragment.
   return ok(new URL(`${url.origin}${url.pathname}${url.pathname.endsWith('/') ? '' : '/'}`))
 }

@@ -39,7 +39,10 @@ it('after sleep a connection that still answers goes on, and a dead one is made 
   cable.pull()
   const ended = new Promise((resolve) => connection.onClose(resolve))
   await network.check()
-  expect(await ended).toMatchObject({ code: 'connection-lost', message: 'db1 no longer responds on this connection.' })
+  expect(await ended).toMatchObject({
+    code: 'connection-lost',
+    message: 'db1 is no longer responding on this connection.',
+  })
   expect(value(await network.connect('db1'))).not.toBe(connection)
 })
 

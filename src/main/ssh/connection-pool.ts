@@ -209,7 +209,7 @@ export class SshConnectionPool {
           t`${settings.name} is set up with ${needs}, which Quorate cannot use on Windows.`,
           bySurface(
             'Reach it with a plain key, or run `quorate serve` on Linux or macOS.',
-            t`Reach it with a plain key, or through a Quorate server on Linux or macOS.`,
+            t`Connect with a plain key, or through a Quorate server on Linux or macOS.`,
           ),
         ),
       )
@@ -276,8 +276,8 @@ export class SshConnectionPool {
           'host-key',
           ok(null),
           added === 1
-            ? t`The host proved ${added} further key, now known too.`
-            : t`The host proved ${added} further keys, now known too.`,
+            ? t`The host proved that it owns ${added} more key, which is now a known host key.`
+            : t`The host proved that it owns ${added} more keys, which are now known host keys.`,
         ),
         'ssh2',
       )
@@ -346,7 +346,7 @@ async function dialThrough(
     : fail(
         'not-reached',
         t`${jump} could not connect to ${name} (${address} port ${port}): ${textOf(dialled.error, 'message')}`,
-        t`Check that ${name} runs, and that ${jump} may reach it.`,
+        t`Check that ${name} is running, and that ${jump} can reach it.`,
       )
 }
 
@@ -360,7 +360,7 @@ const notFoundHint = ({ name, address }: HostSettings, hint: Text): Text =>
     : hint
 
 const HINT: Readonly<Record<string, Text>> = {
-  ECONNREFUSED: t`The host responds, but nothing listens on this port: check the port, and that the SSH server runs.`,
+  ECONNREFUSED: t`The host responds, but nothing is listening on this port: check the port, and that the SSH server is running.`,
   ENOTFOUND: t`Check the spelling of HostName in your SSH configuration, and your name server.`,
   EAI_AGAIN: t`The name server did not respond: check the network.`,
   ...(process.platform === 'darwin' && {
@@ -380,7 +380,7 @@ function dialDirectly(settings: HostSettings): Promise<Result<Duplex, SshErrorCo
           t`${name} (${address} port ${port}) is unreachable: ${reason}.`,
           code === 'ENOTFOUND' || code === 'EAI_AGAIN'
             ? notFoundHint(settings, HINT[code] ?? '')
-            : (HINT[code] ?? t`Check that the host runs, and that you are in the right network or VPN.`),
+            : (HINT[code] ?? t`Check that the host is running, and that you are on the right network or VPN.`),
         ),
       )
     }

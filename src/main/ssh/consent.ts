@@ -26,7 +26,7 @@ export async function authorizeCommands(
     t`To reach ${host}, your SSH configuration runs commands on this computer, which have not been allowed: ${list}.`,
     bySurface(
       'Read them. If they are yours, allow them in the window, or with --allow-commands.',
-      t`Read them. If they are yours, allow them when the window asks. On a server, only its command line or configuration file can.`,
+      t`Review the commands. If they are yours, allow them when the desktop app prompts you. On a server, they can be allowed only on the command line or in the configuration file.`,
     ),
   )
 }

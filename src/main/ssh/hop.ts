@@ -6,7 +6,7 @@ import { awaitWithin } from './timeout'
 
 export type ConnectResult = Result<Connection, SshErrorCode>
 
-const HINT = t`Check that it runs, and that you are in the right network or VPN.`
+const HINT = t`Check that the host is running, and that you are on the right network or VPN.`
 
 export class Hop {
   readonly result: Promise<ConnectResult>

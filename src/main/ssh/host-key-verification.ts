@@ -55,7 +55,7 @@ export function changedKeyFailure(name: string, presented: string, known: string
     code: 'host-key-changed',
     ...localize({
       message: t`The host key of ${name} has changed. Known: ${known} (${where}). Presented: ${presented}.`,
-      hint: t`Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Only if the new key is right, remove that line.`,
+      hint: t`Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Remove that line only if the new key is correct.`,
     }),
     keyChange: { known, presented, where },
   }
@@ -64,7 +64,7 @@ export function changedKeyFailure(name: string, presented: string, known: string
 
 export const acceptedKeyMessage = (presented: string): Text => t`The key was accepted (${presented}).`
 export const knownKeyMessage = (presented: string, where: string): Text =>
-  t`The key is the one in ${where} (${presented}).`
+  t`The key matches the one in ${where} (${presented}).`
 
 /** @param accepted a key that the user has just accepted, whether or not it could be saved */
 export async function createHostKeyVerifier(

@@ -41,7 +41,7 @@ async function terminate(connection: Pick<Connection, 'run'>, processGroup: stri
 }
 
 function lostError({ stderrTail }: RemoteProcess): Error {
-  return new TextError(joined(t`The connection was lost before the command ended.`, stderrTail().trimEnd()))
+  return new TextError(joined(t`The connection was lost before the command finished.`, stderrTail().trimEnd()))
 }
 
 /** A server refuses sessions beyond MaxSessions, 10 by default, until another ends. A refused script has not run. */
@@ -79,7 +79,7 @@ export async function runScript(
       stream.destroy()
     }
     const abort = (): void => {
-      reject(new TextError(t`The command did not end in time.`))
+      reject(new TextError(t`The command did not finish in time.`))
       if (isSpared) return close()
       if (processGroup === undefined) return
       void terminate(connection, processGroup)

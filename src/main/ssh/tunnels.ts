@@ -72,7 +72,7 @@ export class Tunnels {
           code: 'not-reached',
           ...localize({
             message: t`${this.host} has not responded yet.`,
-            hint: t`The connection to it is being established.`,
+            hint: t`The connection is being established.`,
           }),
         }
   }
@@ -150,7 +150,7 @@ export function listenOnSocketFile(
   } catch (error) {
     return fail(
       'no-socket-files',
-      t`No socket file can be created in ${directory}: ${(error as Error).message}.`,
+      t`Cannot create a socket file in ${directory}: ${(error as Error).message}.`,
       t`Free space there, or set TMPDIR to another directory.`,
     )
   }

@@ -24,10 +24,10 @@ export const CHAPTERS = {
   models: t`Models of time and faults`,
   consensus: t`Consensus`,
   consistency: t`Consistency`,
-  replication: t`Engines of consensus and replication`,
-  running: t`A system that runs`,
+  replication: t`Consensus and replication engines`,
+  running: t`Running a system`,
   applications: t`Applications`,
-  trends: t`What may come`,
+  trends: t`Future directions`,
 } as const satisfies Record<string, Translations>
 export type Chapter = keyof typeof CHAPTERS
 

@@ -13,7 +13,9 @@ describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
 
   test('a member leaves and joins again, then the member that was attached hangs and dies', async () => {
     const watched = await watch(cluster.target(1))
-    await watched.untilSaid(/^Writes go on\. Any member of view \d+ accepts them\. 3 of 3 voters agree; can lose 1\.$/)
+    await watched.untilSaid(
+      /^Writes go on\. Any member of view \d+ accepts writes\. 3 of 3 voters agree; can lose 1\.$/,
+    )
     await watched.untilWell()
     expect(value(await watched.client.call('clusters.list', {}))[0]?.engine).toMatch(/^MariaDB [\d.]+ with Galera$/)
 
@@ -40,11 +42,11 @@ describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
     await cluster.sql(2, 'INSERT INTO shop.orders VALUES ()')
     await watched.untilFiring('node-failed')
     await watched.untilSaid(
-      /^Writes go on\. Any member of view \d+ accepts them\. g1 (is|has been) unreachable.*losing one more stops writes\.$/,
+      /^Writes go on\. Any member of view \d+ accepts writes\. g1 (is|has been) unreachable.*losing one more stops writes\.$/,
     )
     await cluster.servers.kill('m1')
     await watched.untilSaid(
-      /^Writes go on\. Any member of view \d+ accepts them\. g1 .*refus.*losing one more stops writes\.$/,
+      /^Writes go on\. Any member of view \d+ accepts writes\. g1 .*refus.*losing one more stops writes\.$/,
     )
     expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
   })

@@ -18,7 +18,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   test('a replica hangs, the primary dies, and the promoted replica silently stops waiting for the other', async () => {
     const watched = await watch(cluster.target(3))
     await watched.untilSaid(
-      /^Writes go on\. \S+ leads .*last writer 1.* 2 standbys follow; can lose 2\. Quorate sees no automatic failover\.$/,
+      /^Writes go on\. \S+ leads .*last writer 1.* 2 standbys are following; can lose 2\. Quorate sees no automatic failover\.$/,
     )
     await watched.untilWell()
 

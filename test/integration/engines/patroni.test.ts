@@ -12,7 +12,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const leader = await cluster.leader()
     await watched.untilSaid(
       new RegExp(
-        `^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys follow; can lose 2\\. That is an upper bound:`,
+        `^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys are following; can lose 2\\. That is an upper bound:`,
       ),
     )
 

@@ -34,7 +34,7 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
       }),
     )
     await watched.untilSaid(
-      /^Writes go on\. p1 leads .*timeline 1.* 2 standbys follow; can lose 1\. Quorate sees no automatic failover\.$/,
+      /^Writes go on\. p1 leads .*timeline 1.* 2 standbys are following; can lose 1\. Quorate sees no automatic failover\.$/,
     )
     await watched.untilWell()
 

@@ -93,7 +93,7 @@ it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
     await told('Code:')
     type(`${SECOND}\r`)
     expect(await ended).toBe(0)
-    expect(screen()).toContain('A command can be run.')
+    expect(screen()).toContain('Commands can be run on the host.')
     expect(screen()).toContain(SECOND)
     for (const secret of [PASSPHRASE, FIRST]) expect(screen()).not.toContain(secret)
   },

@@ -90,7 +90,7 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
 
     const wrong = await observe(NAMES[1])
     expect(wrong.code).toBe(5)
-    expect(wrong.stderr).toContain(`The certificate of ${endpoint(NAMES[1])} is for another name`)
+    expect(wrong.stderr).toContain(`The certificate of ${endpoint(NAMES[1])} was issued for another name`)
     hosts.act('new-key', 'jump2')
     const changed = await observe(NAMES[0])
     expect(changed.code).toBe(5)

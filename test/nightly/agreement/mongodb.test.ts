@@ -230,7 +230,7 @@ agreement<Cluster>(
         name: 'writers queue behind a migration, with inprog',
         arrange: (cluster) => grantInprog(cluster).then(() => queueBehindMigration(4)(cluster)),
         writes: 'partial',
-        says: /4 writes wait.*shop\.orders: opid \d+ .* waits for an exclusive lock; oldest open transaction/,
+        says: /4 writes wait.*shop\.orders: opid \d+ .* is waiting for an exclusive lock; oldest open transaction/,
         alerts: ['writes-waiting'],
         step: 'release-lock',
       },

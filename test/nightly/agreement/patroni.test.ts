@@ -42,7 +42,7 @@ const STOPPED_FOR_UPGRADE: Row = {
   },
   writes: 'accepted',
   canLose: 0,
-  says: /^Writes go on\..* Patroni on p\d is not responding, but its PostgreSQL runs\..* paused/,
+  says: /^Writes go on\..* Patroni on p\d is not responding, but PostgreSQL is running\..* paused/,
   alerts: ['patroni.api-silent', PAUSED],
 }
 
@@ -132,11 +132,11 @@ const WITHOUT_LOGIN: readonly Row[] = [
     passing: ['no-leader'],
   },
   {
-    name: 'a standby cluster receives nothing from its source',
+    name: 'a standby cluster is receiving nothing from its source',
     arrange: async (cluster) =>
       configure({ standby_cluster: { host: '127.0.0.1', port: (await freePorts(1))[0] } })(cluster),
     writes: 'refused',
-    says: /receives no WAL/,
+    says: /is not receiving WAL/,
     alerts: ['patroni.source-lost'],
     // It rejects writes by design.
     severity: 'warning',

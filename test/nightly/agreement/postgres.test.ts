@@ -270,7 +270,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
 
 const ASYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
-    name: 'a standby has paused its replay',
+    name: 'a standby has paused WAL replay',
     writes: 'accepted',
     canLose: 1,
     says: /p3 cannot take over/,
@@ -342,7 +342,7 @@ const ASYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: 'a standby is fed from an archive',
     writes: 'accepted',
     canLose: 1,
-    says: /p3 is fed from the archive/,
+    says: /p3 replicates from the log archive/,
     alerts: [],
     arrange: async ({ db }) => {
       await db.set('p3', { primary_conninfo: '', restore_command: 'cp ../p1/pg_wal/%f %p' })

@@ -58,7 +58,10 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
       return moment.observations.some(({ name, reachability }) => name === 'n1' && reachability === 'timeout')
     })
     const rejoin = await quorate.plan('rejoin', 'n1', '--accept-loss')
-    expect([rejoin.code, rejoin.stdout]).toEqual([1, expect.stringContaining('n2 still replicates from n1')])
+    expect([rejoin.code, rejoin.stdout]).toEqual([
+      1,
+      expect.stringContaining('n1 is still the replication source for n2'),
+    ])
     expect((await quorate.plan('stop', 'n1')).code).toBe(1)
     await heal()
     await quorate.perform('rejoin', 'n3', '--rebuild')

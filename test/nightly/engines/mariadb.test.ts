@@ -129,7 +129,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await (await watch(as('bare', 'b'))).untilSaid(/may not list the replicas of \S+, so 2 of them cannot be polled/)
     await (
       await watch({ ...as('bare', 'b'), endpoints: NUMBERS.map((n) => cluster.endpoint(n)) })
-    ).untilSaid(/\)\. 2 standbys follow; can lose 2\./)
+    ).untilSaid(/\)\. 2 standbys are following; can lose 2\./)
   })
 
   test('TLS', async () => {
@@ -267,7 +267,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await watched.untilWell()
     await cluster.sql(3, 'SET sql_log_bin = 0; INSERT INTO shop.orders VALUES (4711)')
     await cluster.sql(1, 'INSERT INTO shop.orders VALUES (4711)')
-    expect((await watched.untilSaid(/The SQL thread of \S+ has stopped: .*Duplicate entry/)).sentence).not.toContain(
+    expect((await watched.untilSaid(/The SQL thread on \S+ has stopped: .*Duplicate entry/)).sentence).not.toContain(
       "'4711'",
     )
     await watched.untilFiring('mariadb.sql-stopped')
@@ -320,7 +320,7 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
 
   test('one address tells how many are missing', async () => {
     const { stdout } = await observe(cluster, cluster.endpoint(1))
-    expect(stdout).toMatch(/with Galera.*The address of 2 of the members is unknown/s)
+    expect(stdout).toMatch(/with Galera.*No address is known for 2 of the members/s)
   })
 
   test('the canary is confirmed, and refused by a node that rejects queries', async () => {
@@ -365,13 +365,15 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     await watched.untilFiring('mariadb.non-primary')
     expect(await cluster.status(3, 'wsrep_cluster_conf_id')).toBe('18446744073709551615')
     await watched.untilSaid(
-      /^Writes go on\. Any member of view \d accepts them\. g3 is not in that view; losing one more stops writes\.$/,
+      /^Writes go on\. Any member of view \d accepts writes\. g3 is not in that view; losing one more stops writes\.$/,
     )
     await cluster.setOption(3, 'pc.bootstrap=YES')
-    await watched.untilSaid(/g1, g2, g3 accept writes in separate views/)
+    await watched.untilSaid(/g1, g2, g3 are accepting writes in separate views/)
 
     for (const name of ['m3', 'm2']) await cluster.servers.kill(name)
-    await watched.untilSaid(/^Writes have stopped.*No responding member has a majority of the last view\./)
+    await watched.untilSaid(
+      /^Writes have stopped.*No responding member is in contact with a majority of the last membership view\./,
+    )
     await watched.untilFiring('quorum-lost')
     await cluster.setOption(1, 'pc.bootstrap=YES')
     expect((await watched.untilSaid(/^Writes go on\./)).derivation.margin).toMatchObject({

@@ -41,7 +41,9 @@ story(
       ...cluster.target(),
       endpoints: [...cluster.target().endpoints, `127.0.0.2:${cluster.port('p1')}`],
     })
-    const { moment } = await watched.untilSaid(/2 standbys follow; can lose 2\. Quorate sees no automatic failover\.$/)
+    const { moment } = await watched.untilSaid(
+      /2 standbys are following; can lose 2\. Quorate sees no automatic failover\.$/,
+    )
     await cluster.sql('p2', 'select pg_wal_replay_pause()')
     await cluster.sql('p1', WRITE)
     const { derivation } = await watched.untilSeen(
@@ -50,7 +52,7 @@ story(
         lag.some(({ bytes }) => bytes === 0n) && lag.some(({ bytes }) => !isUnknown(bytes) && bytes > 100_000n),
     )
     expect(derivation.lag.find(({ bytes }) => bytes !== 0n)?.name).toContain(`:${cluster.port('p2')}`)
-    await untilIssue(watched, /has paused its replay/)
+    await untilIssue(watched, /has paused WAL replay/)
 
     await cluster.servers.kill('p2')
     await watched.untilSaid(/refus/)
@@ -80,14 +82,14 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
   )
   expect([code, stdout]).toEqual([
     0,
-    expect.stringMatching(/TIMELINE.*p3 .* standby +p1 +1 +0\/[0-9A-F]+ .*each commit waits for it.*Slots/s),
+    expect.stringMatching(/TIMELINE.*p3 .* standby +p1 +1 +0\/[0-9A-F]+ .*each commit waits for this standby.*Slots/s),
   ])
   const watched = await watch(cluster.target())
   await watched.untilSaid(/2 standbys follow/)
 
   cluster.servers.pause('p2')
   const committed = cluster.sql('p1', WRITE)
-  await watched.untilSaid(/^Writes have stopped.*Every commit of p1 waits for 1 standby, and 0 can confirm/)
+  await watched.untilSaid(/^Writes have stopped.*Every commit on p1 waits for 1 standby, with 0 available to confirm/)
   await cluster.set('p1', { wal_sender_timeout: '2s' })
   await committed
   await cluster.set('p1', { wal_sender_timeout: '0' })
@@ -111,7 +113,7 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
   cluster.servers.restart('p1')
   await cluster.untilTrue('p1', 'true')
   await cluster.sql('p1', WRITE, 'select pg_switch_wal()')
-  await untilIssue(watched, /^p1 fails to archive 0000/)
+  await untilIssue(watched, /^p1 is failing to archive 0000/)
 })
 
 story('after a promotion the old primary goes on writing, and then cannot follow', async () => {
@@ -127,7 +129,7 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   const id = planned.ok && 'plan' in planned.value ? planned.value.plan.id : ''
   expect(await client.call('operations.apply', { id })).toHaveProperty('value.run')
   await watched.untilSaid(
-    /p1, p2 each accept writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
+    /p1, p2 are each accepting writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
   )
   await untilIssue(watched, /^Commits of p2 wait for no standby.*p1: FIRST 1 \(p2, p3\)/)
   await untilIssue(watched, /^p3 is left behind in timeline 1/)
@@ -137,7 +139,7 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   await cluster.servers.kill('p1')
   cluster.servers.file('p1/standby.signal', '')
   cluster.servers.restart('p1')
-  await untilIssue(watched, /^p1 is left behind in timeline 1; p2 writes in timeline 2/)
+  await untilIssue(watched, /^p1 was left behind in timeline 1; p2 is writing in timeline 2/)
   // p2 can list the WAL sender a poll before it is matched to its member.
   const seen = await watched.untilSeen(
     'p1 at the door of p2',

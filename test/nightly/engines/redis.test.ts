@@ -79,7 +79,7 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     const { redis, primary, replica } = await replicated()
     const watched = await watch(targetAt(replica.replace('127.0.0.1', 'localhost')))
     expect((await watched.untilWell()).sentence).toMatch(
-      /2 standbys follow; can lose 2\. Quorate sees no automatic failover\.$/,
+      /2 standbys are following; can lose 2\. Quorate sees no automatic failover\.$/,
     )
     expect(await labelOf(watched)).toMatch(/^Redis [\d.]+$/)
 
@@ -161,7 +161,7 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     expect(await refusalOf(targetAt(primary, { auth: { user: 'default', password: ADMIN_PASSWORD } }))).toBe('attached')
     await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '-info')
     const refusal = await refusalOf(targetAt(primary))
-    expect(refusal).toBe(`The user lacks the permission +info at ${primary}. Grant it: ACL SETUSER quorate +info`)
+    expect(refusal).toBe(`The user lacks the permission +info on ${primary}. Grant it: ACL SETUSER quorate +info`)
     await redis.cli(primary, ...refusal.slice(refusal.indexOf('ACL')).split(' '))
     expect(await refusalOf(targetAt(primary))).toBe('attached')
   })
@@ -221,14 +221,14 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await redis.cli(first, 'sentinel', 'reset', 'shop')
     const reset = await watched.untilSeen('NOQUORUM', (seen) => codesIn(seen).includes('redis.sentinel-no-quorum'))
     expect(groupAt(reset, first)?.members).toHaveLength(3)
-    await watched.untilSaid(/^Writes go on\..*No failover is possible: 0 of 3 sentinels agree, and it takes 2/)
+    await watched.untilSaid(/^Writes go on\..*No failover is possible: 0 of 3 sentinels agree, and a failover needs 2/)
     for (const name of [second, third]) redis.resume(name)
     await watched.untilWell()
 
     await redis.cli(primary, 'failover', 'to', '127.0.0.1', portOf(replica))
     await watched.untilFiring('redis.names-a-replica')
     expect(await redis.primary()).toBe(primary)
-    await watched.untilSaid(new RegExp(`Sentinels send clients to ${primary}, which is a replica`))
+    await watched.untilSaid(new RegExp(`Sentinels are sending clients to ${primary}, which is a replica`))
   })
 
   test('a primary that only the console cannot reach is no outage, and SENTINEL FAILOVER is planned', async () => {

@@ -54,11 +54,11 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     await watched.untilSaid(/3 of 3 voters agree/)
 
     await Promise.all([cluster.servers.kill(leader), cluster.servers.kill(other)])
-    await watched.untilSaid(/^Writes have stopped.*\. 1 of 3 voters responds\./)
+    await watched.untilSaid(/^Writes have stopped.*\. 1 of 3 voters is responding\./)
     await watched.untilFiring('quorum-lost')
     expect(
       (await observe(`zookeeper://${cluster.members.map(({ name }) => cluster.endpointOf(name)).join(',')}`)).stdout,
-    ).toContain('Writes have stopped. 1 of 3 voters responds.')
+    ).toContain('Writes have stopped. 1 of 3 voters is responding.')
     expect((await observe(`zookeeper://${cluster.endpointOf(cut)}`)).stdout).toContain(
       'does not list the other servers',
     )

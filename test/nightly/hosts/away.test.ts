@@ -60,7 +60,7 @@ it.skipIf(!mayHaveHosts())(
     cut('host2')
     expect(await quorate('cluster', 'stop', 'west')).toMatchObject({
       code: 3,
-      stderr: saying('Members on host2 may still run.'),
+      stderr: saying('Members on host2 may still be running.'),
     })
     expect(running()).toEqual(['host2', 'host3'])
     writeFileSync(hosts.config, config)

@@ -123,7 +123,7 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
     expect((await command('cluster', 'status')).stdout.match(/n\d +unknown/g)).toHaveLength(3)
     const lookedUntilMs = Date.now()
     expect((await command('cluster', 'upgrade', 'west')).stderr).toContain(
-      'The state of n1, n2, n3 is unknown: the console does not reach jump1.',
+      'The state of n1, n2, n3 is unknown: the console cannot reach jump1.',
     )
     hosts.act('start', 'jump1')
 

@@ -132,7 +132,7 @@ async function story(): Promise<void> {
   await until('the webhook to be called', PATIENCE_MS, async () => {
     const trial = drain('trial', '--dry-run=server')
     await trial.ended()
-    return trial.output().includes('Quorate allows the eviction of shop/etcd-1.')
+    return trial.output().includes('Quorate allowed the eviction of shop/etcd-1.')
   })
   expect((await evict(0, { dryRun: ['All'] })).status).toBe(201)
 

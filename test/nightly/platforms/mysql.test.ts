@@ -58,7 +58,7 @@ describe.skipIf(!hasMysql())('MySQL', { timeout: 3 * PATIENCE_MS }, () => {
         ? [
             [
               () => firewall.cut(primary),
-              new RegExp(`^Writes go on\\. ${primary} leads.* do not follow; losing one more`),
+              new RegExp(`^Writes go on\\. ${primary} leads.* are not following the leader; losing one more`),
               () => firewall.heal(),
             ] as const,
           ]

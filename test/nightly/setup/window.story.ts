@@ -54,9 +54,9 @@ test('the setup takes at most 8 clicks and 4 fields, and the repair needs no mor
   await page.keyboard.press('Enter')
   await click(button('Trust this key and connect'))
 
-  await expect(page.getByRole('region', { name: 'Read these hosts?' })).toContainText('shop/n3, shop-etcd/n3')
+  await expect(page.getByRole('region', { name: 'Inspect these hosts?' })).toContainText('shop/n3, shop-etcd/n3')
   await photographStep(page, '2-hosts')
-  await click(button('Read these hosts'))
+  await click(button('Inspect these hosts'))
   await expect(button('Trust these keys and connect')).toBeEnabled()
   await photographStep(page, '3-keys')
   await click(button('Trust these keys and connect'))

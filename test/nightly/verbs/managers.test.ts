@@ -97,7 +97,7 @@ test.skipIf(!installed('redis-server', 'redis-server'))(
     for (const argv of [['audit'], ['config', 'export']])
       expect(outputOf(await quorate.cli(...argv))).toMatch(/manager\W+Bitnami/)
     const reply = await quorate.apply(earlier)
-    expect([reply.code, outputOf(reply)]).toEqual([1, expect.stringContaining('Bitnami fixes the roles')])
+    expect([reply.code, outputOf(reply)]).toEqual([1, expect.stringContaining('Bitnami assigns fixed roles')])
     await quorate.perform('switchover', '--waive', 'no-manager')
   },
 )

@@ -79,7 +79,7 @@ describe.skipIf(!hasNats())('NATS', () => {
       const before = await leaderOf(info)
       const to = NAMES.findLast((name) => name !== before) ?? ''
       const refused = await quorate.plan('switchover', '--group', group, '--to', before)
-      expect(outputOf(refused)).toContain(isCurrentNats() ? 'already leads' : 'Leave out --to')
+      expect(outputOf(refused)).toContain(isCurrentNats() ? 'already leads' : 'Omit --to')
       if (!isCurrentNats()) break
       await quorate.perform('switchover', '--group', group, '--to', to)
       expect(await leaderOf(info)).toBe(to)

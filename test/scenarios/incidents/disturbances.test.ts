@@ -187,7 +187,7 @@ test('a fault of the Lab is named, with what it cost; it notifies when it needs 
   })
   cluster.pass(9.5, { leader: 'n1', term: 3 }).pass(10, { ...WELL, lab: RUNNING })
   expect(cluster.cards()).toEqual([
-    'over: n2 was killed in the Lab. n1 took over after 540 ms in term 3. 4 writes waited, none failed.',
+    'over: n2 was killed in the Lab. n1 took over after 540 ms in term 3. 4 writes were delayed, and none failed.',
   ])
   const [incident] = cluster.incidents()
   expect(incident).toMatchObject({
@@ -244,7 +244,7 @@ test('another fault after the end is another incident; a cut link that becomes a
 test('a member that crashes again and again stays on one card', () => {
   const cluster = new Cluster()
   for (let i = 0; i < 6; i++) cluster.pass(5, { down: { n1: 'refused' } }).pass(5, WELL)
-  expect(cluster.cards()).toEqual(['open: n1 went down. It happened 6 times.'])
+  expect(cluster.cards()).toEqual(['open: n1 went down. The failure occurred 6 times.'])
 })
 
 test('an outage goes on over a restart of the console', () => {

@@ -45,7 +45,7 @@ test('holds the summary, the timeline, the topology before, during and after, an
     'Writes have stopped',
     'Writes go on',
   ])
-  expect(html).toMatch(/Response time of the members.*<path class="line line-0" d="M[\d.]+ /s)
+  expect(html).toMatch(/Member response time.*<path class="line line-0" d="M[\d.]+ /s)
   expect(html).not.toMatch(/NaN|undefined|Infinity/)
   expect(await reportOf(cluster, 'zh-CN')).toMatch(
     /<html lang="zh-CN">.*<h1>n1 故障转移至 n3：丢失 ≥2 KiB，中断 11 秒</s,

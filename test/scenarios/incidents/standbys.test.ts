@@ -9,7 +9,7 @@ import { formatInEnglish } from '#console/engines/messages'
 import { bytes, everyone, REFUSING, Standbys } from './standbys'
 
 const WELL = { down: {}, says: {}, groups: {} }
-const NONE_MISSING = 'No write is known to be missing: n3 has all that n1 had 500 ms before the failure.'
+const NONE_MISSING = 'No write is known to be missing: n3 has everything that n1 had 500 ms before the failure.'
 const FAILOVER = `n1 went down. Writes stopped. n3 took over after 11 s in timeline 2. ${NONE_MISSING}`
 const failOver = (cluster: Standbys, forkedAt = bytes(1_000)): Standbys =>
   cluster

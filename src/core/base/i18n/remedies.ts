@@ -4,7 +4,7 @@ import { bySurface, joined, mapText, type Text, type Translations } from './tran
 
 /** The fields of a plan's form. */
 const FIELDS = {
-  '--accept-loss': t`“Accept the data loss that the plan states”`,
+  '--accept-loss': t`“Accept the data loss stated in the plan”`,
   '--all': t`“All members, one at a time”`,
   '--group': t`“Group”`,
   '--max-pause': t`“Longest write pause”`,

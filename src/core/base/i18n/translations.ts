@@ -91,13 +91,26 @@ export const joined = (...sentences: readonly (Text | undefined)[]): Translation
 
 const SEPARATORS = {
   names: { en: ', ', 'zh-CN': '、' },
+  choices: { en: ', ', 'zh-CN': '、' },
   phrases: { en: ', ', 'zh-CN': '，' },
   clauses: { en: '; ', 'zh-CN': '；' },
   lines: { en: '\n', 'zh-CN': '\n' },
 }
 
+const CONJUNCTIONS: Readonly<Record<string, string>> = { names: 'and', choices: 'or' }
+
+/** In English, a conjunction precedes the last name or choice, unless the list is cut short with "…" or "+3". */
 export const listed = (items: readonly Text[], kind: keyof typeof SEPARATORS = 'names'): Translations =>
-  compose([...items], (words, language) => words.join(SEPARATORS[kind][language]))
+  compose([...items], (words, language) => {
+    const separator = SEPARATORS[kind][language]
+    const conjunction = language === 'en' && CONJUNCTIONS[kind]
+    const last = words.at(-1) ?? ''
+    if (!conjunction || words.length < 2 || /(^…|\+\d+)$/.test(last)) return words.join(separator)
+    return `${words.slice(0, -1).join(separator)} ${conjunction} ${last}`
+  })
+
+/** For names that are stored or passed as one comma-separated string. */
+export const listedNames = (names: string): Translations => listed(names.split(', '))
 
 /** A text that the window words differently. An empty `window` leaves it out there. */
 export function bySurface(terminal: Text, window: Text, ...own: readonly Remedy[]): Translations {

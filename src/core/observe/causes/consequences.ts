@@ -6,7 +6,11 @@ export const CONSEQUENCES = [
   { kind: 'peer-lost', text: t`{names} lost contact with a peer.` },
   { kind: 'quorum-lost', text: t`{names} lost contact with the majority.` },
   { kind: 'no-candidate', text: t`{names} found no replica that could be promoted.` },
-  { kind: 'demoted', text: t`{names} stepped down.`, variants: { by: { text: t`So {program} demoted {names}.` } } },
+  {
+    kind: 'demoted',
+    text: t`{names} stepped down.`,
+    variants: { by: { text: t`As a result, {program} demoted {names}.` } },
+  },
   { kind: 'promoted', text: t`{names} took over.`, variants: { by: { text: t`{program} promoted {names}.` } } },
   { kind: 'recovery', text: t`{names} began crash recovery.` },
 ] as const satisfies readonly Cause[]

@@ -14,24 +14,24 @@ export const INFERENCES = [
   { kind: 'host-shutdown', text: t`{names} was stopped, and its host went down.`, step: STEPS.startHost },
   {
     kind: 'shutdown-held',
-    text: t`Open sessions held up the shutdown of {names}, which rejected new ones.`,
+    text: t`Open sessions delayed the shutdown of {names}, which was rejecting new connections.`,
     step: STEPS.closeSessions,
   },
-  { kind: 'gone', text: t`The host of {names} responds, but the process is gone.` },
+  { kind: 'gone', text: t`The host of {names} is responding, but the process is gone.` },
   { kind: 'start-failed', text: t`{names} failed to start.` },
   { kind: 'rebooted', text: t`The host of {names} rebooted.` },
   { kind: 'host-silent', text: t`The host of {names} did not respond either.` },
   {
     kind: 'source-unreachable',
-    text: t`{names} could not connect to the address of its source, although the primary ran.`,
+    text: t`{names} could not connect to the replication source’s address, although the primary was running.`,
   },
   {
     kind: 'lock',
     text: t`Session {session} on {names} held a lock, and blocked {count} session. | Session {session} on {names} held a lock, and blocked {count} sessions.`,
     variants: {
-      inferred: { text: t`Sessions on {names} were blocked by a lock, probably that of session {session}.` },
+      inferred: { text: t`Sessions on {names} were blocked by a lock, probably held by session {session}.` },
       protected: { text: t`Session {session} on {names} held a lock, and cannot be terminated.` },
-      unknown: { text: t`Sessions on {names} were blocked by a lock whose holder the engine does not name.` },
+      unknown: { text: t`Sessions on {names} were blocked by a lock whose holder the engine does not report.` },
     },
     step: STEPS.releaseLock,
   },
@@ -40,7 +40,7 @@ export const INFERENCES = [
     text: t`A network partition cut {names} off from {peers}.`,
     variants: { packets: { text: t`A network partition dropped packets between {names} and {peers}.` } },
     step: STEPS.repairNetwork,
-    background: t`Repair the network between these hosts: a restart does not help.`,
+    background: t`Repair the network between these hosts: a restart will not help.`,
   },
   { kind: 'store-down', text: t`The store {store} stopped accepting writes.` },
 ] as const satisfies readonly Cause[]

@@ -58,7 +58,7 @@ describe('with elections', () => {
   it('gives client addresses, and the reason', () => {
     const { answer, ids } = after([healthy])
     expect(answer('primary').endpoints).toMatchObject([{ address: 'n2:5432', role: 'primary', latencyMs: 1 }])
-    expect(renderMessage(answer('primary').reason)).toBe('n2 leads: 3 of 3 voters agree.')
+    expect(renderMessage(answer('primary').reason)).toBe('n2 is the leader: 3 of 3 voters agree.')
     expect([ids('replica'), ids('any')]).toEqual(['n1 n3', 'n1 n2 n3'])
   })
 

@@ -48,7 +48,7 @@ export const HOST_RULES = [
     description: t`A host is unreachable over SSH.`,
     messages: {
       'issue.host-away': t`{name} is not responding over SSH.`,
-      'advice.see-hosts': t`Open the Hosts page: it shows at which step the connection fails.`,
+      'advice.see-hosts': t`Open the Hosts page to see which connection step is failing.`,
     },
   },
   {
@@ -65,8 +65,8 @@ export const HOST_RULES = [
     title: t`Host disk nearly full`,
     description: t`Members stop when they cannot write.`,
     messages: {
-      'issue.host-disk': t`The disk of {name} is {share} % full; the limit is {limit} %.`,
-      'issue.host-volume': t`The volume {mount} of {name} is {share} % full; the limit is {limit} %.`,
+      'issue.host-disk': t`The disk on {name} is {share} % full; the limit is {limit} %.`,
+      'issue.host-volume': t`The volume {mount} on {name} is {share} % full; the limit is {limit} %.`,
       'advice.free-disk': t`Free some space on the host: a member stops when it cannot write.`,
     },
   },
@@ -84,7 +84,7 @@ export const HOST_RULES = [
     title: t`Host inodes low`,
     description: t`Members stop when they cannot create a file.`,
     messages: {
-      'issue.host-inodes': t`The volume {mount} of {name} uses {share} % of its inodes; the limit is {limit} %.`,
+      'issue.host-inodes': t`The volume {mount} on {name} is using {share} % of its inodes; the limit is {limit} %.`,
       'cause.host-inodes': t`The volume holds many small files.`,
       'advice.free-inodes': t`Find the directory with the most files, and remove those that are not needed.`,
     },
@@ -101,11 +101,11 @@ export const HOST_RULES = [
     detectOnHost: onVolume('latencyMs', 'issue.host-io', 'cause.host-io', 'advice.host-io'),
     shows: ['disk'],
     title: t`Host I/O slow`,
-    description: t`Commits wait for the volume.`,
+    description: t`A slow volume delays commits.`,
     messages: {
-      'issue.host-io': t`I/O on the volume {mount} of {name} takes {tookMs}; the limit is {limitMs}.`,
+      'issue.host-io': t`I/O on {name}’s volume {mount} is taking {tookMs}; the limit is {limitMs}.`,
       'cause.host-io': CAUSE_NOT_SHOWN,
-      'advice.host-io': t`Check what else uses the volume, such as a backup, and its I/O limits.`,
+      'advice.host-io': t`Check the volume’s I/O limits and what else is using it, such as a backup.`,
     },
   },
   {
@@ -132,7 +132,7 @@ export const HOST_RULES = [
     messages: {
       'issue.host-rebooted': t`{name} has rebooted.`,
       'cause.host-rebooted': CAUSE_NOT_SHOWN,
-      'advice.host-rebooted': t`If it was not planned, read the journal of the previous boot.`,
+      'advice.host-rebooted': t`If the reboot was not planned, read the journal of the previous boot.`,
     },
   },
   {
@@ -145,8 +145,8 @@ export const HOST_RULES = [
     detectOnHost: exhausted('memoryShare', 'issue.host-memory', 'cause.host-busy', 'advice.relieve-host'),
     shows: ['memory'],
     title: t`Host memory low`,
-    description: t`The OOM killer may end a member.`,
-    messages: { 'issue.host-memory': t`{name} uses {share} % of its memory; the limit is {limit} %.` },
+    description: t`The OOM killer may terminate a member.`,
+    messages: { 'issue.host-memory': t`{name} is using {share} % of its memory; the limit is {limit} %.` },
   },
   {
     code: 'host-cpu',
@@ -158,8 +158,8 @@ export const HOST_RULES = [
     detectOnHost: exhausted('cpuShare', 'issue.host-cpu', 'cause.host-busy', 'advice.relieve-host'),
     shows: [],
     title: t`Host CPU saturated`,
-    description: t`Late heartbeats cause elections.`,
-    messages: { 'issue.host-cpu': t`{name} uses {share} % of its CPU; the limit is {limit} %.` },
+    description: t`Delayed heartbeats trigger elections.`,
+    messages: { 'issue.host-cpu': t`{name} is using {share} % of its CPU; the limit is {limit} %.` },
   },
   {
     code: 'host-clock',
@@ -186,10 +186,10 @@ export const HOST_RULES = [
     needsNoEvidence: true,
     states: 'cause',
     title: t`Host clock skew`,
-    description: t.context('hosts')`It differs from the clock of this computer.`,
+    description: t.context('hosts')`A host’s clock differs from this computer’s.`,
     messages: {
-      'issue.host-clock.ahead': t`The clock of {name} is {offMs} ahead of this one; the limit is {limitMs}.`,
-      'issue.host-clock.behind': t`The clock of {name} is {offMs} behind this one; the limit is {limitMs}.`,
+      'issue.host-clock.ahead': t`The clock on {name} is {offMs} ahead of this computer’s; the limit is {limitMs}.`,
+      'issue.host-clock.behind': t`The clock on {name} is {offMs} behind this computer’s; the limit is {limitMs}.`,
     },
   },
 ] as const satisfies readonly SharedRule[]

@@ -14,11 +14,11 @@ export const SHARD_RULES = [
     shows: [],
     steps: { 'advice.await-coordinator': STEPS.restoreMembers },
     title: t`Transaction in doubt`,
-    description: t`It holds locks on keys, and its outcome is unknown.`,
+    description: t`A transaction holds locks on keys, and its outcome is unknown.`,
     messages: {
-      'issue.transaction-in-doubt': t`{count} transaction is in doubt and waits for group {group}. | {count} transactions are in doubt; the first waits for group {group}.`,
-      'cause.undecided': t`Its client exited during the commit, or the groups cannot reach each other.`,
-      'advice.await-coordinator': t`Wait: the coordinator resolves it automatically. If it stays, check the links between the members.`,
+      'issue.transaction-in-doubt': t`{count} transaction is in doubt and is waiting for group {group}. | {count} transactions are in doubt; the first is waiting for group {group}.`,
+      'cause.undecided': t`The transaction’s client exited during the commit, or the groups cannot reach each other.`,
+      'advice.await-coordinator': t`Wait: the coordinator resolves the transaction automatically. If it stays in doubt, check the links between the members.`,
     },
   },
   {
@@ -29,10 +29,10 @@ export const SHARD_RULES = [
     needs: 'engine',
     shows: [],
     title: t`Saga stuck`,
-    description: t`A step can be neither completed nor compensated.`,
+    description: t`A saga step can be neither completed nor compensated.`,
     messages: {
-      'issue.saga-stuck': t`A saga ({id}) waits for {waitsKey}. | {count} sagas wait; the first ({id}) for {waitsKey}.`,
-      'cause.undo-refused': t`Another client changed the key after the step was done.`,
+      'issue.saga-stuck': t`A saga ({id}) is waiting for {waitsKey}. | {count} sagas are stuck; the first ({id}) is waiting for {waitsKey}.`,
+      'cause.undo-refused': t`Another client changed the key after the saga step had completed.`,
       'advice.allow-undo': t`Set the key to the value that the compensation expects. The saga then resumes automatically.`,
     },
   },
@@ -46,7 +46,7 @@ export const SHARD_RULES = [
     title: t`Migration blocked`,
     description: t`Slots are waiting for a group or a transaction.`,
     messages: {
-      'issue.move-waits': t`The move of {count} slot from group {from} to group {to} waits for {waitsKey}. | The move of {count} slots from group {from} to group {to} waits for {waitsKey}.`,
+      'issue.move-waits': t`The move of {count} slot from group {from} to group {to} is waiting for {waitsKey}. | The move of {count} slots from group {from} to group {to} is waiting for {waitsKey}.`,
     },
   },
   {
@@ -73,9 +73,9 @@ export const SHARD_RULES = [
     needs: 'engine',
     shows: [],
     title: t`Group over its slot limit`,
-    description: t`It has over 10 % more slots than the mean.`,
+    description: t`A group has over 10 % more slots than the mean.`,
     messages: {
-      'issue.group-over-bound': t`Group {group} has {slots} slots; the bound is {limit}.`,
+      'issue.group-over-bound': t`Group {group} has {slots} slots; the limit is {limit}.`,
       'cause.uneven': t`Slots were moved by hand, or a move was cancelled.`,
       'advice.balance': t`Balance the groups on the Shards page.`,
     },

@@ -92,9 +92,9 @@ test('a group that is being founded raises no alarm', () => {
   expect(told(founding, [shop()])).toEqual([
     'quorate',
     'well',
-    'Writes go on. Each of 4 groups can lose 1. A move of 42 slots is under way.',
+    'Writes go on. Each of 4 groups can lose 1. A move of 42 slots is in progress.',
   ])
-  expect(events(shop(), founding)).toEqual(['Group 5 was added.', '42 slots begin to move.'])
+  expect(events(shop(), founding)).toEqual(['Group 5 was added.', '42 slots have started moving.'])
   expect(events(founding, shop({ table: growing({ state: 'done' }, 3) }))).toEqual([
     '42 slots have moved from group 2 to group 5.',
   ])
@@ -146,7 +146,7 @@ test('a transaction in doubt is merged over its groups, and holds up a move', ()
       isBlocked: true,
     },
   ])
-  expect(told(blocked)[2]).toMatch(/their majority\. 1 transaction is in doubt and waits for group 3\.$/)
+  expect(told(blocked)[2]).toMatch(/their majority\. 1 transaction is in doubt and is waiting for group 3\.$/)
   const progress = [{ id: 1, copiedBytes: 5, totalBytes: 9, waitsFor: { transaction: 't7' } }]
   expect(told(shop({ says, table: growing(), progress })).slice(3)).toEqual(['transaction-in-doubt', 'move-waits'])
   expect(told(shop({ table: growing(), progress })).slice(3)).toEqual([])
@@ -172,7 +172,7 @@ test('a stuck saga is an issue, and a failed move and an uneven group inform', (
   expect(told(shop({ says: { 1: { sagas: [saga] } } }))).toEqual([
     'quorate',
     'watch',
-    `${CALM[2]} A saga (s1) waits for the value that its compensation expects in seat.`,
+    `${CALM[2]} A saga (s1) is waiting for the value that its compensation expects in seat.`,
     'saga-stuck',
   ])
   const failed = shop({ table: growing({ state: 'taken-back', failure: 'no-space' }, 3) })
@@ -184,6 +184,6 @@ test('a stuck saga is an issue, and a failed move and an uneven group inform', (
     'group-over-bound',
   ])
   expect(events(shop({ table: growing() }), failed)).toEqual([
-    'The move of 42 slots from group 2 to group 5 was rolled back: the disk of the target is full.',
+    'The move of 42 slots from group 2 to group 5 was rolled back: the target’s disk is full.',
   ])
 })

@@ -14,7 +14,11 @@ export async function acknowledgeIncident(
   const { note = '' } = flags
   const { isLive } = await scope()
   if (!isLive)
-    return abort('no-console', 'No console is running, so no alert is open.', 'Start it, or give --server URL.')
+    return abort(
+      'no-console',
+      'No console is running, so no alert is open.',
+      'Start the console, or specify --server URL.',
+    )
   const incident = await findIncident(context, typed)
   const acknowledged: string[] = []
   for (const alertId of incident.alertIds) {
@@ -24,8 +28,8 @@ export async function acknowledgeIncident(
     else if (done.error.code !== 'not-found') return failed(done.error)
   }
   if (acknowledged.length === 0)
-    return abort('wrong-state', 'The incident has no open alert.', '`quorate incidents` lists those that are open.')
-  return messageOutcome(`The open alerts of ${shownIdOf(incident)} are acknowledged.`, { acknowledged })
+    return abort('wrong-state', 'The incident has no open alert.', '`quorate incidents` lists the open incidents.')
+  return messageOutcome(`The open alerts of ${shownIdOf(incident)} have been acknowledged.`, { acknowledged })
 }
 
 export const acknowledgeCommand = (): Command =>
@@ -35,12 +39,12 @@ export const acknowledgeCommand = (): Command =>
     console: 'history',
     run: acknowledgeIncident,
   })
-    .argument('<id>', 'as `quorate incidents` lists it')
-    .option('--note <text>', 'what the others should know')
+    .argument('<id>', 'incident ID, from `quorate incidents`')
+    .option('--note <text>', 'a note for other operators')
     .addHelpText(
       'after',
       `
-This also resolves the alert of a failover that lost writes, which stays after its incident has ended.
+This also resolves the alert of a failover that lost writes, which stays open after its incident has ended.
 
 Examples:
   $ quorate incidents acknowledge ID --note "replacing the disk"

@@ -102,9 +102,13 @@ export async function lookUpIncident(context: Finder, typed: string): Promise<In
       nameOf(each.clusterId) ?? '',
       formatInEnglish(each.judgement.title),
     ])
-  return abort('usage', `${prefix} matches ${matching.length} incidents.`, `Name one, such as:\n${formatColumns(rows)}`)
+  return abort(
+    'usage',
+    `${prefix} matches ${matching.length} incidents.`,
+    `Specify one incident, such as:\n${formatColumns(rows)}`,
+  )
 }
 
 export const findIncident = async (context: Finder, typed: string): Promise<Incident> =>
   (await lookUpIncident(context, typed)) ??
-  abort('not-found', 'There is no such incident.', '`quorate incidents --since 30d` lists them.')
+  abort('not-found', 'There is no such incident.', '`quorate incidents --since 30d` lists recent incidents.')

@@ -18,12 +18,16 @@ interface Period {
 async function addNote(typed: string, text: string, context: Context): Promise<Outcome> {
   const { isLive } = await context.scope()
   if (text.trim() === '' || text.length > NOTE_LIMITS.charactersMax)
-    return abort('usage', `A note has 1 to ${NOTE_LIMITS.charactersMax} characters.`)
+    return abort('usage', `A note must have 1 to ${NOTE_LIMITS.charactersMax} characters.`)
   if (!isLive)
-    return abort('no-console', 'No console is running to record the note.', 'Start it, or give --server URL.')
+    return abort(
+      'no-console',
+      'No console is running to record the note.',
+      'Start the console, or specify --server URL.',
+    )
   const incident = await findIncident(context, typed)
   const added = await context.call('incidents.note', { incidentId: incident.id, text })
-  return messageOutcome(`The note is added to ${shownIdOf(incident)}.`, { note: added })
+  return messageOutcome(`The note was added to ${shownIdOf(incident)}.`, { note: added })
 }
 
 async function report(context: Context<Period>): Promise<Outcome> {
@@ -32,14 +36,14 @@ async function report(context: Context<Period>): Promise<Outcome> {
   const clock = { nowMs: Date.now(), direction: 'past' } as const
   const fromMs = must(parseTime(since, clock))
   const toMs = until === undefined ? clock.nowMs : must(parseTime(until, clock))
-  if (fromMs >= toMs) return abort('usage', 'The period ends before it begins.', 'Give --since an earlier time.')
+  if (fromMs >= toMs) return abort('usage', 'The period ends before it begins.', 'Specify an earlier time for --since.')
   const listed = await incidentsBetween(context, clusterId, fromMs, toMs)
   const [all, truncated] = [listed.toReversed(), listed.length === INCIDENTS_LISTED_MAX]
   const open = all.filter(({ untilMs }) => untilMs === null)
   const heading = [
     `Incidents from ${localTime(fromMs)} to ${localTime(toMs)}: ${all.length}. Still open: ${open.length}.`,
-    ...(truncated ? ['Only the newest are included.'] : []),
-    ...(isLive ? [] : ['No console is running: this was recorded before it stopped.']),
+    ...(truncated ? ['Only the newest incidents are included.'] : []),
+    ...(isLive ? [] : ['No console is running: this data was recorded before it stopped.']),
   ].join(' ')
   const text = [heading, ...all.map((each) => `---\n${formatIncident(each, nameOf)}`)].join('\n\n')
   return printed(text, EXIT.ok, {
@@ -70,21 +74,21 @@ export const noteCommand = (list: ListIncidents): Command =>
     run: async (context: Context<Period>, id?: string, text?: string) =>
       id !== undefined && text !== undefined
         ? addNote(id, text, context)
-        : ((await listNamesake(context, list)) ?? abort('usage', 'Give the ID of an incident, and the note.')),
+        : ((await listNamesake(context, list)) ?? abort('usage', 'Specify an incident ID and the note.')),
   })
     .usage('[options] <id> <text>')
-    .argument('[id]', 'as `quorate incidents` lists it')
-    .argument('[text]', 'what the others should know')
+    .argument('[id]', 'incident ID, from `quorate incidents`')
+    .argument('[text]', 'a note for other operators')
     .addHelpText('after', `\nExamples:\n  $ quorate incidents add-note ID "the disk is replaced"\n${EXIT_CODES_HELP}`)
 
 export const reportCommand = (list: ListIncidents): Command =>
   defineCommand({
     name: 'handover',
-    description: 'report the incidents of a period in full, with their notes',
+    description: "print a full report of a period's incidents, with their notes",
     console: 'history',
     run: async (context: Context<Period>) => (await listNamesake(context, list)) ?? report(context),
   })
-    .argument('[cluster]', 'name or id; without it, all clusters')
-    .option('--since <time>', 'how far back (8h, 7d), or from when (10:00)', '24h')
-    .option('--until <time>', 'until when, in the same forms; without it, now')
+    .argument('[cluster]', 'cluster name or id (default: all clusters)')
+    .option('--since <time>', 'start of the period: a duration (8h, 7d) or a time (10:00)', '24h')
+    .option('--until <time>', 'end of the period, in the same format as --since (default: now)')
     .addHelpText('after', `\nExamples:\n  $ quorate incidents handover --since 8h\n${EXIT_CODES_HELP}`)

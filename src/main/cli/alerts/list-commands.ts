@@ -136,13 +136,13 @@ export async function listSince(name: string, read: ListReader, context: Context
   const nowMs = Date.now()
   const start = must(parseTime(since, { nowMs, direction: 'past' }))
   if (start > nowMs)
-    return abort('usage', `${localTime(start)} is in the future.`, 'Give --since a past time, or a duration.')
+    return abort('usage', `${localTime(start)} is in the future.`, 'Specify a past time or a duration for --since.')
   if (csv) return exportEvents(context, start)
   const period = parseDuration(since).ok ? `in the last ${since}` : `since ${localTime(start)}`
   const { headings, optional, rows, entries, truncated } = await read(context, start)
   const { isLive } = await context.scope()
   const notes = [
-    ...(isLive ? [] : ['No console is running: this was recorded before it stopped.']),
+    ...(isLive ? [] : ['No console is running: this data was recorded before it stopped.']),
     ...(truncated ? [`Only the newest ${rows.length} are listed.`] : []),
   ]
   return {
@@ -158,8 +158,12 @@ const listCommand = (name: string, description: string, read: ListReader): Comma
     console: 'history',
     run: (context: Context<Flags>) => listSince(name, read, context),
   })
-    .argument('[cluster]', 'name or id; without it, all clusters')
-    .option('--since <time>', 'how far back (30m, 2h, 7d), or from when (10:00, "2030-01-31 13:00")', '24h')
+    .argument('[cluster]', 'cluster name or id (default: all clusters)')
+    .option(
+      '--since <time>',
+      'start of the period: a duration (30m, 2h, 7d) or a time (10:00, "2030-01-31 13:00")',
+      '24h',
+    )
     .addHelpText(
       'after',
       `
@@ -189,5 +193,5 @@ export const incidentsCommand = (): Command =>
 
 export const eventsCommand = (): Command =>
   listCommand('events', 'list elections, failures, faults and changes', readEvents).addOption(
-    new Option('--csv', 'print CSV, as the window exports it').conflicts('json'),
+    new Option('--csv', "print CSV, in the same format as the app's export").conflicts('json'),
   )

@@ -51,7 +51,7 @@ async function list({ call, scope }: Context): Promise<Outcome> {
   return tableOutcome(
     ['ID', 'NAME', 'KIND', 'CLUSTER', 'SEVERITY', 'TO', 'WAITING', 'LAST'],
     rows,
-    'Alerts go to no webhook and no command.',
+    'No alert receivers are configured.',
     { receivers },
     ['SEVERITY', 'WAITING', 'CLUSTER', 'KIND'],
   )
@@ -96,7 +96,7 @@ function headersOf({ header = [], headerFile = [], headerEnv = [] }: AddFlags): 
     for (const text of given) {
       const parsed = parseHeader(text)
       if (parsed === null)
-        return fail('usage', 'A header needs a name and a value.', "Write it as 'X-Scope-OrgID: ops'.")
+        return fail('usage', 'A header needs a name and a value.', "Use the format 'X-Scope-OrgID: ops'.")
       headers.push([parsed[0], toValue(parsed[1])])
     }
   return ok(headers.length === 0 ? undefined : Object.fromEntries(headers))
@@ -113,7 +113,7 @@ function serviceOf(flags: AddFlags): Result<Service> {
     return fail(
       'usage',
       'A receiver needs a URL or a command.',
-      'Give --url, --url-file or --url-env, or a program after --.',
+      'Specify --url, --url-file or --url-env, or a program after --.',
     )
   const headers = headersOf(flags)
   if (!headers.ok) return headers
@@ -137,7 +137,11 @@ function serviceOf(flags: AddFlags): Result<Service> {
 function targetOf(flags: AddFlags, [program = '', ...args]: readonly string[]): Result<Target> {
   if (program === '') return serviceOf(flags)
   if (serviceOptions().some((option) => option.attributeName() in flags))
-    return fail('usage', 'A receiver is a service or a command.', 'Give a URL with its options, or a program after --.')
+    return fail(
+      'usage',
+      'A receiver must be either a service or a command.',
+      'Specify a URL with its options, or a program after --.',
+    )
   return ok({
     kind: 'command',
     command: [path.basename(program) === program ? program : path.resolve(program), ...args],
@@ -165,24 +169,29 @@ const repeatable = (flags: string, description: string): Option =>
 
 /** The options that a command does not have. */
 const serviceOptions = (): Option[] => [
-  new Option('--kind <kind>', 'the service; default: webhook').choices(SERVICE_KINDS),
-  new Option('--url <url>', 'its address; for e-mail, smtp://HOST:PORT or smtps://HOST:PORT'),
-  new Option('--url-file <file>', 'file with the address, read at each delivery').conflicts('url'),
-  new Option('--url-env <name>', 'variable of the console with the address').conflicts(['url', 'urlFile']),
+  new Option('--kind <kind>', 'type of service; default: webhook').choices(SERVICE_KINDS),
+  new Option('--url <url>', "the service's URL; for e-mail, smtp://HOST:PORT or smtps://HOST:PORT"),
+  new Option('--url-file <file>', 'file containing the URL, read at each delivery').conflicts('url'),
+  new Option('--url-env <name>', 'environment variable of the console that contains the URL').conflicts([
+    'url',
+    'urlFile',
+  ]),
   new Option('--webhook <url>', 'the same as --url').conflicts(['url', 'urlFile', 'urlEnv']),
-  new Option('--user <name>', 'the user that logs in'),
+  new Option('--user <name>', 'user name for authentication'),
   new Option(
     '--secret-file <file>',
-    "file with the user's password, a bearer token, a routing key or a signing secret",
+    "file containing the user's password, a bearer token, a routing key or a signing secret",
   ),
-  new Option('--secret-env <name>', 'variable of the console with that secret').conflicts('secretFile'),
+  new Option('--secret-env <name>', 'environment variable of the console that contains the secret').conflicts(
+    'secretFile',
+  ),
   repeatable('--header <name:value>', 'an HTTP header'),
-  repeatable('--header-file <name:file>', 'a header whose value is in a file'),
-  repeatable('--header-env <name:variable>', 'a header whose value is in a variable of the console'),
-  new Option('--ca-file <file>', "authority of the service's certificate (PEM)"),
+  repeatable('--header-file <name:file>', 'a header whose value is read from a file'),
+  repeatable('--header-env <name:variable>', "a header whose value is read from the console's environment"),
+  new Option('--ca-file <file>', 'CA certificate for verifying the service (PEM)'),
   new Option('--from <address>', 'e-mail: the sender'),
   repeatable('--to <address>', 'e-mail: a recipient'),
-  new Option('--every <duration>', 'heartbeat: the interval; default: 1m'),
+  new Option('--every <duration>', 'interval between heartbeats; default: 1m'),
 ]
 
 export function receiversCommand(): Command {
@@ -196,7 +205,7 @@ export function receiversCommand(): Command {
         await call(`receivers.${name}`, { receiverId })
         return messageOutcome(done, { receiverId })
       },
-    }).argument('<id>', 'its ID or name, as `quorate alerts receivers` lists it')
+    }).argument('<id>', 'receiver ID or name, from `quorate alerts receivers`')
   const addSubcommand = defineCommand({
     name: 'add',
     description: 'send alerts to a service, or to the standard input of a program',
@@ -205,10 +214,10 @@ export function receiversCommand(): Command {
     run: add,
   })
     .argument('[command...]', 'after --: a program and its arguments; they are not passed to a shell')
-    .option('--name <name>', 'a name for lists and commands')
+    .option('--name <name>', 'a name for the receiver, used in lists and commands')
     .option('--cluster <name>', 'only the alerts of this cluster')
-    .option('--skip-sandbox', 'without --cluster: leave out the managed clusters on this machine')
-    .addOption(new Option('--severity <level>', 'only this severity and higher ones').choices(SEVERITIES))
+    .option('--skip-sandbox', 'without --cluster: exclude the managed clusters on this machine')
+    .addOption(new Option('--severity <level>', 'minimum severity of the alerts to send').choices(SEVERITIES))
     .addOption(new Option('--lang <language>', 'the language of messages; default: en').choices(REPORT_LANGUAGES))
   for (const option of serviceOptions()) addSubcommand.addOption(option)
   return defineCommand({

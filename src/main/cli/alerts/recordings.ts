@@ -34,7 +34,7 @@ export async function writeRecordingFile(file: string, bytes: Buffer, force = fa
         'write-failed',
         `${file} could not be written (${code}).`,
         code === 'EISDIR'
-          ? 'It is a directory: name a file in it.'
+          ? 'The path is a directory. Specify a file in it.'
           : 'Check that its directory exists and is writable.',
       ),
   )
@@ -43,13 +43,15 @@ export async function writeRecordingFile(file: string, bytes: Buffer, force = fa
 async function exportIncident(context: Context<ExportFlags>, typed: string, name: string): Promise<Outcome> {
   const { anonymize = false, force } = context.flags
   const file = path.resolve(name)
-  if (!force && existsSync(file)) abort('write-failed', `${file} exists.`, 'Name another file, or add --force.')
+  if (!force && existsSync(file)) abort('write-failed', `${file} exists.`, 'Specify another file, or add --force.')
   const { id: incidentId } = await findIncident(context, typed)
   const { content } = await context.call('incidents.export', { incidentId, anonymize }, PATIENTLY)
   const bytes = Buffer.from(content, 'base64')
   await writeRecordingFile(file, bytes, force)
-  const note = anonymize ? 'It is anonymized.' : 'It has names and addresses; for a bug report, add --anonymize.'
-  return messageOutcome(`The recording is in ${file} (${formatBytes(bytes.length)}). ${note}`, {
+  const note = anonymize
+    ? 'The recording is anonymized.'
+    : 'The recording contains names and addresses; for a bug report, add --anonymize.'
+  return messageOutcome(`The recording was saved to ${file} (${formatBytes(bytes.length)}). ${note}`, {
     file,
     bytes: bytes.length,
     incidentId,
@@ -65,11 +67,10 @@ export const exportCommand = (list: ListIncidents): Command =>
     run: async (context: Context<ExportFlags>, id?: string, file?: string) =>
       id !== undefined && file !== undefined
         ? exportIncident(context, id, file)
-        : ((await listNamesake(context, list)) ??
-          abort('usage', 'Give the ID of an incident, and the file to create.')),
+        : ((await listNamesake(context, list)) ?? abort('usage', 'Specify an incident ID and the file to create.')),
   })
     .usage('[options] <id> <file>')
-    .argument('[id]', 'as `quorate incidents` lists it, or a unique prefix')
+    .argument('[id]', 'incident ID from `quorate incidents`, or a unique prefix')
     .argument('[file]', 'the file to create, such as failover.qrec')
     .option('--anonymize', 'replace names and addresses, and leave out log lines and other free text')
     .option('--force', 'replace the file if it exists')
@@ -100,9 +101,9 @@ function howToPlay({ command, flags }: Context): string {
   const isOwnDirectory = command.getOptionValueSource('data') === 'cli'
   const given = isOwnDirectory ? ` with ${oneLine(commandLine(['--data', path.resolve(flags.data)]))}` : ''
   return [
-    'Quorate is not running. To play it:',
+    'Quorate is not running. To play the recording:',
     `  In the window: start the Quorate app${given}`,
-    `  In a browser, at the address that this prints: ${pasteable('quorate serve')}`,
+    `  In a browser, at the address that this command prints: ${pasteable('quorate serve')}`,
   ].join('\n')
 }
 
@@ -115,7 +116,7 @@ async function open(context: Context, file: string): Promise<Outcome> {
   const saved = await attempt('incidents.evidence', { incidentId })
   const evidence = saved.ok ? saved.value : undefined
   const nameOf = recordedNames(recording)
-  const where = (await connect()).isEmbedded ? howToPlay(context) : 'Play it in the window or the browser.'
+  const where = (await connect()).isEmbedded ? howToPlay(context) : 'Play the recording in the window or the browser.'
   return printed(
     `${formatIncident(incident, nameOf, evidence, false, recording.toMs)}\n\n${oneLine(recording.name)} is open under Recordings. ${where}`,
     EXIT.ok,
@@ -135,7 +136,7 @@ export const openCommand = (): Command =>
     .addHelpText(
       'after',
       `
-It connects to no cluster, and stays under Recordings until it is closed.
+No cluster is contacted. The recording stays under Recordings until it is closed.
 
 Examples:
   $ quorate open failover.qrec
@@ -157,7 +158,7 @@ async function listRecordings({ call }: Context): Promise<Outcome> {
 }
 
 async function close({ call }: Context, typed: string): Promise<Outcome> {
-  const hint = '`quorate recordings` lists their ids.'
+  const hint = '`quorate recordings` lists the ids of open recordings.'
   const [found, other] = (await call('recordings.list', {})).filter(({ id, name }) =>
     [id, name].includes(path.basename(typed)),
   )
@@ -186,11 +187,11 @@ export const recordingsCommand = (): Command =>
     .addCommand(
       defineCommand({
         name: 'close',
-        description: 'close a recording; its file stays',
+        description: 'close a recording without deleting its file',
         console: 'history',
         intent: 'saves',
         run: close,
       })
-        .argument('<recording>', 'its name or id')
+        .argument('<recording>', 'recording name or id')
         .addHelpText('after', CLOSE_HELP),
     )

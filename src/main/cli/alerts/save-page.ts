@@ -6,7 +6,7 @@ import { messageOutcome, abort, type Outcome } from '../outcome'
 export function savePage(name: string, html: string, document: object): Promise<Outcome> {
   const file = path.resolve(name)
   return writeFile(file, html).then(
-    () => messageOutcome(`The report is in ${file}.`, { ...document, file }),
+    () => messageOutcome(`The report was saved to ${file}.`, { ...document, file }),
     ({ code = 'unknown' }: NodeJS.ErrnoException) =>
       abort(
         'write-failed',

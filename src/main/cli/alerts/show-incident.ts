@@ -30,11 +30,11 @@ async function show(context: Context<Flags>, typed?: string): Promise<Outcome> {
   const recording =
     recordingId === null ? undefined : (await call('recordings.list', {})).find(({ id }) => id === recordingId)
   const nameOf = recording ? recordedNames(recording) : liveNameOf
-  if (!isLive && typed === undefined) context.warn('No console is running: this was recorded before it stopped.')
+  if (!isLive && typed === undefined) context.warn('No console is running: this data was recorded before it stopped.')
   const found =
     typed === undefined ? (await currentIncidents(context, clusterId))[0] : await findIncident(context, typed)
   if (found === undefined) {
-    const hint = `List the past ones with: ${pasteable('quorate incidents')}`
+    const hint = `List past incidents with: ${pasteable('quorate incidents')}`
     if (html !== undefined || commits) abort('not-found', 'No incident is open.', hint)
     return printed(`No incident is open. ${hint}`, EXIT.ok, { incident: null })
   }
@@ -67,17 +67,17 @@ export const showIncidentCommand = (): Command =>
     console: 'history',
     run: show,
   })
-    .argument('[id]', 'as `quorate incidents` lists it, or a unique prefix; default: the newest open one')
-    .option('--verbose', 'in a terminal, add the timeline')
+    .argument('[id]', 'incident ID from `quorate incidents`, or a unique prefix; default: the newest open incident')
+    .option('--verbose', 'in a terminal, also show the timeline')
     .addOption(
       new Option('--commits', 'list the lost commits instead, with their times and tables').conflicts([
         'html',
         'evidence',
       ]),
     )
-    .addOption(new Option('--evidence', 'add all saved log lines, sessions and host state').conflicts('html'))
+    .addOption(new Option('--evidence', 'include all saved log lines, sessions and host state').conflicts('html'))
     .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
-    .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))
+    .addOption(new Option('--lang <language>', 'language of the HTML report').choices(REPORT_LANGUAGES).default('en'))
     .addHelpText(
       'after',
       `

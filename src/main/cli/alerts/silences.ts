@@ -54,7 +54,7 @@ async function checkMembers(context: Context, members: readonly string[]): Promi
     return abort(
       'not-found',
       `The cluster has no member ${unknownMembers}.`,
-      `There are: ${known.map(({ name }) => name).join(', ')}.`,
+      `Known members: ${known.map(({ name }) => name).join(', ')}.`,
     )
   context.warn(`No member called ${unknownMembers} is known. Check the spelling.`)
   return [...new Set(resolved)]
@@ -115,7 +115,7 @@ async function expireSilence({ call }: Context, silenceId: string): Promise<Outc
 export const silenceCommands = (): Command[] => [
   defineCommand({
     name: 'silence',
-    description: 'silence alerts for a time, now or in a maintenance window',
+    description: 'silence alerts temporarily, now or in a maintenance window',
     console: 'history',
     intent: 'adds',
     run: add,
@@ -129,7 +129,7 @@ export const silenceCommands = (): Command[] => [
       'only this member, by id or name; may be repeated',
       (text, before: readonly string[] = []) => [...before, ...text.split(',')],
     )
-    .option('--rule <code>', 'only this rule, as `quorate alerts` names it')
+    .option('--rule <code>', 'only this rule, by its name in `quorate alerts`')
     .addHelpText(
       'after',
       `
@@ -143,12 +143,12 @@ ${EXIT_CODES_HELP}`,
     description: 'list active and planned silences',
     console: 'history',
     run: list,
-  }).argument('[cluster]', 'name or id'),
+  }).argument('[cluster]', 'cluster name or id'),
   defineCommand({
     name: 'unsilence',
     description: 'expire a silence now',
     console: 'history',
     intent: 'saves',
     run: expireSilence,
-  }).argument('<id>', 'as `quorate alerts silences` lists it'),
+  }).argument('<id>', 'silence ID, from `quorate alerts silences`'),
 ]

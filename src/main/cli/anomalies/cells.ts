@@ -63,7 +63,7 @@ function yearFirst(cell: string, order: DateOrder): string {
 
 /** `timeZone` is that of a time that names none. A number counts from 1970, in the unit that its size suggests. */
 function parseTimeCell(written: string, order: DateOrder, timeZone: string): Result<number, 'usage'> {
-  if (!looksLikeTime(written)) return fail('usage', `"${written.slice(0, 60)}" is not a time.`)
+  if (!looksLikeTime(written)) return fail('usage', `"${written.slice(0, 60)}" is not a valid time.`)
   const cell = /^1[0-8][\d.]+$/.test(written) ? written : respell(written)
   let number = Number(cell.replace(',', '.'))
   if (number >= 1e8) {

@@ -36,9 +36,9 @@ function describeReading({
     `Time: ${timeColumns.join(' and ') || 'the unnamed column'}, from ${new Date(fromMs).toISOString()} to ${new Date(toMs).toISOString()}.`,
     `Series${labelColumns.length > 0 ? ` by ${listed(labelColumns)}` : ''}: ${listed(series.map(({ name }) => name))}.`,
     ignoredColumns.length > 0 && `! Ignored columns: ${listed(ignoredColumns)}. See --column and --series-by.`,
-    skippedLines > 0 && `! Ignored lines, taken for titles, totals or notes: ${skippedLines}.`,
+    skippedLines > 0 && `! Ignored lines, treated as titles, totals or notes: ${skippedLines}.`,
     short.length > 0 &&
-      `! The series is too short to tell${series.length > 1 ? ` (${listed(short)})` : ''}: the detectors learn from its first ${LEARNING_SAMPLES} samples.`,
+      `! The series is too short to analyse${series.length > 1 ? ` (${listed(short)})` : ''}: the detectors learn from its first ${LEARNING_SAMPLES} samples.`,
   ]
     .map((line) => (line ? `${line}\n` : ''))
     .join('')
@@ -98,7 +98,7 @@ function run(context: Context<Flags>, file?: string): Promise<Outcome> | Outcome
     return failed({
       code: 'usage',
       message: `--${misplaced.name()} ${file === undefined ? 'needs a file' : 'does not apply to a file'}.`,
-      hint: 'Give either a CSV file, or --cluster and --since for what the console has found.',
+      hint: 'Specify either a CSV file, or --cluster and --since for the anomalies that the console has found.',
     })
   return file === undefined ? listSince('findings', readAnomalies, context) : showAnomalies(file, flags)
 }
@@ -106,21 +106,24 @@ function run(context: Context<Flags>, file?: string): Promise<Outcome> | Outcome
 export const anomaliesCommand = (): Command =>
   defineCommand({
     name: 'anomalies',
-    description: 'list the anomalies of the clusters, or find those in a CSV file',
+    description: 'list cluster anomalies, or find anomalies in a CSV file',
     console: 'history',
     run,
   })
-    .argument('[file]', 'a column of times and columns of values, such as an export from Grafana; - for standard input')
-    .addOption(clusterOption('without a file: name or id of the cluster (default: all)'))
-    .option('--since <time>', 'without a file: how far back (30m, 2h, 7d), or from when', '24h')
-    .option('--column <name>', 'read only this column of values')
-    .option('--time-column <name>', 'the column of times, if several may be')
-    .option('--series-by <names>', 'the columns that tell series apart, such as host,device; or none')
-    .option('--time-zone <zone>', 'zone of times that name none', 'UTC')
-    .addOption(
-      new Option('--date-order <order>', 'order of day and month, if the dates allow both').choices(['dmy', 'mdy']),
+    .argument(
+      '[file]',
+      'CSV file with a time column and value columns, such as an export from Grafana; - for standard input',
     )
-    .addOption(new Option('--decimal <mark>', 'decimal mark, if the numbers allow both').choices(['.', ',']))
+    .addOption(clusterOption('without a file: name or id of the cluster (default: all)'))
+    .option('--since <time>', 'without a file: start of the period, as a duration (30m, 2h, 7d) or a time', '24h')
+    .option('--column <name>', 'read only this column of values')
+    .option('--time-column <name>', 'the time column, if it is ambiguous')
+    .option('--series-by <names>', 'the columns that identify a series, such as host,device; or none')
+    .option('--time-zone <zone>', 'time zone for timestamps without one', 'UTC')
+    .addOption(
+      new Option('--date-order <order>', 'order of day and month, if the dates are ambiguous').choices(['dmy', 'mdy']),
+    )
+    .addOption(new Option('--decimal <mark>', 'decimal separator, if the numbers are ambiguous').choices(['.', ',']))
     .addHelpText(
       'after',
       '\nExamples:\n  $ quorate anomalies --cluster orders\n  $ quorate anomalies latency.csv --json',

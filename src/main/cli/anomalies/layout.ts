@@ -45,7 +45,7 @@ const namesOf = (columns: readonly Column[]): string =>
 export function columnNamed<Found extends Column>(columns: readonly Found[], name: string): Found {
   const [found] = filterByName(columns, name, (each) => [each.name])
   if (found) return found
-  throw new Unreadable(`There is no column ${quoted(name)}.`, `Name one of: ${namesOf(columns)}.`)
+  throw new Unreadable(`There is no column ${quoted(name)}.`, `Specify one of: ${namesOf(columns)}.`)
 }
 
 function firstRows(text: string, delimiter: string): Row[] {
@@ -95,14 +95,14 @@ function chooseTime(candidates: readonly Sniffed[], columns: readonly Sniffed[])
     return showing.length > 0 ? showing : rivals
   }, candidates)
   const [chosen] = left
-  const hint = 'Name the column of times with --time-column.'
+  const hint = 'Specify the time column with --time-column.'
   if (chosen === undefined || left.some(({ cells }) => cells.join() !== chosen.cells.join()))
-    throw new Unreadable(`Any of the columns ${namesOf(chosen ? left : columns)} may hold the time.`, hint)
+    throw new Unreadable(`Any of the columns ${namesOf(chosen ? left : columns)} could be the time column.`, hint)
   if (isPlainlyTime(chosen)) return chosen
   const named = columns.find((each) => TIME_NAME.test(each.name) && isWritten(each))
   const isUnixTime = mostly(chosen, (cell) => /^1\d{9}/.test(cell))
   if (!TIME_WORD.test(chosen.name) && (named || !(isOrdered(chosen) || isUnixTime)))
-    throw new Unreadable(`No column has dates, and ${quoted(chosen.name)} seems to hold values.`, hint)
+    throw new Unreadable(`No column contains dates, and ${quoted(chosen.name)} appears to contain values.`, hint)
   return chosen
 }
 
@@ -123,7 +123,7 @@ export function layoutOf(text: string, timeColumn: string | undefined): Layout {
     (row) => isSample(row) && row.cells.filter((cell) => looksLikeTime(cell) || isValue(cell)).length > 1,
   )
   const [first] = samples
-  if (first === undefined) throw new Unreadable('No line has a time and a value.')
+  if (first === undefined) throw new Unreadable('No line contains both a time and a value.')
   const above = rows.slice(0, rows.indexOf(first)).filter((row) => row.cells.length > 1 && !isSample(row))
   const header =
     (above.findLast((row) => !row.isComment) ?? above.findLast((row) => row.cells.length === first.cells.length))

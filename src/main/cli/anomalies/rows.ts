@@ -14,7 +14,7 @@ export class Unreadable extends Error {
 
   constructor(
     message: string,
-    hint = 'Give a CSV file with a time and a number on each line, such as: 2030-01-31 13:00:00,42.5',
+    hint = 'Specify a CSV file with a time and a number on each line, such as: 2030-01-31 13:00:00,42.5',
   ) {
     super(message)
     this.hint = hint
@@ -41,7 +41,7 @@ export function* rowsOf(text: string, delimiter: string): Generator<Row> {
         let end = text.indexOf('"', at + 1)
         while (end >= 0 && text[end + 1] === '"') end = text.indexOf('"', end + 2)
         if (end < 0 || end - at > CELL_CHARACTERS_MAX)
-          throw new Unreadable(`It is not valid CSV: a quote in line ${line} is not closed.`)
+          throw new Unreadable(`The input is not valid CSV: a quote in line ${line} is not closed.`)
         cell = text.slice(at + 1, end).replaceAll('""', '"')
         line += cell.match(/\r\n?|\n/g)?.length ?? 0
         at = end + 1

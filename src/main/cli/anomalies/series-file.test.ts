@@ -66,7 +66,7 @@ it.each([
   ['t,v\n02/01/2030,1', 'day and month'],
   ['t,v\n2030-01-31,"1,234"', 'Line 2: "1,234" may be a fraction'],
   ['t,v\n2030-01-31,1\n2030-02-30 10:00,1', 'Line 3: 2030-02-30 10:00 is not a valid time'],
-  ['t,v\n2030-01-29,1\nsoon,1\n2030-01-31,1', 'Line 3: "soon" is not a time'],
+  ['t,v\n2030-01-29,1\nsoon,1\n2030-01-31,1', 'Line 3: "soon" is not a valid time'],
   ['t,v\n2030-01-29,1\n2030-01-30,1\n2030-01-31,1O2', 'Line 4: "1O2" is not a number'],
   ['t,v\n2030-01-30,1 s\n2030-01-31,2 B', 'not in the unit'],
   ['t,v\n2030-01-31,1,5', 'Line 2 has more than 2 columns'],

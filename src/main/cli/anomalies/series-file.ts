@@ -37,10 +37,10 @@ const LABEL_NAME =
 const ID_NAME =
   /(^|[ _.])(id|pid|port|cpu|core|table|shard|partition|node|server|host|instance|member|replica|db|code|status)$/i
 const SERIES_HINT =
-  'Name the columns that tell the series apart with --series-by (or none), or the time with --time-column.'
+  'Specify the columns that identify a series with --series-by (or none), or the time column with --time-column.'
 
 function checkCount(series: number): void {
-  if (series > SERIES_MAX) throw new Unreadable(`It has more than ${SERIES_MAX} series.`, SERIES_HINT)
+  if (series > SERIES_MAX) throw new Unreadable(`The input has more than ${SERIES_MAX} series.`, SERIES_HINT)
 }
 
 function splitBy(groups: readonly Rows[], { codes, texts }: Label): readonly Rows[] {
@@ -109,7 +109,7 @@ function readSeries(text: string, options: SeriesFileOptions): SeriesFile {
   const all = Array.from(times.keys()).sort((one, other) => timeOf(one) - timeOf(other))
   const labels = given ? table.labels : chooseLabels(table, all)
   const measures = table.measures.filter(({ index }) => !labels.some((label) => label.index === index))
-  if (measures.length === 0) throw new Unreadable('No column has numbers.')
+  if (measures.length === 0) throw new Unreadable('No column contains numbers.')
   const groups = labels.reduce(splitBy, [all])
   checkCount(groups.length * measures.length)
   const texts = labels.map((label) => [...label.texts.keys()])

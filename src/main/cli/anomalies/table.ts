@@ -50,8 +50,8 @@ const SUMMARY_ROW = /^(grand total|total|sum|mean|average)\b|^(合计|总计)/i
 function checkSize(values: number): void {
   if (values > VALUES_MAX)
     throw new Unreadable(
-      `It has more than ${VALUES_MAX.toLocaleString('en')} values.`,
-      'Choose one column with --column, or export a shorter time or a longer step.',
+      `The input has more than ${VALUES_MAX.toLocaleString('en')} values.`,
+      'Choose one column with --column, or export a shorter time range or a longer step.',
     )
 }
 
@@ -108,13 +108,16 @@ function readValue({ line, cells }: Row, profile: Profile, delimiter: string): n
   if (profile.mark === undefined && (delimiter === ';' ? /^\D*\d+[.,]\d/ : /^\D*\d+,\d/).test(cell))
     throw refuse(
       'may be a fraction or a number in the thousands',
-      'Name the decimal mark with --decimal . or --decimal ,',
+      'Specify the decimal separator with --decimal . or --decimal ,',
     )
   const parsed = parseValueCell(cell, profile.mark ?? '.')
-  if (parsed === null) throw refuse('is not a number', 'Correct it, or leave it empty.')
+  if (parsed === null) throw refuse('is not a number', 'Correct the value, or leave it empty.')
   profile.unit ||= parsed.unit
   if (parsed.unit !== '' && parsed.unit !== profile.unit)
-    throw refuse(`is not in the unit of earlier lines, ${profile.unit}`, 'In Grafana, export without "Formatted data".')
+    throw refuse(
+      `does not use the same unit as earlier lines (${profile.unit})`,
+      'In Grafana, export without "Formatted data".',
+    )
   return parsed.value
 }
 
@@ -151,7 +154,7 @@ export function readTable(
     if (cells.findLastIndex((cell) => cell !== '') >= width)
       throw new Unreadable(
         `Line ${line} has more than ${width} columns.`,
-        'Put a number that contains the delimiter in quotes.',
+        'Quote any number that contains the delimiter.',
       )
     const time = parseTime(clock ? `${dateOf(row, layout)} ${cells[clock.index] || '?'}` : dateOf(row, layout))
     if (!time.ok) throw new Unreadable(`Line ${line}: ${time.error.message}`)

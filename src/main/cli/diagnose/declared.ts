@@ -20,6 +20,6 @@ export async function readDeclared(
   const names = clusters.map((each) => each.name).join(', ')
   return (
     clusters[index] ??
-    abort('not-found', `${file} declares no cluster of that name.`, `It declares: ${names || 'none'}.`)
+    abort('not-found', `${file} declares no cluster of that name.`, `The file declares: ${names || 'none'}.`)
   )
 }

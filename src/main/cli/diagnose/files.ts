@@ -32,7 +32,7 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
     abort(
       'usage',
       `--since excludes every line: the logs end at ${localTime(Math.max(...ends))}.`,
-      'Give an earlier time, or leave --since out.',
+      'Specify an earlier time, or omit --since.',
     )
   const nameOf = (): string => engine.name
   const recording = await saveRecording(request, incidents, async (found) =>
@@ -44,11 +44,11 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
       : [
           `The logs show no failover, crash or surge of errors${sinceMs === undefined ? '' : ` since ${localTime(sinceMs)}`}.`,
         ]),
-    ...notes(`Read as ${engine.name}; times are shown in ${localZone}`, [
+    ...notes(`Read as ${engine.name} logs; times are shown in ${localZone}`, [
       ...members.map(formatMember),
       ...caveatsOf(report).map(english),
-      ...(report.assumedTimeZone && !context.flags.timezone ? ['For another zone, add --timezone.'] : []),
-      ...(recording ? [`The recording is in ${recording}.`] : []),
+      ...(report.assumedTimeZone && !context.flags.timezone ? ['For another time zone, add --timezone.'] : []),
+      ...(recording ? [`The recording was saved to ${recording}.`] : []),
     ]),
   ]
   return printed(text.join('\n\n'), incidents.length > 0 ? EXIT.atRisk : EXIT.ok, {

@@ -113,7 +113,7 @@ export async function allowHosts({ call }: Calls, clusterId: string, hosts: Allo
       source: 'host',
       code: 'no-member',
       message: 'No known member runs on this host.',
-      hint: 'If one is down there, add its HOST:PORT to the address.',
+      hint: 'If a member on that host is down, add its HOST:PORT to the address.',
     })),
   ]
 }

@@ -72,9 +72,9 @@ async function examineNamed(request: LiveRequest, name: string): Promise<Outcome
   const { context, hosts } = request
   const found = findCluster(await context.call('clusters.list', {}), name, 'attached')
   const { isEmbedded } = await context.connect()
-  if (!found.ok && existsSync(name)) abort('usage', `${name} is a file.`, 'To read it as a log, add --logs.')
+  if (!found.ok && existsSync(name)) abort('usage', `${name} is a file.`, 'To read the file as a log, add --logs.')
   if (!found.ok && isEmbedded && hasDeclaredClusters(context.flags.data))
-    abort('not-found', found.error.message, 'If a configuration file declares it, add --config FILE.')
+    abort('not-found', found.error.message, 'If a configuration file declares the cluster, add --config FILE.')
   const { id: clusterId, name: fullName, isDeclared } = must(found)
   if (!isEmbedded && hosts.names.length === 0) return examine(request, context, clusterId, true)
   const { configFile } = await context.call('system.status', {})
@@ -92,7 +92,7 @@ export async function diagnoseLive(given: Request, [text, another]: readonly str
   const { context, environment, progress } = given
   const { flags } = context
   if (text === undefined || another !== undefined)
-    abort('usage', 'Name one cluster, or log files after --logs.', EXAMPLES)
+    abort('usage', 'Specify one cluster, or log files after --logs.', EXAMPLES)
   const { sshConfig } = sshOptions(flags)
   const config = sshConfig === undefined ? {} : { sshConfig }
   const hosts = await findHosts([...new Set(splitAddresses(flags.hosts ?? ''))], sshConfig)

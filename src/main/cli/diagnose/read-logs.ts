@@ -39,12 +39,12 @@ async function* textOf(file: string, name: string): AsyncGenerator<string> {
 function explain(error: unknown, name: string): never {
   const { code } = error as NodeJS.ErrnoException
   if (code === undefined) throw error
-  if (code === 'EISDIR') abort('usage', `${name} is a directory.`, 'Name the log files in it.')
+  if (code === 'EISDIR') abort('usage', `${name} is a directory.`, 'Specify the log files in that directory.')
   if (code.startsWith('Z_'))
     abort(
       'invalid-input',
       `${name} is a damaged or incomplete gzip file.`,
-      'To read what is left of it, pipe zcat into this command.',
+      'To read the intact part, pipe zcat into this command.',
     )
   return must(readFailure(name, error))
 }

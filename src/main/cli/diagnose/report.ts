@@ -31,7 +31,7 @@ interface Examined {
 /** By code. The console’s own hints are for an attached cluster. */
 const HINTS: Readonly<Record<string, string>> = {
   'no-host':
-    'To read the logs, name the SSH hosts: --hosts HOST,HOST [--ssh-config FILE]. Or copy the logs and run: quorate diagnose --logs FILE',
+    'To read the logs, specify the SSH hosts: --hosts HOST,HOST [--ssh-config FILE]. Or copy the logs and run: quorate diagnose --logs FILE',
   'no-source': 'Check the port, or copy the log and run: quorate diagnose --logs FILE',
 }
 const TO_OPERATE = 'Quorate can plan and run this repair once the cluster is attached, with a console running.'
@@ -98,10 +98,12 @@ export async function report(request: Request, calls: Calls, examined: Examined)
     ).join('\n'),
     ...(incidents.length > 0
       ? formatIncidents(incidents, nameOf, isStored)
-      : [`No incident was found since ${localTime(sinceMs)}${unread.length > 0 ? ' in what could be read' : ''}.`]),
+      : [
+          `No incident was found since ${localTime(sinceMs)}${unread.length > 0 ? ' in the sources that could be read' : ''}.`,
+        ]),
     ...paragraph('Failed logins', quote(logins)),
     ...(!isStored && open.some(({ judgement }) => judgement.nextStep?.action.kind === 'operation') ? [TO_OPERATE] : []),
-    ...(recording ? [oneLine(`The recording is in ${recording}.`)] : []),
+    ...(recording ? [oneLine(`The recording was saved to ${recording}.`)] : []),
     ...notes(
       'Could not be read',
       unread.map(({ members, message, hint }) => `${members.join(', ')}: ${message} ${hint ?? ''}`),

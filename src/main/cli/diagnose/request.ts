@@ -61,7 +61,7 @@ export function formatIncidents(
 }
 
 export function checkSavable(file: string): void {
-  if (existsSync(file)) abort('write-failed', `${file} exists.`, 'Name another file after --save.')
+  if (existsSync(file)) abort('write-failed', `${file} exists.`, 'Specify another file after --save.')
   if (!existsSync(path.dirname(file))) abort('write-failed', `The directory of ${file} does not exist.`)
 }
 

@@ -58,6 +58,8 @@ export async function watch(calls: Calls, clusterId: string, { watchMs, reading,
       isSettled &&
       pending.every(({ severity }) => severity !== 'critical')
     if (mayEnd && !isSuspect && !suspicion.isReading) return
-    progress(nowMs < untilMs ? `Watching for ${Math.ceil((untilMs - nowMs) / 1_000)} s more` : 'Reading the evidence')
+    progress(
+      nowMs < untilMs ? `Watching for another ${Math.ceil((untilMs - nowMs) / 1_000)} s` : 'Reading the evidence',
+    )
   }
 }

@@ -68,11 +68,12 @@ async function run({ call, attempt, scope, warn }: Context, changes: Changes): P
     : call('discovery.status', {}))
   const names = await call('discovery.names', {})
   const { dns, checks, consul } = status
-  if (!isLive && (dns ?? checks ?? consul) !== null) warn('No console is running. Nothing is served until one is.')
+  if (!isLive && (dns ?? checks ?? consul) !== null)
+    warn('No console is running. Nothing is served until a console starts.')
   if (changes.consul?.token !== undefined) {
     const system = await attempt('system.status', {})
     if (!isLive || (system.ok && system.value.secretStore !== 'system'))
-      warn('The token is not stored, and ends with the console. Declare it in the configuration file instead.')
+      warn('The token is not stored, and is lost when the console stops. Declare it in the configuration file instead.')
   }
   const listed = names.map(({ label, name, clusterId }) => ({ label, name, clusterId }))
   return printed(report(status, names), EXIT.ok, { ...status, names: listed })
@@ -87,8 +88,8 @@ export const discoveryCommand = (): Command =>
     run: async (context: Context<Flags>) => run(context, must(await changesOf(context.flags))),
   })
     .option('--dns <address>', 'serve DNS on this port of 127.0.0.1, or on IP:PORT; or off')
-    .option('--checks <address>', 'serve the 200-or-503 checks there; or off')
+    .option('--checks <address>', 'serve HTTP health checks (200 or 503) on this port or address; or off')
     .option('--consul <url>', "publish into this Consul's catalog; off removes the entries")
-    .option('--consul-node <name>', `the external node that holds the entries (default: ${CONSUL_NODE})`)
-    .option('--consul-token-file <file>', 'a file with its ACL token')
+    .option('--consul-node <name>', `the external Consul node to register the entries under (default: ${CONSUL_NODE})`)
+    .option('--consul-token-file <file>', 'file containing the Consul ACL token')
     .addHelpText('after', '\nExamples:\n  $ quorate discovery\n  $ quorate discovery --dns 8600 --checks 8601')

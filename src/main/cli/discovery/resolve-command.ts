@@ -58,7 +58,7 @@ async function queryOf({ call }: Context, name: string, flags: Flags, atMs?: num
     const known = names.map((each) => each.name).slice(0, 20)
     return found.ok || known.length === 0
       ? abort('not-found', 'There is no cluster or service.', 'Attach a cluster, or use `quorate service register`.')
-      : abort('not-found', found.error.message, `Name one of: ${known.join(', ')}.`)
+      : abort('not-found', found.error.message, `Specify one of: ${known.join(', ')}.`)
   }
   if (tag !== undefined)
     return abort('usage', 'Only the instances of a service have tags.', 'Select members with --role.')
@@ -70,7 +70,7 @@ async function clusterIdOf(context: Context, name: string, flags: Flags): Promis
   const query = await queryOf(context, name, flags)
   return 'clusterId' in query
     ? query.clusterId
-    : abort('usage', `${name} is a service, which has no primary.`, 'Name a cluster.')
+    : abort('usage', `${name} is a service, which has no primary.`, 'Specify a cluster.')
 }
 
 function lagText({ role, lag: { seconds, bytes, entries } }: Endpoint): string {
@@ -122,7 +122,8 @@ function watchLine(answer: Answer, { json, explain }: Flags): string {
 /** Ends when it is stopped, or the console is gone. */
 const watchAnswers = (client: ConsoleClient, query: Query, flags: Flags, { out, stop }: Watcher): Promise<Outcome> =>
   new Promise((resolve) => {
-    const gone = (): void => resolve(failed({ code: 'disconnected', message: 'The console is gone.' }))
+    const gone = (): void =>
+      resolve(failed({ code: 'disconnected', message: 'The connection to the console was lost.' }))
     const close = client.open(
       'discovery.watch',
       query,
@@ -144,7 +145,7 @@ async function resolveName(context: Context, name: string, flags: Flags, watcher
     return failed({
       code: 'usage',
       message: 'That time is in the future.',
-      hint: 'Give a past time, such as 03:12 or 2h.',
+      hint: 'Specify a past time, such as 03:12 or 2h.',
     })
   const query = await queryOf(context, name, flags, at)
   const resolved = await context.attempt('discovery.resolve', { ...query, ...(at !== undefined && { atMs: at }) })
@@ -174,37 +175,37 @@ export const resolveCommand = (watcher: () => Watcher): Command =>
           ),
   })
     .argument('<cluster>', 'name or id of a cluster, or the name of a service')
-    .addOption(new Option('--role <role>', 'which members (default: primary)').choices(SERVICE_ROLES))
-    .option('--group <name>', 'the queue, shard or stream, in a cluster of several')
-    .option('--max-lag <limit>', 'only replicas known to be within it: 5s, 16MB or 1000entries')
+    .addOption(new Option('--role <role>', 'role of the members to return (default: primary)').choices(SERVICE_ROLES))
+    .option('--group <name>', 'the queue, shard or stream, in a cluster with several groups')
+    .option('--max-lag <limit>', 'only replicas known to be within this lag: 5s, 16MB or 1000entries')
     .option('--tag <tag>', 'only the instances of a service with this tag')
-    .option('--explain', 'show every member, and why it is or is not in the answer')
+    .option('--explain', 'show every member, and why it is included or excluded')
     .addOption(new Option('--watch', 'print a line at each change, until Ctrl-C').conflicts('at'))
-    .option('--at <time>', 'answer for a past time: 03:12, "2030-01-31 13:00", 2h')
+    .option('--at <time>', 'resolve as of a past time: 03:12, "2030-01-31 13:00", 2h')
     .addOption(
       new Option(
         '--confirm <member>',
         'point routes and names to this member, which claims to be the primary',
       ).conflicts(['role', 'group', 'maxLag', 'tag', 'explain', 'watch', 'at']),
     )
-    .option('--reason <text>', 'with --confirm: why, for the audit log')
-    .option('--yes', 'with --confirm: do not ask on a terminal')
+    .option('--reason <text>', 'with --confirm: the reason, for the audit log')
+    .option('--yes', 'with --confirm: skip the confirmation prompt')
     .addHelpText(
       'after',
       `
-A name is advice, not fencing: it cannot stop a deposed primary from accepting writes.
+Name resolution is not fencing: it cannot stop a deposed primary from accepting writes.
 
 Examples:
   $ quorate resolve orders
   $ quorate resolve orders --role replica --max-lag 5s --explain
   $ quorate resolve orders --confirm pg2
 
-With --confirm it is an operation, and exits as apply does.
+With --confirm it is an operation, with the same exit codes as apply.
 
 Exit codes:
   0  at least one address, even if it is stale
   1  no member qualifies
   2  usage error
-  3  Quorate observes too little to answer
+  3  Quorate has too little data to answer
   6  there is no such cluster, group or service`,
     )

@@ -49,10 +49,10 @@ async function register(
   const instance = must(parseInstance({ name, address, tags: flags.tag, check: flags.check, rise, fall, ...times }))
   const registered = await call('services.register', instance)
   const status = registered
-  if (!isLive) warn('No console is running. The instance is checked and served once one is.')
+  if (!isLive) warn('No console is running. The instance will be checked and served once a console starts.')
   const next =
     status.check.kind === 'ttl' && status.health === 'pending' && status.enabled !== false
-      ? ' It is healthy from its first heartbeat.'
+      ? ' The instance becomes healthy at its first heartbeat.'
       : ''
   return messageOutcome(`Registered ${status.name} at ${status.address}: ${healthText(status)}.${next}`, {
     instance: publicInstance(status),
@@ -100,18 +100,18 @@ export const serviceCommand = (): Command =>
         intent: 'adds',
         run: register,
       })
-        .argument('<name>', 'the service: letters, digits and hyphens')
-        .argument('<address>', 'HOST:PORT, as clients reach it')
+        .argument('<name>', 'service name: letters, digits and hyphens')
+        .argument('<address>', 'the HOST:PORT that clients connect to')
         .option('--check <target>', 'an HTTP address, tcp://HOST:PORT or none (default: a TCP check of the address)')
-        .option('--ttl <duration>', 'instead of a check: the longest time between two heartbeats')
+        .option('--ttl <duration>', 'instead of a check: the maximum time between heartbeats')
         .option('--tag <tag>', 'a label for queries and routes; may be repeated', (tag, all: string[] = []) => [
           ...all,
           ...tag.split(','),
         ])
         .option('--interval <duration>', 'time between checks (default: 2s)')
         .option('--timeout <duration>', 'how long a check may take (default: 2s)')
-        .option('--rise <count>', 'successes in a row that make it healthy again (default: 2)')
-        .option('--fall <count>', 'failures in a row that make it unhealthy (default: 2)')
+        .option('--rise <count>', 'consecutive successes before the instance is healthy again (default: 2)')
+        .option('--fall <count>', 'consecutive failures before the instance is unhealthy (default: 2)')
         .addHelpText(
           'after',
           '\nExample:\n  $ quorate service register web 127.0.0.1:8081 --check http://127.0.0.1:8081/health --tag v2',
@@ -139,7 +139,7 @@ export const serviceCommand = (): Command =>
     .addCommand(
       defineCommand({
         name: 'heartbeat',
-        description: 'keep an instance with a TTL healthy',
+        description: 'send a heartbeat for an instance that has a TTL',
         console: 'history',
         run: heartbeat,
       })

@@ -40,28 +40,33 @@ const repeatable = (flags: string, description: string): Option =>
 export const withAddOptions = (command: Command): Command =>
   command
     .argument('<name>', 'a name for the function')
-    .argument('<command...>', 'after --: a program or a JavaScript module, and its arguments; no shell reads them')
-    .addOption(repeatable('--on <trigger>', 'what runs it, from `quorate function triggers`'))
-    .option('--schedule <cron>', 'also run it at these times, such as "0 3 * * *"')
+    .argument(
+      '<command...>',
+      'after --: a program or a JavaScript module, and its arguments; they are not passed to a shell',
+    )
+    .addOption(repeatable('--on <trigger>', 'the trigger, from `quorate function triggers`'))
+    .option('--schedule <cron>', 'also run the function on this cron schedule, such as "0 3 * * *"')
     .option('--cluster <name>', 'only the events of this cluster')
-    .option('--skip-sandbox', 'without --cluster: leave out the managed clusters on this machine')
+    .option('--skip-sandbox', 'without --cluster: exclude the managed clusters on this machine')
     .addOption(repeatable('--operation <verb>', 'only this operation, such as switchover'))
     .addOption(
-      new Option('--on-failure <policy>', 'whether a failure stops or fails its operation; default: stop').choices(
+      new Option('--on-failure <policy>', 'whether a failed run stops or fails the operation; default: stop').choices(
         FAILURE_POLICIES,
       ),
     )
-    .option('--newest-only', 'a new event replaces the earlier ones of its kind that have not succeeded')
-    .option('--host <host>', 'run it on this SSH host, where the program must be')
+    .option('--newest-only', 'a new event replaces earlier events of the same kind that have not succeeded')
+    .option('--host <host>', 'run the function on this SSH host, where the program must be installed')
     .option('--ssh-config <file>', 'the SSH configuration that defines the host')
     .addOption(repeatable('--env <name=value>', 'an environment variable'))
-    .addOption(repeatable('--secret-file <name=file>', 'a variable with the content of a file, read for each run'))
-    .addOption(repeatable('--secret-env <name[=variable]>', 'a variable with the value of one of the console'))
-    .option('--timeout <duration>', 'the time limit of a run; default: 30s')
-    .option('--memory <size>', 'the memory limit of a run; default: 512M')
-    .option('--output <size>', 'the most that a run may print; default: 1M')
-    .option('--concurrency <count>', 'the most runs at a time; default: 4')
-    .option('--retries <count>', 'how often a failed event is repeated; default: 5')
+    .addOption(repeatable('--secret-file <name=file>', 'an environment variable read from a file on each run'))
+    .addOption(
+      repeatable('--secret-env <name[=variable]>', "an environment variable copied from the console's environment"),
+    )
+    .option('--timeout <duration>', 'time limit per run; default: 30s')
+    .option('--memory <size>', 'memory limit per run; default: 512M')
+    .option('--output <size>', 'output limit per run; default: 1M')
+    .option('--concurrency <count>', 'maximum concurrent runs; default: 4')
+    .option('--retries <count>', 'how many times a failed event is retried; default: 5')
 
 export function parseTrigger(typed: string): Result<Trigger> {
   const found = TRIGGER_NAMES.find((each) => each === typed.trim().toLowerCase())
@@ -70,7 +75,7 @@ export function parseTrigger(typed: string): Result<Trigger> {
   return fail(
     'usage',
     `There is no trigger ${typed}.`,
-    closest ? `Did you mean ${closest}?` : 'List them with `quorate function triggers`.',
+    closest ? `Did you mean ${closest}?` : 'List the triggers with `quorate function triggers`.',
   )
 }
 
@@ -78,7 +83,7 @@ function parseBytes(text: string, { min, max }: { readonly min: number; readonly
   const bytes = parseSize(text) ?? NaN
   return bytes >= min && bytes <= max
     ? ok(bytes)
-    : fail('usage', `${text} is not a valid size.`, `Give ${formatSize(min)} to ${formatSize(max)}.`)
+    : fail('usage', `${text} is not a valid size.`, `Specify a size from ${formatSize(min)} to ${formatSize(max)}.`)
 }
 
 function parseLimits(flags: AddFlags): Result<Partial<NewFunction>> {

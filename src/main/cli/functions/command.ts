@@ -26,7 +26,7 @@ import {
 /** `words` are the command's arguments. */
 type Action<Flags> = (context: Context, flags: Flags, words: readonly string[]) => Promise<Outcome>
 
-const NO_CONSOLE = 'No console is running. Events are run while the window is open, or `quorate serve` runs.'
+const NO_CONSOLE = 'No console is running. Events are processed while the window is open or `quorate serve` is running.'
 
 const list: Action<object> = async ({ call, scope, warn }) => {
   const { clusterId, nameOf, isLive } = await scope()
@@ -40,7 +40,9 @@ const list: Action<object> = async ({ call, scope, warn }) => {
   if (!listed.isActive && functions.length > 0)
     warn(isLive ? 'This console is not the one that runs functions.' : NO_CONSOLE)
   for (const { name, server } of missingVetoes)
-    warn(`The veto ${name} of the server ${server} is missing here, so the operations that it guards are refused.`)
+    warn(
+      `The veto function ${name} from server ${server} is missing here, so the operations that it guards are refused.`,
+    )
   return tableOutcome(
     FUNCTION_HEADINGS,
     functions.map(functionRow),
@@ -58,7 +60,7 @@ const add: Action<AddFlags> = async ({ call, attempt, scope, warn }, flags, [nam
   const status = vetoTriggersOf(added).length > 0 && isLive ? await attempt('system.status', {}) : null
   if (status?.ok && status.value.ha)
     warn(
-      'Add this veto to every server, or declare it in the file. A server without it refuses the operations that it guards.',
+      'Add this veto function to every server, or declare it in the configuration file. A server without it refuses the operations that it guards.',
     )
   const { on, command: resolved } = added
   return messageOutcome(`The function ${name} runs ${resolved[0] ?? ''} on ${on.join(', ')}.`, { function: added })
@@ -92,7 +94,7 @@ const runs: Action<RunsFlags> = async (context, flags, [name]) => {
   const truncated = listed.length === limit
   if (truncated) warn(`These are the latest ${limit} runs. --limit shows more.`)
   const rows = listed.map((run) => runRow(run, nameOf(run.clusterId)))
-  return tableOutcome(RUN_HEADINGS, rows, 'There are no such runs.', { runs: listed, truncated }, [
+  return tableOutcome(RUN_HEADINGS, rows, 'No matching runs were found.', { runs: listed, truncated }, [
     'EVENT',
     'ATTEMPT',
     'TOOK',
@@ -153,7 +155,7 @@ const settings: Action<SettingsFlags> = async ({ call }, flags) => {
     text === undefined ? [] : [[key, /^\d{0,9}\.?\d+(e-\d+)?$/.test(text) ? Number(text) : NaN] as const],
   )
   if (given.some(([, value]) => Number.isNaN(value)))
-    return abort('usage', 'A price is a number that is not negative.', 'For example: --price-cpu-second 0.00002')
+    return abort('usage', 'A price must be a non-negative number.', 'For example: --price-cpu-second 0.00002')
   const prices =
     given.length > 0
       ? { run: 0, cpuSecond: 0, gibSecond: 0, ...before.prices, ...Object.fromEntries(given) }
@@ -170,7 +172,7 @@ const remove: Action<{ readonly ofServer?: string }> = async ({ call }, { ofServ
   const message =
     server === undefined
       ? `The function ${name} was removed.`
-      : `The veto ${name} of ${server} is forgotten, unless that server returns.`
+      : `The veto function ${name} from ${server} has been forgotten. It applies again if that server returns.`
   return messageOutcome(message, { removed: name })
 }
 
@@ -193,7 +195,7 @@ export function functionCommand(environment: NodeJS.ProcessEnv): Command {
     const causedBy = environment['QUORATE_RUN_ID']
     const called = await call('functions.call', { name, clusterId, input, ...(causedBy && { causedBy }) })
     if (!isLive) warn(NO_CONSOLE)
-    return messageOutcome(`The event ${called.eventId} is stored.`, called)
+    return messageOutcome(`The event ${called.eventId} was queued.`, called)
   }
   const triggers = TRIGGER_NAMES.map((name) => ({ name, description: TRIGGERS[name].text.en }))
 
@@ -212,36 +214,44 @@ export function functionCommand(environment: NodeJS.ProcessEnv): Command {
       .argument('[name]', 'only this function')
       .option('--run <id>', 'show this run, with its input and output')
       .option('--cluster <name>', 'only the events of this cluster')
-      .option('--incident <id>', 'only what this incident triggered')
-      .addOption(new Option('--failed', 'only the events that have failed for good').conflicts('repeats'))
-      .option('--repeats', 'only the runs that repeated an event')
-      .option('--limit <count>', 'how many at most', '100'),
-    subcommand('test', 'run a function now, for real, with its latest recorded event or an example', test, 'saves')
+      .option('--incident <id>', 'only the runs that this incident triggered')
+      .addOption(new Option('--failed', 'only the events that have failed permanently').conflicts('repeats'))
+      .option('--repeats', 'only the runs that retried an event')
+      .option('--limit <count>', 'maximum number of runs to list', '100'),
+    subcommand(
+      'test',
+      'run a function now (not a dry run), with its latest recorded event or an example',
+      test,
+      'saves',
+    )
       .argument('<name>', 'the function')
       .option('--event <id>', 'replay this event, from `function runs` or `events --json`')
-      .addOption(new Option('--on <trigger>', 'use an event of this trigger').conflicts('event'))
-      .option('--cluster <name>', 'use an event of this cluster'),
-    subcommand('call', 'store an event for a function with the trigger http', store, 'saves')
+      .addOption(new Option('--on <trigger>', 'use an event from this trigger').conflicts('event'))
+      .option('--cluster <name>', 'use an event from this cluster'),
+    subcommand('call', 'queue an event for a function that has the http trigger', store, 'saves')
       .argument('<name>', 'the function')
-      .option('--input <json>', 'what the function gets as data.input', 'null')
-      .option('--cluster <name>', 'the cluster that the call is about'),
+      .option('--input <json>', 'the value passed to the function as data.input', 'null')
+      .option('--cluster <name>', 'the cluster that the event applies to'),
     ...(['retry', 'dismiss'] as const).map((action) =>
-      subcommand(action, `${action} events that have failed for good`, resolveFailed(action), 'saves')
+      subcommand(action, `${action} events that have failed permanently`, resolveFailed(action), 'saves')
         .argument('<name>', 'the function')
         .argument('[event]', 'the id of one event; default: all'),
     ),
     subcommand('usage', 'show runs, CPU time, peak memory and cost by function and day', usage)
       .argument('[name]', 'only this function')
-      .option('--days <count>', 'how many days', '31'),
-    subcommand('settings', 'show or set the overall limit and the prices', settings, 'adds')
-      .option('--concurrency <count>', 'the most runs of all functions at a time; default: 16')
+      .option('--days <count>', 'number of days to show', '31'),
+    subcommand('settings', 'show or set the overall concurrency limit and the prices', settings, 'adds')
+      .option('--concurrency <count>', 'maximum concurrent runs across all functions; default: 16')
       .option('--price-run <price>', 'the price of a run, in any currency')
-      .option('--price-cpu-second <price>', 'of a second of CPU time')
-      .option('--price-gib-second <price>', 'of a GiB of peak memory for a second')
+      .option('--price-cpu-second <price>', 'the price per second of CPU time')
+      .option('--price-gib-second <price>', 'the price per GiB-second of peak memory')
       .option('--no-prices', 'remove the prices'),
-    subcommand('remove', 'remove a function, with the events that wait for it', remove, 'saves')
+    subcommand('remove', 'remove a function and its queued events', remove, 'saves')
       .argument('<name>', 'the function')
-      .option('--of-server <name>', 'with high availability: forget the veto of this server, which is gone'),
+      .option(
+        '--of-server <name>',
+        'with high availability: forget the veto function of this server, which no longer exists',
+      ),
   ]
   const command = new Command('function')
     .description('run your own code on failovers, alerts, operations and schedules')

@@ -27,20 +27,21 @@ export interface ManifestFlags {
 }
 
 function addNamespace(name: string, earlier: readonly string[] = []): string[] {
-  if (!LABEL.test(name)) throw new InvalidArgumentError('A namespace has up to 63 lower-case letters, digits and -.')
+  if (!LABEL.test(name))
+    throw new InvalidArgumentError('A namespace must consist of up to 63 lower-case letters, digits and -.')
   return [...earlier, name]
 }
 
 function parseAccount(text: string): Account {
   const [namespace = '', name = '', ...more] = text.split('/')
   if (more.length > 0 || ![namespace, ...name.split('.')].every((each) => LABEL.test(each)))
-    throw new InvalidArgumentError('Give NAMESPACE/NAME, such as monitoring/quorate.')
+    throw new InvalidArgumentError('Specify NAMESPACE/NAME, such as monitoring/quorate.')
   return { namespace, name }
 }
 
 function parseService(text: string): Service {
   const [, name = '', port = '443'] = /^(.*?)(?::(\d+))?$/.exec(text) ?? []
-  if (Number(port) < 1 || Number(port) > 65_535) throw new InvalidArgumentError('A port is from 1 to 65535.')
+  if (Number(port) < 1 || Number(port) > 65_535) throw new InvalidArgumentError('A port must be from 1 to 65535.')
   return { ...parseAccount(name), port: Number(port) }
 }
 
@@ -55,8 +56,8 @@ function chooseContext(contexts: readonly GuardedContext[], given: string | unde
   if (found !== undefined && another === undefined) return ok(found)
   const hint =
     contexts.length > 0
-      ? `Name one of: ${contexts.map(({ context }) => context).join(', ')}.`
-      : 'Attach one with --via k8s://CONTEXT/NAMESPACE. For the rights that this needs: --only rbac --namespace NAMESPACE'
+      ? `Specify one of: ${contexts.map(({ context }) => context).join(', ')}.`
+      : 'Attach a cluster with --via k8s://CONTEXT/NAMESPACE. For the required permissions: --only rbac --namespace NAMESPACE'
   return found === undefined
     ? fail(
         'usage',
@@ -72,7 +73,7 @@ async function readAuthority(file: string): Promise<Result<string>> {
   if (!text.ok) return text
   const certificates = text.value.match(CERTIFICATE)
   return certificates === null
-    ? fail('usage', `${file} has no certificate in PEM format.`, "Name the file of the server's certificate authority.")
+    ? fail('usage', `${file} has no certificate in PEM format.`, "Specify the server's CA certificate file.")
     : ok(`${certificates.join('\n')}\n`)
 }
 
@@ -88,19 +89,23 @@ async function webhookOf(guarded: GuardedContext, base: string | null, flags: Ma
   if (guarded.path === null || base === null)
     return fail(
       'usage',
-      'The drain guard is off, or its server does not run.',
-      'Add the section drainGuard to the file of `quorate serve --config`, and ask that server. Or use --only rbac.',
+      'The drain guard is off, or its server is not running.',
+      'Add a drainGuard section to the configuration file of `quorate serve --config`, and run this command against that server. Or use --only rbac.',
     )
   const { service } = flags
   const { href: url, hostname } = new URL(guarded.path, base)
   if (!service && /\.svc\.?$|\.svc\.(.+\.)?local\.?$/.test(hostname))
     return fail(
       'usage',
-      `The API server does not resolve ${hostname}, a name inside its cluster.`,
-      'Give --service NAMESPACE/NAME:PORT.',
+      `The API server does not resolve ${hostname}, a cluster-internal name.`,
+      'Specify --service NAMESPACE/NAME:PORT.',
     )
   if (!service && !base.startsWith('https:'))
-    return fail('usage', `Kubernetes calls webhooks only over HTTPS, not at ${base}.`, 'Set server.tls, or give --url.')
+    return fail(
+      'usage',
+      `Kubernetes calls webhooks only over HTTPS, not at ${base}.`,
+      'Set server.tls, or specify --url.',
+    )
   const authority = flags.caFile === undefined ? ok(null) : await readAuthority(flags.caFile)
   if (!authority.ok) return authority
   const target = service ? { service: { ...service, path: servicePathOf(guarded.path) } } : { url }
@@ -141,19 +146,33 @@ export const k8sCommand = (): Command =>
         return printed(verbatim(formatManifest(items)), EXIT.ok, { items })
       },
     })
-      .argument('[context]', 'the context through which the clusters are attached, if there are several')
-      .addOption(new Option('--only <part>', 'print one part').choices(['rbac', 'webhook']))
-      .option('--namespace <name>', 'a namespace besides those with attached clusters; repeatable', addNamespace)
-      .option('--service-account <namespace/name>', 'who gets the rights (default: default/quorate)', parseAccount)
-      .option('--url <url>', "the server's address, as the API server reaches it (default: server.url)", parseUrl)
+      .argument('[context]', 'the Kubernetes context, if clusters are attached through several')
+      .addOption(new Option('--only <part>', 'print only this part of the manifest').choices(['rbac', 'webhook']))
+      .option(
+        '--namespace <name>',
+        'also include this namespace, in addition to those with attached clusters; repeatable',
+        addNamespace,
+      )
+      .option(
+        '--service-account <namespace/name>',
+        'the service account to grant the permissions to (default: default/quorate)',
+        parseAccount,
+      )
+      .option('--url <url>', 'the URL at which the API server can reach Quorate (default: server.url)', parseUrl)
       .addOption(
-        new Option('--service <namespace/name:port>', 'its Service, if the server runs in a pod (default port: 443)')
+        new Option(
+          '--service <namespace/name:port>',
+          "the server's Kubernetes Service, if the server runs in a pod (default port: 443)",
+        )
           .argParser(parseService)
           .conflicts('url'),
       )
-      .option('--ca-file <file>', "the authority of the server's certificate, unless it is a public one")
+      .option('--ca-file <file>', 'CA certificate for verifying the server, unless it uses a public CA')
       .addOption(
-        new Option('--failure-policy <policy>', 'whether evictions pass or wait while the guard cannot be reached')
+        new Option(
+          '--failure-policy <policy>',
+          'whether evictions proceed or wait while the drain guard is unreachable',
+        )
           .choices(['Ignore', 'Fail'])
           .default('Ignore'),
       )

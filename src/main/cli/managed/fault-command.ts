@@ -11,11 +11,11 @@ import { addFault, healFaults, runNodeAction, type NodeAction } from './managed-
 import { clusterOption, nodeArgument, type ClusterFlags } from '../flags'
 
 const NODE_ACTIONS: readonly (readonly [NodeAction, string])[] = [
-  ['kill', 'kill its process with SIGKILL'],
-  ['stop', 'shut it down gracefully'],
-  ['start', 'start it again'],
+  ['kill', "kill a node's process with SIGKILL"],
+  ['stop', 'shut down a node gracefully'],
+  ['start', 'start a node again'],
   ['restart', 'restart it'],
-  ['pause', 'suspend it with SIGSTOP: its connections stay open, and it does not respond'],
+  ['pause', 'suspend a node with SIGSTOP: its connections stay open, and it does not respond'],
   ['resume', 'resume a paused node'],
 ]
 
@@ -58,8 +58,8 @@ export function parseSlowLinkFault(
       ok: false,
       error: {
         code: 'usage',
-        message: 'No way to slow the link is given.',
-        hint: 'Give --latency, --jitter, --loss, --duplication or --bandwidth.',
+        message: 'No option for slowing the link was specified.',
+        hint: 'Specify --latency, --jitter, --loss, --duplication or --bandwidth.',
       },
     }
   }
@@ -96,7 +96,7 @@ export function faultCommand(): Command {
   })
     .addArgument(nodeArgument('<a>'))
     .addArgument(nodeArgument('<b>'))
-    .option('--one-way', 'only from a to b')
+    .option('--one-way', 'only block traffic from a to b')
   subcommand({
     name: 'partition',
     description: 'partition the nodes into groups that cannot reach each other',
@@ -111,12 +111,12 @@ export function faultCommand(): Command {
   })
     .addArgument(nodeArgument('<a>'))
     .addArgument(nodeArgument('<b>'))
-    .option('--latency <time>', 'added to each message, for example 150ms')
+    .option('--latency <time>', 'delay added to each message, for example 150ms')
     .option('--jitter <time>', 'maximum deviation from the latency')
-    .option('--loss <share>', 'share of messages lost, for example 10%')
-    .option('--duplication <share>', 'share of messages that arrive twice')
+    .option('--loss <share>', 'percentage of messages lost, for example 10%')
+    .option('--duplication <share>', 'percentage of messages that arrive twice')
     .option('--bandwidth <bytes>', 'maximum bytes per second, for example 64k')
-    .option('--one-way', 'only from a to b')
+    .option('--one-way', 'only affect traffic from a to b')
   subcommand({ name: 'heal', description: 'clear one fault, or all of them', run: healFaults })
     .usage('[options] [cluster] [fault]')
     .argument('[fault]', 'id of a fault, as `quorate cluster status` shows it')

@@ -116,7 +116,7 @@ function describeState(info: ClusterInfo, state: ManagedClusterState): string {
   const left =
     state.formerHosts?.map(
       (host) =>
-        `Warning: ${host} was unreachable, so a former member may still be there. Removing the cluster clears it, if the host is back.`,
+        `Warning: ${host} was unreachable, so a former member may still be on that host. Removing the cluster removes that member, if the host is back.`,
     ) ?? []
   const unsafe = state.shards?.commit === 'three-phase' ? [`Warning: ${THREE_PHASE_WARNING}`] : []
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
@@ -250,13 +250,13 @@ export async function bringClusterUp(context: Calls, requested: ClusterSpec): Pr
     return failed({
       code: 'usage',
       message: `${known.name} already exists, with ${differing.join(', ')}.`,
-      hint: 'Give the new cluster another name, or change this one with `quorate cluster member`, `options` or `shards`.',
+      hint: 'Use another name for the new cluster, or change this one with `quorate cluster member`, `options` or `shards`.',
     })
   if (requested.hosts !== undefined || requested.port !== undefined)
     return failed({
       code: 'name-taken',
       message: `${known.name} already exists, and cannot be moved.`,
-      hint: 'Start it with `quorate cluster start`, or give the new cluster another name.',
+      hint: 'Start the existing cluster with `quorate cluster start`, or give the new cluster another name.',
     })
   await context.call('sandbox.start', { clusterId: known.id })
   return waitForStartup(context, known)
@@ -371,7 +371,8 @@ export async function checkNodesExist({ call }: Calls, info: ClusterInfo, nodeId
   const state = await call('sandbox.state', { clusterId: info.id })
   const known = state.nodes.map((node) => node.nodeId)
   const unknownId = nodeIds.find((each) => !known.includes(each))
-  if (unknownId !== undefined) abort('usage', `${info.name} has no node ${unknownId}.`, `It has: ${known.join(', ')}.`)
+  if (unknownId !== undefined)
+    abort('usage', `${info.name} has no node ${unknownId}.`, `Available nodes: ${known.join(', ')}.`)
 }
 
 export async function addFault(context: Context, fault: Fault): Promise<Outcome> {

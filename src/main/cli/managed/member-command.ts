@@ -28,9 +28,9 @@ function lieCommand(): Command {
     json: false,
     run: setByzantineBehaviour,
   })
-    .argument('<cluster>', 'name or id')
+    .argument('<cluster>', 'cluster name or id')
     .addArgument(nodeArgument('<node>', 'for example n1'))
-    .addArgument(new Argument('<behaviour>', 'what it does').choices(BEHAVIOURS))
+    .addArgument(new Argument('<behaviour>', 'how the member behaves').choices(BEHAVIOURS))
     .addHelpText(
       'after',
       `
@@ -58,17 +58,17 @@ async function setByzantineBehaviour(
 function trustCommand(): Command {
   return defineCommand({
     name: 'trust',
-    description: 'trust a PBFT member again that was proven Byzantine',
+    description: 'restore trust in a PBFT member that was proven Byzantine',
     intent: 'operates',
     json: false,
     run: trustMember,
   })
-    .argument('<cluster>', 'name or id')
+    .argument('<cluster>', 'cluster name or id')
     .addArgument(nodeArgument('<node>', 'for example n3'))
     .addHelpText(
       'after',
       `
-Find the cause first: it ran other code, its disk lost data, or its key is compromised.
+Find the cause first: the member ran different code, its disk lost data, or its key is compromised.
 
 Examples:
   $ quorate cluster trust generals n3
@@ -102,8 +102,8 @@ function memberCommand(): Command {
         ...hostField(context.flags),
       }),
   })
-    .addOption(new Option('--learner', 'it does not vote until it is promoted').conflicts('witness'))
-    .addOption(new Option('--witness', 'Raft, primary-backup, chain: it votes, and stores no data'))
+    .addOption(new Option('--learner', 'the new member does not vote until it is promoted').conflicts('witness'))
+    .addOption(new Option('--witness', 'Raft, primary-backup, chain: the new member votes, but stores no data'))
     .addOption(hostOption())
   subcommand({
     name: 'remove',
@@ -176,7 +176,7 @@ interface HostFlags extends MemberOptions {
 const hostOption = (): Option =>
   new Option(
     '--host <host>',
-    'run the new node on this host of your SSH configuration; db4=10.0.0.8 sets the address that the other hosts connect to',
+    'run the new node on this host from your SSH configuration; db4=10.0.0.8 sets the address that the other hosts connect to',
   )
 const hostField = ({ host }: HostFlags) => (host === undefined ? {} : { host: parseHostArgument(host) })
 
@@ -194,7 +194,7 @@ function replaceCommand(): Command {
         ...hostField(context.flags),
       }),
   })
-    .argument('<cluster>', 'name or id')
+    .argument('<cluster>', 'cluster name or id')
     .addArgument(nodeArgument('<node>', 'for example n2'))
     .addOption(lossOption())
     .addOption(hostOption())
@@ -275,11 +275,11 @@ function recoverCommand(): Command {
     onFailure: (failure, { flags }) => ({ ...failed(failure), ...(!isConfirmed(flags) && { exitCode: EXIT.usage }) }),
     run: recover,
   })
-    .argument('<cluster>', 'its full name, as confirmation')
-    .option('--accept-loss', 'confirm that writes held only by the lost members are lost')
+    .argument('<cluster>', "the cluster's full name, as confirmation")
+    .option('--accept-loss', 'accept the loss of writes that exist only on the lost members')
     .option(
       '--restart-terms',
-      'instead, reset exhausted terms that prevent elections; loses nothing, and needs all members',
+      'only reset exhausted terms that prevent elections; loses no data, and requires all members',
     )
     .addHelpText(
       'after',
@@ -333,7 +333,7 @@ async function rejectUnconfirmedRecovery({ call, attempt }: Calls, info: Cluster
   if (hasQuorum)
     throw new CommandError({
       code: 'still-quorate',
-      message: `${info.name} has its quorum, so it needs no recovery.`,
+      message: `${info.name} has a quorum, so it needs no recovery.`,
       hint: 'Rebuild a damaged member, and replace one that is gone: see `quorate cluster member --help`.',
     })
   const inGroups =
@@ -344,7 +344,7 @@ async function rejectUnconfirmedRecovery({ call, attempt }: Calls, info: Cluster
       : ''
   throw new CommandError({
     code: 'usage',
-    message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost permanently, even acknowledged ones.${inGroups}`,
-    hint: 'Bring members back if they can come back. If they cannot, copy their directories: a recovery removes them, with all that is still intact in them. Then repeat this with --accept-loss.',
+    message: `Writes held only by ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} would be lost permanently, even acknowledged ones.${inGroups}`,
+    hint: 'Bring the members back if possible. Otherwise, copy their directories first: recovery deletes them, including any intact data. Then repeat this command with --accept-loss.',
   })
 }

@@ -116,9 +116,9 @@ it('a plan says what changes, who is restarted in which order, and why it would 
       'forwarding: off → on',
       'prefer: nobody → n3,n1',
       'Restarted one at a time: n2, n1 (transfers leadership first).',
-      'Voters that may fail now: 0; none may be restarted.',
-      'Down now, and with the new values once started: n3.',
-      'It would be rejected: No.',
+      'Voters that can fail now: 0; none may be restarted.',
+      'Currently down, and will use the new values when started: n3.',
+      'The change would be rejected: No.',
       '  What to do: Wait.',
     ].join('\n'),
   )

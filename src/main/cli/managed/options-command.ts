@@ -53,7 +53,7 @@ export function optionsCommand(): Command {
     )
     .option('--dry-run', 'with --set: show the plan, and change nothing')
     .addOption(new Option('--continue', 'resume a change that failed or was cancelled').conflicts(['set', 'cancel']))
-    .addOption(new Option('--cancel', 'restart no further member').conflicts('set'))
+    .addOption(new Option('--cancel', 'cancel the change without restarting any more members').conflicts('set'))
     .addHelpText(
       'after',
       `
@@ -61,8 +61,8 @@ A running cluster restarts its members one at a time, each only while the others
 caught up. The console does this: interrupting the command does not stop the change; --cancel does. The read mode changes only while the cluster is stopped.
 
 prefer (Raft) lists the preferred leaders in order; prefer= clears the list. The others wait longer before they stand for election,
-and leadership is transferred to the first one that can lead once the cluster was started or all members were restarted. A preferred member that comes
-back later does not take it by itself: it stays where it is until the next election or transfer.
+and leadership is transferred to the first one that can lead once the cluster has started or all members have restarted. A preferred member that comes
+back later does not regain leadership until the next election or transfer.
 
 Examples:
   $ quorate cluster options demo
@@ -147,7 +147,7 @@ async function showOptions(
 export function describePlan({ changes, restarts, later, canLose, refused }: OptionsPlan): string {
   return [
     ...(changes.length === 0
-      ? ['No option changes its value.']
+      ? ['No option values would change.']
       : changes.map(
           ({ option, from, to }) => `${OPTIONS[option].notation}: ${formatValue(from)} → ${formatValue(to)}`,
         )),
@@ -159,10 +159,12 @@ export function describePlan({ changes, restarts, later, canLose, refused }: Opt
       : [
           canLose < 0
             ? 'Writes have stopped: there is no quorum.'
-            : `Voters that may fail now: ${String(canLose)}; ${canLose === 0 ? 'none may be restarted' : `while one is restarted: ${String(canLose - 1)}`}.`,
+            : `Voters that can fail now: ${String(canLose)}; ${canLose === 0 ? 'none may be restarted' : `while one is restarted: ${String(canLose - 1)}`}.`,
         ]),
-    ...(later.length === 0 ? [] : [`Down now, and with the new values once started: ${later.join(', ')}.`]),
-    ...(refused === null ? [] : [`It would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
+    ...(later.length === 0 ? [] : [`Currently down, and will use the new values when started: ${later.join(', ')}.`]),
+    ...(refused === null
+      ? []
+      : [`The change would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
   ].join('\n')
 }
 

@@ -62,9 +62,9 @@ export function parseProtocolOptions(
   ).map((each) => PROTOCOLS[each].title)
   return fail(
     'usage',
-    `A ${PROTOCOLS[protocol].title} cluster has no ${unsupported.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
+    `A ${PROTOCOLS[protocol].title} cluster does not support ${unsupported.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
     supportingProtocols.length === 0
-      ? 'Leave them out.'
-      : `Leave it out, or choose ${supportingProtocols.join(' or ')}.`,
+      ? 'Omit these options.'
+      : `Omit the option, or choose ${supportingProtocols.join(' or ')}.`,
   )
 }

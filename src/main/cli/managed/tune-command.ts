@@ -25,7 +25,7 @@ const formatAdvice = ({ topic, text, settings, guidance, plan }: ReturnType<type
     text,
     ...settings.map((line) => `  ${line}`),
     ...(guidance ? [guidance.text, guidance.source] : []),
-    ...(plan ? [`Plan it: ${plan}`] : []),
+    ...(plan ? [`To plan this change: ${plan}`] : []),
   ].join('\n  ')
 
 async function advise({ call, scope, warn }: Context, clusterId: string): Promise<Outcome> {
@@ -59,13 +59,16 @@ async function tune(context: Context<Flags>): Promise<Outcome> {
 export const tuneCommand = (): Command =>
   defineCommand({
     name: 'tune',
-    description: 'advise on the election timeout, the leader and the spread of shards',
+    description: 'recommend an election timeout, a leader and a shard distribution',
     console: 'history',
     run: tune,
   })
     .argument('<cluster>', 'name or id of the cluster')
     .addOption(
-      new Option('--rebalance <switch>', 'let a managed cluster spread its shards by itself').choices(['on', 'off']),
+      new Option('--rebalance <switch>', 'let a managed cluster rebalance its shards automatically').choices([
+        'on',
+        'off',
+      ]),
     )
-    .option('--every <duration>', 'with --rebalance on: the shortest time between two steps; default: 1m')
+    .option('--every <duration>', 'with --rebalance on: the minimum time between steps; default: 1m')
     .addHelpText('after', '\nExamples:\n  $ quorate tune orders\n  $ quorate tune shop --rebalance on --every 10m')

@@ -37,7 +37,7 @@ const membersOf = ({ topology, lag }: ClusterDerivation): object[] =>
 const state = defineTool({
   name: 'describe_cluster',
   description:
-    'How is one cluster, now or at a past time? Whether writes go on, who leads in which epoch, how many failures it tolerates, its members with role and lag, its problems and its incidents.',
+    'What is the state of one cluster, now or at a past time? Whether writes succeed, which member is the leader in which epoch, how many failures it tolerates, its members with role and lag, its problems and its incidents.',
   input: v.strictObject({
     cluster: clusterField,
     at: v.optional(textField('How long ago (15m), or when (2030-01-31T13:00Z). Default: now.')),

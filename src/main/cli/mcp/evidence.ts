@@ -38,7 +38,7 @@ function describeSessions(member: SessionsOfMember): object {
 const sessions = defineTool({
   name: 'list_sessions',
   description:
-    'Who blocks whom, and who holds the connections? The blocking tree from its root, the oldest transactions and the largest clients. Literals are redacted. Needs --evidence and the operator role.',
+    'Which sessions are blocking others, and which clients hold the connections? The blocking tree from its root, the oldest transactions and the largest clients. Literals are redacted. Needs --evidence and the operator role.',
   input: v.strictObject({ cluster: clusterField, member: memberField }),
   isEvidence: true,
   async answer(reader, { cluster, member }) {
@@ -58,13 +58,15 @@ const sessions = defineTool({
 const logs = defineTool({
   name: 'read_logs',
   description:
-    'What did the members and their store log? Redacted lines, newest first, with repetitions folded, and the logs that could not be read. Needs --evidence and the operator role.',
+    'What did the members and their store log? Redacted lines, newest first, with repeated lines collapsed, and the logs that could not be read. Needs --evidence and the operator role.',
   input: v.strictObject({
     cluster: clusterField,
     member: memberField,
-    since: v.optional(textField('How far back (5m), or from when (2030-01-31T13:00Z). Default: 15m before the end.')),
-    until: v.optional(textField('Up to when. Default: now.')),
-    level: v.optional(v.pipe(v.picklist(LOG_SEVERITIES), v.description('The lowest level.'))),
+    since: v.optional(
+      textField('Start of the period: a duration (5m) or a time (2030-01-31T13:00Z). Default: 15m before the end.'),
+    ),
+    until: v.optional(textField('End of the period. Default: now.')),
+    level: v.optional(v.pipe(v.picklist(LOG_SEVERITIES), v.description('The minimum log level.'))),
     grep: v.optional(textField('Only lines with this text.')),
   }),
   isEvidence: true,

@@ -34,7 +34,7 @@ export const incidentRow = ({ id, judgement, sinceMs, untilMs, isSilenced }: Inc
 const attention = defineTool({
   name: 'what_needs_attention',
   description:
-    'What is wrong? Lists the incidents that need a person and the clusters that are not healthy, worst first, with faults of Quorate itself, recently ended incidents and the names of all other clusters.',
+    "What is wrong? Lists the incidents that need an operator's attention and the clusters that are not healthy, worst first, with faults of Quorate itself, recently ended incidents and the names of all other clusters.",
   input: v.strictObject({ since: v.optional(textField('How far back to list ended incidents, such as 7d.'), '24h') }),
   async answer(reader, { since }) {
     const { atMs, isLive, clusters } = must(await requestStatus(reader))
@@ -90,7 +90,7 @@ async function describeChain({ attempt, sharesEvidence }: Reader, { id, diagnosi
 const explanation = defineTool({
   name: 'explain_incident',
   description:
-    'Why did it happen, and what now? One incident: its cause and the chain of events, how long writes stopped, the lost writes, what is still to repair, what was done, and the one next step with the command for a person to run.',
+    'Why did it happen, and what now? One incident: its cause and the chain of events, how long writes stopped, the lost writes, what still needs repair, what was done, and the one next step with the command for a person to run.',
   input: v.strictObject({ id: textField('The id of an incident, or a unique prefix.') }),
   async answer(reader, { id }) {
     const { atMs, clusters } = must(await requestStatus(reader))

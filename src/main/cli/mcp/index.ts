@@ -19,7 +19,7 @@ export const mcpCommand = (version: string): Command =>
     .addHelpText(
       'after',
       `
-It speaks the Model Context Protocol on standard input and output, so the assistant's client starts it.
+This command speaks the Model Context Protocol on standard input and output, so the assistant's client starts it.
 
 Examples:
   $ quorate mcp

@@ -82,5 +82,5 @@ export async function serve(options: Options): Promise<void> {
   // The SDK stops reading at a line that overflows its buffer.
   await Promise.race([finished(input, { writable: false }), once(input, 'pause')]).catch(() => undefined)
   await served.close()
-  if (input.readable) abort('invalid-input', 'A message of the client is too long.')
+  if (input.readable) abort('invalid-input', 'A message from the client is too long.')
 }

@@ -30,7 +30,7 @@ async function list({ call, scope }: Context): Promise<Outcome> {
       localTime(each.expiresAtMs),
       each.summary.en,
     ]),
-    'Nothing awaits approval.',
+    'No requests are awaiting approval.',
     { approvals: inEnglish(pending) },
     ['EXPIRES'],
   )
@@ -39,11 +39,11 @@ async function list({ call, scope }: Context): Promise<Outcome> {
 async function approve({ call, attempt, scope, flags }: Context<Flags>, given: string): Promise<Outcome> {
   const { nameOf } = await scope()
   const id = given.trim().toLowerCase()
-  if (!v.is(planId, id)) return abort('usage', `${given} is not an id.`, 'List the ids with: quorate approve')
+  if (!v.is(planId, id)) return abort('usage', `${given} is not a valid id.`, 'List the ids with: quorate approve')
   const approved = await call('approvals.approve', { id })
   const { author, approvedBy, clusterId, digest, expiresAtMs, summary } = approved
   const found = digest === null ? await attempt('operations.get', { id }, { timeoutMs: PREFLIGHT_TIMEOUT_MS }) : null
-  const next = digest === null ? `it can be run with: quorate apply ${id}` : `${author} can repeat the command, once.`
+  const next = digest === null ? `it can be run with: quorate apply ${id}` : `${author} can repeat the command once.`
   const lines = [
     found?.ok
       ? formatPlan(found.value.plan, flags.verbose)
@@ -57,11 +57,11 @@ async function approve({ call, attempt, scope, flags }: Context<Flags>, given: s
 export const approveCommand = (): Command =>
   defineCommand({
     name: 'approve',
-    description: "approve somebody else's change of a critical cluster",
+    description: "approve another person's change to a critical cluster",
     console: 'history',
     intent: (_flags, [id]) => (id === undefined ? 'reads' : 'saves'),
     run: (context: Context<Flags>, id?: string) => (id === undefined ? list(context) : approve(context, id)),
   })
-    .argument('[id]', 'of a plan or a refused command; default: list those that await approval')
-    .option('-y, --yes', 'accepted, as by apply; nothing is asked')
+    .argument('[id]', 'id of a plan or a refused command; default: list the requests awaiting approval')
+    .option('-y, --yes', 'accepted for consistency with apply; this command never prompts')
     .addOption(verboseOption())

@@ -79,7 +79,8 @@ async function followRequest(
     return printed(`${formatOutcome(run)}\nTo follow it: ${pasteable(`quorate operations wait ${id}`)}`, EXIT.ok, {
       run: publicRun(run),
     })
-  if (flags.wait === false) processTerminal().printLine('No console is running, so this command runs it to its end.')
+  if (flags.wait === false)
+    processTerminal().printLine('No console is running, so this command runs the operation to completion.')
   const cancelOn = isEmbedded ? (['SIGINT', 'SIGTERM', 'SIGHUP'] as const) : (['SIGINT'] as const)
   return follow(client, run, { wanted, cancelOn, isQuiet: flags.json === true })
 }
@@ -106,7 +107,7 @@ async function approveAndApply(context: Context, id: string, flags: Flags): Prom
   if (flags.yes === true || flags.confirm !== undefined) return apply(context, id, flags)
   const found = await context.call('operations.get', { id }, SLOW_CALL)
   if (!processTerminal().answers)
-    return usageError('There is no terminal on which to approve the plan.', 'Read the plan, then add --yes.')
+    return usageError('Cannot prompt for approval of the plan: there is no terminal.', 'Read the plan, then add --yes.')
   const approval = await askToApply(found.plan, flags)
   return approval === null
     ? printed('Nothing was changed.', EXIT.refused)
@@ -158,7 +159,7 @@ async function plan(context: Context<PlanFlags>, _cluster: string, typed?: strin
     return usageError(`The value of ${v.getDotPath(input.issues[0]) ?? ''} is empty or too long.`, 'See --help.')
   const unknown = [verb ?? [], waive].flat().find((code) => !v.safeParse(codeSchema, code).success)
   if (unknown !== undefined)
-    return usageError(`${unknown} is no verb or condition.`, 'List the verbs with: quorate plan CLUSTER')
+    return usageError(`${unknown} is not a known verb or condition.`, 'List the verbs with: quorate plan CLUSTER')
   if (verb === undefined && Object.keys(input.output).length + waive.length > 0)
     return usageError('These options need a verb.', 'List the verbs with: quorate plan CLUSTER')
   const { id: clusterId } = await context.cluster()
@@ -203,7 +204,8 @@ export const confirmPrimary = (
         // Here, --confirm names the member, and so confirms no cluster.
         const { confirm: _member, ...flags } = context.flags
         const input = v.safeParse(verbInputSchema, { member })
-        if (!input.success) return usageError('The member is empty or too long.', 'Give its name, id or address.')
+        if (!input.success)
+          return usageError('The member name is empty or too long.', "Specify the member's name, id or address.")
         const request = {
           clusterId: await findClusterId(context),
           verb: 'confirm-primary',
@@ -296,42 +298,42 @@ const onPlan = (name: string, description: string, action: IdAction, intent: Int
 export const planCommand = (): Command =>
   operationCommand({
     name: 'plan',
-    description: 'plan a change of a cluster, such as a switchover, and check its conditions',
+    description: 'plan a change to a cluster, such as a switchover, and check its conditions',
     intent: (_flags, [, verb]) => (verb === undefined ? 'reads' : 'operates'),
     run: plan,
   })
     .argument('<cluster>', 'name or id of the cluster')
-    .argument('[verb]', 'default: list the verbs of the cluster')
+    .argument('[verb]', 'the operation to plan; default: list the verbs available for the cluster')
     .argument('[member]', 'id, name or address of the member that the verb applies to')
     .option('--to <member>', 'the new leader; default: the best candidate')
     .option('--group <name>', 'the replication group, if the cluster has several')
-    .option('--all', 'every member, one at a time')
-    .option('--max-pause <duration>', 'roll back if writes pause for longer; default: 5s')
+    .option('--all', 'apply the operation to every member, one at a time')
+    .option('--max-pause <duration>', 'roll back if writes pause for longer than this; default: 5s')
     .option(
       '--waive <code>',
-      'go on although this condition is unknown; repeatable',
+      'proceed even if this condition is unknown; repeatable',
       (codes: string, earlier: readonly string[] = []) => [...earlier, ...codes.split(',').map((code) => code.trim())],
     )
-    .option('--accept-loss', 'accept the loss of data that the plan states')
-    .option('--for <duration>', 'stop: send a warning if the member is down for longer; default: 24h')
+    .option('--accept-loss', 'accept the data loss stated in the plan')
+    .option('--for <duration>', 'stop: send a warning if the member is down for longer than this; default: 24h')
     .option('--rebuild', 'rejoin: rebuild the member from the leader')
-    .option('--max-rate <rate>', 'rejoin: the limit of a copy in bytes a second, such as 50M')
+    .option('--max-rate <rate>', 'rejoin: maximum copy rate in bytes per second, such as 50M')
     .option('--save-to <directory>', "where lost writes are saved on the member's host")
     .option('--peer-url <url>', 'the peer URL of a new member')
     .option('--slot <name>', 'a replication slot')
-    .option('--session <id>', 'cancel, terminate: a session, as `quorate sessions` lists it')
-    .option('--file <path>', 'the file of a backup')
-    .option('--host <host>', 'the SSH host of a new member of a managed cluster')
-    .option('--set <option=value...>', 'options: the new values')
+    .option('--session <id>', 'cancel, terminate: a session ID from `quorate sessions`')
+    .option('--file <path>', 'the backup file')
+    .option('--host <host>', "the SSH host for a managed cluster's new member")
+    .option('--set <option=value...>', 'options: the new option values')
     .option('--change <change>', 'reshard: add, "remove GROUP", "move SLOTS to GROUP", balance, continue or undo')
     .addOption(verboseOption())
 
 export const applyCommand = (): Command =>
   onPlan('apply', 'run a plan, after checking its conditions again', approveAndApply)
     .option('-y, --yes', 'approve the plan and its commands without a prompt')
-    .option('--confirm <cluster>', "the cluster's name, which a critical cluster requires")
-    .option('--reason <text>', 'why, for the audit log')
-    .option('--no-wait', 'return once it has started')
+    .option('--confirm <cluster>', "the cluster's name, required as confirmation for a critical cluster")
+    .option('--reason <text>', 'the reason, recorded in the audit log')
+    .option('--no-wait', 'return once the operation has started')
     .addOption(verboseOption())
 
 export function operationsCommand(): Command {
@@ -345,7 +347,9 @@ export function operationsCommand(): Command {
   const withWaiver = (name: string, subcommand: Command): Command =>
     name === 'cancel'
       ? subcommand
-      : subcommand.option('--waive <code>', `${HA_CONDITION}: go on although this server is isolated`, (code) => [code])
+      : subcommand.option('--waive <code>', `${HA_CONDITION}: proceed even if this server is isolated`, (code) => [
+          code,
+        ])
   const request = (name: 'continue' | 'cancel' | 'undo', description: string, wanted: readonly RunState[]): Command =>
     withWaiver(
       name,
@@ -363,17 +367,14 @@ export function operationsCommand(): Command {
         ),
       ),
     )
-      .option('--no-wait', 'return at once')
-      .option('-y, --yes', 'accepted, as by apply; nothing is asked')
+      .option('--no-wait', 'return immediately, without waiting')
+      .option('-y, --yes', 'accepted for consistency with apply; this command never prompts')
   return parent
-    .addCommand(onPlan('show', 'show a plan, and how far it has run', show, 'reads').addOption(verboseOption()))
-    .addCommand(onPlan('wait', 'wait for the end of an operation', wait, 'reads'))
+    .addCommand(onPlan('show', 'show a plan and its progress', show, 'reads').addOption(verboseOption()))
+    .addCommand(onPlan('wait', 'wait for an operation to finish', wait, 'reads'))
     .addCommand(request('continue', 'run the remaining steps of an unfinished operation', ['done']))
     .addCommand(
-      request('cancel', 'roll a running operation back, or close an unfinished one as it is', [
-        'rolled-back',
-        'abandoned',
-      ]),
+      request('cancel', 'roll back a running operation, or abandon an unfinished one', ['rolled-back', 'abandoned']),
     )
-    .addCommand(request('undo', 'roll an unfinished operation back', ['rolled-back']))
+    .addCommand(request('undo', 'roll back an unfinished operation', ['rolled-back']))
 }

@@ -15,13 +15,13 @@ import { openStepStatus } from './progress-bar'
 
 export const OPERATION_EXIT_CODES_HELP = `
 Exit codes:
-  0  done and observed; plan: it can be applied
+  0  done and observed; plan: the plan can be applied
   1  refused, nothing was changed
   2  usage error
   3  no response from any member, or no console is running
   4  stopped half way, with writes stopped
   5  the members reject the login
-  6  failed or rolled back; writes go on
+  6  failed or rolled back; writes continue
   8  sent, and its effect is unknown`
 
 /** The outcome of a failed run waits this long for its member's log. */
@@ -59,7 +59,7 @@ export const contactLost = (id: string): Outcome => ({
   ...failed({
     code: 'unknown-outcome',
     message: `The console stopped responding during operation ${id}.`,
-    hint: endingPasteably(`See how far it got: quorate operations show ${id}`),
+    hint: endingPasteably(`See how far the operation got: quorate operations show ${id}`),
   }),
   exitCode: EXIT.unknownOutcome,
 })

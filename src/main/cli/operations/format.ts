@@ -52,7 +52,7 @@ function conditionLines(
       13,
     ),
     ...indented(isVerbose && command ? verbatim(`$ ${command}`) : '', 13),
-    ...indented([...why, ...(isOffered ? [`To go on without it: --waive ${code}`] : [])].join('\n'), 13),
+    ...indented([...why, ...(isOffered ? [`To proceed without this check: --waive ${code}`] : [])].join('\n'), 13),
   ]
 }
 
@@ -85,7 +85,7 @@ export const formatStep = (plan: Titled, index: number, status: StepStatus): str
 
 const ON_FAILURE = {
   stop: 'a failure stops the operation',
-  fail: 'a failure fails the operation',
+  fail: 'a failure marks the operation as failed',
   continue: 'a failure is only reported',
 }
 
@@ -174,7 +174,7 @@ export function formatPlanned(
 function formatExpectedPause({ pause, steps }: Plan): string {
   if (pause === null) return 'none'
   const [about, budget] = [`about ${formatDuration(pause.expectedMs)}`, `budget ${formatDuration(pause.budgetMs)}`]
-  if (pauseRollsBack({ steps })) return `${about}; ${budget}, which holds only while the console is connected`
+  if (pauseRollsBack({ steps })) return `${about}; ${budget}, which applies only while the console is connected`
   const isMoot = pause.budgetMs < pause.expectedMs && !steps.some(({ usesBudget }) => usesBudget)
   return `${about}; ${isMoot ? '' : `${budget}, but `}the console cannot roll this pause back`
 }
@@ -199,9 +199,9 @@ export function formatNextCommand({ id, canApply, expiresAtMs, needsConfirmation
   if (!canApply) return '✗ This plan cannot be applied. Nothing was changed.'
   const apply = pasteable(`quorate apply ${id}${needsConfirmation ? ' --confirm NAME' : ''}`)
   return [
-    `Nothing was changed. To run it, until ${briefTime(expiresAtMs)}: ${apply}`,
+    `Nothing was changed. To run this plan (valid until ${briefTime(expiresAtMs)}): ${apply}`,
     ...(needsConfirmation ? ['The cluster is marked critical, so NAME must be its name.'] : []),
-    ...(needsApproval ? [`Somebody other than its author must approve it first: quorate approve ${id}`] : []),
+    ...(needsApproval ? [`Someone other than the plan's author must approve it first: quorate approve ${id}`] : []),
   ].join('\n')
 }
 
@@ -218,12 +218,12 @@ const STATE_SENTENCES: Readonly<Record<RunState, string>> = {
 }
 
 const RECOVERY_SENTENCES: Readonly<Record<Recovery, string>> = {
-  undo: 'The console keeps watching, and completes the rollback as soon as that is possible and safe.',
-  continue: 'The console keeps watching, and finishes it as soon as that is possible and safe.',
-  watch: 'The console keeps watching, and cancels any command that can still act.',
+  undo: 'The console is still watching, and will complete the rollback as soon as that is possible and safe.',
+  continue: 'The console is still watching, and will finish the operation as soon as that is possible and safe.',
+  watch: 'The console is still watching, and will cancel any command that could still take effect.',
 }
 const UNWATCHED =
-  'No console is watching it. One that runs and may operate this cluster goes on by itself: quorate serve'
+  'No console is watching this operation. A running console that is allowed to operate this cluster will resume it automatically: quorate serve'
 
 /** Polls only bracket a pause, so the upper bound is rounded up, and the lower one down. */
 export function formatPause({ pausedForMs, pausedAtLeastMs = 0 }: Run): string {
@@ -239,7 +239,7 @@ const formatCopied = ({ bytes, totalBytes }: NonNullable<Run['copied']>): string
 function checkLines({ check }: Run): string[] {
   const { findings = [], unchecked = [] } = check ?? {}
   return [
-    ...(findings.length === 0 ? [] : [paint('warning', 'The plan did not announce these changes:')]),
+    ...(findings.length === 0 ? [] : [paint('warning', 'These changes were not in the plan:')]),
     ...findings.map(({ message }) => `  ! ${oneLine(message.en)}`),
     ...unchecked.map(({ message }) => oneLine(message.en)),
   ]
@@ -251,7 +251,9 @@ export function formatOutcome(run: Run): string {
   const choices = [...(run.canContinue ? ['continue'] : []), ...(run.canUndo ? ['undo'] : [])]
   return [
     oneLine(`Operation ${plan.id} (${plan.verb} on ${plan.clusterName}) ${STATE_SENTENCES[state]}.`),
-    ...(pausedSinceMs === null ? [] : [`It paused writes at ${localTime(pausedSinceMs)}, and has not resumed them.`]),
+    ...(pausedSinceMs === null
+      ? []
+      : [`The operation paused writes at ${localTime(pausedSinceMs)}, and has not resumed them.`]),
     ...(pausedSinceMs !== null || pausedForMs === null ? [] : [`Writes paused for ${formatPause(run)}.`]),
     ...(run.copied ? [formatCopied(run.copied)] : []),
     ...results.map(({ en }) => oneLine(en)),

@@ -56,7 +56,7 @@ const CONTACT_LOST: Outcome = {
   ...failed({
     code: 'unknown-outcome',
     message: 'The console stopped responding.',
-    hint: 'Run the command again: it goes on from where it stopped.',
+    hint: 'Run the command again: it resumes where it stopped.',
   }),
   exitCode: EXIT.unknownOutcome,
 }
@@ -133,15 +133,15 @@ async function askToStart({ call }: Context, request: StartRequest, flags: Flags
   })
   if (flags.dryRun || !(plan.canApply || flags.wait)) return shown
   if (!terminal.answers) {
-    const message = 'There is no terminal on which to approve the plan.'
+    const message = 'Cannot prompt for approval of the plan: there is no terminal.'
     return { ...shown, ...failed({ code: 'usage', message, hint: 'Read the plan, then add --yes.' }) }
   }
   terminal.printLine(`${formatPlan(plan, flags)}\n`)
   const ask = async (question: string): Promise<string> =>
     (await terminal.prompt(question, { isVisible: true, signal: new AbortController().signal }))?.trim() ?? ''
   const typed: string[] = []
-  for (const name of plan.confirm) typed.push(await ask(`${name} is critical. To go on, type its name: `))
-  const isApproved = typed.length > 0 ? typed.every(Boolean) : /^y(es)?$/i.test(await ask('Start it? [y/N] '))
+  for (const name of plan.confirm) typed.push(await ask(`${name} is critical. To continue, type its name: `))
+  const isApproved = typed.length > 0 ? typed.every(Boolean) : /^y(es)?$/i.test(await ask('Start maintenance? [y/N] '))
   return isApproved ? typed : printed('Nothing was changed.', EXIT.refused)
 }
 
@@ -231,33 +231,33 @@ export function maintenanceCommand(): Command {
       description,
       run: (context: Context<Flags>, host: string) => action(context, host, context.flags),
     })
-      .argument('<host>', 'its name or address')
+      .argument('<host>', 'host name or address')
       .option(
         '--waive <code>',
-        'go on although this condition is unknown; repeatable',
+        'proceed even if this condition is unknown; repeatable',
         (codes: string, earlier: string[] = []) => [...earlier, ...codes.split(',').map((code) => code.trim())],
       )
   return listing('maintenance', 'take a host out of all its clusters for a reboot, and bring it back')
     .addCommand(
       onHost('start', 'reserve a host, move its leaders, and drain and silence its members', startHost)
-        .option('--for <duration>', 'how long its members are silenced; default: 2h')
-        .option('--stop', 'also stop its members')
-        .option('--wait', 'wait until the clusters can spare it, and for any approval')
+        .option('--for <duration>', "how long the host's members are silenced; default: 2h")
+        .option('--stop', "also stop the host's members")
+        .option('--wait', 'wait until the clusters can spare the host, and for any approval')
         .option('-y, --yes', 'approve the plan and its commands without a prompt')
         .option(
           '--confirm <cluster>',
           'the name of a critical cluster on the host; repeatable',
           (name: string, earlier: string[] = []) => [...earlier, name],
         )
-        .option('--reason <text>', 'why, for the audit log')
+        .option('--reason <text>', 'the reason, recorded in the audit log')
         .option('--dry-run', 'only show the plan')
         .addOption(verboseOption()),
     )
     .addCommand(
-      onHost('end', 'start the members of a host, wait until they have caught up, and release it', endHost)
+      onHost('end', "start a host's members, wait for them to catch up, and release the host", endHost)
         .option('--timeout <duration>', 'how long to wait; default: 15m')
-        .option('--force', 'release it at once, and start nothing')
-        .option('-y, --yes', 'accepted, as by start; nothing is asked'),
+        .option('--force', 'release the host immediately, without starting its members')
+        .option('-y, --yes', 'accepted for consistency with start; this command never prompts'),
     )
     .addCommand(listing('list', 'list the reserved hosts'))
 }

@@ -50,7 +50,7 @@ async function accept(context: Context<{ readonly reason: string }>, _cluster: s
   const { reason } = context.flags
   const { id, name } = await context.cluster()
   if (reason.trim() === '')
-    return failed({ code: 'usage', message: 'The reason is empty.', hint: 'Say why the finding is deliberate.' })
+    return failed({ code: 'usage', message: 'The reason is empty.', hint: 'Explain why the finding is intentional.' })
   const checked = must(await check(context, id))
   const { findings, failure } = checked
   if (failure) return failed({ code: failure, message: `No member of ${name} can be polled.` })
@@ -59,7 +59,7 @@ async function accept(context: Context<{ readonly reason: string }>, _cluster: s
     return failed({
       code: 'bad-name',
       message: `${name} has no finding ${code}.`,
-      ...(findings.length > 0 && { hint: `Name one of: ${findings.map((each) => each.code).join(', ')}.` }),
+      ...(findings.length > 0 && { hint: `Specify one of: ${findings.map((each) => each.code).join(', ')}.` }),
     })
   const [kind, { fingerprint, accepted }] = ['acceptance', finding]
   const saved = await (accepted
@@ -95,14 +95,14 @@ export const readinessCommand = (): Command =>
     .addCommand(
       defineCommand({
         name: 'accept',
-        description: 'accept a finding as deliberate, until its values change',
+        description: 'accept a finding as intentional, until its values change',
         console: 'embedded',
         intent: 'saves',
         run: accept,
       })
         .argument('<cluster>', 'name or id of the cluster')
         .argument('<code>', 'the code of the finding')
-        .requiredOption('--reason <text>', 'why it is deliberate'),
+        .requiredOption('--reason <text>', 'why the finding is intentional'),
     )
     .addHelpText(
       'after',
@@ -113,7 +113,7 @@ Examples:
 
 Exit codes:
   0  no open finding above info
-  1  there is one, or the settings of a member could not be read
+  1  there is such a finding, or the settings of a member could not be read
   2  usage error
   3  no member responds
   5  the login is rejected`,
@@ -122,9 +122,9 @@ Exit codes:
 export const parametersCommand = (): Command =>
   defineCommand({
     name: 'parameters',
-    description: "compare the members' parameters, the differences that matter first",
+    description: "compare the members' parameters, significant differences first",
     console: 'embedded',
     run: showParameters,
   })
     .argument('<cluster>', 'name or id of the cluster')
-    .option('--all', 'also list those that are equal, or differ by design')
+    .option('--all', 'also list parameters that are equal, or differ by design')

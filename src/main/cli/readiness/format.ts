@@ -119,9 +119,9 @@ export function formatParameters({ members, rows }: Parameters, isComplete: bool
   return [
     ...(shown.length > 0
       ? table
-      : [rows.length > 0 ? 'No difference that matters was found.' : 'No parameters were read.']),
+      : [rows.length > 0 ? 'No significant differences were found.' : 'No parameters were read.']),
     ...(shown.length < rows.length
-      ? [`${rows.length - shown.length} more are equal or differ by design. --all lists them.`]
+      ? [`${rows.length - shown.length} more parameters are equal or differ by design. --all lists them.`]
       : []),
     ...members.flatMap(({ name, error }) => (error === null ? [] : oneLine(`Not read on ${name}: ${error}`))),
   ].join('\n')

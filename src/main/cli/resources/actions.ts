@@ -29,14 +29,14 @@ const stateOf = ({ enabled, isDeclared }: ResourceItem): string =>
 
 function withItem(text: string, item: SavedResource): Outcome {
   const [outcome, keys] = [printed(text, EXIT.ok, publicResource(item)), item.unsavedSecrets?.join(', ')]
-  const stderr = `! Without a secret store, a restart loses ${keys}. Set QUORATE_SECRET_KEY_FILE for the console, and give it again.\n`
+  const stderr = `! Without a secret store, a restart loses ${keys}. Set QUORATE_SECRET_KEY_FILE for the console, and provide the secret again.\n`
   return keys === undefined ? outcome : { ...outcome, stderr }
 }
 
 function done(verb: string, saved: SavedResource): Outcome {
   const sentence = oneLine(`${verb} the ${saved.kind} ${saved.name}.`)
   const outcome = withItem(saved.issued ?? sentence, saved)
-  return saved.issued === undefined ? outcome : { ...outcome, stderr: `${sentence} Its secret is shown only now.\n` }
+  return saved.issued === undefined ? outcome : { ...outcome, stderr: `${sentence} Its secret is shown only once.\n` }
 }
 
 export function actionsOn(

@@ -92,7 +92,7 @@ export async function specFrom(words: readonly string[], flags: SpecFlags, schem
     if (text !== '' && schemas.some((each) => each['x-marks']?.join() === 'secret'))
       return fail(
         'usage',
-        `${path.join('.')} is a secret, and other users can read a command line.`,
+        `${path.join('.')} is a secret, and command lines are visible to other users.`,
         `Use --from-file ${path.join('.')}=FILE, or - for standard input.`,
       )
     spec = withValue(spec, path, text === '' ? null : valueOf(text, schemas))

@@ -15,12 +15,15 @@ import { actionsOn, type Flags } from './actions'
 import { alternativesOf, specFrom, type KeySchema, type SpecFlags } from './assignments'
 
 const KINDS = RESOURCES.map(({ kind }) => kind).join(', ')
-const NAME = ['<name>', 'its name or id'] as const
-const REVISION = ['--revision <revision>', 'refuse if it has changed since `show` printed this revision'] as const
+const NAME = ['<name>', 'name or id of the resource'] as const
+const REVISION = [
+  '--revision <revision>',
+  'refuse if the resource has changed since `show` printed this revision',
+] as const
 
 function parseKind(text: string): Resource {
   const found = RESOURCES.find(({ kind, plural }) => [kind, plural].includes(text.toLowerCase()))
-  if (found === undefined) throw new InvalidArgumentError(`Give one of ${KINDS}.`)
+  if (found === undefined) throw new InvalidArgumentError(`Specify one of ${KINDS}.`)
   return found
 }
 
@@ -42,10 +45,13 @@ const withSpec = (command: Command, own: Resource | undefined): Command =>
       '[KEY=VALUE...]',
       'as in the configuration file; a.b=1 sets a nested key, a=x,y a list, and a= removes one',
     )
-    .option('--file <file>', 'take keys from this YAML or JSON, as `show` prints it; - is standard input')
+    .option(
+      '--file <file>',
+      'read keys from this YAML or JSON file, in the format that `show` prints; - is standard input',
+    )
     .option(
       '--from-file <KEY=FILE>',
-      'take a value, such as a secret, from a file on this machine; may be repeated',
+      'read a value, such as a secret, from a file on this machine; may be repeated',
       (text, before: readonly string[] = []) => [...before, text],
     )
     .addHelpText('after', () => `\n${own ? keysTable(own) : '`quorate resource explain KIND` lists the keys.'}`)
@@ -63,8 +69,8 @@ const set: Action = async (resource, context, [name = '', ...words]) => {
   return Object.keys(spec.spec).length === 0
     ? failed({
         code: 'usage',
-        message: 'Nothing to change was given.',
-        hint: 'Give its name, then KEY=VALUE or --file.',
+        message: 'No changes were specified.',
+        hint: "Specify the resource's name, then KEY=VALUE or --file.",
       })
     : actionsOn(resource, context).change('Changed', name, spec)
 }
@@ -94,18 +100,20 @@ function verbs(own?: Resource): Command[] {
   }
   const one = own ? `a ${own.kind}` : 'one'
   const switches = [
-    verb('disable', `keep ${one}, but let it do nothing`, switching(false)),
-    verb('enable', `let ${one} act again`, switching(true)),
+    verb('disable', `disable ${one} without removing it`, switching(false)),
+    verb('enable', `re-enable ${one}`, switching(true)),
   ]
   return [
-    verb('list', `list ${own ? `the ${own.plural}` : 'those of a kind'}`, (...on) => actionsOn(on[0], on[1]).list()),
+    verb('list', `list ${own ? `the ${own.plural}` : 'the resources of one kind'}`, (...on) =>
+      actionsOn(on[0], on[1]).list(),
+    ),
     verb('show', `print the keys of ${one}, without its secrets`, (resource, context, [name = '']) =>
       actionsOn(resource, context).show(name),
     ).argument(...NAME),
-    withSpec(verb('add', `add ${one}; a first word without = is its name`, add), own),
-    withSpec(verb('set', `change ${one}; its id, history and secrets stay`, set).argument(...NAME), own)
+    withSpec(verb('add', `add ${one}; the first argument is its name, unless it contains =`, add), own),
+    withSpec(verb('set', `change ${one}; its id, history and secrets are retained`, set).argument(...NAME), own)
       .option(...REVISION)
-      .option('--keep-secrets', 'let its stored secrets follow a changed address'),
+      .option('--keep-secrets', 'keep using the stored secrets after an address change'),
     ...(own?.canDisable === false ? [] : switches.map((each) => each.argument(...NAME).option(...REVISION))),
     verb('remove', own?.removal?.help ?? `remove ${one}`, (resource, context, [name = '']) =>
       actionsOn(resource, context).remove(name),
@@ -120,7 +128,7 @@ export function resourceCommand(finish: Finish): Command {
   for (const each of verbs()) command.addCommand(each)
   return command.addCommand(
     new Command('explain')
-      .description('list the keys of a kind')
+      .description('list the keys of a resource kind')
       .argument('<kind>', KINDS, parseKind)
       .option('--json', 'print its JSON Schema')
       .action((resource: Resource) => finish(printed(keysTable(resource), EXIT.ok, { schema: schemaOf(resource) }))),

@@ -16,7 +16,8 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
   withTargetOptions(
     defineCommand({
       name: 'setup',
-      description: 'attach a cluster with its store, logs, host commands and logins, or complete an attached one',
+      description:
+        'attach a cluster with its store, logs, host commands and logins, or finish setting up an attached one',
       intent: 'saves',
       options: sshConnectOptions,
       run: async (context: Context<SetupFlags>, target: string, name?: string) =>
@@ -28,14 +29,17 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
     .option('--operations', 'also allow operations, with a login for changes')
     .option('--canary', 'also turn on the canary, with its own login')
     .option('--yes', 'approve the hosts, the findings and the plan without asking')
-    .option('--skip-hosts', 'read no further hosts, and go without their logs and commands')
+    .option('--skip-hosts', 'do not inspect further hosts; their logs and commands will be unavailable')
     .option('--pick <choice>', 'which cluster to set up, if the target has several')
-    .option('--admin-user <name>', "create the logins as this administrator; default: the engine's usual one")
-    .option('--admin-password-file <file>', 'file with the password of the administrator, which is not stored')
-    .option('--login-prefix <name>', 'what the names of new logins begin with', parsePrefix, DEFAULT_LOGIN_PREFIX)
+    .option(
+      '--admin-user <name>',
+      "create the logins as this administrator; default: the engine's standard administrator",
+    )
+    .option('--admin-password-file <file>', "file containing the administrator's password, which is not stored")
+    .option('--login-prefix <name>', 'prefix for the names of new logins', parsePrefix, DEFAULT_LOGIN_PREFIX)
     .option(
       '--password-dir <directory>',
-      'keep a file for each new login there; an existing file supplies the password',
+      'store a password file for each new login in this directory; an existing file supplies the password',
     )
     .addOption(
       new Option('--script', 'print the grants script instead of applying anything').conflicts(['json', 'yaml']),
@@ -49,5 +53,5 @@ Examples:
   $ quorate cluster setup db1 --yes --operations --canary --admin-password-file admin.txt
   $ quorate cluster setup orders --yes --canary --script > grants.sh
 
-Exit codes: 0 done, 1 something remains, 2 usage error, 3 no response, 5 no login works, 6 another failure.`,
+Exit codes: 0 done, 1 setup is incomplete, 2 usage error, 3 no response, 5 no login works, 6 another failure.`,
     )

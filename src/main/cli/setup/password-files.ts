@@ -29,8 +29,8 @@ export async function keepPasswords(
     if (!SCRIPT_PASSWORD.test(password))
       abort(
         'usage',
-        `The password in ${passwordFile} may have only letters, digits and _.+/=@%,-`,
-        'Give that login with --user, --db-user, `quorate cluster operator` or `quorate cluster canary`.',
+        `The password in ${passwordFile} may contain only letters, digits and _.+/=@%,-`,
+        'Specify that login with --user, --db-user, `quorate cluster operator` or `quorate cluster canary`.',
       )
     passwords[role] = { password, passwordFile }
   }

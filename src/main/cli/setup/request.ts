@@ -35,9 +35,9 @@ async function givenTarget(flags: SetupFlags, environment: NodeJS.ProcessEnv): P
   const secondPassword = must(await readPassword(flags.secondPasswordFile))
   const dbPassword = must(await readPassword(flags.dbPasswordFile))
   if ((engineTokenFile(flags) ?? password) !== undefined && user === undefined)
-    abort('usage', 'A password requires a user.', 'Name the user with --user NAME. For a token, give an address.')
+    abort('usage', 'A password requires a user.', 'Specify the user with --user NAME. For a token, specify an address.')
   if (dbPassword !== undefined && dbUser === undefined)
-    abort('usage', 'A database password requires a user.', 'Name the user with --db-user NAME.')
+    abort('usage', 'A database password requires a user.', 'Specify the user with --db-user NAME.')
   const security = (ca ?? certificate ?? serverName) === undefined ? 'plain' : 'full'
   const given = Object.entries({
     ca,

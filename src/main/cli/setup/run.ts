@@ -59,7 +59,7 @@ class SetupRun {
       setup = await call('setup.choose', { setupId, choice: await this.#choose(setup) }, PATIENTLY)
 
     if (setup.hasContainerPassword && request.target.auth === null) {
-      if (!(await this.#confirms('Log in with the passwords that the containers were given?')))
+      if (!(await this.#confirms('Log in with the passwords configured in the containers?')))
         abort('auth-failed', 'The cluster needs a login.', 'Add --env-passwords, or use --user and --password-file.')
       setup = await call('setup.logIn', { setupId, wishes: this.#wishes, usePasswords: true }, PATIENTLY)
     }
@@ -82,8 +82,9 @@ class SetupRun {
     if (setup.stage === 'hosts' && flags.skipHosts)
       setup = await call('setup.readHosts', { setupId, hosts: [] }, PATIENTLY)
     while (setup.stage === 'hosts') {
-      const listing = paragraphs(this.#asks && formatChecklist(setup), `Hosts to read:\n${formatHosts(setup)}`)
-      if (!(await this.#approves(listing, 'Read these hosts? Nothing is changed there.'))) return this.#result(setup)
+      const listing = paragraphs(this.#asks && formatChecklist(setup), `Hosts to inspect:\n${formatHosts(setup)}`)
+      if (!(await this.#approves(listing, 'Inspect these hosts? Nothing on them will be changed.')))
+        return this.#result(setup)
       for (const { host } of setup.hosts) this.#hosts.add(host)
       const hosts = setup.hosts.map(({ host }) => ({ host, as: host }))
       setup = await call('setup.readHosts', { setupId, hosts }, PATIENTLY)
@@ -104,7 +105,7 @@ class SetupRun {
       turnsOn('operations') && `Operations will be allowed on ${operated.join(' and ')}.`,
       turnsOn('canary') && 'The canary will write every 5 seconds.',
     )
-    if (changes !== '' && !(await this.#approves(changes, 'Apply this?'))) return setup
+    if (changes !== '' && !(await this.#approves(changes, 'Apply these changes?'))) return setup
     return call('setup.apply', { setupId, wishes: await this.#kept(setup, plan), ...(admin && { admin }) }, PATIENTLY)
   }
 
@@ -160,7 +161,7 @@ class SetupRun {
     const { adminUser } = this.#context.flags
     const user = adminUser ?? administrator
     const password =
-      fromFile ?? (await this.#prompt(`Password of ${user}, to create logins (not stored; Enter skips): `, false))
+      fromFile ?? (await this.#prompt(`Password for ${user}, to create logins (not stored; Enter skips): `, false))
     this.#admin = password === '' && (adminUser ?? fromFile) === undefined ? null : { user, password }
     return this.#admin
   }
@@ -202,7 +203,7 @@ class SetupRun {
       formatProblems(setup),
       this.#passwordDirectory !== undefined && `The passwords for new logins are in ${this.#passwordDirectory}.`,
       isComplete
-        ? off.length > 0 && `To turn on the rest: ${again}`
+        ? off.length > 0 && `To turn on the remaining features: ${again}`
         : 'To continue, repeat this command. With --script, it prints the grants script.',
     )
     if (flags.script) return { exitCode, stderr: `${text}\n` }

@@ -37,13 +37,17 @@ function callerRefusal(request: Request, ports: GuardPorts): Result<never> | nul
   const { name, definition, input, caller } = request
   if (caller.signal?.aborted) return fail('forbidden', t`This session has ended.`, t`Sign in again.`)
   if (caller.isReporter && !('admitsReporters' in definition))
-    return fail('forbidden', t`This token can only report backups.`, t`Ask an administrator of this console.`)
+    return fail(
+      'forbidden',
+      t`This token can be used only to report backups.`,
+      t`Ask an administrator of this console.`,
+    )
   const atSite = siteRefusal(request, ports)
   if (atSite !== null) return atSite
   if (!caller.isReporter && !hasAccess(caller.access, definition.access))
     return fail(
       'forbidden',
-      t`${name} needs the role ${roleOf(definition.access)}, and ${caller.name} is ${roleOf(caller.access)}.`,
+      t`${name} needs the role ${roleOf(definition.access)}, but ${caller.name} has the role ${roleOf(caller.access)}.`,
       t`Ask an administrator of this console.`,
     )
   const outOfScope = scopeRefusal(request, ports)
@@ -63,7 +67,7 @@ function clusterRefusal(request: Request, ports: GuardPorts): Result<never> | nu
   if (definition.changesCluster && ports.modeOf(cluster.id) !== 'operate')
     return fail(
       'read-only',
-      t`${cluster.name} is read-only, so Quorate does not change it.`,
+      t`${cluster.name} is read-only, so Quorate will not change it.`,
       bySurface(
         `Allow changes with: ${commandLine(['quorate', 'cluster', 'mode', cluster.name, 'operate'])}`,
         t`Allow changes under Settings > Permissions and logins.`,

@@ -28,11 +28,11 @@ export function whyOutOfReach(
   const local = fields.filter((field) => isGiven(field) && field.marks.includes('local')).find(isNew)
   if (local !== undefined)
     return [
-      t`"${local.path.join('.').slice(0, 79)}" names a file or a command of the server, which a signed-in user may not.`,
+      t`"${local.path.join('.').slice(0, 79)}" refers to a file or a command on the server, which a signed-in user may not specify.`,
       t`Use the configuration file or the command line on the server. A certificate can be given as PEM text.`,
     ]
   if (caller.access === 'admin' && !caller.clusters) return null
   return fields.filter(({ marks }) => marks.includes('address')).some(isNew)
-    ? [t`Only an admin of the whole console may name a new host or address.`, t`Ask an administrator of this console.`]
+    ? [t`Only a console-wide admin may specify a new host or address.`, t`Ask an administrator of this console.`]
     : null
 }

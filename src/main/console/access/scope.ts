@@ -25,7 +25,11 @@ export interface ScopePorts extends Pick<SitePorts, 'siteOfInput'> {
 const SCANNED_MAX = 100_000
 
 /** The same as for something that does not exist, so that a refusal reveals nothing. */
-const NOT_FOUND = fail('not-found', t`There is no such item among your clusters.`, t`It may have been removed.`)
+const NOT_FOUND = fail(
+  'not-found',
+  t`There is no such item in the clusters that you can access.`,
+  t`It may have been removed.`,
+)
 
 /** Returns the clusters that an input refers to, its own first. Null: something unknown, or about all clusters. */
 export function clustersNamedBy(input: unknown, ports: ScopePorts): (string | null)[] {
@@ -102,8 +106,8 @@ export function scopeRefusal({ name, definition, input, caller }: Request, ports
   }
   return fail(
     'forbidden',
-    t`${name} concerns the whole console, and your access is limited to some clusters.`,
-    scope === 'cluster' ? t`Name one of your clusters.` : t`Ask an administrator of this console.`,
+    t`${name} applies to the whole console, but your access is limited to some clusters.`,
+    scope === 'cluster' ? t`Specify one of your clusters.` : t`Ask an administrator of this console.`,
   )
 }
 

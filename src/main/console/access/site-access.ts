@@ -31,18 +31,26 @@ export function siteRefusal({ definition, input, caller }: Request, ports: SiteP
   if (name === null) return null
   const site = seesSite(caller, name) ? ports.site(name) : undefined
   if (site === undefined)
-    return fail('not-found', t`There is no such site among yours.`, t`Ask an administrator of this console.`)
+    return fail(
+      'not-found',
+      t`There is no such site among those that you can access.`,
+      t`Ask an administrator of this console.`,
+    )
   const hint = t`Sign in at the site: ${pageAt(site.url, textAt(input, 'clusterId'))}`
   const mayQuote = hasAccess(caller.access, 'operate') && isGranted(caller.sitesInRole ?? caller.sites, name)
   if (definition.kind === 'call' && definition.readsUserData)
     return mayQuote && site.isPrivileged && !site.isUnredacted
       ? null
-      : fail('forbidden', t`Here, you cannot read the logs, sessions or commits of the site ${name}.`, hint)
-  if (definition.access !== 'read') return fail('forbidden', t`Here, the site ${name} can only be viewed.`, hint)
+      : fail('forbidden', t`You cannot read the logs, sessions or commits of the site ${name} from this console.`, hint)
+  if (definition.access !== 'read') return fail('forbidden', t`The site ${name} is view-only from this console.`, hint)
   const file = definition.kind === 'call' ? definition.file : undefined
   const mayHoldMore = file === 'by-caller' && ((site.isPrivileged && !mayQuote) || Boolean(caller.clusters))
   return file !== undefined && (site.isUnredacted || mayHoldMore)
-    ? fail('forbidden', t`This file from the site ${name} could hold more than you may see here.`, hint)
+    ? fail(
+        'forbidden',
+        t`This file from the site ${name} could contain data that you are not allowed to see here.`,
+        hint,
+      )
     : null
 }
 
@@ -53,7 +61,7 @@ export function grantRefusal(caller: Caller, sites: readonly string[] = []): Res
     ? null
     : fail(
         'forbidden',
-        t`You cannot grant the site ${lacking}, because it is not granted to you.`,
+        t`You cannot grant access to the site ${lacking}, because you do not have access to it yourself.`,
         t`Use the configuration file or the command line on the server.`,
       )
 }

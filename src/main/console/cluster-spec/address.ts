@@ -15,8 +15,11 @@ import { converting, suggestion } from '#main/config/fields'
 const CHARACTERS_MAX = 16 * 1024
 const SCHEMES = ENGINES.map(({ id }) => id)
 const HAS_SECRET = joined(
-  t`A password or token does not belong in the address.`,
-  bySurface('Use user with passwordFile or passwordEnv, or tokenFile or tokenEnv.', t`Enter it in its own field.`),
+  t`Do not put a password or token in the address.`,
+  bySurface(
+    'Use user with passwordFile or passwordEnv, or tokenFile or tokenEnv.',
+    t`Enter the secret in its own field.`,
+  ),
 )
 
 export interface ClusterAddress {
@@ -27,10 +30,11 @@ export interface ClusterAddress {
 function parse(text: string): ClusterAddress | Error {
   if (isContainerAddress(text))
     return new TextError(
-      t`Name the services in the address, as in ENGINE://SERVICE:PORT, and the project under compose.`,
+      t`List the services in the address, as in ENGINE://SERVICE:PORT, and specify the project under compose.`,
     )
   const address = parseAddress(text, ENGINES)
-  if (address === null) return new TextError(t`Give an address with a scheme, such as ${exampleAddress(ENGINES[0])}.`)
+  if (address === null)
+    return new TextError(t`Specify an address with a scheme, such as ${exampleAddress(ENGINES[0])}.`)
   const { credentials, parameters, scheme } = address
   const engine = ENGINES.find((each) => each === address.engine)
   if (
@@ -47,11 +51,12 @@ function parse(text: string): ClusterAddress | Error {
   const { endpoints = [], ignored = [], password } = draft.value
   if (password !== undefined) return new TextError(HAS_SECRET)
   const invalid = endpoints.findIndex((endpoint) => !v.is(givenEndpointSchema, endpoint))
-  if (invalid >= 0) return new TextError(t`Host ${invalid + 1} of the address is not HOST or HOST:PORT.`)
-  if (endpoints.length === 0 || endpoints.length > MEMBERS_MAX) return new TextError(t`Give 1 to ${MEMBERS_MAX} hosts.`)
+  if (invalid >= 0) return new TextError(t`Host ${invalid + 1} in the address is not in the form HOST or HOST:PORT.`)
+  if (endpoints.length === 0 || endpoints.length > MEMBERS_MAX)
+    return new TextError(t`Specify 1 to ${MEMBERS_MAX} hosts.`)
   if (ignored.length === 0) return { engine, draft: draft.value }
   const names = ignored.map((name) => (/^[a-z_ ]{1,30}$/i.test(name) ? name : 'a parameter'))
-  return new TextError(t`Quorate does not use ${names.join(', ')} in an address of ${engine.name}. Remove it.`)
+  return new TextError(t`Quorate does not use ${names.join(', ')} in ${engine.name} addresses. Remove that part.`)
 }
 
 /** Parameters such as sslrootcert name files. */

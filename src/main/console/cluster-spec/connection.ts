@@ -35,17 +35,17 @@ const hasPem = (text: string): boolean => text.includes('-----BEGIN')
 export const pemFile = (source: Source) =>
   v.pipe(
     textFile(source),
-    v.check(({ text }) => hasPem(text), saying(t`The file contains no PEM data, which begins with -----BEGIN.`)),
+    v.check(({ text }) => hasPem(text), saying(t`The file contains no PEM data (no -----BEGIN line).`)),
   )
 
 export const certificateText = (key: string) =>
   v.pipe(
     marked(v.string(), 'text'),
     v.maxLength(PEM_BYTES_MAX),
-    v.check(hasPem, saying(t`Give PEM text, or name a file with ${key}File.`)),
+    v.check(hasPem, saying(t`Specify PEM text, or a file with ${key}File.`)),
     v.check(
       (text) => !text.includes('PRIVATE KEY'),
-      saying(t`A private key does not belong in this file. Use keyFile or keyEnv.`),
+      saying(t`Do not put a private key in this file. Use keyFile or keyEnv.`),
     ),
   )
 
@@ -127,12 +127,14 @@ export const addressIn = ({ address }: Readonly<Record<string, unknown>>): Clust
 export function* connectionMistakes(entries: Readonly<Record<string, unknown>>): Iterable<KeyMistake> {
   const given = (name: string): string | undefined => [name, `${name}File`, `${name}Env`].find((key) => key in entries)
   const { compose } = entries
-  if (hasFields(compose) && !('daemon' in compose) && !given('via')) yield ['compose', t`It requires daemon or via.`]
-  if (given('sshConfig') && !given('via') && !compose) yield ['sshConfig', t`It requires via.`]
+  if (hasFields(compose) && !('daemon' in compose) && !given('via'))
+    yield ['compose', t`This key requires "daemon" or "via".`]
+  if (given('sshConfig') && !given('via') && !compose) yield ['sshConfig', t`This key requires "via".`]
   const address = addressIn(entries)
   if (address === null) return
   const { engine, draft } = address
-  if (draft.via && (entries['via'] ?? draft.via) !== draft.via) yield ['via', t`The address names another route.`]
+  if (draft.via && (entries['via'] ?? draft.via) !== draft.via)
+    yield ['via', t`The address already specifies a different route.`]
   if (
     given('addressMap') &&
     (given('compose') || !takesAddressMap({ engine: engine.id, via: draft.via ?? String(entries['via']) }))
@@ -140,13 +142,13 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
     yield ['addressMap', t`An address map applies only to direct connections and SSH hosts.`]
   const ofKubernetes = given('kubeconfig') ?? given('allowCommands')
   if (ofKubernetes && !usesKubeconfig({ engine: engine.id, via: draft.via ?? String(entries['via']) }))
-    yield [ofKubernetes, t`It requires an address or a via that starts with k8s://.`]
+    yield [ofKubernetes, t`This key requires an "address" or "via" value that starts with k8s://.`]
   const [password, second, dbPassword, cert, key] = ['password', 'secondPassword', 'dbPassword', 'cert', 'key'].map(
     given,
   )
   const unused = ['user', 'password', 'token', 'ca', 'cert', 'key', 'serverName', 'verify'].map(given).find(Boolean)
   if (unused && engine.addressOption) {
-    yield [unused, t`${engine.name} takes this from its kubeconfig.`]
+    yield [unused, t`${engine.name} reads this setting from its kubeconfig.`]
     return
   }
   const user = entries['user'] ?? draft.user
@@ -158,7 +160,7 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
     given('verify') ??
     ((draft.ca ?? draft.certificate) && 'address')
   if (tlsKey && targetOfDraft(draft).tls === null)
-    yield [tlsKey, t`The address has no TLS. Write it as ${addressOf(engine, 'HOST', true)}.`]
+    yield [tlsKey, t`The address does not enable TLS. Write it as ${addressOf(engine, 'HOST', true)}.`]
   if (((cert ?? draft.certificate) === undefined) !== ((key ?? draft.key) === undefined))
     yield [cert ?? key ?? 'address', t`A client certificate and its key must be given together.`]
   const [token, login] = [given('token'), given('user') ?? password]
@@ -166,24 +168,30 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
     yield [
       token,
       joined(
-        t`${engine.name} takes no token.`,
-        bySurface('Use user with passwordFile or passwordEnv.', t`Give a user and a password.`),
+        t`${engine.name} does not accept a token.`,
+        bySurface('Use user with passwordFile or passwordEnv.', t`Specify a user and a password.`),
       ),
     ]
   if (login && engine.tokenVariable)
-    yield [login, joined(t`${engine.name} takes a token.`, bySurface('Use tokenFile or tokenEnv.', t`Give a token.`))]
+    yield [
+      login,
+      joined(
+        t`${engine.name} uses token authentication.`,
+        bySurface('Use tokenFile or tokenEnv.', t`Specify a token.`),
+      ),
+    ]
   else if (token && (login ?? draft.user) && engine.defaultUser === TOKEN_USER)
-    yield [token, t`A token takes the place of the user and the password.`]
-  if (user !== (draft.user ?? user)) yield ['user', t`The address names another user.`]
+    yield [token, t`A token cannot be combined with a user and a password.`]
+  if (user !== (draft.user ?? user)) yield ['user', t`The address specifies a different user.`]
   if (user !== undefined && !password && engine.needsPassword)
     yield [
       given('user') ?? 'address',
       bySurface('The user needs passwordFile or passwordEnv.', t`The user needs a password.`),
     ]
-  if (password && (user ?? engine.defaultUser) === undefined) yield [password, t`A password requires user.`]
-  if (second && engine.secondPassword === undefined) yield [second, t`${engine.name} takes no second password.`]
+  if (password && (user ?? engine.defaultUser) === undefined) yield [password, t`A password requires "user".`]
+  if (second && engine.secondPassword === undefined) yield [second, t`${engine.name} does not use a second password.`]
   const dbKey = given('dbUser') ?? dbPassword
-  if (dbKey && !engine.takesDbAuth) yield [dbKey, t`${engine.name} takes no database login. Use user.`]
+  if (dbKey && !engine.takesDbAuth) yield [dbKey, t`${engine.name} has no separate database login. Set "user" instead.`]
   else if (dbPassword && !given('dbUser')) yield [dbPassword, t`A database password requires dbUser.`]
 }
 

@@ -68,7 +68,7 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     const saved = await (previous ? save() : this.#modules.engines.engines.inTurn(save))
     if (saved?.ok === false) return saved
     const info = saved && this.#modules.clusters.registry.get(saved.value.id)
-    return info ? ok({ entry: this.#entryOf(info) }) : fail('not-found', t`${spec.name} was detached meanwhile.`)
+    return info ? ok({ entry: this.#entryOf(info) }) : fail('not-found', t`${spec.name} was detached in the meantime.`)
   }
 
   readonly remove = async (entry: ClusterEntry): Promise<Result<unknown>> =>
@@ -132,7 +132,10 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     return fail(
       'busy',
       t`An operation is using the connection to ${name}.`,
-      joined(t`Wait until it has ended.`, bySurface('See: quorate operations', t`See the cluster’s Operations tab.`)),
+      joined(
+        t`Wait until the operation has finished.`,
+        bySurface('See: quorate operations', t`See the cluster’s Operations tab.`),
+      ),
     )
   }
 

@@ -19,7 +19,7 @@ export const managedRemoval = ({ name }: ClusterEntry): Result<never> =>
     t`${name} is a managed cluster, and removing it would destroy its data.`,
     bySurface(
       `To do that, run: ${commandLine(['quorate', 'cluster', 'remove', name])}`,
-      t`To do that, delete it in its Settings tab.`,
+      t`To destroy the cluster, delete it in its Settings tab.`,
     ),
   )
 
@@ -29,11 +29,7 @@ function whyBeyondScope({ caller, changes }: ChangeContext): Result<never> | nul
     (each) => each === 'name' || CONNECTION_KEYS.includes(each) || (each === 'prometheus' && changes[each] !== null),
   )
   if (!caller.clusters || key === undefined) return null
-  return fail(
-    'forbidden',
-    t`Only an admin of the whole console may change ${key}.`,
-    t`Ask an administrator of this console.`,
-  )
+  return fail('forbidden', t`Only a console-wide admin may change ${key}.`, t`Ask an administrator of this console.`)
 }
 
 function whyOnlyListed({ name, isManaged }: ClusterEntry, { changes }: ChangeContext): Result<never> | null {
@@ -46,7 +42,7 @@ function whyOnlyListed({ name, isManaged }: ClusterEntry, { changes }: ChangeCon
       : t`${name} was stored by another version of Quorate, so only these keys can be changed here: ${keys}.`,
     isManaged
       ? joined(
-          t`Its members, options and mode have commands of their own.`,
+          t`Use the dedicated commands to change its members, options and mode.`,
           bySurface('See: quorate cluster --help', ''),
         )
       : undefined,
@@ -65,7 +61,8 @@ export function whyRefused(
   const refusal = whyBeyondScope(context)
   if (refusal !== null) return refusal
   if (previous && !previous.settings) return whyOnlyListed(previous, context)
-  if (target === null) return invalidFields([['address', t`It is required.`]], t`Give one, such as ENGINE://HOST:PORT.`)
+  if (target === null)
+    return invalidFields([['address', t`This field is required.`]], t`Specify an address, such as ENGINE://HOST:PORT.`)
   if (!CONNECTION_KEYS.some((key) => key in changes)) return null
   const isMoved = networkOf(target) !== networkOf(previous?.settings?.record.target ?? {})
   if (target.compose && isMoved && !isLocalUser(caller))
@@ -79,12 +76,12 @@ export function whyRefused(
   if (!['terminal', 'window'].includes(caller.channel) && localSockets(target).some((each) => !inUse.includes(each)))
     return fail(
       'forbidden',
-      t`address names a socket file of the console's machine.`,
+      t`The address refers to a socket file on the console's machine.`,
       t`Use the configuration file, or the command line on that machine.`,
     )
   // The next start could not read such a record.
   const [issue] = v.safeParse(targetSchema, target).issues ?? []
   return issue
-    ? fail('invalid-input', t`${v.getDotPath(issue) ?? 'address'} is empty or too long.`, t`Correct that.`)
+    ? fail('invalid-input', t`${v.getDotPath(issue) ?? 'address'} is empty or too long.`, t`Correct the value.`)
     : null
 }

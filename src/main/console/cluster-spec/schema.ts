@@ -49,7 +49,8 @@ const loginOf = (user: string, secret: Secret | undefined): NewLogin => ({
 })
 
 /** A longer one could not be read back from where it is stored. */
-const whyTooLong = (secret: string): Text | null => (secret.length > SECRET_CHARACTERS_MAX ? t`It is too long.` : null)
+const whyTooLong = (secret: string): Text | null =>
+  secret.length > SECRET_CHARACTERS_MAX ? t`The value is too long.` : null
 
 const login = (source: Source) =>
   v.pipe(
@@ -63,9 +64,9 @@ const login = (source: Source) =>
 function* loginMistakes(entries: Entries): Iterable<KeyMistake> {
   const token = ['token', 'tokenFile', 'tokenEnv'].some((key) => key in entries)
   const login = ['user', 'password', 'passwordFile', 'passwordEnv'].find((key) => key in entries)
-  if (token && login) yield [login, t`Give a token, or a user with a password.`]
+  if (token && login) yield [login, t`Specify a token, or a user with a password.`]
   else if (!token && !('user' in entries))
-    yield [login ?? [], bySurface('Give user, or tokenFile or tokenEnv.', t`Give a user or a token.`)]
+    yield [login ?? [], bySurface('Give user, or tokenFile or tokenEnv.', t`Specify a user or a token.`)]
 }
 
 const loginOrToken = (source: Source) =>
@@ -99,7 +100,7 @@ function service(source: Source) {
     }),
     v.check(
       (keys) => (keys.stop === undefined) === (keys.start === undefined),
-      saying(t`Give stop and start together.`),
+      saying(t`Specify the stop and start commands together.`),
     ),
   )
 }
@@ -130,7 +131,7 @@ const prometheus = (source: Source) =>
         v.pipe(
           marked(v.string(), 'text'),
           v.maxLength(1_000),
-          v.check((text) => LABEL_SELECTOR.test(text), 'Give label matchers, such as job="orders".'),
+          v.check((text) => LABEL_SELECTOR.test(text), 'Specify label matchers, such as job="orders".'),
         ),
         'Label matchers that tell this cluster from others.',
       ),
@@ -173,10 +174,11 @@ const prometheus = (source: Source) =>
 function* clusterMistakes(entries: Entries): Iterable<KeyMistake> {
   yield* connectionMistakes(entries)
   const { approval, critical, canary, rules } = entries
-  if (approval === true && critical !== true) yield ['approval', t`It requires critical: true.`]
+  if (approval === true && critical !== true) yield ['approval', t`This key requires critical: true.`]
   const engine = addressIn(entries)?.engine
   if (engine === undefined) return
-  if (canary && engine.canaryTarget === undefined) yield ['canary', t`${engine.name} has no canary.`]
+  if (canary && engine.canaryTarget === undefined)
+    yield ['canary', t`Canary writes are not supported for ${engine.name}.`]
   if ('prometheus' in entries && !engine.exported)
     yield ['prometheus', t`${engine.name} exports no metrics that Quorate supports.`]
   const known = [...engine.rules, ...((engine.fork && engineOf({ engine: engine.fork })?.rules) || [])]

@@ -78,8 +78,8 @@ export class SettingsChange {
     const saved = run()
     if (!saved.ok) {
       if (undo.filter((restore) => !restore().ok).length === 0) return saved
-      const message = t`${textOf(saved.error, 'message')} A part of the change was saved, and could not be undone.`
-      return fail('internal', message, t`Check the disk, and then the settings of the cluster.`)
+      const message = t`${textOf(saved.error, 'message')} Part of the change was saved, and could not be undone.`
+      return fail('internal', message, t`Check the disk, and then the cluster’s settings.`)
     }
     const { changes, spec, cluster } = this.#request
     if ('manager' in changes && spec.manager === 'auto') this.#modules.operations.settings.managers.redetect(cluster.id)
@@ -140,9 +140,12 @@ export class SettingsChange {
       const [named, other] = membersNamed(members, key)
       const id = known?.get(key) ?? (other ? undefined : named?.id)
       if (id === undefined) {
-        const hint = t`Give one of: ${members.map((each) => (other ? each.id : each.name)).join(', ')}.`
+        const hint = t`Specify one of: ${members.map((each) => (other ? each.id : each.name)).join(', ')}.`
         const name = key.slice(0, 100)
-        return invalidFields([['members', other ? t`Several are named ${name}.` : t`None is named ${name}.`]], hint)
+        return invalidFields(
+          [['members', other ? t`Several members are named ${name}.` : t`No member is named ${name}.`]],
+          hint,
+        )
       }
       byId.set(id, { ...byId.get(id), ...keys })
     }

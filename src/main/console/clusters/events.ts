@@ -160,7 +160,7 @@ export function operationEvents(
         operationEndEvent(
           after,
           steps.filter(isDone).length,
-          failure ? textOf(failure, 'message') : t`It was cancelled.`,
+          failure ? textOf(failure, 'message') : t`The action was cancelled.`,
           context,
         ),
       ]

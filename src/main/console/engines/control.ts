@@ -22,7 +22,7 @@ export function openControl(
   mayChange: boolean,
 ): MemberAccess & { readonly control: { close(): void } } {
   const endpoint = observed.expected.find(({ id }) => id === memberId)?.endpoint
-  if (operations === undefined || !endpoint) throw new TextError(t`The member has no address for commands.`)
+  if (operations === undefined || !endpoint) throw new TextError(t`The member has no address to send commands to.`)
   const monitoringAuth = target?.auth ?? null
   const config = observed.connectionConfigFor(endpoint, operator ?? monitoringAuth)
   if (config === null) throw new DriverError(untrustedHostError(endpoint))

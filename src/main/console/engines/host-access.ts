@@ -58,7 +58,11 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
     if (clusters.registry.get(clusterId) === null) return fail('not-found', t`There is no such cluster.`)
     return engines.engineOf(clusterId)
       ? ok(clusters.placements.membersOf(clusterId))
-      : fail('invalid-input', t`A managed cluster needs no logins, host commands or manager.`, t`Name an attached one.`)
+      : fail(
+          'invalid-input',
+          t`A managed cluster needs no logins, host commands or manager.`,
+          t`Specify an attached cluster.`,
+        )
   }
 
   async function reportedConfigFile(clusterId: string, nodeId: string): Promise<string | undefined> {
@@ -134,7 +138,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
       const members = await membersOf(clusterId)
       if (!members.ok) return members
       if (!wanted.every(({ nodeId }) => members.value.some(({ id }) => id === nodeId)))
-        return fail('not-found', t`The cluster has no such member.`, t`It may have been removed.`)
+        return fail('not-found', t`The cluster has no such member.`, t`The member may have been removed.`)
       hosts.prompts.clearRefusals()
       const detect = async ({ nodeId, ...host }: (typeof wanted)[number]): Promise<ServiceProposal> => {
         const saved = hosts.members.serviceOf(clusterId, nodeId)

@@ -55,7 +55,7 @@ const failed = <Code extends string>(failure: Failure<Code>) => failAs(failure.c
 /** The disk write failed, and nothing was changed. */
 const saveFailed = (failure: Failure) => failAs('internal', failure)
 const notFound = (clusterId: string) =>
-  fail('not-found', t`No attached cluster has the id ${clusterId}.`, t`It may have been detached.`)
+  fail('not-found', t`No attached cluster has the id ${clusterId}.`, t`The cluster may have been detached.`)
 export const nameTaken = (name: string) =>
   fail('name-taken', t`A cluster named ${name} already exists.`, t`Choose another name.`)
 
@@ -133,10 +133,10 @@ export class Engines {
         return before && changesRecipients(before, target) && this.#ports.hasOtherSecrets(clusterId)
           ? fail(
               'forbidden',
-              t`With another address, tunnel or TLS setting, someone else may get the cluster's other stored logins.`,
+              t`Changing the address, tunnel or TLS setting could expose the cluster's other stored logins to someone else.`,
               bySurface(
                 'Make that change with `quorate cluster set`, which asks about them.',
-                t`Make that change under Edit connection in the cluster’s Settings tab, which asks about them.`,
+                t`Make that change under Edit connection in the cluster’s Settings tab, where you are asked about those logins.`,
               ),
             )
           : this.#reconnect(clusterId, withPassword, allowedFiles(passwordFiles, context))
@@ -150,7 +150,11 @@ export class Engines {
       } = attached
       if (target === null) return failed(missingSecretError(t`password`))
       if (membership.given.length >= MEMBERS_MAX)
-        return fail('too-large', t`The cluster already has ${MEMBERS_MAX} addresses.`, t`Remove a member that is gone.`)
+        return fail(
+          'too-large',
+          t`The cluster already has ${MEMBERS_MAX} addresses.`,
+          t`Remove a member that no longer exists.`,
+        )
       return this.#reconnect(
         clusterId,
         { ...target, endpoints: [...new Set([...membership.given, endpoint])] },
@@ -164,8 +168,8 @@ export class Engines {
       const { engine, observed } = attached
       const member = observed.expected.find(({ id }) => id === nodeId)
       if (member === undefined)
-        return fail('not-found', t`The cluster has no such member.`, t`It may have been removed already.`)
-      const hint = t`Remove it with the tools of ${engine.name} first.`
+        return fail('not-found', t`The cluster has no such member.`, t`The member may already have been removed.`)
+      const hint = t`Remove the member with the ${engine.name} tools first.`
       if (engine.forgetsMembers !== true)
         return fail('still-a-member', t`${engine.name} manages its own membership.`, hint)
       if (observed.expected.length === 1)
@@ -176,7 +180,7 @@ export class Engines {
         : fail(
             'still-a-member',
             blockingMember === member.name
-              ? t`${blockingMember} still responds.`
+              ? t`${blockingMember} is still responding.`
               : t`${blockingMember} still lists ${member.name} as a member.`,
             hint,
           )
@@ -307,11 +311,7 @@ export class Engines {
     )
     if (same === undefined) return isNew ? this.#whyNoRoom(info.name) : null
     const { name } = this.#listed(same)
-    return fail(
-      'already-attached',
-      t`This cluster is already attached, as ${name}.`,
-      t`Open it in the list of clusters.`,
-    )
+    return fail('already-attached', t`This cluster is already attached, as ${name}.`, t`Open it from the cluster list.`)
   }
 
   /** Switches to a prepared connection if `save` succeeds, without yielding in between. Then it polls the members. */

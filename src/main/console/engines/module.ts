@@ -230,7 +230,7 @@ export class EnginesModule implements Module {
     if (attachment === undefined) throw new TextError(t`There is no such cluster.`)
     const observations = this.#modules.clusters.live.lastPublishedView(clusterId)?.moment.observations
     if (observations?.some((each) => each.nodeId === nodeId && each.reachability === 'auth-failed'))
-      throw new DeniedError(t`The member rejects the monitoring login.`)
+      throw new DeniedError(t`The member rejected the monitoring login.`)
     return inspect(attachment, nodeId, signal, read)
   }
 

@@ -55,7 +55,7 @@ test('Dragonfly has roles and metrics, but neither a lag nor a fault tolerance',
     label: 'Dragonfly, untested',
     lag: [{ bytes: { unknown: expect.any(String) } }],
   })
-  expect(sound.says).toMatch(/tolerance is unknown.*This is Dragonfly, which is untested\.$/)
+  expect(sound.says).toMatch(/tolerance is unknown.*This is Dragonfly, which Quorate has not been tested with\.$/)
   expect(sound.observations[0].metrics).toMatchObject({ 'redis.used-memory': 1_000 })
   replica.stop()
   expect(await see()).toMatchObject({ writes: 'accepted', codes: ['node-failed'] })

@@ -14,7 +14,7 @@ export const refusedIfUntested = (verb: Verb<unknown>): Verb<unknown> => ({
     if (product === undefined || OFFERED.includes(verb.id)) return verb.whyNot?.(cluster) ?? null
     return {
       message: t`${product} is untested, so Quorate cannot tell whether this operation is safe.`,
-      advice: t`Use the tools of ${product} instead.`,
+      advice: t`Use the ${product} tools instead.`,
     }
   },
 })

@@ -22,9 +22,9 @@ type Code = CommonErrorCode | 'needs-consent'
 const PROMPT_CHARACTERS_MAX = 2_000
 const USE_TERMINAL = bySurface(
   "Use `quorate function add` or `set` in a terminal on the console's machine.",
-  t`Allow it when the desktop app asks. On a server, only its command line or configuration file can set this.`,
+  t`Approve the function when the desktop app prompts you. On a server, it can be set only on the command line or in the configuration file.`,
 )
-const NO_CONSENT = fail('needs-consent', t`The function was not allowed.`, USE_TERMINAL)
+const NO_CONSENT = fail('needs-consent', t`The function was not approved.`, USE_TERMINAL)
 
 function mistakeIn(definition: Definition): Text | null {
   const { host, command, sshConfig, schedule } = definition
@@ -62,7 +62,7 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
     if (mistake !== null) return fail('invalid-input', mistake, bySurface('See `quorate function add --help`.', ''))
     const whyNot = () =>
       clusterIdsOf(entry)?.some((id) => !clusters.list().some((each) => each.id === id))
-        ? fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
+        ? fail('not-found', t`There is no such cluster.`, t`The cluster may have been removed.`)
         : collection.refusal(entry, previous)
     if (channel === 'window' && whyNot() === null && !(await prompt(entry))) return NO_CONSENT
     return whyNot() ?? collection.put(entry, previous)
@@ -75,13 +75,13 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
         return fail(
           'invalid-input',
           t`The function ${previous.name} cannot be renamed.`,
-          t`Add another, and remove this one.`,
+          t`Add a new one, and remove this one.`,
         )
       const { changes, caller } = context
       if (needsConsent(changes) && caller.channel !== 'terminal' && caller.channel !== 'window')
         return fail(
           'forbidden',
-          t`From here, a function can only be disabled, enabled, removed or given other limits.`,
+          t`From here, you can only disable, enable or remove a function, or change its limits.`,
           USE_TERMINAL,
         )
       // Read again, an argument may resolve to another file, and a name to another cluster.
@@ -109,8 +109,8 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
     return code === 'name-taken' || code === 'stale' || code === 'declared'
       ? fail(
           'invalid-input',
-          t`A function named ${requested.name} exists.`,
-          t`Choose another name, or change that one.`,
+          t`A function named ${requested.name} already exists.`,
+          t`Choose another name, or edit the existing one.`,
         )
       : failAs(code, saved.error)
   }

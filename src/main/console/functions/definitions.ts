@@ -99,7 +99,7 @@ export class Definitions {
 
   setSettings(settings: FunctionSettings): Result<FunctionSettings, CommonErrorCode> {
     const { stored, config } = this.#ports
-    if (this.settings().isDeclared) return declaredError(t`The section functionSettings`, config()?.file ?? '')
+    if (this.settings().isDeclared) return declaredError(t`The functionSettings section`, config()?.file ?? '')
     const saved = stored.set({ ...stored.get(), settings })
     return saved.ok ? ok(settings) : failAs('internal', saved.error)
   }

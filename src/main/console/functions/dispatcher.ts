@@ -16,7 +16,7 @@ const STORE_RETRY_MS = 5_000
 const LANE_POLL_MS = 10
 
 export const LOOP = t`Functions triggered themselves ${FUNCTION_LIMITS.chainMax} times in a row, so the loop was stopped.`
-export const BACKLOG_FULL = t`${FUNCTION_LIMITS.backlogMax} events were already waiting.`
+export const BACKLOG_FULL = t`${FUNCTION_LIMITS.backlogMax} events were already queued.`
 
 export type Envelope = Pick<Delivery, 'clusterId' | 'trigger' | 'subject' | 'atMs'> & { readonly event: CloudEvent }
 

@@ -35,12 +35,12 @@ export interface HandlerPorts extends Omit<ReplayPorts, 'store' | 'occurrences'>
   readonly holderOf: (token: string) => string | undefined
 }
 
-const STANDBY = fail('standby', t`Only the active server runs functions.`, t`Repeat the request there.`)
+const STANDBY = fail('standby', t`Only the active server runs functions.`, t`Repeat the request on the active server.`)
 const disabled = (name: string) =>
   fail(
     'invalid-input',
     t`The function ${name} is disabled.`,
-    bySurface(`Enable it: quorate function enable ${name}`, t`Enable it first.`),
+    bySurface(`Enable it: quorate function enable ${name}`, t`Enable the function first.`),
   )
 
 /** Turns a disk error into a result. */
@@ -53,8 +53,8 @@ async function withStore<Value, Code extends string>(
     const reason = errorText(error)
     return fail(
       'unavailable',
-      t`The database of functions cannot be used: ${reason}`,
-      t`Check the disk of the data directory.`,
+      t`The functions database cannot be used: ${reason}`,
+      t`Check the disk that holds the data directory.`,
     )
   }
 }
@@ -73,7 +73,7 @@ function parseInput(input: string): Result<unknown, 'invalid-input'> {
 export function functionHandlers(functions: Functions, ports: HandlerPorts): Handlers<typeof functionsContract> {
   const { definitions, occurrences } = functions
   const notOfCluster = (name: string) =>
-    fail('invalid-input', t`${name} is not a function of that cluster.`, t`Leave the cluster out.`)
+    fail('invalid-input', t`The function ${name} does not belong to that cluster.`, t`Omit the cluster.`)
   const nameOf = (typed: string | undefined): string | undefined => {
     const found = typed === undefined ? undefined : definitions.find(typed)
     return found?.ok ? found.value.name : typed
@@ -139,7 +139,7 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
           return fail(
             'invalid-input',
             t`${definition.name} cannot be called.`,
-            t`Only a function with the trigger http can.`,
+            t`Only a function with the http trigger can be called.`,
           )
         if (clusterId !== null && (cluster === null || !definitions.covers(definition, clusterId)))
           return notOfCluster(definition.name)
@@ -158,7 +158,7 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
         const [refusal = null] = dispatcher.enqueue(envelope, [{ definition, depth }])
         return refusal === null
           ? ok({ eventId: envelope.event.id })
-          : fail('loop', LOOP, t`Check what the function calls.`)
+          : fail('loop', LOOP, t`Check the calls that the function makes.`)
       }),
     'functions.test': ({ name, ...request }, { signal }) =>
       withStore<RunDetail, 'not-found' | 'invalid-input' | 'standby'>(async () => {

@@ -42,7 +42,7 @@ async function readSecrets({ env = {}, secrets }: Definition): Promise<Record<st
       'file' in source ? await readTextFile(source.file, { bytesMax: SECRET_BYTES_MAX, isRegular: true }) : null
     if (file?.ok === false) throw new TextError(t`The secret ${name} cannot be read. ${textOf(file.error, 'message')}`)
     const value = 'env' in source ? process.env[source.env] : file?.value.replace(/\r?\n$/, '')
-    if (!value) throw new TextError(t`The secret ${name} is empty, or the console's environment lacks it.`)
+    if (!value) throw new TextError(t`The secret ${name} is empty, or is not set in the console's environment.`)
     read[name] = value
   }
   return read

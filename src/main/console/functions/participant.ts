@@ -59,7 +59,7 @@ export const createParticipant = ({ definitions, vetoes, nowMs, run }: Participa
     ),
   conditions({ cluster, verb }) {
     const missing = vetoes.missing({ clusterId: cluster.info.id, verb })
-    const title = t`This server has every function that may veto`
+    const title = t`This server has every function that can veto the operation`
     return missing.length === 0 ? [] : [{ code: 'vetoes-present', text: title, check: () => explainMissing(missing) }]
   },
   async run(step, context) {

@@ -58,7 +58,11 @@ describe.skipIf(process.platform !== 'linux')('a run', () => {
 
   test('is killed at the time limit, although it ignores SIGTERM', async () => {
     const result = await run('trap "" TERM; sleep 300 & echo $!; echo $$; wait', { limits: { timeoutMs: 500 } })
-    expect(result).toMatchObject({ outcome: 'timeout', reason: 'It did not end within 500ms.', exitCode: 137 })
+    expect(result).toMatchObject({
+      outcome: 'timeout',
+      reason: 'The function did not finish within 500ms.',
+      exitCode: 137,
+    })
     await untilGone(result.output)
   })
 
@@ -70,7 +74,7 @@ describe.skipIf(process.platform !== 'linux')('a run', () => {
   test('is killed at the memory limit, which counts its children, and is metered', async () => {
     const hog = `${process.execPath} -e 'const kept = Buffer.alloc(200e6, 1); setInterval(() => kept, 1000)' & wait`
     const result = await run(hog, { limits: { memoryBytes: 128 * MIB } })
-    expect(result).toMatchObject({ outcome: 'memory', reason: 'It used more than 128M of memory.' })
+    expect(result).toMatchObject({ outcome: 'memory', reason: 'The function used more than 128M of memory.' })
     expect(result.peakMemoryBytes).toBeGreaterThan(128 * MIB)
     expect((await run('i=0; while [ $i -lt 50000 ]; do i=$((i + 1)); done')).cpuMs).toBeGreaterThan(0)
   })

@@ -72,18 +72,19 @@ export const withoutProcess = (outcome: RunResult['outcome'], reason: Text): Run
   output: '',
 })
 
-export const INTERRUPTED = t`It was interrupted.`
+export const INTERRUPTED = t`The function was interrupted.`
 type Stop = 'timeout' | 'memory' | 'output' | 'interrupted'
 
 function reasonOf(stop: Stop | null, report: Report | null, output: string, { limits }: Execution): Text | null {
-  if (stop === 'timeout') return t`It did not end within ${formatExactly(limits.timeoutMs)}.`
-  if (stop === 'memory') return t`It used more than ${formatSize(limits.memoryBytes)} of memory.`
-  if (stop === 'output') return t`It printed more than ${formatSize(limits.outputBytes)}.`
+  if (stop === 'timeout') return t`The function did not finish within ${formatExactly(limits.timeoutMs)}.`
+  if (stop === 'memory') return t`The function used more than ${formatSize(limits.memoryBytes)} of memory.`
+  if (stop === 'output') return t`The function printed more than ${formatSize(limits.outputBytes)}.`
   if (stop === 'interrupted') return INTERRUPTED
-  if (report === null) return t`Its supervisor ended, or the connection was lost, before it did.`
+  if (report === null)
+    return t`The function’s supervisor exited, or the connection was lost, before the function finished.`
   if (report.exitCode === 0) return null
   const lastLine = output.trim().split('\n').at(-1)?.trim().slice(0, REASON_CHARACTERS_MAX) ?? ''
-  return lastLine === '' ? t`It exited with ${report.exitCode}.` : oneLine(lastLine)
+  return lastLine === '' ? t`The function exited with code ${report.exitCode}.` : oneLine(lastLine)
 }
 
 /** Resolves once its processes are gone. Never rejects. */

@@ -116,7 +116,7 @@ export function testEvent(
   if (eventId !== undefined)
     return fail(
       'not-found',
-      event ? t`The event ${eventId} is of a kind that triggers no function.` : t`There is no event ${eventId}.`,
+      event ? t`The event ${eventId} is of a kind that does not trigger functions.` : t`There is no event ${eventId}.`,
       bySurface('Give an id from `quorate function runs`, or from `quorate events --json`.', ''),
     )
   const cluster = clusters.find(({ id }) => id === (clusterId ?? id)) ?? null

@@ -70,12 +70,12 @@ export function limitedTo(
 
 const size = ({ min, max }: { readonly min: number; readonly max: number }) =>
   v.pipe(
-    marked(v.union([v.string(), v.number()], saying(t`Give a size, such as 64M.`)), 'audited'),
+    marked(v.union([v.string(), v.number()], saying(t`Specify a size, such as 64M.`)), 'audited'),
     converting((given: string | number) => {
       const bytes = parseSize(String(given)) ?? NaN
       return bytes >= min && bytes <= max
         ? bytes
-        : new TextError(t`Give a size from ${formatSize(min)} to ${formatSize(max)}.`)
+        : new TextError(t`Specify a size from ${formatSize(min)} to ${formatSize(max)}.`)
     }),
   )
 

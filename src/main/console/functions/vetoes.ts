@@ -123,11 +123,15 @@ export class Vetoes {
     if (found.length === 0)
       return fail(
         'not-found',
-        t`No other server named ${server} has a veto named ${name}.`,
+        t`No other server named ${server} has a veto function named ${name}.`,
         bySurface('`quorate function list` names those that are missing here.', ''),
       )
     if (this.#ports.ha.status()?.peers?.some((peer) => peer.name === server))
-      return fail('invalid-input', t`The server ${server} is running.`, t`Remove or disable the function there.`)
+      return fail(
+        'invalid-input',
+        t`The server ${server} is running.`,
+        t`Remove or disable the function on that server.`,
+      )
     return this.#ports.sharedVetoes.remove(...found)
   }
 

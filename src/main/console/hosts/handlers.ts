@@ -25,7 +25,7 @@ export function hostHandlers({
     'hosts.used': (_input, sink) => ok(used.watch((each) => sink.push(each))),
     'hosts.retry': (host) => {
       prompts.clearRefusals()
-      return used.retry(host) ? ok(null) : fail('not-found', t`No cluster of this console uses ${host.name}.`)
+      return used.retry(host) ? ok(null) : fail('not-found', t`None of this console’s clusters uses ${host.name}.`)
     },
     'hosts.questions': (_input, sink) => ok(prompts.watch((questions) => sink.push(questions))),
     'hosts.answer': ({ questionId, answer, keep }, { caller }) => {
@@ -33,7 +33,7 @@ export function hostHandlers({
         return fail(
           'forbidden',
           t`A signed-in user cannot allow commands on the server.`,
-          t`Allow them with --allow-commands on the command line of the server.`,
+          t`Allow them with --allow-commands on the server’s command line.`,
         )
       return prompts.answer(questionId, answer, keep)
         ? ok(null)

@@ -143,7 +143,7 @@ export class Hosts {
       found.ok || !connection.ok
         ? found
         : fail(found.error.code, t`${name}: ${textOf(found.error, 'message')}`, textOf(found.error, 'hint'))
-    this.options.onStep(name, traceStep('channel', connected, t`Quorate works there.`))
+    this.options.onStep(name, traceStep('channel', connected, t`Quorate can run on this host.`))
     return connected
   }
 }

@@ -64,7 +64,7 @@ export class MemberHosts {
   /** Reads the member's process and volumes now. Fails without host access, or if the host does not respond. */
   readonly state: MemberHostsPorts['state'] = async (clusterId, nodeId, signal) =>
     this.placesOf(clusterId, nodeId)[0]?.state(clusterId, nodeId, signal) ??
-    fail('no-host-access', t`The member has no host access.`)
+    fail('no-host-access', t`Host access is not set up for this member.`)
 
   /** Null without host access. */
   serviceOf(clusterId: string, nodeId: string): Service | null {

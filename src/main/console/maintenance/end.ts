@@ -8,7 +8,7 @@ import { withTimeoutOr } from '../platform/time/with-timeout'
 import { namesOf } from '../operations/members'
 import { responds } from '../operations/restart/readiness'
 import { isUnitBusy } from '../operations/restart/transition'
-import { errorText, joined, t } from '#core/base'
+import { errorText, joined, listedNames, t } from '#core/base'
 import type { MaintenancePorts } from './ports'
 import { about, type Share } from './share'
 import { SETTLING, type Task } from './work'
@@ -26,11 +26,11 @@ const ranBefore = ({ members }: Share): MaintainedMember[] => members.filter(({ 
 
 async function whyDown(service: Service, { shell }: MaintenancePorts): Promise<Explanation | null> {
   const asked = shell(service, IS_UP, AbortSignal.timeout(SSH_TIMEOUT_MS)).then(
-    ({ exitCode }) => (exitCode === 0 ? null : t`It is shutting down.`),
+    ({ exitCode }) => (exitCode === 0 ? null : t`The host is shutting down.`),
     errorText,
   )
-  const why = await withTimeoutOr(asked, SSH_TIMEOUT_MS, t`SSH does not respond.`)
-  return why === null ? null : { message: joined(t`${service.host} is not back.`, why) }
+  const why = await withTimeoutOr(asked, SSH_TIMEOUT_MS, t`SSH is not responding.`)
+  return why === null ? null : { message: joined(t`${service.host} is not back up.`, why) }
 }
 
 const isStarting = async (service: Service | undefined, { shell }: MaintenancePorts): Promise<boolean> =>
@@ -43,7 +43,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
   const ssh: Task[] = [service ?? []]
     .flat()
     .map((each) => ({
-      title: t`Wait until ${host} accepts SSH`,
+      title: t`Wait until ${host} accepts SSH connections`,
       run: (work) => work.until(() => whyDown(each, ports), Infinity),
     }))
   const start = (share: Share, member: MaintainedMember): Task => {
@@ -51,7 +51,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
     const runs = async (): Promise<boolean> => responds((await share.cluster.observe()).moment, id)
     const starting = { message: t`${name} is starting.` }
     return {
-      title: about(share.info.name, t`Start ${name}, unless it runs`),
+      title: about(share.info.name, t`Start ${name}, unless it is already running`),
       isIndependent: true,
       async run(work) {
         await work.until(
@@ -76,7 +76,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
       return !own.isComplete(view)
     })
     const [names, silent] = [namesOf(behind), namesOf(behind.filter(({ id }) => !responds(view.moment, id)))]
-    const message = silent ? t`No response from ${silent}.` : t`${names} has not caught up.`
+    const message = silent ? t`No response from ${silent}.` : t`Not caught up yet: ${listedNames(names)}.`
     return names ? { message: about(share.info.name, message) } : null
   }
   return [

@@ -4,6 +4,7 @@ import {
   bySurface,
   joined,
   listed,
+  listedNames,
   remedy,
   t,
   TextError,
@@ -18,14 +19,14 @@ import { OperationError } from '../operations/verb'
 const HOSTS_LISTED_MAX = 20
 
 export const INTERRUPTED: Explanation = {
-  message: t`The console that ran it has stopped, or is no longer active.`,
-  advice: t`Start or end the maintenance again: both go on from here.`,
+  message: t`The console that was running the maintenance has stopped, or is no longer active.`,
+  advice: t`Start or end the maintenance again: both actions resume from this point.`,
 }
 export const SUPERSEDED: Explanation = { message: t`The maintenance is being ended.` }
-export const TIMED_OUT: Explanation = { message: t`The host was not back in time.` }
+export const TIMED_OUT: Explanation = { message: t`The host did not come back in time.` }
 export const NOT_SHARED: Explanation = {
-  message: t`The reservation did not reach the other servers.`,
-  advice: t`Check their shared store, and try again.`,
+  message: t`The maintenance reservation did not reach the other servers.`,
+  advice: t`Check the servers’ shared store, and try again.`,
 }
 
 export const explain = (error: unknown): Explanation =>
@@ -41,25 +42,25 @@ export function noSuchHost(name: string, known: readonly string[]): Refusal {
   return {
     code: 'bad-argument',
     message: t`No member or proxy is known to run on ${name}.`,
-    advice: names ? t`Known hosts include: ${names}.` : t`Give the members their hosts first.`,
+    advice: names ? t`Known hosts include: ${listedNames(names)}.` : t`Specify each member’s host first.`,
   }
 }
 
 export const busyWith = (host: string): Refusal => ({
   code: 'busy',
-  message: t`The maintenance of ${host} is starting or ending.`,
+  message: t`Maintenance on ${host} is currently starting or ending.`,
   advice: t`Wait until that has finished.`,
 })
 
 export const notStored = (why: Text): Refusal => ({
   code: 'journal-failed',
-  message: t`The reservation cannot be stored. ${why}`,
+  message: t`The maintenance reservation cannot be stored. ${why}`,
 })
 
 export const confirmationNeeded = (names: readonly string[]): Refusal => ({
   code: 'confirmation-needed',
-  message: t`The host has members of critical clusters: ${listed(names)}.`,
-  advice: bySurface(t`Confirm each with its name: --confirm NAME.`, t`Confirm each with its name.`),
+  message: t`The host runs members of critical clusters: ${listed(names)}.`,
+  advice: bySurface(t`Confirm each cluster by name: --confirm NAME.`, t`Confirm each cluster by name.`),
 })
 
 export function approvalNeeded(pending: readonly { readonly id: string; readonly clusterName: string }[]): Refusal {
@@ -67,19 +68,20 @@ export function approvalNeeded(pending: readonly { readonly id: string; readonly
   const commands = pending.map(({ id }) => `quorate approve ${id}`).join('; ')
   return {
     code: 'approval-needed',
-    message: t`A change of ${names} needs the approval of somebody else.`,
+    message: t`A change to ${listedNames(names)} needs another user’s approval.`,
     advice: bySurface(
-      t`Repeat the request after they have run: ${commands}`,
-      t`Repeat the request after they have approved it ${remedy.using('approve')}.`,
+      t`Repeat the request after the approver has run: ${commands}`,
+      t`Repeat the request after another user has approved it ${remedy.using('approve')}.`,
     ),
   }
 }
 
 export const startSummary = (host: string, forMs: number, stop: boolean, waive: readonly string[]): Translations =>
   joined(
-    t`${host} hands over, and goes into maintenance for ${formatDuration(forMs)}.`,
-    stop ? t`Its members are stopped.` : undefined,
+    t`${host} will hand over leadership, and go into maintenance for ${formatDuration(forMs)}.`,
+    stop ? t`The members on the host will be stopped.` : undefined,
     waive.length > 0 ? t`Waived: ${listed(waive)}.` : undefined,
   )
 
-export const endSummary = (host: string): Translations => t`The members on ${host} are started after its maintenance.`
+export const endSummary = (host: string): Translations =>
+  t`The members on ${host} will be started after its maintenance.`

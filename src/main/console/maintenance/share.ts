@@ -116,7 +116,7 @@ export class Share {
       const next = await this.draft('switchover', { ...input, to: id })
       if (!('code' in next) && next.header.plan.canApply) return next
     }
-    return { code: 'no-candidate', message: t`No member on a host that stays can take over.` }
+    return { code: 'no-candidate', message: t`No member on the remaining hosts can take over.` }
   }
 }
 

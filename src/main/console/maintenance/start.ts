@@ -1,5 +1,5 @@
 /** The plan that takes a host out: its conditions, gathered from the plans of all clusters, and its tasks. */
-import { asTranslations, joined, remedy, t, textOf, type Translations } from '#core/base'
+import { asTranslations, joined, listedNames, remedy, t, textOf, type Translations } from '#core/base'
 import type { MaintainedMember, MaintenancePlan } from '#contract/maintenance'
 import type { Refusal } from '#contract/operations'
 import { commandsOf, type Explanation, type PlanCondition, type PlanStep } from '#contract/plans'
@@ -33,8 +33,8 @@ const describeTask = ({ title, steps = [] }: Task): MaintenancePlan['steps'][num
   userCommands: steps.flatMap((step) => commandsOf(step).shown || []),
 })
 const stillLeads = (names: string): Explanation => ({
-  message: t.context('maintenance')`${names} leads.`,
-  advice: t`Start the maintenance again, which hands over.`,
+  message: t.context('maintenance')`Leadership is still held by ${names}.`,
+  advice: t`Start the maintenance again to hand over leadership.`,
 })
 
 /** Nothing can be asked of such a cluster. */
@@ -73,7 +73,7 @@ export class StartPlan {
     this.#checkHost()
     await this.#planConsent()
     if (this.#conditions.every(isSatisfied)) {
-      this.tasks.push({ title: t`Silence the members on ${name}`, run: (work) => this.#silence(work) })
+      this.tasks.push({ title: t`Silence alerts for the members on ${name}`, run: (work) => this.#silence(work) })
       const successors = new Map<Share, Successors>()
       for (const share of shares) successors.set(share, await this.#planHandOver(share))
       this.#planDrain(members)
@@ -83,7 +83,7 @@ export class StartPlan {
         if (!isSilentWithHost(share)) last.push(await this.#planReboot(share, successors.get(share) ?? {}, stop))
       }
       this.tasks.push({
-        title: t`Verify that writes go on without ${name}`,
+        title: t`Verify that writes continue without ${name}`,
         steps: this.#preparing,
         run: (work) => Promise.all(last.map((each) => each(work))),
       })
@@ -143,7 +143,7 @@ export class StartPlan {
 
   #checkHost(): void {
     const [{ name, carriesConsole, routes }, { ports, reservations }] = [this.#host, this.#setting]
-    const unobserved = t`The console runs on ${name}, or connects through it. While it is down, alerts may be missed.`
+    const unobserved = t`The console runs on ${name}, or connects through it. While that host is down, alerts may be missed.`
     this.#require(
       'console-elsewhere',
       t`The console does not depend on the host`,
@@ -161,7 +161,7 @@ export class StartPlan {
           .every((other) => out.some((each) => each.name === other.name)),
       )
     const names = namesOf(onlyHere([...routes, ...reserved.flatMap((each) => each?.routes ?? [])]))
-    const unrouted = t`${name} runs the only proxy of ${names}. While it is down, those clients cannot connect.`
+    const unrouted = t`${name} runs the only proxy for ${listedNames(names)}. While the host is down, the proxy’s clients cannot connect.`
     this.#require('proxy-elsewhere', t`Every route has a proxy on another host`, names ? { message: unrouted } : null, {
       canWaive: true,
       mayPass: onlyHere(routes).length === 0,
@@ -180,16 +180,17 @@ export class StartPlan {
     const asked = this.#shares.filter((share) => !isSilentWithHost(share))
     const drafts = await Promise.all(asked.map(async (share) => [share, await consent(share)] as const))
     const steps: PlanStep[] = []
-    for (const [share, draft] of drafts) steps.push(...this.#include(share, t`Its members respond`, draft))
+    for (const [share, draft] of drafts)
+      steps.push(...this.#include(share, t`The cluster’s members are responding`, draft))
     // One that is known to be down has nothing to lose.
     for (const share of this.#shares.filter(({ isWhole }) => isWhole)) {
       if (share.ids.every((id) => hasFailed(share.cluster.view().moment, id))) continue
-      const title = about(share.info.name, t`It can spare ${name}`)
-      const message = t`All its members are on ${name}, so it goes down.`
+      const title = about(share.info.name, t`The cluster can run without ${name}`)
+      const message = t`All members are on ${name}, so the cluster will go down.`
       this.#require('members-elsewhere', title, { message }, { canWaive: true })
     }
     this.tasks.push({
-      title: t`Reserve ${name} in its clusters`,
+      title: t`Reserve ${name} for maintenance in its clusters`,
       steps,
       async run(work) {
         for (const share of asked) await work.operate(share, () => consent(share))
@@ -223,16 +224,16 @@ export class StartPlan {
     const electing = namesOf(
       share.members.filter((each) => ledBy(each) > 0 && !leaders.some(({ id }) => id === each.id)),
     )
-    const election = t`When ${electing} stops, writes to what it leads wait for an election.`
+    const election = t`Writes to groups led by ${listedNames(electing)} will wait for an election when their leader stops.`
     if (electing && !share.isWhole) this.#warnings.push(about(info.name, election))
     const successors: Record<string, string | null> = {}
     for (const leader of leaders) {
       const draft = await share.handOver(leader.id)
-      const steps = this.#include(share, t`${leader.name} can hand over`, draft)
+      const steps = this.#include(share, t`${leader.name} can hand over leadership`, draft)
       successors[leader.id] = ('code' in draft ? null : draft.header.plan.candidate?.memberId) ?? null
       const expectedMs = 'code' in draft ? undefined : draft.header.plan.pause?.expectedMs
       const pause = formatDuration(expectedMs ?? 0)
-      if (expectedMs) this.#warnings.push(about(info.name, t`Writes pause for about ${pause}.`))
+      if (expectedMs) this.#warnings.push(about(info.name, t`Writes will pause for about ${pause}.`))
       const next = async (): Promise<Draft | Refusal | null> => {
         const now = share.leaders(await cluster.observe())
         const from = now.find(({ id }) => id === leader.id || leader === leaders.at(-1))
@@ -255,7 +256,7 @@ export class StartPlan {
     const names = namesOf(routes().filter((route) => members.some(({ clusterId }) => clusterId === route.clusterId)))
     if (names === '') return
     this.tasks.push({
-      title: t`Drain ${this.#host.name} in ${names}`,
+      title: t`Drain ${this.#host.name} from ${listedNames(names)}`,
       run: ({ signal }) => Promise.all(members.map(({ clusterId, id }) => drain(clusterId, id, signal))),
     })
   }
@@ -263,7 +264,9 @@ export class StartPlan {
   async #planStops(share: Share): Promise<void> {
     const { info, cluster } = share
     if (share.isWhole || !(await share.offers('stop')))
-      return void this.#warnings.push(about(info.name, t`Its members stop only with the host.`))
+      return void this.#warnings.push(
+        about(info.name, t`The cluster’s members will keep running until the host shuts down.`),
+      )
     for (const { id, name } of share.members.filter((each) => responds(cluster.view().moment, each.id))) {
       const stop = (): Promise<Draft | Refusal> => share.draft('stop', { member: id })
       const steps = this.#include(share, t`${name} can be stopped`, await stop(), OUTDATED)
@@ -293,7 +296,7 @@ export class StartPlan {
     const unstoppedIds = share.members.flatMap(({ id, checked }) =>
       (responds(share.cluster.view().moment, id) ? stops : checked !== undefined) ? [] : id,
     )
-    const title = t`Its members can stop with the host`
+    const title = t`The members can be shut down with the host`
     const steps = this.#include(share, title, await share.reboot(name, { successors, unstoppedIds }))
     this.#preparing.push(...steps.filter(({ id }) => id.startsWith(PREPARE)))
     return async (work) => {
@@ -322,7 +325,7 @@ export function refusalOf(plan: MaintenancePlan, passing: ReadonlySet<PlanCondit
     /^(operate-mode|not-offered|spare-replicas|own-commands|servers-attached|.*-elsewhere)$/.test(code)
   const lasting = unmet.find((each) => !passing.has(each) && (isSetup(each) || !isSettling))
   const { code = '', text: title, reason, canWaive } = lasting ?? unmet[0] ?? {}
-  const waiver = t`To go on without it: ${remedy.waive(code)}`
+  const waiver = t`To waive this condition: ${remedy.waive(code)}`
   const advice = reason?.advice ?? (canWaive ? waiver : undefined)
   return {
     code: lasting === undefined ? 'busy' : (REFUSAL_CODES[code] ?? 'conditions-not-met'),

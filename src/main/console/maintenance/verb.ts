@@ -26,7 +26,7 @@ export const maintenanceVerb = (cluster: OperableCluster, reboot?: Reboot): Verb
   id: 'maintenance',
   isInternal: true,
   title: t`Host maintenance`,
-  description: t`Lets a host go into maintenance.`,
+  description: t`Allows a host to go into maintenance.`,
   risk: 'none',
   inputs: { host: 'required' },
   async inspect(context, snapshot) {
@@ -38,11 +38,16 @@ export const maintenanceVerb = (cluster: OperableCluster, reboot?: Reboot): Verb
   },
   plan(snapshot, { host = '' }, facts) {
     const { canLose } = snapshot.derivation.margin
-    const reserve: Step<unknown> = { id: 'reserve', memberId: null, title: t`Reserve ${host}`, command: '' }
+    const reserve: Step<unknown> = {
+      id: 'reserve',
+      memberId: null,
+      title: t`Reserve ${host} for maintenance`,
+      command: '',
+    }
     const described = {
-      summary: t`${host} goes into maintenance.`,
+      summary: t`Puts ${host} into maintenance.`,
       tolerates: { during: canLose, after: canLose },
-      undo: t`End the maintenance of ${host}.`,
+      undo: t`End maintenance on ${host}.`,
     }
     if (facts === undefined || !('hookFacts' in facts)) return { ...described, conditions: [], steps: [reserve] }
     const { unstoppedIds, hookFacts, ...effect } = facts

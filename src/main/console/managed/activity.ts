@@ -14,11 +14,15 @@ export interface ActivityOptions {
   readonly setLock: (isHeld: boolean) => Promise<Text | null>
 }
 
-const BUSY = fail('wrong-state', t`Another operation is in progress on this cluster.`, t`Wait until it has finished.`)
+const BUSY = fail(
+  'wrong-state',
+  t`Another operation is in progress on this cluster.`,
+  t`Wait until that operation has finished.`,
+)
 const UNFINISHED = fail(
   'wrong-state',
-  t`An earlier change of this cluster was interrupted and has not finished.`,
-  t`Start the cluster to resume it. Then try again.`,
+  t`An earlier change to this cluster was interrupted and has not finished.`,
+  t`Start the cluster to resume the change. Then try again.`,
 )
 
 /** One run, from its start or resumption in this console. */
@@ -123,7 +127,9 @@ export class Activity {
       if (this.isLocked || this.current === null) return ok(null)
       const conflict = await this.#options.setLock(true)
       this.isLocked = conflict === null
-      return conflict === null ? ok(null) : fail('wrong-state', conflict, t`Check its members, then try again.`)
+      return conflict === null
+        ? ok(null)
+        : fail('wrong-state', conflict, t`Check the cluster’s members, then try again.`)
     })
     this.#locking = locked
     return locked

@@ -87,7 +87,7 @@ export async function startJoiningNode(
 export const checkRoom = ({ file }: Cluster): Result<null, 'too-many'> =>
   file.nodes.length < MANAGED_LIMITS.nodesMax
     ? ok(null)
-    : fail('too-many', t`A local cluster has at most ${MANAGED_LIMITS.nodesMax} nodes.`, t`Remove one first.`)
+    : fail('too-many', t`A local cluster can have at most ${MANAGED_LIMITS.nodesMax} nodes.`, t`Remove a node first.`)
 
 /** Returns the cluster's host with the fewest members, to minimize the impact of losing a host. */
 function leastLoadedHost(nodes: ClusterFile['nodes']): Pick<ClusterFileMember, 'host'> {

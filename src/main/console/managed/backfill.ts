@@ -190,7 +190,7 @@ export class Backfill {
         unreachableObservation(
           { ...identityOf(clusterId, member), atMs: fromMs + 1 },
           'unknown',
-          t`Its host has no record of this time.`,
+          t`The member’s host has no record of this period.`,
         ),
       ),
     )

@@ -51,7 +51,7 @@ export async function stopOnHosts(
   const unreached = specs.filter((_, i) => results[i]?.ok === false)
   const failed = results.find((each) => !each.ok)
   if (failed === undefined) return { unreached, stopped: ok(null) }
-  const message = t`Members on ${listed(unreached.map(({ name }) => name))} may still run. ${textOf(failed.error, 'message')}`
+  const message = t`Members on ${listed(unreached.map(({ name }) => name))} may still be running. ${textOf(failed.error, 'message')}`
   return { unreached, stopped: fail(failed.error.code, message, t`Stop the cluster again once the host is back.`) }
 }
 

@@ -190,7 +190,7 @@ export const readOnlyFolder = (folder: Folder): Folder => ({
   ...folder,
   write: () => Promise.resolve(ok(null)),
   remove: () => Promise.resolve(ok(null)),
-  makeKey: () => Promise.resolve(fail('start-failed', t`${folder.path()} is open for reading only.`)),
+  makeKey: () => Promise.resolve(fail('start-failed', t`${folder.path()} is open read-only.`)),
   protect: async (file) => ok((await folder.readPrivate(file)) === null ? 'missing' : 'private'),
 })
 
@@ -223,7 +223,7 @@ export async function readClusterFiles(root: string): Promise<FoundClusters> {
     const read = await readClusterFile(directory)
     if (!read.ok) unreadable.push({ directory, reason: textOf(read.error, 'message') })
     else if (read.value.clusterId !== entry.name)
-      unreadable.push({ directory, reason: t`It identifies itself as cluster ${read.value.clusterId}.` })
+      unreadable.push({ directory, reason: t`The directory belongs to cluster ${read.value.clusterId}.` })
     else files.push(read.value)
   }
   return { files: files.sort((a, b) => a.createdAtMs - b.createdAtMs), unreadable }

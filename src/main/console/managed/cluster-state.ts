@@ -26,8 +26,8 @@ function withReachability(node: ManagedNode, last: NodeObservation | undefined):
   if (node.host === undefined || node.state !== 'running' || !isUnresponsive(last)) return node
   const reason =
     last?.unreachedHost === undefined
-      ? t`It is not responding on ${node.host}.`
-      : t`It may still run: ${last.unreachedHost} is unreachable.`
+      ? t`The member is not responding on ${node.host}.`
+      : t`The member may still be running: ${last.unreachedHost} is unreachable.`
   return { ...node, state: 'unknown', ...localize({ reason }) }
 }
 
@@ -37,7 +37,7 @@ export const unconfirmedStop = (
   host: string | undefined,
 ): Text | null =>
   host !== undefined && phase === 'stopped' && file.unreached?.some(({ name }) => name === host)
-    ? t`It may still run: ${host} was unreachable when the cluster was stopped.`
+    ? t`The member may still be running: ${host} was unreachable when the cluster was stopped.`
     : null
 
 function withUnconfirmedStop(node: ManagedNode, cluster: DescribableCluster): ManagedNode {

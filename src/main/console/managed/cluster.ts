@@ -96,13 +96,16 @@ export class Cluster {
       .filter(({ nodeId, isStateUnknown }) => isStateUnknown || this.latest.get(nodeId)?.reachability === 'tunnel-down')
     if (nodes.length === 0) return null
     const hosts = new Set(nodes.map(({ nodeId, host }) => this.latest.get(nodeId)?.unreachedHost ?? host.name))
-    const message = t`The state of ${listed(nodes.map(({ nodeId }) => nodeId))} is unknown: the console does not reach ${listed([...hosts])}.`
+    const message = t`The state of ${listed(nodes.map(({ nodeId }) => nodeId))} is unknown: the console cannot reach ${listed([...hosts])}.`
     return fail(
       'wrong-state',
       message,
       joined(
         t`Try again once the connection is back.`,
-        bySurface('`quorate ssh-debug HOST` shows where it fails.', t`The Hosts page shows where it fails.`),
+        bySurface(
+          '`quorate ssh-debug HOST` shows where it fails.',
+          t`The Hosts page shows where the connection fails.`,
+        ),
       ),
     )
   }
@@ -111,7 +114,7 @@ export class Cluster {
    * Returns the error for a change requested while the phase is not 'running'. `hint` applies if the cluster is known
    * not to be running.
    */
-  notRunningError(hint = t`Start it first.`): WrongState {
+  notRunningError(hint = t`Start the cluster first.`): WrongState {
     return (
       (this.phase === 'starting' ? this.unknownStateError() : null) ??
       fail('wrong-state', t`The cluster is not running.`, hint)
@@ -221,7 +224,7 @@ export class Cluster {
       this,
       [...this.nodes.values()].map(({ node }) => node),
     )
-    if (this.phase !== 'starting') return fail('start-failed', t`The cluster was stopped while it started.`)
+    if (this.phase !== 'starting') return fail('start-failed', t`The cluster was stopped while it was starting.`)
     const failed = results.find((result) => !result.ok)
     if (failed && results.every((result) => !result.ok) && !results.some(failedOnHostAccess)) {
       await this.stop()
@@ -293,7 +296,7 @@ export class Cluster {
     const unknownNode = nodesInFault(fault).find((each) => !this.nodes.has(each))
     if (unknownNode !== undefined) return fail('not-found', t`There is no node ${unknownNode} in this cluster.`)
     if (fault.kind === 'link' && fault.from === fault.to)
-      return fail('invalid-input', t`A link has two different ends.`)
+      return fail('invalid-input', t`A link must connect two different nodes.`)
     const active: ActiveLinkFault = { id: `fault-${randomUUID()}`, fault, sinceMs: this.options.nowMs() }
     this.setFaults([...this.faults, active])
     return ok({ faultId: active.id })
@@ -312,7 +315,7 @@ export class Cluster {
       return fail(
         'protocol-unsupported',
         t`Only members of a PBFT cluster can be made Byzantine: the other protocols assume honest members.`,
-        t`Create a PBFT cluster to see Byzantine faults tolerated.`,
+        t`Create a PBFT cluster to see how it tolerates Byzantine faults.`,
       )
     if (this.currentPhase !== 'running') return this.notRunningError(t`Start the cluster first.`)
     if (behaviour === 'honest') this.lies.delete(nodeId)

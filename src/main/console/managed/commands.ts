@@ -112,7 +112,7 @@ export class ManagedCommands {
     trackRunningPlan(cluster)
     const { operation, current } = cluster.operations
     if (operation?.phase !== 'running' || operation.kind !== kind)
-      return fail('wrong-state', t`No such operation is in progress.`, t`Check its outcome.`)
+      return fail('wrong-state', t`No such operation is in progress.`, t`Check the operation’s outcome.`)
     if (current === null) cluster.operations.show({ ...operation, phase: 'cancelling' })
     else {
       current.report({ isCancelling: true })

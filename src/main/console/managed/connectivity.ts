@@ -43,7 +43,7 @@ export async function checkConnectivity(
           t`These hosts cannot reach each other. ${listed(blocked, 'clauses')}.`,
           bySurface(
             'Open these ports between them, or specify the addresses that they use among themselves: --hosts db1=10.0.0.5',
-            t`Open these ports between them, or specify the addresses that they use among themselves.`,
+            t`Open these ports between the hosts, or specify the addresses that they use to reach each other.`,
           ),
         )
   } finally {

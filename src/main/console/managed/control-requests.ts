@@ -37,8 +37,8 @@ interface PendingRequest {
 }
 
 const UNKNOWN_REASONS: Readonly<Record<Extract<ControlOutcome, { kind: 'unknown' }>['why'], Text>> = {
-  'leadership-lost': t`leadership was lost meanwhile`,
-  stopped: t`the process exited meanwhile`,
+  'leadership-lost': t`leadership was lost in the meantime`,
+  stopped: t`the process exited in the meantime`,
   'timed-out': t`the request timed out`,
 }
 
@@ -122,7 +122,7 @@ function toResult(outcome: ControlOutcome, { kind }: GroupControl['control']): R
     case 'unknown':
       return fail(
         'unknown-outcome',
-        t`It was started, and its outcome is unknown: ${UNKNOWN_REASONS[outcome.why]}.`,
+        t`The request was started, but its outcome is unknown: ${UNKNOWN_REASONS[outcome.why]}.`,
         t`Check the status of the members before you try again.`,
       )
     case 'not-leader':

@@ -57,8 +57,8 @@ export async function ensureMemberCredentials(
   if (authority !== null) return certify(authority, clusterId, 'peer', member)
   return fail(
     'start-failed',
-    t`The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
-    t`Stop the whole cluster and start it again: new keys are then generated.`,
+    t`The cluster's certificate authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
+    t`Stop the whole cluster and start it again to generate new keys.`,
   )
 }
 
@@ -80,8 +80,8 @@ export async function ensureLoadCredentials(
   if (authority === null)
     return fail(
       'start-failed',
-      t`The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
-      t`Stop the whole cluster and start it again: new keys are then generated.`,
+      t`The cluster's certificate authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
+      t`Stop the whole cluster and start it again to generate new keys.`,
     )
   const signingKey = await home.readPrivate(CLIENT_KEY_FILE)
   const written = signingKey === null ? ok(null) : await folder.write(CLIENT_KEY_FILE, signingKey)

@@ -271,7 +271,11 @@ function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
       const known = registry.get(clusterId)
       if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
       if (!confirmsName(name, known.name))
-        return fail('name-mismatch', t`The name given is not the name of this cluster.`, t`Its name is ${known.name}.`)
+        return fail(
+          'name-mismatch',
+          t`The specified name does not match this cluster’s name.`,
+          t`The cluster’s name is ${known.name}.`,
+        )
       const removed = await managed.remove(clusterId)
       if (!removed.ok) return removed
       onDeleted(clusterId)
@@ -468,12 +472,16 @@ function memberHandlers(options: ManagedHandlersOptions): MemberHandlers {
     'sandbox.restartTerms': ({ clusterId, name }, { caller }) =>
       confirmsName(name, registry.get(clusterId)?.name ?? '')
         ? commandsOf(caller).restartTerms(clusterId)
-        : fail('name-mismatch', t`The name given is not the name of this cluster.`),
+        : fail('name-mismatch', t`The specified name does not match this cluster’s name.`),
     'sandbox.recover': async ({ clusterId, name }, { caller }) => {
       const known = registry.get(clusterId)
       if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
       if (!confirmsName(name, known.name))
-        return fail('name-mismatch', t`The name given is not the name of this cluster.`, t`Its name is ${known.name}.`)
+        return fail(
+          'name-mismatch',
+          t`The specified name does not match this cluster’s name.`,
+          t`The cluster’s name is ${known.name}.`,
+        )
       const done = await commandsOf(caller).recover(clusterId)
       return done.ok ? ok({ nodeId: done.value.nodeId, ...(done.value.losses && { losses: done.value.losses }) }) : done
     },
@@ -500,7 +508,8 @@ export function loadHandlers(options: ManagedHandlersOptions): Handlers<typeof l
       return started
     },
     'load.adjust': ({ clusterId, settings }) =>
-      managed.loadGenerator(clusterId)?.adjust(settings) ?? fail('not-running', t`No load is running on this cluster.`),
+      managed.loadGenerator(clusterId)?.adjust(settings) ??
+      fail('not-running', t`No test load is running on this cluster.`),
     'load.stop': async ({ clusterId }) => {
       if (!managed.loadGenerator(clusterId)?.state().running) return ok(null)
       await managed.loadGenerator(clusterId)?.stop()

@@ -16,7 +16,7 @@ import { directUpgrade } from './verbs/restart'
 
 const UNREADABLE = fail(
   'unknown-outcome',
-  t`A change of this cluster was interrupted, and its record (operation.json) cannot be read.`,
+  t`A change to this cluster was interrupted, and its record (operation.json) cannot be read.`,
   RETRY_HINT,
 )
 

@@ -29,7 +29,7 @@ export async function setOperationLock(cluster: ClusterContext, isHeld: boolean)
   if (!isHeld || (isGranted && !(await cluster.options.syncFromManifests()))) return null
   void setOperationLock(cluster, false)
   return isGranted
-    ? t`Another console has changed this cluster meanwhile.`
+    ? t`Another console has changed this cluster in the meantime.`
     : t`Another console is changing this cluster.`
 }
 

@@ -280,13 +280,25 @@ export class ManagedClusters {
     if (!entry) return this.notManaged(clusterId)
     if (this.closed) return shuttingDownError()
     if (entry.isGone)
-      return fail('start-failed', t`Another console has removed this cluster from its hosts.`, t`Remove it here too.`)
+      return fail(
+        'start-failed',
+        t`Another console has removed this cluster from its hosts.`,
+        t`Remove the cluster from this console too.`,
+      )
     if (entry.cluster.phase === 'stopping')
-      return fail('start-failed', t`The cluster is still being stopped.`, t`Start it once it has stopped.`)
+      return fail(
+        'start-failed',
+        t`The cluster is still being stopped.`,
+        t`Wait until the cluster has stopped, then start it.`,
+      )
     if (!this.readOnlyClusters.delete(clusterId) && !entry.cluster.isIdle) return ok(null)
     const { busyError, operation } = entry.cluster.operations
     if (busyError !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting'))
-      return fail('start-failed', t`Its options are being changed at this moment.`, t`Start it again in a moment.`)
+      return fail(
+        'start-failed',
+        t`The cluster’s options are being changed.`,
+        t`Try starting the cluster again in a moment.`,
+      )
     const [persisted, started] = await Promise.all([
       this.saveRunning(entry, true),
       entry.cluster.start().finally(() => this.resume(entry.cluster)),
@@ -395,7 +407,7 @@ export class ManagedClusters {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.notManaged(clusterId)
     if (entry.cluster.phase === 'stopped' || entry.cluster.phase === 'stopping')
-      return fail('not-running', t`The cluster is not running.`, t`Start it first.`)
+      return fail('not-running', t`The cluster is not running.`, t`Start the cluster first.`)
     return entry.load.start(settings)
   }
 

@@ -250,9 +250,9 @@ export async function findAdoptable(
     return fail(
       'not-found',
       name === null
-        ? t`On ${place.name} there is no cluster to adopt.`
-        : t`On ${place.name} there is no cluster called ${name} to adopt.`,
-      names === '' ? t`Specify a host on which one of its members runs.` : t`There are: ${names}.`,
+        ? t`There is no cluster to adopt on ${place.name}.`
+        : t`There is no cluster called ${name} to adopt on ${place.name}.`,
+      names === '' ? t`Specify a host that runs one of the cluster’s members.` : t`Available clusters: ${names}.`,
     )
   if (another !== undefined)
     return fail('name-needed', t`There are several clusters on ${place.name}: ${names}.`, t`Specify which one.`)
@@ -281,17 +281,17 @@ export async function findAdoptable(
   )
   const opened = await decryptManifest(chosen, shares)
   if (isTranslations(opened))
-    return fail('not-a-sandbox', opened, t`Adopt it with a newer console. Nothing was changed.`)
+    return fail('not-a-sandbox', opened, t`Adopt the cluster with a newer console. Nothing was changed.`)
   if (opened !== null) return ok({ ...opened, file: withSshConfig(opened.file, place.config) })
   return fail(
     'too-few-hosts',
-    t`At least ${majority(chosen.hosts.length)} of the ${chosen.hosts.length} hosts of ${chosen.name} are needed to adopt it: ${missing.length > 0 ? listed(missing, 'clauses') : t`their manifests do not match`}.`,
+    t`Adopting ${chosen.name} requires at least ${majority(chosen.hosts.length)} of its ${chosen.hosts.length} hosts: ${missing.length > 0 ? listed(missing, 'clauses') : t`their manifests do not match`}.`,
     joined(
       bySurface(
         'Try `quorate ssh-debug HOST` for those that are unreachable.',
-        t`Check those that are unreachable on the Hosts page.`,
+        t`Check the unreachable hosts on the Hosts page.`,
       ),
-      t`If others have a different manifest, ${place.name} may no longer be a host of the cluster: specify one of them.`,
+      t`If other hosts have a different manifest, ${place.name} may no longer be part of the cluster: specify one of those hosts.`,
     ),
   )
 }

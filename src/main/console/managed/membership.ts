@@ -65,7 +65,7 @@ async function checkQuorum(cluster: Cluster): Promise<Result<null, MemberCode>> 
 const restoreQuorumHint = ({ protocol }: Cluster): Text =>
   joined(
     hasConfigurationGroup(protocol)
-      ? t`Bring members back until a majority responds, with one that was not excluded.`
+      ? t`Bring members back until a majority responds, including one member that was not excluded.`
       : t`Bring members back until a majority responds.`,
     supported(protocol, 'recover').ok
       ? bySurface(
@@ -81,21 +81,21 @@ const writeLossError = (holders: readonly string[]) =>
         'may-lose-writes',
         t`${holders.join()} is down, and may hold the only copy of acknowledged writes.`,
         joined(
-          t`Bring it back first.`,
+          t`Bring that member back first.`,
           bySurface(
             'If it cannot come back, repeat this with --accept-loss.',
-            t`If it cannot come back, repeat this and accept the loss.`,
+            t`If it cannot be brought back, repeat the request and accept the loss.`,
           ),
         ),
       )
     : fail(
         'may-lose-writes',
-        t`${listed(holders)} are down or being rebuilt, and may be the only holders of acknowledged writes.`,
+        t`${listed(holders)} are down or being rebuilt, and may hold the only copies of acknowledged writes.`,
         joined(
-          t`Bring one back intact first.`,
+          t`First bring one of them back with its data intact.`,
           bySurface(
             'If none can be, repeat this with --accept-loss.',
-            t`If none can be, repeat this and accept the loss.`,
+            t`If none can be brought back, repeat the request and accept the loss.`,
           ),
         ),
       )
@@ -157,7 +157,7 @@ export function checkTransfer(cluster: Cluster, to: string | null, group?: numbe
     return fail(
       'wrong-state',
       t`${to} holds writes that the others have lost, so it would return different data.`,
-      t`Copy its directory, then replace it.`,
+      t`Copy the member’s directory, then replace the member.`,
     )
   return group === undefined || cluster.file.shards !== undefined
     ? ok(null)

@@ -38,7 +38,7 @@ const IDLE = { afterMs: 10_000, roundMsMax: 750, jitterMs: 250 } as const
  * become stale.
  */
 const ROUTE_SHARE = 0.75
-const CONNECTING = t`The console is connecting to its host.`
+const CONNECTING = t`The console is connecting to the member’s host.`
 
 /**
  * Runs one poll round for a cluster. While all nodes are idle, every other round is skipped, because responding is
@@ -236,7 +236,7 @@ export class NodePoller {
     const paused = this.options.node.state === 'paused'
     const reason = paused
       ? t`The process is paused and is not responding.`
-      : t`It did not respond within ${Math.round(this.timeoutMs)} ms.`
+      : t`The process did not respond within ${Math.round(this.timeoutMs)} ms.`
     this.options.onObservation(unreachableObservation(this.identity(), 'timeout', reason))
   }
 
@@ -275,7 +275,7 @@ export class NodePoller {
     else if (node.state === 'stopped')
       onObservation(unreachableObservation(this.identity(), 'stopped', node.reason ?? t`The process was stopped.`))
     else if (node.state === 'damaged')
-      onObservation(unreachableObservation(this.identity(), 'damaged', node.reason ?? t`Its log is damaged.`))
+      onObservation(unreachableObservation(this.identity(), 'damaged', node.reason ?? t`The member’s log is damaged.`))
     else if (node.failure?.code === NO_SPACE)
       onObservation({
         ...unreachableObservation(this.identity(), 'ended', textOf(node.failure, 'message')),

@@ -202,7 +202,7 @@ export class Node {
     if (this.options.isLost())
       return fail(
         'start-failed',
-        t`${this.nodeId} was abandoned in a recovery, and the others may continue without it.`,
+        t`${this.nodeId} was dropped in a forced recovery, and the other members may continue without it.`,
         t`Recover the cluster again.`,
       )
     // A repeated request skips the backoff.
@@ -321,7 +321,7 @@ export class Node {
       if (!this.isStateUnknown) this.setState('starting', null)
       const outcome = await this.attempt()
       if (outcome.ok || isForced || !this.exitedWithoutReason()) return outcome
-      this.setState('starting', t`${textOf(outcome.error, 'message')} It is started again in ${waitMs / 1000} s.`)
+      this.setState('starting', t`${textOf(outcome.error, 'message')} It will be restarted in ${waitMs / 1000} s.`)
       await this.waitToRetry(waitMs)
       if (!this.shouldRun()) return this.stoppedEarly()
     }
@@ -336,7 +336,7 @@ export class Node {
   }
 
   private stoppedEarly(): Result<null, LifecycleCode> {
-    return fail('start-failed', t`Node ${this.nodeId} was stopped before it ran.`)
+    return fail('start-failed', t`Node ${this.nodeId} was stopped before it had started.`)
   }
 
   private async waitToRetry(waitMs: number): Promise<void> {
@@ -355,7 +355,7 @@ export class Node {
     this.isStuck = false
     const [{ host }, name] = [this.options, `${this.startedWith.clusterId}/${this.nodeId}`]
     const forked = await (this.intent === 'look'
-      ? (host.find?.(name) ?? fail('start-failed', t`It exited with its console.`))
+      ? (host.find?.(name) ?? fail('start-failed', t`The process exited when its console did.`))
       : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error
@@ -419,7 +419,7 @@ export class Node {
     return fail(
       'port-in-use',
       message,
-      t`Stop that process and start the node again, or delete this cluster and create a new one, which chooses other ports.`,
+      t`Stop that process and start the node again, or delete this cluster and create a new one, which will use other ports.`,
     )
   }
 
@@ -478,18 +478,17 @@ export class Node {
     else if (this.isStuck)
       this.setState(
         'failed',
-        t`The process gave no output for ${AGENT_LIMITS.startSilenceMs / 1000} s during startup, and was stopped.`,
+        t`The process produced no output for ${AGENT_LIMITS.startSilenceMs / 1000} s during startup, and was stopped.`,
       )
     else if (exit.why !== undefined) this.setState('failed', exit.why)
-    else if (this.outlivesConsole && exit.code === 0) this.setState('stopped', t`Another console has stopped it.`)
-    else if (exit.signal === 'SIGKILL') this.setState('killed', t`The process was killed from outside (SIGKILL).`)
+    else if (this.outlivesConsole && exit.code === 0)
+      this.setState('stopped', t`Another console has stopped the process.`)
+    else if (exit.signal === 'SIGKILL') this.setState('killed', t`The process was killed externally (SIGKILL).`)
     else this.setState('failed', t`The process exited unexpectedly (${exitCause(exit)}).`)
     const failure =
       this.failure ??
-      fail(
-        'start-failed',
-        this.stateReason ?? t`Node ${this.nodeId} was ${STATE_NAMES[this.current]} while it started.`,
-      ).error
+      fail('start-failed', this.stateReason ?? t`Node ${this.nodeId} was ${STATE_NAMES[this.current]} during startup.`)
+        .error
     this.resolveStart?.({ ok: false, error: failure })
     for (const waiter of this.exitWaiters.splice(0)) waiter()
     if (exit.why !== undefined && this.intent === 'run') this.retryAfterHostOutage()

@@ -40,7 +40,7 @@ export async function planOptions(
     return fail(
       'protocol-unsupported',
       t`${name} does not support all of these options.`,
-      t`Options of ${name}: ${optionNames(protocol)
+      t`Options for ${name}: ${optionNames(protocol)
         .map((option) => OPTIONS[option].notation)
         .join(', ')}.`,
     )
@@ -124,27 +124,27 @@ function refusalOf(
       refused(
         'wrong-state',
         t`The cluster is ${STATE_NAMES[cluster.phase]}.`,
-        t`Try again once it runs, or once it has stopped.`,
+        t`Try again once the cluster is running or has stopped.`,
       )
     )
   const together = changes.find(({ option }) => OPTIONS[option].changes === 'stopped')?.option
   if (together === 'reads') {
     return refused(
       'needs-stop',
-      t`The read mode changes on all members together, while all are stopped: a leader may rely on its lease only if every voter honours it.`,
+      t`The read mode must be changed on all members together, while all are stopped: a leader may rely on its lease only if every voter honours it.`,
       STOP_FIRST_HINT,
     )
   }
   if (cluster.file.options?.reads === 'lease' && changes.some(({ option }) => option === 'electionTimeoutMs'))
     return refused(
       'needs-stop',
-      t`With lease reads, the election timeout changes on all members together, while all are stopped: a lease must not outlast the timeout of any voter.`,
+      t`With lease reads, the election timeout must be changed on all members together, while all are stopped: a lease must not outlast the timeout of any voter.`,
       STOP_FIRST_HINT,
     )
   if (together !== undefined)
     return refused(
       'needs-stop',
-      t`The option ${OPTIONS[together].notation} changes on all members together, while all are stopped.`,
+      t`The option ${OPTIONS[together].notation} must be changed on all members together, while all are stopped.`,
       STOP_FIRST_HINT,
     )
   return derivation === null ? null : quorumRefusal(outdated, derivation)
@@ -162,14 +162,14 @@ export function quorumRefusal(
     return refused(
       'would-lose-quorum',
       voters === 1
-        ? t`With one voter there is no quorum while one is restarted.`
-        : t`With ${voters} voters there is no quorum while one is restarted.`,
+        ? t`With only one voter, there is no quorum while it restarts.`
+        : t`With ${voters} voters there is no quorum while one of them restarts.`,
       STOP_FIRST_HINT,
     )
   }
   return refused(
     'would-lose-quorum',
-    t`The cluster cannot spare a member now. ${messageText(derivation.sentence)}`,
+    t`The cluster cannot afford to lose a member right now. ${messageText(derivation.sentence)}`,
     t`Bring back the members that are not responding, and try again.`,
   )
 }

@@ -35,7 +35,7 @@ test.each([
   [7_400, [on('db1', 7_401)], 7_400],
   [7_500, [], 'Port 7500 on db1 is in use by the cluster east.'],
   [NGINX_PORT, [], 'Port 8080 on db1 is in use by process 12 (nginx).'],
-  [65_535, [on('db1', 65_535)], 'No port after 65535 is left on db1.'],
+  [65_535, [on('db1', 65_535)], 'No port above 65535 is available on db1.'],
 ])('a new member of a cluster with port %i, case %#', async (port, nodes, expected) => {
   const chosen = await choosePort(on('db1'), { port, nodes }, [east], hostOf)
   expect(chosen.ok ? chosen.value : chosen.error.message).toBe(expected)

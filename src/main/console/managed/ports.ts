@@ -22,8 +22,8 @@ export async function choosePort(
   if (ALL_ADDRESSES.test(host.address))
     return fail(
       'start-failed',
-      t`${host.address} means all addresses of ${host.name}.`,
-      t`Specify the one address that the hosts use among themselves.`,
+      t`${host.address} is a wildcard for all addresses on ${host.name}.`,
+      t`Specify the single address at which the other hosts reach this host.`,
     )
   if (cluster.port === undefined)
     return host.freePort(new Set([cluster, ...clusters].flatMap(({ nodes }) => nodes.map(({ port }) => port))))
@@ -33,7 +33,7 @@ export async function choosePort(
   if (port > PORT_MAX)
     return fail(
       'port-in-use',
-      t`No port after ${cluster.port} is left on ${host.name}.`,
+      t`No port above ${cluster.port} is available on ${host.name}.`,
       t`Choose a lower port, or another host.`,
     )
   const inUse = (owner: Text) =>

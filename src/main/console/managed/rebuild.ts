@@ -29,8 +29,8 @@ export async function rebuildInPlace(cluster: Cluster, nodeId: string): Promise<
     if (found.value === 'missing')
       return fail(
         'wrong-state',
-        t`The keys of ${nodeId} are gone with its directory, and the others need them to authenticate it.`,
-        t`Restore them, or create another cluster.`,
+        t`${nodeId}’s keys were lost with its directory, and the other members need them to authenticate it.`,
+        t`Restore the keys, or create another cluster.`,
       )
   }
   // Its log is gone: allow it to start empty and fetch the log from its peers.

@@ -43,8 +43,8 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
   if (state !== 'no-quorum') {
     return fail(
       'still-quorate',
-      t`It is not certain that the majority is lost: enough members respond, or there is too little data.`,
-      t`Change its members in the ordinary way, or check again in a moment.`,
+      t`It is not certain that the majority is lost: enough members are responding, or there is too little data.`,
+      t`Use a normal membership change, or check again in a moment.`,
     )
   }
   // A witness has no data and cannot become a data member, so it is dropped with the lost members and a new one added
@@ -57,12 +57,12 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
   // A learner may hold entries that no surviving voter has.
   const [survivor] = mostUpToDateFirst(responding)
   if (survivor === undefined)
-    return fail('no-leader', t`No responding member can be used for recovery.`, t`Start one of them first.`)
+    return fail('no-leader', t`No responding member can be used for recovery.`, t`Start one of the members first.`)
   if (configuration && !responding.some(({ nodeId }) => configuration.members.includes(nodeId))) {
     return fail(
       'no-leader',
       t`The responding members were excluded, and cannot continue on their own.`,
-      t`Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`,
+      t`Bring back ${configuration.members.join(' or ')}. Eventually consistent reads still return the other members’ data.`,
     )
   }
   const lost = cluster.file.nodes
@@ -75,7 +75,8 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
 export async function checkRecovery(cluster: Cluster): Promise<Result<unknown, RecoverCode>> {
   const recoverable = supported(cluster.protocol, 'recover')
   if (!recoverable.ok) return recoverable
-  if (cluster.phase !== 'running') return cluster.notRunningError(t`Start it first: its members may all be there.`)
+  if (cluster.phase !== 'running')
+    return cluster.notRunningError(t`Start the cluster first: all of its members may still be available.`)
   if (cluster.file.shards !== undefined) return observeLostGroups(cluster)
   return cluster.lost.length > 0 ? ok(null) : findSurvivors(cluster)
 }
@@ -106,7 +107,7 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
     return fail(
       'unknown-outcome',
       t`${survivor.nodeId} was told to continue without the others, but the group has not recovered yet.`,
-      t`Heal cut links and make sure that all remaining members respond. Then check again, and repeat this if there is no leader.`,
+      t`Restore any cut links and make sure that all remaining members are responding. Then check again, and repeat the recovery if there is no leader.`,
     )
   }
   return ok(await removeLostNodes(cluster))

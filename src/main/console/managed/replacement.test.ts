@@ -212,8 +212,8 @@ describe('a member that is replaced', () => {
     await ended(clusterId, 'failed')
     expect(stateOf(clusterId).operation?.failure).toEqual({
       code: 'not-caught-up',
-      message: 'n4 has not caught up within 0.4 s. n4 stays a learner and n2 a member.',
-      hint: 'Check its status and its links. Once it has caught up, promote n4 and then remove n2; or remove n4 and start again.',
+      message: 'n4 has not caught up within 0.4 s. n4 is still a learner, and n2 is still a member.',
+      hint: 'Check its status and network links. Once it has caught up, promote n4 and then remove n2; or remove n4 and start again.',
     })
     expect(told.at(-1)).toMatchObject({
       phase: 'failed',
@@ -253,7 +253,8 @@ describe('a member that is replaced', () => {
     await ended(clusterId, 'failed')
     expect(stateOf(clusterId).operation?.failure).toMatchObject({
       code: 'group-refused',
-      message: 'n4 has caught up and did not replace n2: Too few would remain. n4 stays a learner and n2 a member.',
+      message:
+        'n4 has caught up but did not replace n2: Too few would remain. n4 is still a learner, and n2 is still a member.',
     })
     expect(asked.filter(isSwap)).toHaveLength(1)
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])

@@ -20,7 +20,7 @@ export interface Swap {
   readonly acceptLoss: boolean
 }
 
-const unchangedMessage = ({ old, by }: Swap): Text => t`${by} stays a learner and ${old} a member.`
+const unchangedMessage = ({ old, by }: Swap): Text => t`${by} is still a learner, and ${old} is still a member.`
 const manualStepsHint = ({ old, by }: Swap): Text =>
   t`promote ${by} and then remove ${old}; or remove ${by} and start again.`
 
@@ -33,7 +33,7 @@ export function successorCatchUp(cluster: Cluster, swap: Swap): Poll {
     if (cluster.phase !== 'running')
       return fail(
         'wrong-state',
-        t`The cluster was stopped meanwhile. ${unchangedMessage(swap)}`,
+        t`The cluster was stopped in the meantime. ${unchangedMessage(swap)}`,
         t`Start the cluster. Then ${manualStepsHint(swap)}`,
       )
     const { observations } = moment
@@ -50,7 +50,7 @@ export function successorCatchUp(cluster: Cluster, swap: Swap): Poll {
     return fail(
       'not-caught-up',
       t`${by} has not caught up within ${MANAGED_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${unchangedMessage(swap)}`,
-      t`Check its status and its links. Once it has caught up, ${manualStepsHint(swap)}`,
+      t`Check its status and network links. Once it has caught up, ${manualStepsHint(swap)}`,
     )
   }
 }
@@ -66,8 +66,8 @@ export function swapMembers(cluster: Cluster, swap: Swap, isResumed: boolean): P
     if (cluster.node(by) === undefined)
       return fail(
         'not-found',
-        t`The addition of ${by} was rolled back, and ${old} stays a member.`,
-        t`Replace it again.`,
+        t`The addition of ${by} was rolled back, and ${old} is still a member.`,
+        t`Try the replacement again.`,
       )
     const changes: readonly MemberChange[] = [
       // A learner remains a learner.
@@ -91,14 +91,14 @@ export function swapMembers(cluster: Cluster, swap: Swap, isResumed: boolean): P
     if (mayBeDone)
       return fail(
         'unknown-outcome',
-        t`Whether ${by} has replaced ${old} is unknown. ${message}`,
+        t`It is not known whether ${by} has replaced ${old}. ${message}`,
         t`Check the member list. If ${old} is no longer in it, remove it: only its process and directory are deleted. Otherwise ${manualStepsHint(swap)}`,
       )
     if (kind !== 'witness')
       return fail(
         code,
-        t`${by} has caught up and did not replace ${old}: ${message} ${unchangedMessage(swap)}`,
-        t`When that has changed, ${manualStepsHint(swap)}`,
+        t`${by} has caught up but did not replace ${old}: ${message} ${unchangedMessage(swap)}`,
+        t`Once that is resolved, ${manualStepsHint(swap)}`,
       )
     await cluster.removeNode(by)
     return fail(

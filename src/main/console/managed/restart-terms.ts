@@ -30,25 +30,25 @@ export async function planTerms(
   if (cluster.file.shards !== undefined)
     return fail(
       'protocol-unsupported',
-      t`The terms of a sharded cluster cannot be restarted.`,
+      t`The election terms of a sharded cluster cannot be reset.`,
       t`If a group has exhausted its terms, create a new cluster and copy the data.`,
     )
   if (cluster.phase !== 'running')
-    return cluster.notRunningError(t`Start it first: every member must report its log position.`)
+    return cluster.notRunningError(t`Start the cluster first: every member must report its log position.`)
   const moment = await cluster.refresh()
   const members = cluster.file.nodes.map(({ nodeId }) => termsOf(nodeId, moment.observations))
   const unresponsive = cluster.file.nodes.filter((_, i) => members[i] === null).map(({ nodeId }) => nodeId)
   if (unresponsive.length > 0) {
     return fail(
       'wrong-state',
-      t`${unresponsive.join(' and ')} did not report its log position. Every member must take part, or two could lead in one term.`,
-      t`Start it, then try again.`,
+      t`${unresponsive.join(' and ')} did not report a log position. Every member must take part, or two leaders could be elected in one term.`,
+      t`Start each missing member, then try again.`,
     )
   }
   const all = members.filter((each) => each !== null)
   const exhausted = all.filter(({ current }) => current > EPOCH_END)
   if (exhausted.length === 0)
-    return fail('nothing-to-do', t`The terms of this cluster are not exhausted.`, t`Nothing was changed.`)
+    return fail('nothing-to-do', t`This cluster’s election terms are not exhausted.`, t`Nothing was changed.`)
   const term =
     TERM_STEP +
     Math.max(
@@ -57,7 +57,7 @@ export async function planTerms(
   if (term > EPOCH_END)
     return fail(
       'wrong-state',
-      t`The logs themselves hold entries of the last terms, so there is no term after them.`,
+      t`The logs already contain entries from the highest possible terms, so no later term is available.`,
       t`Create a new cluster and copy the data.`,
     )
   return ok({ exhausted, term })

@@ -256,7 +256,7 @@ describe('an option that members may hold differently', () => {
     await expect.poll(() => stateOf(clusterId).operation?.steps[0]?.step).toBe('catching-up')
     await sandbox.stop(clusterId)
     await expect.poll(() => phaseOf(clusterId)).toBe('failed')
-    expect(stateOf(clusterId).operation?.failure?.message).toBe('The cluster was stopped meanwhile.')
+    expect(stateOf(clusterId).operation?.failure?.message).toBe('The cluster was stopped in the meantime.')
     expect(agents.every(({ alive }) => !alive)).toBe(true)
     expect(forked(3)).toEqual(['n2'])
   })

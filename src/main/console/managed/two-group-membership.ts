@@ -42,7 +42,7 @@ export async function changeBothGroups(
     ? ok(null)
     : fail(
         'unknown-outcome',
-        t`The configuration group has not followed the change: ${textOf(followed.error, 'message')}`,
+        t`The configuration group has not applied the change: ${textOf(followed.error, 'message')}`,
         t`Bring members back, then request the change again.`,
       )
 }

@@ -11,19 +11,19 @@ export function checkNotNewer(cluster: Cluster): Result<null, 'wrong-state'> {
     ? ok(null)
     : fail(
         'wrong-state',
-        t`Members run a newer Quorate than this console: ${newer}.`,
+        t`Members are running a newer Quorate than this console: ${newer}.`,
         t`Update this console. To downgrade, stop the cluster and start it from here.`,
       )
 }
 
 export async function checkUpgrade(cluster: Cluster): Promise<Result<null, OptionsErrorCode>> {
   if (cluster.phase !== 'running')
-    return cluster.notRunningError(t`Start it: its members then run the binary of this console.`)
+    return cluster.notRunningError(t`Start the cluster: its members will then run this console’s binary.`)
   const notNewer = checkNotNewer(cluster)
   if (!notNewer.ok) return notNewer
   const pendingNodes = cluster.upgradeCandidates
   if (pendingNodes.length === 0)
-    return cluster.unknownStateError() ?? fail('nothing-to-do', t`All members already run the binary of this console.`)
+    return cluster.unknownStateError() ?? fail('nothing-to-do', t`All members already run this console’s binary.`)
   const derivation = await deriveStable(cluster)
   const refused = quorumRefusal(pendingNodes, derivation)
   return refused === null ? ok(null) : { ok: false, error: refused }

@@ -49,14 +49,14 @@ export class Approvals {
       if (request === undefined)
         return fail(
           'not-found',
-          t`Nothing with the id ${id} awaits approval.`,
+          t`No request with the id ${id} is awaiting approval.`,
           bySurface(
             'A request expires after 15 minutes. List them: quorate approve',
             t`A request expires after 15 minutes.`,
           ),
         )
       if (isSamePerson(request.author, caller.name))
-        return fail('forbidden', t`${id} is your own request.`, t`Somebody else must approve it.`)
+        return fail('forbidden', t`${id} is your own request.`, t`Another user must approve the request.`)
       if (!hasAccess(caller.access, request.access))
         return fail('forbidden', t`Approving ${id} needs the role ${roleOf(request.access)}.`, t`Ask an administrator.`)
       if (request.approvedBy !== null) return ok(request)
@@ -89,8 +89,11 @@ export class Approvals {
       ])
     return {
       code: 'approval-needed',
-      message: t`A change of ${clusterName} needs the approval of somebody other than ${author}.`,
-      advice: bySurface(t`Ask them to run: quorate approve ${id}`, t`Ask them to approve it ${remedy.with('approve')}`),
+      message: t`A change to ${clusterName} needs the approval of somebody other than ${author}.`,
+      advice: bySurface(
+        t`Ask another user to run: quorate approve ${id}`,
+        t`Ask another user to approve it ${remedy.with('approve')}`,
+      ),
     }
   }
 
@@ -106,10 +109,10 @@ export class Approvals {
     if (!saved.ok) return saved
     return fail(
       'approval-needed',
-      t`This change of ${cluster.name} needs the approval of somebody else. Nothing was changed.`,
+      t`This change to ${cluster.name} needs another user’s approval. Nothing was changed.`,
       bySurface(
         `Ask them to run \`quorate approve ${request.id}\`, then repeat it.`,
-        t`Ask them to approve it in the cluster’s Operations tab, then repeat it.`,
+        t`Ask another user to approve it in the cluster’s Operations tab, then repeat the request.`,
       ),
     )
   }

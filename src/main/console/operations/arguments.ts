@@ -47,7 +47,7 @@ export function resolveArguments(
   const isGiven = (name: InputName): boolean => input[name] !== undefined && input[name] !== false
   for (const [name, withValue] of Object.entries(SPELLINGS) as [InputName, string][]) {
     const spelling = withValue.replace(/ .*/, '')
-    if (isGiven(name) && inputs[name] === undefined) return badArgument(t`${id} does not take ${spelling}.`, advice)
+    if (isGiven(name) && inputs[name] === undefined) return badArgument(t`${id} does not accept ${spelling}.`, advice)
     // The plan must show the loss before the user can accept it.
     if (!isGiven(name) && inputs[name] === 'required' && name !== 'acceptLoss')
       return badArgument(t`${id} needs ${spelling}.`, advice)
@@ -65,7 +65,7 @@ export function resolveArguments(
     if (found === undefined || another !== undefined)
       return badArgument(
         found === undefined ? t`There is no member ${given}.` : t`Several members are called ${given}.`,
-        t`Name one of: ${names}.`,
+        t`Specify one of: ${names}.`,
       )
     resolved[name] = found.id
   }

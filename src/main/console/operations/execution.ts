@@ -11,10 +11,10 @@ import { OperationError, type Context, type Procedure } from './verb'
 export const STEP_TIMEOUT_MS = 30_000
 export const POLL_INTERVAL_MS = { paused: 10, usual: 100 }
 
-export const CANCELLED: Explanation = { message: t`It was cancelled.`, isCancellation: true }
+export const CANCELLED: Explanation = { message: t`The operation was cancelled.`, isCancellation: true }
 export const JOURNAL_FAILED: Explanation = {
-  message: t`The journal cannot be written.`,
-  advice: t`Free some space on the disk of the data directory.`,
+  message: t`The operation journal cannot be written.`,
+  advice: t`Free some space on the disk that holds the data directory.`,
 }
 
 export class Execution {

@@ -16,7 +16,7 @@ export const fencedCondition = <Control>(
   willStop: boolean,
 ): Condition<Control> => ({
   code: FENCED,
-  text: willStop ? t`${name} is stopped by its host command` : t`${name} is stopped or cut off from its clients`,
+  text: willStop ? t`${name} will be stopped with its stop command` : t`${name} is stopped or cut off from its clients`,
   ...(willStop && { command: 'true' }),
   canWaive: true,
   timeoutMs: LOGIN_TIMEOUT_MS,
@@ -24,8 +24,8 @@ export const fencedCondition = <Control>(
     const reason = willStop ? await context.shell(id, 'true').then(() => null, errorText) : ''
     if (reason === null) return null
     throw new OperationError({
-      message: joined(t`Quorate cannot tell whether clients still write to ${name}.`, reason),
-      advice: t`Make sure that it is down and stays down, and confirm that with ${remedy.flag('--waive', FENCED)}. Or set its stop command ${remedy.with('cluster service')}`,
+      message: joined(t`Quorate cannot tell whether clients are still writing to ${name}.`, reason),
+      advice: t`Make sure that the member is down and stays down, and confirm that with ${remedy.flag('--waive', FENCED)}. Or set its stop command ${remedy.with('cluster service')}`,
     })
   },
 })

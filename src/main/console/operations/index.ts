@@ -67,7 +67,7 @@ const CANCELLING = 'cancelling'
 /** These keep a run from starting, but not a member that another run has taken down. */
 const NOT_ABOUT_THE_MEMBER = ['operate-mode', refusals.NO_OTHER_OPERATION, 'own-commands']
 
-const NO_CLUSTER = fail('not-found', t`There is no such cluster.`, t`It may have been detached or deleted.`)
+const NO_CLUSTER = fail('not-found', t`There is no such cluster.`, t`The cluster may have been detached or deleted.`)
 const NO_OPERATION = fail(
   'not-found',
   t`There is no plan or operation with this id.`,

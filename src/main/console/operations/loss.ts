@@ -10,15 +10,15 @@ export const acceptsLoss = ({ inputs }: Verb<unknown>, { acceptLoss, waive }: Ve
 
 export const lossCondition = ({ inputs }: Verb<unknown>, { acceptLoss }: VerbRequest): Condition<unknown> => ({
   code: LOSS_ACCEPTED,
-  text: t`The possible loss of data is accepted`,
+  text: t`Possible data loss has been accepted`,
   ...(inputs.acceptLoss === undefined && { canWaive: true }),
   check() {
     const message = t`This operation can lose acknowledged writes.`
     if (inputs.acceptLoss === undefined)
-      throw new OperationError({ message, advice: t`To go on: ${remedy.waive(LOSS_ACCEPTED)}` })
+      throw new OperationError({ message, advice: t`To continue: ${remedy.waive(LOSS_ACCEPTED)}` })
     const advice = bySurface(
-      t`To accept that, plan it with --accept-loss.`,
-      t`To accept that, select ${remedy.flag('--accept-loss')}.`,
+      t`To accept the loss, plan the operation with --accept-loss.`,
+      t`To accept the loss, select ${remedy.flag('--accept-loss')}.`,
     )
     return acceptLoss === true ? null : { message, advice }
   },
@@ -32,7 +32,7 @@ export const statedLoss = (
   found.length === 0
     ? {}
     : {
-        undo: t`Writes that a start has discarded cannot be restored.`,
+        undo: t`Writes that are discarded when a member starts cannot be restored.`,
         risk: 'can-lose-data',
         loss: joined(loss, ...found.map(({ message }) => message)),
       }

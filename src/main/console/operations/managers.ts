@@ -15,17 +15,17 @@ export function managedBy({
   return {
     message: failsOver
       ? t`${name} manages this cluster, and may promote another member or reverse the change.`
-      : t`${name} fixes the roles: Services may still lead to the old primary, and a restart may restore its role.`,
+      : t`${name} assigns fixed roles: Services may still point to the old primary, and a restart may restore its role.`,
     advice: joined(
       command === undefined
         ? t`Change the primary through ${name}.`
         : t`Change the primary through ${name}: \`${command}\`.`,
-      address === undefined ? undefined : t`Or attach it as ${address}, and operate it there.`,
+      address === undefined ? undefined : t`Or attach the cluster as ${address}, and run the operation there.`,
     ),
   }
 }
 
-const WAIVE = t`To go on without it, pause it, see to the clients yourself, and confirm that with ${remedy.flag('--waive', CODE)}.`
+const WAIVE = t`To bypass the cluster manager, pause it, redirect the clients yourself, and confirm that with ${remedy.flag('--waive', CODE)}.`
 
 /** With a manager the status is unknown, and so can be waived: only the user knows whether it has been paused. */
 export function managerConditions({ steps }: Procedure<unknown>, { moment }: ClusterSnapshot): Condition<unknown>[] {

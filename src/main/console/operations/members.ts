@@ -1,6 +1,6 @@
 /** Requests to members that may hang, and the condition on those that an operation does not act on. */
 import * as v from 'valibot'
-import { joined, remedy, t, type Translations } from '#core/base'
+import { joined, listedNames, remedy, t, type Translations } from '#core/base'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { OperationError, type Condition, type Context, type VerbRequest } from './verb'
 
@@ -16,8 +16,8 @@ export const namesOf = (members: readonly Pick<Member, 'name'>[]): string => mem
 
 export const noResponse = (name: string): OperationError =>
   new OperationError({
-    message: t`${name} does not respond.`,
-    advice: t`Check that it runs and can be reached, and try again.`,
+    message: t`${name} is not responding.`,
+    advice: t`Check that the member is running and reachable, and try again.`,
   })
 
 /**
@@ -65,15 +65,15 @@ export const bystandersCondition = <Control>(
   { describe, consequence, ...overrides }: BystanderOptions = {},
 ): Condition<Control> => ({
   code: BYSTANDERS,
-  text: t`The other members respond`,
+  text: t`The other members are responding`,
   canWaive: true,
   ...overrides,
   async check(context) {
     const names = namesOf(await findMissing(context))
     if (names === '') return null
     throw new OperationError({
-      message: describe?.(names) ?? t`No response from ${names}.`,
-      advice: joined(consequence, t`Bring them back, or go on without them: ${remedy.waive(BYSTANDERS)}`),
+      message: describe?.(names) ?? t`No response from ${listedNames(names)}.`,
+      advice: joined(consequence, t`Bring those members back, or continue without them: ${remedy.waive(BYSTANDERS)}`),
     })
   },
 })

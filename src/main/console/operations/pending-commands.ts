@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import { t, TextError, type Translations } from '#core/base'
+import { listedNames, t, TextError, type Translations } from '#core/base'
 import { isDown, type ClusterMoment, type Reachability } from '#core/observation'
 import { sleep, waitUntil } from '../platform/time/wait'
 import { withTimeoutOr } from '../platform/time/with-timeout'
@@ -82,7 +82,8 @@ export class PendingCommands {
       try {
         this.#save()
         await this.#session.fence.commit()
-        if (!this.#session.fence.holds() || this.#abandoned.has(command)) throw new TextError(t`The attempt is over.`)
+        if (!this.#session.fence.holds() || this.#abandoned.has(command))
+          throw new TextError(t`The attempt has already ended.`)
         return command
       } catch (error) {
         this.#commands.delete(command)
@@ -163,7 +164,7 @@ export class PendingCommands {
 
   describe(commands: readonly PendingCommand[]): Translations {
     const names = [...new Set(commands.map(({ memberId }) => memberName(this.#session.snapshot, memberId)))].join(', ')
-    return t`A command to ${names} may still take effect.`
+    return t`A command sent to ${listedNames(names)} may still take effect.`
   }
 
   /** Goes on cancelling for a while. */

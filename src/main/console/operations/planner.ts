@@ -95,7 +95,7 @@ export function whyNotAllowed(
 
 function passwordMissing(cluster: Named): Explanation {
   return {
-    message: t`The password for changes was not stored.`,
+    message: t`The password for operations was not stored.`,
     advice: bySurface(
       t`Enter it again in the Settings tab, or with: quorate cluster operator ${argumentFor(cluster)}`,
       t`Enter it again ${remedy.with('cluster operator')}`,
@@ -230,11 +230,11 @@ export async function makePlan(
     }
     const { conditions, passing } = await checkConditions(session, asked, waive, verb.id)
     const unchecked = conditions.flatMap(({ isWaived, reason, text: title }, i) =>
-      asked[i]?.onlyWarns && isWaived ? joined(t`Unknown: "${title}".`, reason?.message) : [],
+      asked[i]?.onlyWarns && isWaived ? joined(t`Could not be checked: "${title}".`, reason?.message) : [],
     )
     const unwaivable = conditions
       .filter(({ code, status }) => status === 'not-met' && waive.includes(code))
-      .map(({ code }) => t`The waiver of ${code} has no effect: a waiver covers only what Quorate cannot check.`)
+      .map(({ code }) => t`Waiving ${code} has no effect: a waiver covers only what Quorate cannot check.`)
     const described = {
       ...procedure,
       ...statedLoss(procedure, losses),
@@ -302,7 +302,7 @@ function describePlan(
   const { summary, candidate = null, risk = verb.risk, pause, loss = null, undo, warnings = [] } = procedure
   const budgetMs = Math.min(input.maxPauseMs ?? PAUSE_BUDGET_MS, pause?.capMs ?? Infinity)
   const capped = t`The write pause is limited to ${budgetMs} ms, below the engine's own failure timeout.`
-  const tooShort = t`The budget is below the expected write pause, so the operation is likely to roll back.`
+  const tooShort = t`The pause budget is shorter than the expected write pause, so the operation is likely to roll back.`
   const canRollBack = pauseRollsBack(procedure)
   const atLeastZero = (count: number | null): number | null => count && Math.max(0, count)
   return {

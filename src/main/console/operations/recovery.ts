@@ -14,7 +14,7 @@ const LATE_EFFECT_MS_MAX = 120_000
 /** After this, a host that has not returned is taken to have lost its commands. Only for a run that was closed. */
 const ABANDONED_WATCH_MS = 24 * 3_600_000
 
-const UNAIDED = t`The console resumed it by itself.`
+const UNAIDED = t`The console resumed the operation automatically.`
 
 const isDone = (execution: Execution, step: Step<unknown> | undefined): Promise<boolean> =>
   execution.attempt((context) => step?.isDone?.(context) ?? false, PROBE_TIMEOUT_MS)

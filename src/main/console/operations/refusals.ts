@@ -14,7 +14,7 @@ export const EXPIRED: Refusal = {
 }
 export const ALREADY_APPLIED: Refusal = {
   code: 'already-applied',
-  message: t`The plan was already applied, and a plan runs once.`,
+  message: t`The plan was already applied, and a plan can run only once.`,
   advice: PLAN_AGAIN,
 }
 export const SETTINGS_CHANGED: Refusal = {
@@ -29,10 +29,10 @@ const NOT_REPRODUCIBLE: Refusal = {
 }
 const FOREIGN = {
   file: bySurface(
-    t`Another server made this plan, and its --file is a path on that server. It cannot run here.`,
-    t`Another server made this plan, and its file is a path on that server. It cannot run here.`,
+    t`This plan was made on another server, and its --file is a path on that server. It cannot run here.`,
+    t`This plan was made on another server, and refers to a file on that server. It cannot run here.`,
   ),
-  'host-commands': t`Another server made this plan, with host commands that differ from those of this server.`,
+  'host-commands': t`This plan was made on another server, whose host commands differ from this server’s.`,
 }
 export const notRestorable = ({ foreign }: JournalHeader): Refusal =>
   foreign === undefined
@@ -43,12 +43,12 @@ export const notRestorable = ({ foreign }: JournalHeader): Refusal =>
         advice: t`Cancel the operation if it has started, and make a new plan on this server.`,
       }
 export const SUPERSEDED: Explanation = {
-  message: t`A group is being recovered by force.`,
-  advice: t`Check the shards afterwards: the move resumes, or is rolled back.`,
+  message: t`A forced recovery of a group is in progress.`,
+  advice: t`Check the shards afterwards: the move will either resume or be rolled back.`,
 }
 const FAILOVER_COMES_FIRST: Explanation = {
-  message: t`It was cancelled for a failover.`,
-  advice: t`Plan it again once the cluster has a leader.`,
+  message: t`The operation was cancelled to allow a failover.`,
+  advice: t`Plan the operation again once the cluster has a leader.`,
 }
 const START_COMES_FIRST: Explanation = {
   message: t`The operation was cancelled so that a member could be started while writes were stopped.`,
@@ -81,29 +81,32 @@ export const CANCELLED_FOR: Readonly<Record<string, Explanation>> = {
   start: START_COMES_FIRST,
 }
 
-export const INSPECTION_TIMED_OUT: Refusal = { code: 'conditions-not-met', message: t`There was no response in time.` }
+export const INSPECTION_TIMED_OUT: Refusal = { code: 'conditions-not-met', message: t`No response was received in time.` }
 
 export const STARTING: Explanation = {
   message: t`Another operation is starting on this cluster.`,
-  advice: t`Wait until it has finished.`,
+  advice: t`Wait until that operation has finished.`,
 }
 
 export const noSuchVerb = (verb: string, offered: readonly string[]): Refusal => ({
   code: 'bad-argument',
-  message: t`This cluster has no verb ${verb}.`,
-  advice: t`Its verbs: ${listed(offered)}.`,
+  message: t`This cluster does not support the operation ${verb}.`,
+  advice: t`Supported operations: ${listed(offered)}.`,
 })
 
 export const confirmationNeeded = (name: string): Refusal => ({
   code: 'confirmation-needed',
   message: t`${name} is marked critical, and this operation pauses writes or can lose data.`,
-  advice: bySurface(t`Confirm it with the cluster's name: --confirm NAME.`, t`Confirm it with the cluster's name.`),
+  advice: bySurface(
+    t`Confirm the operation with the cluster's name: --confirm NAME.`,
+    t`Confirm the operation with the cluster's name.`,
+  ),
 })
 
 export const wrongConfirmation = (name: string): Refusal => ({
   code: 'confirmation-needed',
-  message: t`This plan is for ${name}, and another name was confirmed.`,
-  advice: t`Check that it is the plan that you mean.`,
+  message: t`This plan is for ${name}, but you confirmed a different name.`,
+  advice: t`Check that this is the plan that you meant to apply.`,
 })
 
 export function conditionsNotMet(plan: Plan): Refusal {
@@ -126,16 +129,16 @@ export function whyBlocking(run: Run | null, nextVerb: string, writes: Writes): 
   if (isRunning(run)) return { ...STARTING, message: t`Operation ${id} (${verb}) is in progress.` }
   const message =
     run.state === 'unknown'
-      ? t`What operation ${id} (${verb}) has sent may still take effect.`
-      : t`Operation ${id} (${verb}) stopped half way.`
+      ? t`Commands sent by operation ${id} (${verb}) may still take effect.`
+      : t`Operation ${id} (${verb}) stopped partway.`
   if (nextVerb === 'failover') {
     const advice = joined(
       bySurface(t`See quorate operations show ${id}.`, t`See the Operations tab.`),
-      t`To give it up and fail over: ${remedy.waive(NO_OTHER_OPERATION)}`,
+      t`To abandon that operation and fail over: ${remedy.waive(NO_OTHER_OPERATION)}`,
     )
     return { message, advice, canWaive: true }
   }
-  const advice = t`Continue, undo or cancel it first${remedy.by('operations', 'show', id)}`
+  const advice = t`Continue, undo or cancel that operation first${remedy.by('operations', 'show', id)}`
   return { message, advice }
 }
 
@@ -146,11 +149,14 @@ export function wrongState(run: Run | null): Refusal {
   if (isRunning(run)) return refusal({ ...STARTING, message: t`The operation is in progress.` })
   const { undo } = run.plan
   if (run.state === 'done')
-    return refusal({ message: t`The operation is done.`, advice: t`Nothing, unless you want to reverse it. ${undo}` })
-  if (!run.canContinue) return refusal({ message: t`The operation is over.`, advice: PLAN_AGAIN })
+    return refusal({
+      message: t`The operation is done.`,
+      advice: t`No action is needed, unless you want to reverse the operation. ${undo}`,
+    })
+  if (!run.canContinue) return refusal({ message: t`The operation has already ended.`, advice: PLAN_AGAIN })
   return refusal({
     message: t`The operation is past its point of no return.`,
-    advice: t`Continue it${remedy.by('operations', 'continue', run.plan.id)}`,
+    advice: t`Continue the operation${remedy.by('operations', 'continue', run.plan.id)}`,
   })
 }
 

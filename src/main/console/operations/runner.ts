@@ -29,7 +29,9 @@ const GATE_TIMEOUT_MS = 90_000
 /** Publishes `{ id, stepId, phase }` before a step is sent, after `send` has returned, and once the step is done. */
 const STEP_CHANNEL = channel('quorate:operation:step')
 
-const LEFT_AT_SAFE_POINT: Explanation = { message: t`It was held up for too long to go on unasked.` }
+const LEFT_AT_SAFE_POINT: Explanation = {
+  message: t`The operation was delayed for too long to continue without confirmation.`,
+}
 
 const changesTopology = (step: Step<unknown>): boolean =>
   (step.pausesWrites ?? step.isPointOfNoReturn ?? step.changesTopology) === true
@@ -170,7 +172,7 @@ export class Runner {
     )
     if (replaced === undefined) return null
     const name = memberName(this.#session.snapshot, replaced.memberId)
-    const message = t`The change to the data of ${name} was not undone.`
+    const message = t`The change to ${name}’s data was not undone.`
     const advice = t`Continue the operation, or plan it again.`
     return { explanation: { message, advice }, isUnsafe: true }
   }
@@ -266,7 +268,7 @@ export class Runner {
       await this.#session.fence.commit()
       this.#publish(index, 'before')
       await this.execution.attempt(async (context) => {
-        if (participant === undefined) throw new TextError(t`This console has no ${addition.participant}.`)
+        if (participant === undefined) throw new TextError(t`${addition.participant} is not available on this console.`)
         const signal = canStop ? AbortSignal.any([context.signal, cancellation]) : context.signal
         const { plan } = progress
         await participant.run(addition, { ...context, signal, plan, cluster: this.#session.snapshot, outcome })
@@ -445,7 +447,7 @@ export class Runner {
       ? t`The write pause exceeded its budget of ${budget} at "${title}".`
       : t`"${title}" did not complete.`
     const usual = isOverBudget
-      ? t`Check the members, and plan it again when there are fewer writes, or with a larger ${remedy.flag('--max-pause')}.`
+      ? t`Check the members, and plan the operation again when there are fewer writes, or with a larger ${remedy.flag('--max-pause')}.`
       : t`Check the member and its log.`
     return { message: joined(what, detail), advice: advice ?? usual }
   }

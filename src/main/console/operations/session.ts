@@ -135,7 +135,7 @@ export class Session {
 
   /** Describes an error of an attempt. It may quote a member or a host, so it is redacted. */
   explain(error: unknown): Explanation {
-    if (error instanceof AttemptTimeout) return { message: t`There was no response in time.` }
+    if (error instanceof AttemptTimeout) return { message: t`No response was received in time.` }
     if (error instanceof OperationError) return this.redact(error.explanation)
     const message = mapText(asTranslations(errorText(error)), (wording) => {
       const quoted = this.#redact(wording).trim().slice(0, ERROR_CHARACTERS_MAX)

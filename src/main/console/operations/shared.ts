@@ -30,13 +30,13 @@ const ELECTING: Explanation = { message: t`No server is active at the moment.`, 
 
 export const TERM_ENDED: Refusal = {
   code: 'standby',
-  message: t`This server stopped being the active one as the run began.`,
-  advice: t`The next active server may take the run over. Check that ${remedy.with('operations')}`,
+  message: t`This server ceased to be the active server just as the run began.`,
+  advice: t`The next active server may take over the run. Check its status ${remedy.with('operations')}`,
 }
 
 const isolated = (reason: Text | null): Explanation => ({
-  message: t`Another server may be changing this cluster: the election is out of reach. ${reason ?? ''}`,
-  advice: t`Make sure that none is, then waive this condition: ${remedy.waive(HA_CONDITION)}`,
+  message: t`Another server may be changing this cluster: the store that elects the active server is unreachable. ${reason ?? ''}`,
+  advice: t`Make sure that no other server is changing the cluster, then waive this condition: ${remedy.waive(HA_CONDITION)}`,
 })
 
 /** Returns why this server may not run an operation without a waiver, or null. */
@@ -52,8 +52,8 @@ export function whyNotActive(ha: Coordinator): Refusal | null {
     code: 'standby',
     message: t`This server is a standby. The active one is ${server}.`,
     advice: bySurface(
-      t`Repeat the request there, where the plan has the same id: open its address, or add ${flag}`,
-      t`Repeat the request there, where the plan has the same id: open its address.`,
+      t`Repeat the request on the active server, where the plan has the same id: open its address, or add ${flag}`,
+      t`Repeat the request on the active server, where the plan has the same id: open its address.`,
     ),
   }
 }

@@ -31,7 +31,7 @@ test('a stalled member is the last choice, and needs a waiver', async () => {
   const view = viewOf({ ineligible: [stall('replay-stopped')] })
   expect(stalledLast(view.moment, [{ id: 'n1' }, { id: 'n3' }])).toEqual([{ id: 'n3' }, { id: 'n1' }])
   for (const to of ['n1', undefined])
-    await expect(verdictOn(view, to)).rejects.toThrow('n1 cannot take over: no new writes are applied.')
+    await expect(verdictOn(view, to)).rejects.toThrow('n1 cannot take over: new writes are not being applied.')
   expect(await verdictOn(view, 'n3')).toBeUndefined()
 })
 
@@ -39,7 +39,7 @@ test('a plan warns once of a stalled bystander', () => {
   const view = viewOf({ ineligible: [stall('unhealthy'), stall('replay-stopped')] })
   const warnings = (memberId: string) =>
     stallWarnings({ candidate: { memberId, why: null }, steps: [] }, view, { waive: [] }).map(({ en }) => en)
-  expect(['n3', 'n1'].map(warnings)).toEqual([['n1 cannot take over: no new writes are applied.'], []])
+  expect(['n3', 'n1'].map(warnings)).toEqual([['n1 cannot take over: new writes are not being applied.'], []])
   const stop = { steps: [{ stopsMember: true }] as never }
   expect(['n3', 'n1'].map((member) => stallWarnings(stop, view, { member, waive: [] }).length)).toEqual([1, 0])
 })

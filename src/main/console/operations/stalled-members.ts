@@ -96,16 +96,16 @@ export function successorConditions<Control>(
     const stall = stallIn(view.moment)
     if (stall === undefined) return null
     const message = describeStall(view, stall)
-    if (!stall.isStalled) return { message, advice: t`Rebuild it first, or choose another member.` }
+    if (!stall.isStalled) return { message, advice: t`Rebuild the member first, or choose another member.` }
     throw new OperationError({
       message,
-      advice: t`Remove the cause, or choose another member. As the leader it may accept no writes; to risk that: ${remedy.waive(CODE)}`,
+      advice: t`Fix the cause, or choose another member. As the leader, this member may be unable to accept writes; to take that risk: ${remedy.waive(CODE)}`,
     })
   }
   return [
     {
       code: CODE,
-      text: t`The successor makes progress, and has the same data`,
+      text: t`The successor is making progress, and has the same data`,
       canWaive: true,
       timeoutMs: CHECK_TIMEOUT_MS,
       check,

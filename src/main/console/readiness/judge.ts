@@ -12,10 +12,10 @@ const WORDS = {
   unset: t`{name} is not set on {members}`,
   differs: t`{name} differs on {members}`,
   instead: t`{name} is {value} on {members}, not {other}`,
-  applies: t`Clients get another behaviour once that member serves them`,
+  applies: t`Clients will see different behaviour once that member serves them`,
   harmless: t`Clients are unlikely to notice`,
-  unsaved: t`The running {name} is not the saved one on {members}`,
-  restart: t`The next restart changes it`,
+  unsaved: t`The running {name} differs from the saved value on {members}`,
+  restart: t`The value will change at the next restart`,
 } as const satisfies Record<string, Translations>
 
 const brief = (value: string): string =>

@@ -23,9 +23,9 @@ function mixedVersions({ observations }: ClusterMoment, { groups }: Prospects): 
       area: 'versions',
       members: others.map(({ name }) => name),
       title: t`The version is not ${String(usual)} on ${namesOf(others)}`,
-      consequence: t`A failover changes the version, and an older member may be unable to follow a newer one`,
+      consequence: t`A failover would change the leader’s version, and an older member may be unable to follow a newer one`,
       values: known.map(({ name, version }) => ({ member: name, name: 'version', value: version })),
-      ...printed(t`Install one version on all members, the leader last.`),
+      ...printed(t`Install the same version on all members, the leader last.`),
       onPromotion: 'differs',
     },
   ]
@@ -44,10 +44,10 @@ function voterCounts({ groups }: Prospects): ReadinessFinding[] {
       title: count === 1 ? t`A quorum has a single voter` : t`A quorum has an even number of voters: ${count}`,
       consequence:
         count < 3
-          ? t`It is lost with any one voter`
-          : t`It tolerates no more failures than ${count - 1} voters, and no even split`,
+          ? t`Losing any one voter breaks the quorum`
+          : t`The quorum tolerates no more failures than with ${count - 1} voters, and cannot survive an even split`,
       values: [{ member: '', name: 'voters', value: String(count) }],
-      ...printed(t`Add voters on other hosts, to ${Math.max(3, count + 1)} in all.`),
+      ...printed(t`Add voters on other hosts, for a total of ${Math.max(3, count + 1)}.`),
     }))
 }
 
@@ -71,8 +71,8 @@ function missingFailover({ groups }: Prospects): ReadinessFinding[] {
       })),
       ...printed(
         group.effect === 'manager-inactive'
-          ? t`Restore the manager. The cluster’s alerts say what stops it.`
-          : t`Add or restore a member, or remove what excludes one.`,
+          ? t`Restore the failover manager. The cluster’s alerts show what is blocking it.`
+          : t`Add or restore a member, or make an excluded member eligible for promotion.`,
       ),
     }))
 }

@@ -19,17 +19,17 @@ export interface Evidence {
 const WORST_FIRST: readonly Failover['outcome'][] = ['fails', 'unsafe', 'unknown', 'manual', 'works']
 const OBSTACLES: Readonly<Partial<Record<GroupProspect['effect'], Translations>>> = {
   ineligible: t`No member is eligible for an automatic promotion`,
-  watchers: t`Too few watchers can agree on a failover`,
-  quorum: t`The others cannot elect a leader`,
+  watchers: t`Too few sentinels can agree on a failover`,
+  quorum: t`The other members cannot elect a leader`,
   'min-isr': t`Too few in-sync replicas would be left`,
   'isr-frozen': t`No quorum would be left to elect new leaders`,
-  'fixed-roles': t`The manager of the cluster promotes nobody`,
-  'manager-inactive': t`No failover would happen: the manager is not at work`,
+  'fixed-roles': t`The cluster’s manager does not promote members`,
+  'manager-inactive': t`No failover would happen: the manager is not active`,
   standbys: t`The successor would lack synchronous standbys`,
   'elects-stalled': t`A stalled member would be elected`,
   'no-successor': t`No member could take over`,
   primaries: t`Too few primaries would be left to vote`,
-  dependency: t`The store of the leader key is down`,
+  dependency: t`The store that holds the leader key is down`,
   'already-stopped': t`Writes have already stopped`,
 }
 
@@ -37,7 +37,7 @@ const isPaused = ({ members }: GroupProspect): boolean => members.some(({ group 
 
 export const whyNoFailover = (group: GroupProspect): Translations =>
   OBSTACLES[group.effect] ??
-  (isPaused(group) ? t`Automatic failover is paused` : t`Every other member is excluded from a promotion`)
+  (isPaused(group) ? t`Automatic failover is paused` : t`Every other member is excluded from promotion`)
 
 export function outcomeOf(group: GroupProspect): Failover['outcome'] {
   const { effect, members } = group
@@ -48,12 +48,14 @@ export function outcomeOf(group: GroupProspect): Failover['outcome'] {
 
 function lossOf({ rule, members, leaderId, effect }: GroupProspect, id: string, evidence: Evidence): Translations {
   if (effect === 'untested') return t`Unknown: the product is untested`
-  const nothing = t`No acknowledged write`
+  const nothing = t`No acknowledged writes`
   if (rule !== 'primary') return evidence.loss ?? nothing
   const lag = evidence.lag.find(({ nodeId }) => nodeId === id)
   const { among = [], count = 0, refusesBy } = members.find((each) => each.id === leaderId)?.group?.waitsFor ?? {}
   if (refusesBy === undefined && among.includes(id) && lag?.sync !== 'potential')
-    return lag?.sync === 'sync' || among.length <= count ? nothing : t`No acknowledged write, if it is the furthest`
+    return lag?.sync === 'sync' || among.length <= count
+      ? nothing
+      : t`No acknowledged writes, if this member is furthest ahead`
   const bytes = lag && knownOr(lag.bytes, null) !== null ? knownOr(lag.behind?.flushed ?? lag.bytes, null) : null
   const entries = lag ? knownOr(lag.entries, null) : null
   if (bytes) {
@@ -61,7 +63,9 @@ function lossOf({ rule, members, leaderId, effect }: GroupProspect, id: string, 
     return t`About ${size} of log`
   }
   if (entries) return t`Up to ${entries} transactions`
-  return (bytes ?? entries) === null ? t`Unknown: its lag is not measured` : t`Writes in flight; no lag now`
+  return (bytes ?? entries) === null
+    ? t`Unknown: the member’s lag is not measured`
+    : t`In-flight writes; currently no lag`
 }
 
 /** Returns the findings that bear on the promotion of a member. */
@@ -120,13 +124,13 @@ function failoverOf(group: GroupProspect, leader: MemberProspect, evidence: Evid
     unknown: t`It is unknown whether a member would take over`,
     manual:
       unsafe && chosen.every(({ verdict }) => verdict === 'unsafe')
-        ? t`An operator must promote a member, and none is safe`
+        ? t`An operator must promote a member, but none is safe to promote`
         : unsafe
-          ? t`An operator must promote a member, and not ${unsafe}`
+          ? t`An operator must promote a member other than ${unsafe}`
           : t`An operator must promote a member`,
     unsafe: t`Failover may make an unsafe choice: ${unsafe}`,
     works: chosen.some(({ verdict }) => verdict === 'unknown')
-      ? t`A member would take over, but its settings are unchecked`
+      ? t`A member would take over, but its settings have not been checked`
       : chosen.some(({ differences }) => differences.length > 0)
         ? t`Failover would work, with differences`
         : t`Failover would work`,

@@ -136,7 +136,7 @@ export async function exportIncident(
   const extent = inStores(history, ({ observations }) => observations.extent(incident.clusterId, Infinity))
   for (const detail of DETAILS) {
     const spans = spansOf(incident, runs, { fromMs: extent.fromMs ?? 0, toMs: extent.toMs ?? 0 }, detail)
-    if (spans.length === 0) return fail('unavailable', t`The history no longer has the observations of this incident.`)
+    if (spans.length === 0) return fail('unavailable', t`The history no longer contains the data for this incident.`)
     const contents: Contents = {
       isAnonymized,
       hasEvidence: !isAnonymized && hasAccess(caller.access, 'operate'),
@@ -158,5 +158,5 @@ export async function exportIncident(
     const file = await writeRecording(shown(parts, masking ?? null, signal), { release, isAnonymized })
     if (file !== null) return ok(file)
   }
-  return fail('too-large', t`This incident is too large for a recording.`, t`Save it as a report instead.`)
+  return fail('too-large', t`This incident is too large for a recording.`, t`Save the incident as a report instead.`)
 }

@@ -13,7 +13,11 @@ import type { LoadCode } from './load'
 import { startReplay, type ReplayOptions, type ReplayWorker } from './replay-worker'
 
 export const NOT_OPEN = fail('not-found', t`This recording is not open.`)
-const TOO_MANY = fail('too-many', t`At most ${RECORDING_LIMITS.openMax} recordings can be open.`, t`Close one first.`)
+const TOO_MANY = fail(
+  'too-many',
+  t`At most ${RECORDING_LIMITS.openMax} recordings can be open.`,
+  t`Close a recording first.`,
+)
 
 /** Every window gets all descriptions in one message. */
 const DESCRIPTION_CHARACTERS_MAX = 200_000
@@ -21,7 +25,11 @@ const TOO_WIDE = fail('too-large', t`This recording has too many clusters or mem
 
 /** Of all loaded recordings: twice what one may have. */
 const LOADED_BYTES_MAX = 512 * 1024 * 1024
-const NO_ROOM = fail('too-large', t`The open recordings leave no memory for this one.`, t`Close one first.`)
+const NO_ROOM = fail(
+  'too-large',
+  t`The open recordings leave too little memory for this one.`,
+  t`Close a recording first.`,
+)
 
 type Options = ReplayOptions & Pick<ConsoleOptions, 'nowMs'>
 type Loading = Promise<Result<ReplayWorker, LoadCode>>

@@ -45,7 +45,7 @@ const LIMITS = {
 } as const
 
 function bound(count: number, max: number): void {
-  if (count > max) throw new TextError(t`It has too many entries of one kind.`)
+  if (count > max) throw new TextError(t`The file has too many entries of one kind.`)
 }
 
 /** An action would become a button or a command to paste, and a live cluster may have the same name. */
@@ -171,7 +171,8 @@ export interface LoadOptions extends Pick<ConsoleOptions, 'nativeBinding' | 'log
 async function fill(history: History, file: Buffer, heapBytesMax: number): Promise<Result<LoadedRecording, LoadCode>> {
   const loader = inStores(history, (stores) => new Loader(stores))
   const read = await readRecording(file, (entry) => {
-    if (getHeapStatistics().used_heap_size > heapBytesMax) throw new TextError(t`Loading it takes too much memory.`)
+    if (getHeapStatistics().used_heap_size > heapBytesMax)
+      throw new TextError(t`Loading the file takes too much memory.`)
     loader.take(entry)
   })
   if (!read.ok) return read
@@ -181,7 +182,7 @@ async function fill(history: History, file: Buffer, heapBytesMax: number): Promi
   const incident = revisions.get(contents?.incidentId ?? '')?.at(-1)?.incident
   return incident && contents?.clusters.some(({ id }) => id === incident.clusterId)
     ? ok({ contents, history, incident, revisions, evidence, lostCommits, runs, bytes: read.value })
-    : damaged(t`Its incident is missing.`)
+    : damaged(t`The incident is missing from the file.`)
 }
 
 /** The caller closes its history. */
@@ -194,7 +195,7 @@ export async function loadRecording(
   const options = { nativeBinding, log, now: () => endMs, formatMessage: formatInEnglish }
   const opened = openHistory({ ...options, file: IN_MEMORY, flushEveryMs: null, volume: () => null })
   if (!opened.ok) return fail('unavailable', textOf(opened.error, 'message'), textOf(opened.error, 'hint'))
-  const loaded = await fill(opened.value, file, heapBytesMax).catch(() => damaged(t`It cannot be unpacked.`))
+  const loaded = await fill(opened.value, file, heapBytesMax).catch(() => damaged(t`The file cannot be unpacked.`))
   if (loaded.ok) endMs = hullOf(loaded.value.contents.spans).toMs
   else opened.value.close()
   return loaded

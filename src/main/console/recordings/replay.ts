@@ -145,6 +145,6 @@ export async function openReplay(id: string, file: Buffer, options: LoadOptions)
   try {
     return ok(replayOf(id, loaded.value))
   } catch {
-    return damaged(t`Its observations do not describe a cluster.`)
+    return damaged(t`The recorded observations do not describe a cluster.`)
   }
 }

@@ -9,8 +9,8 @@ import { NOT_OPEN, type Library } from './library'
 
 export const ONLY_SHOWS = fail(
   'read-only',
-  t`This is a recording: it shows what was recorded, and is connected to no cluster.`,
-  t`Use the Quorate that observes the cluster.`,
+  t`This is a recording: it shows what was recorded, and is not connected to a cluster.`,
+  t`Use the Quorate console that monitors the cluster.`,
 )
 
 export const withRecordings = (

@@ -5,8 +5,8 @@ import type { ListedSession, sessionsContract } from '#contract/sessions'
 import { fail, ok, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 
-const NO_LOGS = fail('not-found', t`This recording has no log lines for that.`)
-const NO_SESSIONS = fail('not-supported', t`This recording has no sessions of this member.`)
+const NO_LOGS = fail('not-found', t`This recording has no log lines for this request.`)
+const NO_SESSIONS = fail('not-supported', t`This recording has no sessions for this member.`)
 const IS_RECORDED = t`This is a recording.`
 
 const withoutVerbs = <Session extends ListedSession>(session: Session): Session => ({

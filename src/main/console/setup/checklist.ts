@@ -24,13 +24,14 @@ async function membersStatus({ engine, observed, target }: Attachment): Promise<
   const setup = await setupOf(engine)
   const presumed = new Set(observations.flatMap((each) => setup?.presumedMembers?.(each) ?? []))
   return presumed.size > 0
-    ? { state: 'partial', text: t`Possible members are not monitored: ${listed([...presumed])}.` }
+    ? { state: 'partial', text: t`These possible members are not monitored: ${listed([...presumed])}.` }
     : { state: 'done', text: t`Monitoring ${namesOf(expected)}.` }
 }
 
 function databaseStatus({ record, secretsHeld }: Attachment): Status {
   const user = record.target.dbAuth?.user
-  if (user === undefined) return { state: 'missing', text: t`Would add sessions, locks and the database’s settings.` }
+  if (user === undefined)
+    return { state: 'missing', text: t`Would let Quorate show sessions, locks and the database’s settings.` }
   return secretsHeld === 'missing' ? PASSWORD_MISSING : { state: 'done', text: t`Logs in as ${user}.` }
 }
 
@@ -53,12 +54,15 @@ function hostStatus(
 async function operationsStatus({ operations }: Needs, { info, record, engine }: Attachment): Promise<Status> {
   const { mode, operatorUser, lacksSecret } = operations.settings.settings(info.id)
   if (mode !== 'operate')
-    return { state: 'off', text: t`Would allow switchovers, restarts and repairs, each after a plan.` }
+    return { state: 'off', text: t`Would allow switchovers, restarts and repairs, each previewed as a plan.` }
   if (lacksSecret) return PASSWORD_MISSING
   const user = record.target.auth?.user
   if (operatorUser === null && user !== undefined)
-    return { state: 'partial', text: t`Allowed, but with the monitoring login ${user}, which may lack the privileges.` }
-  const allowed = operatorUser === null ? t`Allowed.` : t`Allowed, as ${operatorUser}.`
+    return {
+      state: 'partial',
+      text: t`Allowed, but with the monitoring login ${user}, which may lack the required privileges.`,
+    }
+  const allowed = operatorUser === null ? t`Allowed.` : t`Allowed, using the login ${operatorUser}.`
   return { state: 'done', text: joined(allowed, (await setupOf(engine))?.operationsNote) }
 }
 
@@ -66,7 +70,11 @@ function canaryStatus({ engines }: Needs, clusterId: string): Status | null {
   const status = engines.canaries.handlers['canary.status']({ clusterId })
   if (!status.ok) return null
   const { isOn, result, target } = status.value
-  if (!isOn) return { state: 'off', text: t`Would confirm with a test write that writes succeed, even when idle.` }
+  if (!isOn)
+    return {
+      state: 'off',
+      text: t`Would confirm with a test write that writes succeed, even when the cluster is idle.`,
+    }
   return result?.outcome === 'failed'
     ? { state: 'partial', text: t`The canary cannot write: ${mapText(textOf(result, 'error'), asSentence)}` }
     : { state: 'done', text: t`Writes to ${target}.` }
@@ -75,8 +83,11 @@ function canaryStatus({ engines }: Needs, clusterId: string): Status | null {
 async function storeStatus({ engines: { dependencies } }: Needs, clusterId: string): Promise<Status | null> {
   if (!(await dependencies.needsStore(clusterId))) return null
   return dependencies.dependencyOf(clusterId) === null
-    ? { state: 'missing', text: t`Would give the true fault tolerance, and explain outages that the store causes.` }
-    : { state: 'done', text: t`Attached, and counted in the fault tolerance.` }
+    ? {
+        state: 'missing',
+        text: t`Would let Quorate show the true fault tolerance, and explain outages caused by the coordination store.`,
+      }
+    : { state: 'done', text: t`Attached, and included in the fault tolerance calculation.` }
 }
 
 const hasLogs = ({ daemon, unit, container, logFiles }: Service): boolean =>
@@ -89,7 +100,12 @@ export async function checklistOf(needs: Needs, clusterId: string): Promise<Chec
   const isInPods = isKubernetesAddress(attachment.record.target.via)
   const logs: Status = isInPods
     ? { state: 'done', text: t`Read from the pods.` }
-    : hostStatus(needs, attachment, hasLogs, t`Would add the causes of incidents, and exact counts of lost writes.`)
+    : hostStatus(
+        needs,
+        attachment,
+        hasLogs,
+        t`Would let Quorate show the causes of incidents, and exact counts of lost writes.`,
+      )
   const commands = hostStatus(needs, attachment, isControlled, t`Would let operations stop, start and repair members.`)
   const items = [
     ['members', t`Members`, await membersStatus(attachment)],

@@ -57,6 +57,6 @@ export async function connectInContainers(step: Step, wanted: Unattached, login:
   if (found !== undefined) return ok()
   const { failure, hasUnusedPassword } = project.value.failed.find(({ endpoints }) => isWanted(endpoints)) ?? wanted
   return hasUnusedPassword
-    ? fail(failure.code, textOf(failure, 'message'), t`Correct the login, or use the passwords of the containers.`)
+    ? fail(failure.code, textOf(failure, 'message'), t`Correct the login, or use the containers’ passwords.`)
     : { ok: false, error: failure }
 }

@@ -107,5 +107,5 @@ export async function findCandidates(step: Step): Promise<Result<readonly Candid
   const found = await atPlace(step, place)
   return !found.ok || found.value.length > 0
     ? found
-    : fail('not-found', t`No running cluster was found at ${place}.`, t`Give the address of a member instead.`)
+    : fail('not-found', t`No running cluster was found at ${place}.`, t`Specify the address of a member instead.`)
 }

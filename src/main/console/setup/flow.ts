@@ -18,7 +18,7 @@ import { linkStore } from './store'
 
 type Input<Name extends keyof typeof setupContract> = InputOf<(typeof setupContract)[Name]>
 
-const OUT_OF_TURN = fail('invalid-input', t`The setup is not at this step.`, t`Start the setup again.`)
+const OUT_OF_TURN = fail('invalid-input', t`This is not the current setup step.`, t`Start the setup again.`)
 
 const attachmentOf = ({ engines, session }: Step) => engines.engines.attachment(session.clusterId ?? '')
 
@@ -34,7 +34,7 @@ function notesOf(step: Step): Translations[] {
     .map((endpoint) => addressOf(chosen.engine, endpoint, false))
   return [
     ...(via !== undefined && readings.some(({ host }) => host === via) && readings.some(({ host }) => host !== via)
-      ? [t`All members are reached through ${via}. If that host fails, Quorate loses sight of the cluster.`]
+      ? [t`All members are reached through ${via}. If that host fails, Quorate can no longer monitor the cluster.`]
       : []),
     ...(others.length > 0 ? [t`The host also runs ${listed(others)}, which is not part of this cluster.`] : []),
   ]

@@ -34,13 +34,13 @@ const MEMBER_TIMEOUT_MS = 20_000
 export const REPLICATION_WAIT = { timeoutMs: 5_000, intervalMs: 1_000 }
 
 export const RUN_THE_SCRIPT = bySurface(
-  t`Run the grants script, which --script prints, or give --admin-user and --admin-password-file.`,
+  t`Run the grants script, which --script prints, or specify --admin-user and --admin-password-file.`,
   t`Run the grants script, or enter an administrator’s login.`,
 )
 
 export const KEPT_PASSWORD = bySurface(
-  t`A login that already existed has kept its password. Put that in its file in --password-dir, or choose other names with --login-prefix.`,
-  t`A login that already existed has kept its password. Enter that login yourself, or choose another prefix for the names.`,
+  t`A login already existed, and its password was not changed. Put that password in the login’s file in --password-dir, or choose other names with --login-prefix.`,
+  t`A login already existed, and its password was not changed. Enter that login yourself, or choose another prefix for the login names.`,
 )
 
 /** Opens a connection to a member, works on it, and closes it. The failure has only the reason. */
@@ -53,7 +53,10 @@ async function onMember<Connection extends { close(): void }>(
 ): Promise<Result<unknown>> {
   const access = observed.connectionConfigFor(endpoint, login)
   if (access === null)
-    return fail('no-rights', t`The password is not sent to ${endpoint}: specify its address with the others.`)
+    return fail(
+      'no-rights',
+      t`Quorate will not send the password to ${endpoint} until you add it to the cluster’s addresses.`,
+    )
   const opening = open({ endpoint, clientAddress }, access)
   const inTime = async <Value>(promise: Promise<Value>): Promise<Value> => {
     const value = await withTimeoutOr<Value | null>(promise, MEMBER_TIMEOUT_MS, null)
@@ -89,13 +92,17 @@ function recipientsOf({ observed }: Attachment, isPerMember: boolean): Result<re
       ? ok(moment.observations)
       : fail(
           'unreachable',
-          t`Every member needs the logins, but ${silent.name} cannot be polled.`,
+          t`The logins must exist on every member, but ${silent.name} cannot be polled.`,
           textOf(silent, 'reason'),
         )
   }
   const leader = writableLeader({ moment, derivation: derive(moment, moment.atMs) }, observed.canaryGroupId)
   return leader === null
-    ? fail('unreachable', t`Quorate sees no primary that accepts writes.`, t`Repeat the setup once there is one.`)
+    ? fail(
+        'unreachable',
+        t`Quorate sees no primary that accepts writes.`,
+        t`Repeat the setup once a primary accepts writes.`,
+      )
     : ok([leader])
 }
 
@@ -109,7 +116,7 @@ export async function runGrants(
   const { setup, logins, roles, grants } = wanted
   const connect = administratorOf(step, wanted)?.connect
   if (connect === undefined)
-    return fail('forbidden', t`Quorate cannot create the logins of this cluster.`, t`Run the grants script instead.`)
+    return fail('forbidden', t`Quorate cannot create the logins for this cluster.`, t`Run the grants script instead.`)
   await cluster.observed.observeAll()
   const members = recipientsOf(cluster, setup.perMember !== undefined)
   if (!members.ok) return members
@@ -131,7 +138,7 @@ export async function runGrants(
       })
       if (ran.ok) continue
       const message = t`The grants for ${logins[role].user} failed on ${member.name}: ${reasonOf(ran.error, [logins[role]])}`
-      failures.set(role, fail('no-rights', message, t`Remove the cause, and repeat the setup.`).error)
+      failures.set(role, fail('no-rights', message, t`Fix the cause, and repeat the setup.`).error)
       break
     }
   return ok(failures)

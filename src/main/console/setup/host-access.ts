@@ -197,7 +197,7 @@ export async function saveFindings(step: Step): Promise<Failure[]> {
   const refusal = fail(
     'not-approved',
     t`The commands were not approved.`,
-    t`Allow them when the desktop app asks. On a server, run: ${command}`,
+    t`Approve the commands when the desktop app prompts you. On a server, run: ${command}`,
   )
   return failuresOf(...results, ...(isApproved ? [] : [refusal]))
 }

@@ -80,7 +80,7 @@ function stepsOf({ setup, roles }: Wanted, prefix: string): GrantsPlan['steps'] 
   }))
   const saving = setup.perMember?.saving
   return saving
-    ? [...steps, { title: t`Save each member’s users, with the command that applies`, command: saving }]
+    ? [...steps, { title: t`Persist each member’s users, with whichever command applies`, command: saving }]
     : steps
 }
 

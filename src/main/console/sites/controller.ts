@@ -8,8 +8,8 @@ import type { Sites } from './sites'
 
 const TOKEN_STAYS = fail(
   'forbidden',
-  t`A site's stored token belongs to the user that runs this console, and does not follow a changed address.`,
-  t`Give a token with the change.`,
+  t`A site's stored token belongs to the user that runs this console, and is not carried over to a new address.`,
+  t`Specify a token along with the change.`,
 )
 
 export const siteController = (sites: Sites): Partial<Controller<SiteSpec, SiteEntry>> => ({

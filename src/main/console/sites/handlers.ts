@@ -15,7 +15,11 @@ import { noSuchSite, type SitesView } from './sites'
 export const ownsSites = isLocalUser
 
 const refuse = (): Result<never, 'forbidden'> =>
-  fail('forbidden', t`No site is granted to you.`, t`Use the configuration file or the command line on the server.`)
+  fail(
+    'forbidden',
+    t`You have not been granted access to any site.`,
+    t`Use the configuration file or the command line on the server.`,
+  )
 
 /** For a signed-in caller without a grant. */
 export const WITHOUT_SITES: Handlers<typeof sitesContract> = {
@@ -41,7 +45,7 @@ function siteHandlers(sites: SitesView): Handlers<typeof sitesContract> {
     { caller, signal }: CallContext,
   ): Promise<Result<Site, 'forbidden'>> {
     if (tokenFile !== undefined && caller.channel !== 'terminal')
-      return fail('forbidden', t`Only the command line can name a token file.`)
+      return fail('forbidden', t`A token file can be specified only on the command line.`)
     const url = parseServerUrl(given.url)
     if (!url.ok) return passOn(url)
     const same = sites.get(given.name)?.entry
@@ -102,8 +106,8 @@ function resourceHandlers(sites: SitesView, own: Handlers<ConsoleContract>): Par
       return site
         ? fail(
             'invalid-input',
-            t`That belongs to the site ${site.name}, which keeps its own resources.`,
-            bySurface(`Use its page, or add --server ${site.url}`, t`Use its page.`),
+            t`This item belongs to the site ${site.name}, which manages its own resources.`,
+            bySurface(`Use its page, or add --server ${site.url}`, t`Use the site’s own page.`),
           )
         : result
     }

@@ -11,7 +11,7 @@ export const fromSite = (site: string, value: unknown): unknown => mapIds(value,
 export function siteOfInput(input: unknown): Result<string | null, 'invalid-input'> {
   const sites = new Set(idsOfInput(input).map(siteOf))
   const [site = null] = sites
-  return sites.size <= 1 ? ok(site) : fail('invalid-input', t`The clusters of one request must be at the same site.`)
+  return sites.size <= 1 ? ok(site) : fail('invalid-input', t`All clusters in a request must be at the same site.`)
 }
 
 /** Returns the input with the site's own ids. "All clusters" becomes null, or is omitted if the schema says so. */

@@ -128,7 +128,7 @@ export class Mirror {
         {},
         (payload) => take(v.parse(schema, payload, { abortEarly: true }) as Payload),
         (error) => {
-          if (isNeeded) session.end(error ?? fail('unreachable', t`The server ended the connection.`).error)
+          if (isNeeded) session.end(error ?? fail('unreachable', t`The server closed the connection.`).error)
         },
       )
     const andPublish =

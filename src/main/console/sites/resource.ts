@@ -45,8 +45,8 @@ const authorities = v.pipe(
   marked(v.string(), 'address'),
   v.trim(),
   v.maxLength(SITE_LIMITS.caCharactersMax),
-  v.includes('-----BEGIN CERTIFICATE', saying(t`It holds no PEM certificate.`)),
-  v.excludes('PRIVATE KEY', saying(t`It holds a private key. Give only certificates.`)),
+  v.includes('-----BEGIN CERTIFICATE', saying(t`The value contains no PEM certificate.`)),
+  v.excludes('PRIVATE KEY', saying(t`The value contains a private key. Specify only certificates.`)),
 )
 
 const authoritiesFile = (source: Source) =>
@@ -68,7 +68,7 @@ const schema = (source: Source) =>
       ca: optional(authorities, 'The certificate authorities to trust, as PEM text.'),
       caFile: optional(authoritiesFile(source), 'A PEM file with the certificate authorities to trust.'),
       ...secretKeys(source, 'token', 'a token of that server', (token) =>
-        token.length > SITE_LIMITS.tokenCharactersMax ? t`This is too long for a token.` : null,
+        token.length > SITE_LIMITS.tokenCharactersMax ? t`The token is too long.` : null,
       ),
       ...enabledKey,
     }),

@@ -237,16 +237,16 @@ export class Sites {
       return fail(
         'name-taken',
         t`There is already a site called ${current.name}, at ${current.url}`,
-        t`Choose another name, or remove it first.`,
+        t`Choose another name, or remove the existing site first.`,
       )
     if (previous && previous.name !== entry.name)
       return fail(
         'invalid-input',
         t`The site ${previous.name} cannot be renamed.`,
-        t`Add another, and remove this one.`,
+        t`Add a new one, and remove this one.`,
       )
     if (!current && this.#open.size >= SITE_LIMITS.sitesMax)
-      return fail('too-many', t`A console has at most ${SITE_LIMITS.sitesMax} sites.`)
+      return fail('too-many', t`A console can have at most ${SITE_LIMITS.sitesMax} sites.`)
     // What was remembered meanwhile does not make a change stale.
     return collection.refusal(entry, previous === this.get(entry.name)?.entry ? current : previous)
   }

@@ -79,12 +79,12 @@ export function configFiles(uid: number): ConfigFiles {
     if (!decoded.ok) return reportProblem(textOf(decoded.error, 'message'))
     // For OpenSSH, CR is white space. It ends lines only in a file without LF.
     const text = decoded.value.trimEnd().includes('\n') ? decoded.value : decoded.value.replace(/\r(?=\s*\S)/g, '\n')
-    if (text !== decoded.value) foreign.push(t`${file}, line 1: OpenSSH does not read lines that end in CR alone.`)
+    if (text !== decoded.value) foreign.push(t`${file}, line 1: OpenSSH does not support lines that end in CR alone.`)
     else if (text !== bytes.value.toString())
       foreign.push(
         bytes.value.includes(0)
-          ? t`${file}, line ${markedLine(bytes.value)}: OpenSSH does not read UTF-16.`
-          : t`${file}, line ${markedLine(bytes.value)}: OpenSSH does not read a byte order mark.`,
+          ? t`${file}, line ${markedLine(bytes.value)}: OpenSSH does not support UTF-16.`
+          : t`${file}, line ${markedLine(bytes.value)}: OpenSSH does not support a byte order mark.`,
       )
     const { lines, problem } = parseCached(text, file)
     if (problem !== null) problems.push(problem)
@@ -95,7 +95,7 @@ export function configFiles(uid: number): ConfigFiles {
     lines: async (file, chain, isNamed) => {
       if (chain.includes(file)) return reportProblem(t`${file} includes itself.`)
       if (chain.length > INCLUDE_DEPTH_MAX)
-        return reportProblem(t`${file} is included through more than ${INCLUDE_DEPTH_MAX} files.`)
+        return reportProblem(t`${file} is nested more than ${INCLUDE_DEPTH_MAX} includes deep.`)
       if (!known.has(file) && known.size === FILES_MAX)
         return reportProblem(t`The configuration has more than ${FILES_MAX} files.`)
       const isIncluded = chain.length > 0

@@ -43,6 +43,6 @@ export function parseName(text: string): Result<HostName, 'bad-name'> {
   return fail(
     'bad-name',
     t`${shown} is not a valid host name.`,
-    t`Write [user@]host[:port] without quotes, spaces or other special characters.`,
+    t`Use the form [user@]host[:port] without quotes, spaces or other special characters.`,
   )
 }

@@ -63,7 +63,11 @@ export async function resolveHost(
         })
   // A connection may go through `ssh`, so both must read the same configuration.
   if (foreign !== undefined && !(sshOptions.ok && sshOptions.value === null))
-    return fail('config-unreadable', foreign, t`Save it as UTF-8 without a byte order mark, with LF or CRLF line ends.`)
+    return fail(
+      'config-unreadable',
+      foreign,
+      t`Save the file as UTF-8 without a byte order mark, with LF or CRLF line endings.`,
+    )
   if (sshOptions.ok && sshOptions.value !== null)
     return ok(await hostSettings(name, splitKnownHostsFiles(sshOptions.value, config), config))
   // The built-in parser supports fewer options than `ssh`, so its errors count only if `ssh` gives no result.
@@ -95,7 +99,7 @@ export async function commandsIn(
 }
 
 export function configUnreadable(problem: Text): Result<never, 'config-unreadable'> {
-  return fail('config-unreadable', problem, t`Correct the configuration of OpenSSH, or specify another file.`)
+  return fail('config-unreadable', problem, t`Correct the OpenSSH configuration, or specify another file.`)
 }
 
 /**

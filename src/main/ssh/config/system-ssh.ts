@@ -57,10 +57,10 @@ export async function querySshOptions(
     ?.replace(/\p{C}/gu, '')
     .slice(0, ERROR_CHARACTERS_SHOWN)
   const reason =
-    outcome.code === null ? t`it gave no response within ${TIMEOUT_MS / 1000} s` : errorOutput || t`it gave no reason`
+    outcome.code === null ? t`it did not respond within ${TIMEOUT_MS / 1000} s` : errorOutput || t`it gave no reason`
   return fail(
     'ssh-failed',
-    t`ssh did not look up ${host}: ${reason}.`,
+    t`ssh could not look up ${host}: ${reason}.`,
     t`Correct the configuration until "ssh -G ${host}" prints settings.`,
   )
 }

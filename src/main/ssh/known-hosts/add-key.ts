@@ -34,7 +34,7 @@ export async function addKnownHostKey(
   if (type === null || UNSAFE_NAME.test(name))
     return fail(
       'name-unsafe',
-      t`${file} cannot hold a key for "${name}".`,
+      t`A key for "${name}" cannot be stored in ${file}.`,
       t`Set HostKeyAlias to a name without special characters.`,
     )
   writeQueue = writeQueue.then(() =>
@@ -54,7 +54,7 @@ async function write(file: string, line: string): Promise<AddKeyResult> {
       if (target === null || (await addLine(target, line))) return ok(null)
       await setTimeout(RETRY_MS)
     }
-    return fail('known-hosts-busy', t`Other programs kept changing ${file}.`, t`Connect again to remember the host.`)
+    return fail('known-hosts-busy', t`Other programs kept changing ${file}.`, t`Connect again to save the host key.`)
   } catch (error) {
     return fail(
       'known-hosts-not-written',

@@ -49,7 +49,7 @@ it('a file that cannot be read whole is no empty file: its hosts would look new'
   writeFileSync(file, `db1 ${text}\n`)
   truncateSync(file, 64 * 1024 * 1024)
   expect(await readKnownHosts([file])).toMatchObject({
-    error: { code: 'known-hosts-unreadable', message: `${file} could not be read: it has more than 32 MB.` },
+    error: { code: 'known-hosts-unreadable', message: `${file} could not be read: it is larger than 32 MB.` },
   })
   writeFileSync(file, `db1 ${text}\n`)
   expect(await readKnownHosts([file])).toMatchObject({ ok: true, value: [{ line: 1 }] })

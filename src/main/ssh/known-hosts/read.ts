@@ -28,7 +28,7 @@ async function readLines(file: string): Promise<Lines> {
     const status = await stat(file)
     // /dev/null is configured when no host should be known.
     if (!status.isFile()) return ok([])
-    if (status.size > FILE_BYTES_MAX) return unreadable(file, t`it has more than ${FILE_BYTES_MAX / 1024 / 1024} MB`)
+    if (status.size > FILE_BYTES_MAX) return unreadable(file, t`it is larger than ${FILE_BYTES_MAX / 1024 / 1024} MB`)
     const version = [status.dev, status.ino, status.size, status.mtimeMs, status.ctimeMs].join()
     const last = fileCache.get(file)
     if (last?.version === version) return await last.lines

@@ -10,7 +10,7 @@ export const timeoutFailure = ({ name }: Host, ms: number, stage: string): Conne
   code: 'not-reached',
   ...localize({
     message: t`${name} did not respond within ${ms / 1000} s (${stage}).`,
-    hint: t`Check that the host is not overloaded, and that a firewall lets the connection through.`,
+    hint: t`Check that the host is not overloaded, and that no firewall is blocking the connection.`,
   }),
 })
 
@@ -39,24 +39,24 @@ export function loginRejected(
     rejected.length === 0
       ? accepted.length === 0
         ? t`There were no credentials to log in with.`
-        : t`There were no credentials else to log in with.`
+        : t`There were no other credentials to log in with.`
       : t`Tried: ${listed(rejected)}.`
   if (accepted.length > 0) {
     const methods = accepted.reduce((all, each) => t`${all} and ${each}`)
     return {
       code: 'login-rejected',
       ...localize({
-        message: t`${name} accepted ${methods} of ${user}, and requires further authentication. ${tried}`,
-        hint: t`The server requires more than one method (AuthenticationMethods in its sshd_config). In its window, Quorate prompts for a password or a code.`,
+        message: t`${name} accepted ${methods} for ${user}, and requires further authentication. ${tried}`,
+        hint: t`The server requires more than one method (AuthenticationMethods in its sshd_config). The Quorate window prompts for a password or a code.`,
       }),
     }
   }
   const localHint = t`Make that key usable on this machine: correct the file, enter its passphrase, or load it into your SSH agent.`
-  const remoteHint = t`Check that one of your keys is in ~/.ssh/authorized_keys of ${user} on ${name}, and that User and IdentityFile are right in your SSH configuration.`
+  const remoteHint = t`Check that one of your keys is in ${user}’s ~/.ssh/authorized_keys on ${name}, and that User and IdentityFile are correct in your SSH configuration.`
   if (unusable.length === 0)
     return {
       code: 'login-rejected',
-      ...localize({ message: t`${name} rejected the login of ${user}. ${tried}`, hint: remoteHint }),
+      ...localize({ message: t`${name} rejected the login as ${user}. ${tried}`, hint: remoteHint }),
     }
   if (rejected.length === 0)
     return {
@@ -69,7 +69,7 @@ export function loginRejected(
   return {
     code: 'login-rejected',
     ...localize({
-      message: t`${name} rejected the login of ${user}. ${tried} ${joined(...unusable)}`,
+      message: t`${name} rejected the login as ${user}. ${tried} ${joined(...unusable)}`,
       hint: joined(localHint, remoteHint),
     }),
   }
@@ -79,14 +79,14 @@ export const noCommonAlgorithm = ({ name }: Host, reason: Text): ConnectionFailu
   code: 'no-common-algorithm',
   ...localize({
     message: t`${name} offers no algorithm that is safe to use: ${reason}.`,
-    hint: t`Update its SSH server, or enable the algorithm in your SSH configuration.`,
+    hint: t`Update the host’s SSH server, or enable the algorithm in your SSH configuration.`,
   }),
 })
 
 export const notAnSshServer = ({ name }: Host, reason: Text): ConnectionFailure => ({
   code: 'no-ssh',
   ...localize({
-    message: t`${name} did not respond as an SSH server does (${reason}).`,
+    message: t`${name} did not respond like an SSH server (${reason}).`,
     hint: t`Check the port. A server that has too many connections closes new ones immediately: try again in a moment.`,
   }),
 })
@@ -107,7 +107,7 @@ export const connectionClosed = ({ name }: Host): ConnectionFailure => ({
 export const connectionUnresponsive = ({ name }: Host): ConnectionFailure => ({
   code: 'connection-lost',
   ...localize({
-    message: t`${name} no longer responds on this connection.`,
+    message: t`${name} is no longer responding on this connection.`,
     hint: t`Quorate reconnects automatically.`,
   }),
 })
@@ -131,7 +131,7 @@ export const channelRefused = ({ name }: Host, reason: Text): ConnectionFailure 
 export const destinationUnreachable = ({ name }: Host, reason: Text): ConnectionFailure => ({
   code: 'not-reached',
   ...localize({
-    message: t`${reason} Nothing responds at this address.`,
-    hint: t`Check that something listens there, and that ${name} may reach it.`,
+    message: t`${reason} Nothing is responding at this address.`,
+    hint: t`Check that something is listening there, and that ${name} can reach it.`,
   }),
 })

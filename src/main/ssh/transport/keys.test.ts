@@ -18,7 +18,7 @@ it('at most five keys are offered, each once, and none that others can read', as
   expect(await network.connect('db1')).toMatchObject({ error: { code: 'login-rejected' } })
   expect(logins).toEqual(['none', ...Array<string>(SSH_LIMITS.keysOfferedMax).fill('publickey')])
   const said = steps.map(({ text }) => text)
-  expect(said).toContain(`${open} can be read by others than its owner. Run: chmod 600 ${open}`)
+  expect(said).toContain(`${open} can be read by users other than its owner. Run: chmod 600 ${open}`)
   expect(said).toContain(`${missing} does not exist.`)
   expect(said.join('\n')).not.toContain(`not accept: key ${open}`)
 })

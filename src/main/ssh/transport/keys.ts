@@ -144,7 +144,7 @@ async function loadIdentityFile(
     )
   if (found.size > SSH_LIMITS.keyFileBytesMax) return (onSkipped(t`${file} is too large for a key.`), null)
   if (process.platform !== 'win32' && (found.mode & 0o077) !== 0)
-    return (onSkipped(t`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
+    return (onSkipped(t`${file} can be read by users other than its owner. Run: chmod 600 ${file}`), null)
   const text = await readTextFile(file, KEY_FILE)
   if (!text.ok) return (onSkipped(textOf(text.error, 'message')), null)
   const content = Buffer.from(text.value)
@@ -172,7 +172,7 @@ async function loadIdentityFile(
 
 const PROBLEMS: Readonly<Record<KeyProblem, Text>> = {
   locked: t`its passphrase was not given`,
-  foreign: t`only the system's ssh reads its format`,
+  foreign: t`only the system's ssh can read its format`,
   'no-key': t`it contains no key`,
 }
 

@@ -25,7 +25,7 @@ it('a server that wants a code after the key gets it, and the steps say which of
   expect(await network.connect('db1')).toMatchObject({ ok: true })
   expect(steps.filter(({ step }) => step === 'login').map(({ text }) => text)).toEqual([
     `The server accepted key ${settings.identityFiles[0]}, and requires further authentication.`,
-    'The server did not accept: questions of the server.',
-    'Logged in as ops with questions of the server.',
+    'The server did not accept: keyboard-interactive authentication.',
+    'Logged in as ops with keyboard-interactive authentication.',
   ])
 })

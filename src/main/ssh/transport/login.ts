@@ -88,7 +88,7 @@ export function loginHandler({
     }
     if (isDeclined) return null
     if (allowedMethods.includes('keyboard-interactive') && triesLeft['keyboard-interactive']-- > 0)
-      return (onAttempt(t`questions of the server`), { type: 'keyboard-interactive', username, prompt })
+      return (onAttempt(t`keyboard-interactive authentication`), { type: 'keyboard-interactive', username, prompt })
     if (allowedMethods.includes('password') && triesLeft.password-- > 0) {
       const password = await trackedPrompter.secret({
         kind: 'password',

@@ -146,7 +146,7 @@ class Ssh2Session {
         code: 'no-ssh',
         ...localize({
           message: t`${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before its key.`,
-          hint: t`Check that an SSH server listens on this address and port.`,
+          hint: t`Check that an SSH server is listening on this address and port.`,
         }),
       })
   }

@@ -83,7 +83,7 @@ describe.skipIf(!hasSsh)('with both transports', () => {
     const { settings } = await startTestServer({ algorithms: { cipher: ['aes128-ctr'], hmac: ['hmac-sha1'] } })
     const { network, steps } = openWay(configOf(settings, 'MACs +hmac-sha1'))
     value(await network.connect('db1'))
-    expect(steps.map(({ text }) => text)).toContain('Weak, but your ssh allows it: hmac-sha1.')
+    expect(steps.map(({ text }) => text)).toContain('Your ssh client allows weak cryptography: hmac-sha1.')
   })
 
   it.each([

@@ -119,7 +119,7 @@ export default {
   seed: 1,
   picture: 'history',
   takesSeconds: 4,
-  title: t`CAP: consistent, available, cut: never all three`,
+  title: t`CAP: consistent, available, partition-tolerant: never all three`,
   formula: '¬(C ∧ A ∧ P)',
   explanation: [
     t`A store keeps copies of a value on several machines. It is consistent (C) if it behaves like a single copy: a read sees every write that ended before the read began. It is available (A) if every member that runs answers every request with a result, not an error. It tolerates partitions (P) if it keeps these promises while the network is cut: both parts run, and neither hears the other.`,

@@ -16,7 +16,7 @@ export default {
   seed: 1,
   picture: 'history',
   takesSeconds: 0.3,
-  title: t`Eventual consistency: all agree in the end`,
+  title: t`Eventual consistency: replicas converge`,
   formula: 'lim(t→∞) Read(nᵢ, x) = Read(nⱼ, x)',
   explanation: [
     t`In this store any member takes a write, answers at once, and tells the others later. So it works on both sides of a cut, and for a while the members hold different values.`,

@@ -17,7 +17,7 @@ export default {
   seed: 1,
   picture: 'history',
   takesSeconds: 0.3,
-  title: t`Several primaries: two write one key`,
+  title: t`Multi-primary: concurrent writes to one key`,
   formula: 'ReplicationStrategy::MultiPrimary',
   explanation: [
     t`With several primaries, every member takes writes, also while it is cut off. So Ann and Ben can write the same key without knowing of each other. Neither write came after the other: they are concurrent.`,

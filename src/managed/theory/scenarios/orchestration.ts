@@ -16,7 +16,7 @@ export default {
   seed: 1,
   picture: 'sheet',
   takesSeconds: 9,
-  title: t`Orchestration: restart all, stop nothing`,
+  title: t`Orchestration: restarts without downtime`,
   formula: '∀t: |Active(t)| > |N| / 2',
   explanation: [
     t`An orchestrator such as Kubernetes is told how things should be, and takes the steps that lead there. Often that means restarting every node, for a new version or a new option.`,

@@ -19,9 +19,9 @@ export default {
   title: t`Primary and backup: the lag is what you lose`,
   formula: 'ReplicationStrategy::PrimaryBackup',
   explanation: [
-    t`One member, the primary, takes all writes and sends them to its backups. If it fails, a backup takes its place. The one decision that matters is when the primary says “done”.`,
-    t`If it waits until the backups have the write, each write costs a round trip. In return, any backup that takes over holds all that was acknowledged.`,
-    t`Here Ann writes one key after the other. The primary n1 is cut off, and a moment later it is lost with its disk. Then Ben reads back all that Ann was told is done.`,
+    t`One member, the primary, accepts all writes and sends them to its backups. If the primary fails, a backup takes its place. The one decision that matters is when the primary acknowledges a write.`,
+    t`If the primary waits until the backups have the write, each write costs a round trip. In return, any backup that takes over has every acknowledged write.`,
+    t`Here Ann writes one key after the other. The primary n1 is cut off, and a moment later it is lost with its disk. Then Ben reads back all of Ann’s acknowledged writes.`,
     t`A primary that does not wait is faster, and its backups lag behind. A multi-primary store with all writes at n1 behaves like that. Its lag counts the writes that no other member has confirmed, and that many can vanish with it.`,
   ],
   source: 'Budhiraja, Marzullo, Schneider and Toueg, The Primary-Backup Approach, 1993; Lin and others, PacificA, 2008',
@@ -88,12 +88,12 @@ export default {
   },
   holds: {
     search: { runs: 10, clients: { faultsUntilMs: 5_000 } },
-    says: t`The primary is lost with its disk, and no acknowledged write is.`,
+    says: t`The primary and its disk are lost, but every acknowledged write survives.`,
   },
   breaks: {
     without: 'waits',
     settings: { waits: false },
     runsMax: 50,
-    says: t`Without waiting, the writes that the lag counted are lost.`,
+    says: t`If the primary does not wait, its unreplicated writes are lost.`,
   },
 } satisfies Scenario

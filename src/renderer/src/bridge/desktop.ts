@@ -26,7 +26,7 @@ export function desktopConnector(api: DesktopApi): Connector {
           fail(
             'desktop-gone',
             t`The console service did not respond in time.`,
-            t`It is started again by itself; restart Quorate if it does not come back.`,
+            t`The service restarts automatically. If it does not recover, restart Quorate.`,
           ),
         )
       }

@@ -18,15 +18,19 @@ export function extractToken(): string | null {
 
 const NO_TOKEN = fail(
   'no-token',
-  t`This address carries no access token.`,
-  t`Open the address that “quorate serve” printed, with all that follows the #.`,
+  t`This URL has no access token.`,
+  t`Open the URL printed by “quorate serve”, including everything after the #.`,
 )
 const LOOPBACK_GONE = fail(
   'loopback-gone',
   t`The console service cannot be reached.`,
-  t`See whether “quorate serve” still runs. After a restart, open the new address that it prints.`,
+  t`Check that “quorate serve” is still running. After a restart, open the new URL that it prints.`,
 )
-const SERVER_GONE = fail('server-gone', t`The server cannot be reached.`, t`A reverse proxy must pass WebSockets.`)
+const SERVER_GONE = fail(
+  'server-gone',
+  t`The server cannot be reached.`,
+  t`A reverse proxy must forward WebSocket connections.`,
+)
 
 function openSocket(token: string | null, signal: AbortSignal): Promise<Channel | null> {
   return new Promise((resolve) => {

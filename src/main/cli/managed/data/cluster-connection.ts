@@ -54,7 +54,7 @@ export async function withDataConnection(
     return failed({
       code: 'wrong-state',
       message: `${name} (${PROTOCOLS[protocol].title}) is ${phase}.`,
-      hint: `Start it with \`quorate cluster up ${JSON.stringify(name)}\`.`,
+      hint: `Start the cluster with \`quorate cluster up ${JSON.stringify(name)}\`.`,
     })
   }
   const credentials = readCredentials(credentialsFile)
@@ -70,7 +70,7 @@ export async function withDataConnection(
     return failed({
       code: 'wrong-state',
       message: `A client of ${name} cannot sign its commands: ${key.error.message}`,
-      hint: `Put ${clientKeyFile ?? ''} back, or delete the cluster and create it again.`,
+      hint: `Restore ${clientKeyFile ?? ''}, or delete the cluster and create it again.`,
     })
   }
   // Includes members that are down, because the quorum size is computed from all members.

@@ -42,7 +42,7 @@ function checkMember({ cluster, state: { nodes } }: ManagedDataConnection, membe
   const hint =
     others.length === 0
       ? 'Start the members of the cluster first.'
-      : `Leave out --member, or use one of ${others.join(', ')}.`
+      : `Omit --member, or use one of ${others.join(', ')}.`
   if (node === undefined) return fail('no-such-member', `${cluster.name} has no member ${member}.`, hint)
   if (node.member === 'witness') return fail('no-data', `${member} is a witness and holds no data.`, hint)
   return ['running', 'starting', 'unknown'].includes(node.state)
@@ -115,8 +115,8 @@ function mapNotYet(
   ]
   return ok({
     outcome: 'not-yet',
-    text: `Not yet at level ${level}. ${result.error.message}`,
-    hint: `${remedies.join(', or ')}. \`quorate observe ${JSON.stringify(clusterName)}\` shows who is missing.`,
+    text: `Consistency level ${level} has not been reached yet. ${result.error.message}`,
+    hint: `${remedies.join(', or ')}. \`quorate observe ${JSON.stringify(clusterName)}\` shows which members are missing.`,
   })
 }
 
@@ -136,7 +136,7 @@ function withLossHint(
     ? response
     : {
         ...response,
-        hint: `The session has seen writes of ${removedMember}, which was removed. If this lasts, they are lost. ${resetSessionHint(session.name)}`,
+        hint: `The session has seen writes from ${removedMember}, which was removed. If this persists, they are lost. ${resetSessionHint(session.name)}`,
       }
 }
 
@@ -158,7 +158,7 @@ export async function withConsistency(
     return fail(
       'members-outdated',
       `Members of ${cluster.name} run an older version of Quorate.`,
-      `Leave out --session and --member, or run \`quorate cluster upgrade ${JSON.stringify(cluster.name)}\`.`,
+      `Omit --session and --member, or run \`quorate cluster upgrade ${JSON.stringify(cluster.name)}\`.`,
     )
   }
   const sessions = new SessionStore(options.data)
@@ -190,6 +190,8 @@ export async function withConsistency(
   return ok({
     ...withLossHint(result.value, session.value, state),
     fields,
-    ...(!saved.ok && { warning: `${saved.error.message} Its next reads may be older than this command.` }),
+    ...(!saved.ok && {
+      warning: `${saved.error.message} The session's next reads may return data from before this command.`,
+    }),
   })
 }

@@ -56,7 +56,7 @@ Exit codes:
 const VALUE_HELP = 'text; - for standard input'
 const CONTEXT_OPTION = [
   '--context <context>',
-  'replace exactly the siblings that the get with this context showed',
+  'replace exactly the siblings returned by the get that produced this context',
 ] as const
 
 /** The dependencies that all data commands share. */
@@ -106,7 +106,7 @@ const ON_MEMBERS = {
   json: false,
   options: () => [
     clusterOption(),
-    new Option('--timeout <time>', 'response timeout of the members: 500ms, or seconds').default(TIMEOUT_SECONDS),
+    new Option('--timeout <time>', 'how long to wait for a response: 500ms, or seconds').default(TIMEOUT_SECONDS),
   ],
 } as const
 
@@ -160,8 +160,9 @@ function keyValueCommands(subcommand: AddSubcommand): void {
       if (text === undefined || (context.flags.absent === true && second !== undefined)) {
         return failed({
           code: 'usage',
-          message: text === undefined ? 'The new value is missing.' : 'With --absent there is no expected value.',
-          hint: 'Give KEY EXPECTED VALUE, or --absent KEY VALUE.',
+          message:
+            text === undefined ? 'The new value is missing.' : '--absent cannot be combined with an expected value.',
+          hint: 'Specify KEY EXPECTED VALUE, or --absent KEY VALUE.',
         })
       }
       return withValue('cas', context, parseName(key, 'key'), text, (connection, value) =>
@@ -200,7 +201,7 @@ function keyValueCommands(subcommand: AddSubcommand): void {
       )
     },
   })
-    .argument('[from]', 'the first key', '')
+    .argument('[from]', 'the key to start from', '')
     .option('--prefix <prefix>', 'only keys with this prefix', '')
     .option('--limit <count>', 'maximum number of keys', SCAN_LIMIT_DEFAULT)
 }
@@ -237,7 +238,7 @@ function dataStructureCommands(subcommand: AddSubcommand): void {
     },
   })
     .argument('<counter>')
-    .argument('[number]', 'below 0 to subtract', '1')
+    .argument('[number]', 'use a negative number to subtract', '1')
   subcommand({
     name: 'count',
     description: 'read a counter',
@@ -278,7 +279,7 @@ function transactionCommands(data: Command, dependencies: DataCommandDependencie
   const subcommand = addingTo(data)
   const SESSION_OPTION = [
     '--session <name>',
-    'later reads of this session at read-your-writes show what it wrote',
+    'session whose later read-your-writes reads must see these writes',
   ] as const
   subcommand({
     name: 'transact',
@@ -347,7 +348,7 @@ Exit codes:
   }).addHelpText(
     'after',
     `
-A transaction in doubt holds its keys until its coordinator's group has a majority again. Then it ends by itself.
+A transaction in doubt keeps its keys locked until its coordinator's group has a majority again. Then it resolves automatically.
 
 Example:
   $ quorate data transactions --cluster shop --json`,
@@ -361,7 +362,10 @@ function lockCommand(dependencies: DataCommandDependencies): Command {
     description: 'run a command while holding a lock, and release it afterwards',
     ...ON_MEMBERS,
     options: () => [
-      new Option('--wait <time>', 'how long to wait if another client holds it: 1m, or seconds (default: no wait)'),
+      new Option(
+        '--wait <time>',
+        'how long to wait if another client holds the lock: 1m, or seconds (default: no wait)',
+      ),
       ...ON_MEMBERS.options(),
     ],
     run: (context: Context<DataOptions & { wait?: string }>, lock: string, command: readonly string[]) => {
@@ -382,7 +386,7 @@ function lockCommand(dependencies: DataCommandDependencies): Command {
     .addHelpText(
       'after',
       `
-The command finds its fencing token in QUORATE_FENCING_TOKEN: greater than that of every grant before it. Pass it along with whatever the command changes
+The command receives its fencing token in QUORATE_FENCING_TOKEN: greater than that of every earlier grant. Pass it along with whatever the command changes
 elsewhere, so that late writes of an earlier holder can be rejected. A holder that dies loses the lock within a minute. One that is partitioned
 is notified, and its command gets SIGTERM. SIGINT, SIGTERM and SIGHUP are passed on to the command; the lock is released when it exits.
 
@@ -423,8 +427,8 @@ export function dataCommand(
     'after',
     `
 A write takes effect at most once. What a read returns depends on --consistency (docs/reference/consistency.md):
-  strong            every write that had ended before
-  causal            all that the session has written or seen, and what led to it
+  strong            every write that completed before the read
+  causal            everything that the session has written or seen, and its causal dependencies
   read-your-writes  the writes of the session
   eventual          what the member has now; --json shows how stale that may be
 In a cluster that keeps siblings, a put without --context adds a sibling.

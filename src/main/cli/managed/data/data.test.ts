@@ -90,7 +90,7 @@ describe('a transaction without shards', () => {
       fields: { id: null, read: [{ key: 'ann', value: null }] },
     })
     expect(demo.proposed).toBe(1)
-    expect(await said(transfer(demo))).toBe('mismatch: ann does not hold what was expected; nothing was changed.')
+    expect(await said(transfer(demo))).toBe('mismatch: ann does not have the expected value; nothing was changed.')
     expect(await said(count(demo, 'sales'))).toBe('done: 1')
   })
 
@@ -142,7 +142,7 @@ describe('what the members are asked', () => {
       await said(count(demo, 'c')),
     ]).toEqual(['done: 0', 'done: 5', 'done: -2', 'done: -2'])
     expect(await said(add(demo, 'c', Number.MIN_SAFE_INTEGER))).toBe(
-      'limit-reached: c would pass the largest number; nothing was changed.',
+      'limit-reached: c would overflow; nothing was changed.',
     )
   })
 
@@ -157,9 +157,9 @@ describe('what the members are asked', () => {
     expect([keysOf(some), some.fields?.['more'], some.remark]).toEqual([
       ['k/2'],
       true,
-      'There are more after k/2; see --limit.',
+      'There are more keys after k/2; see --limit.',
     ])
-    expect(await said(scan(demo, 'z', '', 1))).toBe('done: Nothing is there.')
+    expect(await said(scan(demo, 'z', '', 1))).toBe('done: No keys were found.')
   })
 
   test('a change is one command, and leaves no session', async () => {
@@ -175,7 +175,7 @@ describe('what the members are asked', () => {
 describe('an answer that did not come', () => {
   test.each([
     ['put', (demo: DataConnection) => put(demo, 'k', utf8Encode('a')), 'whether k was written', { key: 'k' }],
-    ['dequeue', (demo: DataConnection) => dequeue(demo, 'q'), 'whether a value was taken out of q', { queue: 'q' }],
+    ['dequeue', (demo: DataConnection) => dequeue(demo, 'q'), 'whether a value was removed from q', { queue: 'q' }],
     ['add', (demo: DataConnection) => add(demo, 'c', 1), 'whether c was added to', { counter: 'c' }],
   ])('of %s is unknown, never done or refused, and is not sent again', async (command, work, words, about) => {
     const demo = cluster()

@@ -11,8 +11,8 @@ export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'loc
   const bytes = utf8Encode(text).length
   if (bytes > 0 && bytes <= KEY_BYTES_MAX) return ok(text)
   return usageError(
-    bytes === 0 ? `The name of the ${what} is empty.` : `The name of the ${what} is ${String(bytes)} bytes long.`,
-    `Give 1 to ${String(KEY_BYTES_MAX)} bytes.`,
+    bytes === 0 ? `The ${what} name is empty.` : `The ${what} name is ${String(bytes)} bytes long.`,
+    `Use 1 to ${String(KEY_BYTES_MAX)} bytes.`,
   )
 }
 
@@ -23,12 +23,12 @@ export const parseSeconds = (text: string, secondsMax: number): Result<number, '
 export function parseDelta(text: string): Result<number, 'usage'> {
   const delta = Number(text)
   if (/^[+-]?\d+$/.test(text) && Number.isSafeInteger(delta)) return ok(delta)
-  return usageError(`${text} cannot be added to a counter.`, 'Give a whole number, for example 5 or -5.')
+  return usageError(`${text} cannot be added to a counter.`, 'Specify a whole number, for example 5 or -5.')
 }
 
 /** Returns the argument as bytes, or standard input if it is `-`. UTF-8 stays exact; UTF-16 is converted to it. */
 export async function readValue(text: string, standardInput: () => Readable): Promise<Result<Uint8Array, 'usage'>> {
-  const sizeHint = `Give at most ${String(VALUE_BYTES_MAX)} bytes.`
+  const sizeHint = `Use at most ${String(VALUE_BYTES_MAX)} bytes.`
   const bounded = (bytes: Uint8Array): Result<Uint8Array, 'usage'> =>
     bytes.length > VALUE_BYTES_MAX ? usageError('The value is too large.', sizeHint) : ok(bytes)
   if (text !== '-') return bounded(utf8Encode(text))
@@ -38,7 +38,7 @@ export async function readValue(text: string, standardInput: () => Readable): Pr
   const decoded = decodeText(read.value, 'Standard input', { keepsLineEnds: true })
   return decoded.ok
     ? bounded(utf8Encode(decoded.value))
-    : usageError(decoded.error.message, 'Values are text here; encode other bytes, for example with base64.')
+    : usageError(decoded.error.message, 'Values must be text; encode binary data, for example with base64.')
 }
 
 /** Reads a transaction or a saga from a file, or from standard input if the name is `-`. */
@@ -50,8 +50,9 @@ export async function readRequest<Value>(
   const text = await readTextFile(file, { bytesMax: REQUEST_CHARACTERS_MAX, standardInput })
   if (text.ok) return parse(text.value)
   const { code, message, hint } = text.error
-  if (code === 'too-large') return fail('invalid-input', message, 'A request holds at most 1,000 keys and 256 KiB.')
+  if (code === 'too-large')
+    return fail('invalid-input', message, 'A request can contain at most 1,000 keys and 256 KiB.')
   return code === 'not-text'
     ? fail('invalid-input', message, hint)
-    : usageError(message, 'Give a JSON file, or - for standard input.')
+    : usageError(message, 'Specify a JSON file, or - for standard input.')
 }

@@ -77,7 +77,7 @@ function waitText(waitsFor: SagaSummary['waitsFor']): string {
   if (waitsFor === null) return '-'
   if ('group' in waitsFor) return `group ${waitsFor.group}`
   return 'key' in waitsFor
-    ? `key ${escapeControlCharacters(waitsFor.key)} to hold what the undo expects`
+    ? `key ${escapeControlCharacters(waitsFor.key)} to have the value that the undo step expects`
     : `transaction ${waitsFor.transaction}`
 }
 
@@ -98,9 +98,9 @@ function textOf(transactions: ReturnType<typeof transactionsIn>, sagas: ReturnTy
   return [
     inDoubt.length === 0
       ? 'No transaction is in doubt.'
-      : `${inDoubt.length === 1 ? '1 transaction is' : `${inDoubt.length} transactions are`} in doubt. Each ends by itself once the group that it waits for is back.\n${formatTable([['TRANSACTION', 'SINCE', 'WAITS FOR', 'KEYS'], ...inDoubt])}\n`,
+      : `${inDoubt.length === 1 ? '1 transaction is' : `${inDoubt.length} transactions are`} in doubt. Each resolves automatically once the group that it is waiting for is back.\n${formatTable([['TRANSACTION', 'SINCE', 'WAITS FOR', 'KEYS'], ...inDoubt])}\n`,
     open.length === 0
-      ? 'No saga is unfinished.'
+      ? 'There are no unfinished sagas.'
       : formatTable([['SAGA', 'STATE', 'SINCE', 'WAITS FOR', 'STEPS'], ...open]),
   ].join('\n')
 }
@@ -119,7 +119,7 @@ export async function listPendingTransactions(
       text: textOf(transactions, sagas),
       fields: { transactions, sagas, silentGroups },
     } as const
-    const warning = `No member of group ${silentGroups.join(', ')} responded. Its keys and sagas are missing here.`
+    const warning = `No member of group ${silentGroups.join(', ')} responded, so its keys and sagas are not listed.`
     return responseOutcome(
       { command: 'transactions', cluster },
       silentGroups.length === 0 ? response : { ...response, warning },

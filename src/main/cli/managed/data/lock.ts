@@ -136,10 +136,10 @@ async function acquire(
       return ok({
         outcome: 'held',
         text: `${lock} is held by another client; the command was not run.`,
-        hint: 'Wait for it with --wait SECONDS; see who has it with `quorate data holder NAME`.',
+        hint: 'Wait for the lock with --wait SECONDS; see who holds it with `quorate data holder NAME`.',
       })
     case 'waiting': {
-      writeError(`… ${lock} is held by another client; waiting as number ${String(reply.position)}\n`)
+      writeError(`… ${lock} is held by another client; waiting at queue position ${String(reply.position)}\n`)
       return awaitGrant(connection, session, lock, waitMs ?? 0, signals)
     }
     default:
@@ -162,18 +162,17 @@ async function awaitGrant(
     const state = await queryLockState(connection, lock)
     if (state.ok && state.value.holder === session.clientId) return ok(state.value.token)
   }
-  if (session.state === 'lost')
-    return dataFailure('session-expired', 'The session ended while the lock was waited for.')
+  if (session.state === 'lost') return dataFailure('session-expired', 'The session ended while waiting for the lock.')
   return ok({
     outcome: 'held',
     text: `${lock} is still held by another client; the command was not run.`,
-    hint: 'Wait longer with --wait SECONDS; see who has it with `quorate data holder NAME`.',
+    hint: 'Wait longer with --wait SECONDS; see who holds the lock with `quorate data holder NAME`.',
   })
 }
 
 function lockLostMessage(lock: string, token: number, why: SessionLoss): string {
   const reason = why === 'expired' ? 'the cluster ended its session' : 'no member responded within the session timeout'
-  return `✗ ${lock} is lost: ${reason}, so another may hold it now. The command is sent SIGTERM.\n  What to do: whatever it did under fencing token ${String(token)} may conflict with the next holder.\n`
+  return `✗ ${lock} was lost: ${reason}, so another client may hold it now. Sending SIGTERM to the command.\n  What to do: whatever the command did under fencing token ${String(token)} may conflict with the next holder.\n`
 }
 
 function runChild(

@@ -27,8 +27,8 @@ export const unexpectedReply = (): Result<never> => dataFailure('refused', 'The 
 const badContext = (key: string): Result<never> =>
   fail(
     'bad-context',
-    `No get of ${key} in this cluster gave that context; nothing was changed.`,
-    'Give the context that `quorate data get KEY --json` shows, or leave out --context.',
+    `That context did not come from a get of ${key} in this cluster; nothing was changed.`,
+    'Specify the context that `quorate data get KEY --json` shows, or omit --context.',
   )
 
 const RAFT_ALTERNATIVE = 'a cluster of Raft'
@@ -122,7 +122,7 @@ const done = (text: string, fields: NonNullable<DataResponse['fields']> = {}): D
   fields,
 })
 const UNKNOWN_OUTCOME_HINT =
-  'It may still take effect. Check with `quorate data get KEY` before you do anything about it.'
+  'The write may still take effect. Check with `quorate data get KEY` before you take further action.'
 
 /** Returns a handler for replies that carry only success or a reason for refusal. */
 const statusResponse =
@@ -168,10 +168,8 @@ export const append = (connection: DataConnection, key: string, value: Uint8Arra
   executeWrite(
     connection,
     { kind: 'append', key, value },
-    statusResponse(`${key} was appended to.`, {
-      'limit-reached': `${key} would become too large; nothing was changed.`,
-    }),
-    `${key} was appended to`,
+    statusResponse(`Appended to ${key}.`, { 'limit-reached': `${key} would become too large; nothing was changed.` }),
+    `the value was appended to ${key}`,
     UNKNOWN_OUTCOME_HINT,
   )
 
@@ -208,9 +206,9 @@ export const enqueue = (connection: DataConnection, queue: string, value: Uint8A
   executeWrite(
     connection,
     { kind: 'enqueue', key: queue, value },
-    statusResponse(`Put into ${queue}.`, { 'limit-reached': `${queue} is full; nothing was changed.` }),
-    `the value was put into ${queue}`,
-    'It may still be. Doing it again may put it there twice.',
+    statusResponse(`Added to queue ${queue}.`, { 'limit-reached': `${queue} is full; nothing was changed.` }),
+    `the value was added to ${queue}`,
+    'The value may still be added. Retrying may add it twice.',
   )
 
 export const dequeue = (connection: DataConnection, queue: string): Promise<DataResult> =>
@@ -221,8 +219,8 @@ export const dequeue = (connection: DataConnection, queue: string): Promise<Data
       if (reply.kind === 'not-found') return { outcome: 'not-found', text: `${queue} is empty.` }
       return reply.kind === 'value' ? done(valueText(reply.value), valueFields(reply.value)) : null
     },
-    `a value was taken out of ${queue}`,
-    'One may have been taken that nobody was given, or may still be. Whoever puts values there has to know which were worked on.',
+    `a value was removed from ${queue}`,
+    'A value may have been dequeued without being delivered, or may still be. The producer must track which values were processed.',
   )
 
 export const add = (connection: DataConnection, counter: string, delta: number): Promise<DataResult> =>
@@ -231,11 +229,11 @@ export const add = (connection: DataConnection, counter: string, delta: number):
     { kind: 'add', key: counter, delta },
     (reply) => {
       if (reply.kind === 'limit-reached')
-        return { outcome: 'limit-reached', text: `${counter} would pass the largest number; nothing was changed.` }
+        return { outcome: 'limit-reached', text: `${counter} would overflow; nothing was changed.` }
       return reply.kind === 'number' ? done(String(reply.value), { value: reply.value }) : null
     },
-    `${counter} was added to`,
-    'It may still be. Check with `quorate data count COUNTER` before you add again.',
+    `the amount was added to ${counter}`,
+    'The addition may still take effect. Check with `quorate data count COUNTER` before you add again.',
   )
 
 export const count = (connection: DataConnection, counter: string): Promise<DataResult> =>
@@ -243,7 +241,7 @@ export const count = (connection: DataConnection, counter: string): Promise<Data
     reply.kind === 'number' ? done(String(reply.value), { value: reply.value }) : null,
   )
 
-const SET_UNKNOWN_OUTCOME_HINT = 'It may still take effect. Check with `quorate data elements SET`.'
+const SET_UNKNOWN_OUTCOME_HINT = 'The change may still take effect. Check with `quorate data elements SET`.'
 const SET_LIMITS = `A set holds at most ${String(SET_ELEMENTS_MAX)} elements of ${String(ELEMENT_BYTES_MAX)} bytes; nothing was changed.`
 
 export const setAdd = (connection: DataConnection, set: string, value: Uint8Array): Promise<DataResult> =>
@@ -330,7 +328,7 @@ export async function scan(
       limit: limit - pairs.length,
     })
     if (outcome.kind === 'failed' && outcome.transaction !== undefined)
-      return ok(lockedResponse('A key of the scan', outcome.transaction))
+      return ok(lockedResponse('A key in the scanned range', outcome.transaction))
     const partial = outcome.kind === 'failed' ? outcome.partial : undefined
     if (outcome.kind !== 'answered' && partial === undefined) return queryFailure(outcome)
     const page = outcome.kind === 'answered' ? outcome.reply : partial?.page
@@ -344,7 +342,7 @@ export async function scan(
   const open = await keysWithSiblings(connection, prefix)
   const text =
     pairs.length === 0
-      ? 'Nothing is there.'
+      ? 'No keys were found.'
       : formatColumns(
           pairs.map(({ key, value }) => [
             escapeControlCharacters(key),
@@ -368,7 +366,7 @@ export async function scan(
   }
   const remark = [
     ...(isSharded ? [NO_SNAPSHOT_NOTE] : []),
-    ...(more ? [`There are more after ${escapeControlCharacters(pairs.at(-1)?.key ?? '')}; see --limit.`] : []),
+    ...(more ? [`There are more keys after ${escapeControlCharacters(pairs.at(-1)?.key ?? '')}; see --limit.`] : []),
   ].join(' ')
   return ok({ outcome: 'done', text, fields, ...(remark !== '' && { remark }) })
 }

@@ -82,7 +82,7 @@ export const lockedResponse = (what: string, id: string): DataResponse => ({
   outcome: 'locked',
   text: `${what} is locked by transaction ${id}; nothing was changed.`,
   fields: { id },
-  hint: 'Try again later. `quorate data transactions` shows whom it waits for.',
+  hint: 'Try again later. `quorate data transactions` shows what the transaction is waiting for.',
 })
 
 /** Errors after which the operation certainly had no effect. */
@@ -91,15 +91,15 @@ export const NO_EFFECT_ERRORS: Readonly<Record<string, Omit<Failure, 'message'>>
     code: 'unreachable',
     hint: 'Check the cluster with `quorate observe NAME`; allow more time with --timeout.',
   },
-  'too-large': { code: 'too-large', hint: 'Give a smaller value.' },
-  'member-down': { code: 'member-down', hint: 'Leave out --member, or use another member.' },
-  'not-leader': { code: 'not-leader', hint: 'Leave out --member: the write then finds the leader.' },
+  'too-large': { code: 'too-large', hint: 'Specify a smaller value.' },
+  'member-down': { code: 'member-down', hint: 'Omit --member, or use another member.' },
+  'not-leader': { code: 'not-leader', hint: 'Omit --member: the write is then routed to the leader.' },
   'other-lineage': {
     code: 'session-before-recovery',
     hint: 'Use another session, or reset it with `quorate data session delete NAME`.',
   },
   'level-refused': { code: 'level-refused', hint: 'Use a weaker --consistency.' },
-  'no-data': { code: 'no-data', hint: 'Leave out --member, or use another member.' },
+  'no-data': { code: 'no-data', hint: 'Omit --member, or use another member.' },
   busy: { code: 'busy', hint: 'Try again.' },
 }
 

@@ -43,7 +43,7 @@ export function sessionCommand(defaultDirectory: string, finish: Finish): Comman
   subcommand('list', 'list the sessions with their clusters').action(async ({ data }: Options) => {
     finish(await list(new SessionStore(data)))
   })
-  subcommand('delete', 'forget what a session has written and seen; the data stays')
+  subcommand('delete', 'forget what a session has written and seen; the data is not deleted')
     .argument('<name>')
     .action(async (name: string, { data }: Options) => {
       const deleted = await new SessionStore(data).delete(name)

@@ -60,7 +60,7 @@ export const positionJson = (at: Position | null): object | null =>
   at !== null && 'vector' in at ? { lineage: at.lineage, vector: Object.fromEntries(at.vector) } : at
 
 export const resetSessionHint = (name: string): string =>
-  `Use another name, or reset it: \`quorate data session delete ${name}\`.`
+  `Use another name, or reset the session: \`quorate data session delete ${name}\`.`
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
 export class SessionStore {
@@ -121,7 +121,7 @@ export class SessionStore {
   delete(name: string): Promise<Result<undefined>> {
     return this.#withSessionFolder(name, async (folder) => {
       if (!(await this.names()).includes(name))
-        return fail('not-found', `There is no session ${name}.`, 'See them with `quorate data session list`.')
+        return fail('not-found', `There is no session ${name}.`, 'List the sessions with `quorate data session list`.')
       await rm(folder, { recursive: true, force: true })
       return ok()
     })
@@ -135,7 +135,7 @@ export class SessionStore {
       return fail(
         'usage',
         'That is not a valid session name.',
-        'Give 1 to 64 letters, digits, dots or dashes; begin with a letter or digit.',
+        'Use 1 to 64 letters, digits, dots or dashes; begin with a letter or digit.',
       )
     const folder = path.join(this.#folder, name)
     try {
@@ -144,7 +144,7 @@ export class SessionStore {
       return fail(
         'session-not-kept',
         `Session ${name} cannot be saved in ${folder} (${codeOf(error)}).`,
-        'Check the free space and the permissions there.',
+        'Check the free space and the permissions of that directory.',
       )
     }
   }

@@ -9,10 +9,10 @@ import { lockedResponse, escapeControlCharacters, valueFields, valueText } from 
 import { dataFailure, type DataResult } from './operations'
 import type { DataConnection } from './cluster-connection'
 
-const TRANSACTIONS_HINT = '`quorate data transactions` shows what it waits for.'
+const TRANSACTIONS_HINT = '`quorate data transactions` shows what it is waiting for.'
 const writtenKeys = ({ write }: Transaction): string[] => write.map(({ key }) => key)
 const formatUnmetCondition = ({ why, key }: { readonly why: string; readonly key: string }): string =>
-  `${escapeControlCharacters(key)} ${why === 'mismatch' ? 'does not hold what was expected' : 'would pass a limit'}`
+  `${escapeControlCharacters(key)} ${why === 'mismatch' ? 'does not have the expected value' : 'would exceed a limit'}`
 
 export async function executeTransaction(
   { client, timeoutMs, wrote }: DataConnection,
@@ -48,7 +48,7 @@ export async function executeTransaction(
         fields: { key: outcome.key },
       })
     case 'locked':
-      return ok(lockedResponse('A key of the transaction', outcome.id))
+      return ok(lockedResponse('A key in the transaction', outcome.id))
     case 'failed':
       return dataFailure(outcome.code, `Nothing was changed: ${outcome.message}`)
     case 'unknown':
@@ -56,7 +56,7 @@ export async function executeTransaction(
         outcome: 'unknown',
         text: `It is unknown whether ${outcome.id === null ? 'the transaction' : `transaction ${outcome.id}`} was committed: ${outcome.message}`,
         fields: { id: outcome.id },
-        hint: `It takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run it again.' : TRANSACTIONS_HINT}`,
+        hint: `The transaction takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run the transaction again.' : TRANSACTIONS_HINT}`,
       })
   }
 }
@@ -124,21 +124,21 @@ export async function executeSaga(
     case 'undone':
       return ok({
         outcome: 'undone',
-        text: `Saga ${outcome.id} was rolled back at step ${outcome.step + 1}: ${formatUnmetCondition(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The steps before it are undone.'}`,
+        text: `Saga ${outcome.id} was rolled back at step ${outcome.step + 1}: ${formatUnmetCondition(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The earlier steps were undone.'}`,
         fields: { ...fields, failed: { step: outcome.step + 1, why: outcome.why, key: outcome.key } },
       })
     case 'running':
       return ok({
         outcome: 'unknown',
-        text: `Saga ${outcome.id} has not ended yet. The cluster continues it.`,
-        hint: `Do not run it again. ${TRANSACTIONS_HINT}`,
+        text: `Saga ${outcome.id} has not ended yet. The cluster is still running it.`,
+        hint: `Do not run the saga again. ${TRANSACTIONS_HINT}`,
         fields,
       })
     case 'unknown':
       return ok({
         outcome: 'unknown',
         text: `It is unknown whether the saga has begun: ${outcome.message}`,
-        hint: 'Check with `quorate data transactions` and read its keys before you run it again.',
+        hint: "Check with `quorate data transactions` and read the saga's keys before you run it again.",
         fields,
       })
   }

@@ -65,7 +65,7 @@ async function runNode(open: OpenWorkload): Promise<Result<undefined, 'invalid-i
 export function maelstromCommand(finish: Finish): Command {
   return new Command('maelstrom')
     .description('run a node for the Maelstrom workbench: JSON lines on standard input and output')
-    .addArgument(new Argument('<workload>', 'what the node does').choices(Object.keys(WORKLOADS)))
+    .addArgument(new Argument('<workload>', 'the workload to run').choices(Object.keys(WORKLOADS)))
     .addOption(
       new Option(
         '--protocol <protocol>',

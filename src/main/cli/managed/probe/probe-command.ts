@@ -43,13 +43,17 @@ interface Flags {
 function parseSettings(flags: Flags): Result<ConsistencyTestSettings> {
   const consistency = LEVELS.find((each) => each === (flags.consistency ?? CONSISTENCY_TEST_DEFAULTS.consistency))
   if (consistency === undefined)
-    return fail('usage', `${flags.consistency ?? ''} is not a consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
+    return fail(
+      'usage',
+      `${flags.consistency ?? ''} is not a consistency level.`,
+      `Specify one of ${LEVELS.join(', ')}.`,
+    )
   const model = CONSISTENCY_TEST_MODELS.find((each) => each === flags.model)
   if (model === undefined)
     return fail(
       'usage',
-      `${flags.model} is not a model of the consistency test.`,
-      `Give one of ${CONSISTENCY_TEST_MODELS.join(', ')}.`,
+      `${flags.model} is not a valid model for the consistency test.`,
+      `Specify one of ${CONSISTENCY_TEST_MODELS.join(', ')}.`,
     )
   const named = flags.faults === 'none' || flags.faults === '' ? [] : flags.faults.split(',').map((each) => each.trim())
   const unknown = named.find((each) => !CONSISTENCY_TEST_FAULTS.some((kind) => kind === each))
@@ -57,7 +61,7 @@ function parseSettings(flags: Flags): Result<ConsistencyTestSettings> {
     return fail(
       'usage',
       `"${unknown}" is not a kind of fault.`,
-      `Give some of ${CONSISTENCY_TEST_FAULTS.join(', ')}; or none.`,
+      `Specify one or more of ${CONSISTENCY_TEST_FAULTS.join(', ')}; or none.`,
     )
   const seconds = parseWholeSeconds(flags.seconds, CONSISTENCY_TEST_LIMITS.secondsMax)
   if (!seconds.ok) return seconds
@@ -144,7 +148,7 @@ async function runProbeCommand(context: Context<Flags>): Promise<Outcome> {
     throw new CommandError({
       code: 'usage',
       message: `${flags.out} cannot be written.`,
-      hint: 'Give --out a file in an existing directory.',
+      hint: 'Set --out to a file in an existing directory.',
     })
   const cluster = await context.cluster('managed')
   return runAndReport(context, cluster, settings, flags)
@@ -169,28 +173,28 @@ export function probeCommand(): Command {
     )
     .option(
       '--model <name>',
-      'kv: single keys; list-append: transactions are strictly serializable; bank: transfers keep the sum',
+      'kv: single keys; list-append: transactions are strictly serializable; bank: transfers preserve the total',
       CONSISTENCY_TEST_DEFAULTS.model,
     )
     .option('--seconds <time>', 'how long the load runs: 2m, or seconds', String(CONSISTENCY_TEST_DEFAULTS.seconds))
     .option('--clients <n>', 'number of concurrent clients', String(CONSISTENCY_TEST_DEFAULTS.clients))
     .option(
       '--rate <n>',
-      `maximum requests per second, and ${CONSISTENCY_TEST_LIMITS.requestsMax} in all`,
+      `maximum requests per second, up to ${CONSISTENCY_TEST_LIMITS.requestsMax} requests in total`,
       String(CONSISTENCY_TEST_DEFAULTS.ratePerSecond),
     )
     .option(
       '--faults <kinds>',
-      `some of ${CONSISTENCY_TEST_FAULTS.join(',')}; or none`,
+      `faults to inject: one or more of ${CONSISTENCY_TEST_FAULTS.join(',')}; or none`,
       CONSISTENCY_TEST_DEFAULTS.faults.join(','),
     )
-    .option('--out <file>', 'write the history there, and the smallest failing part beside it')
-    .option('--yes', 'confirm faults on SSH hosts')
+    .option('--out <file>', 'write the history to this file, and the smallest failing part beside it')
+    .option('--yes', 'confirm fault injection on SSH hosts')
     .addOption(new Option(WATCHDOG_FLAG).hideHelp())
     .addHelpText(
       'after',
       `
-The test uses its own keys and removes them. It clears its own faults, also after Ctrl-C, and leaves yours active.
+The test uses its own keys and removes them. It clears its own faults, even after Ctrl-C, and leaves yours active.
 
 Examples:
   $ quorate probe orders

@@ -13,7 +13,7 @@ const EXIT_CODES = { kept: EXIT.ok, broken: EXIT.notLinearizable, undecided: EXI
 const PHASES = {
   starting: 'Starting the clients',
   healing: 'Clearing the faults',
-  settling: 'Reading at every member, removing the keys',
+  settling: 'Reading from every member, removing the keys',
   judging: 'Checking the history',
   done: null,
 } as const
@@ -49,7 +49,7 @@ function linesOf(name: string, run: ConsistencyTestRun): readonly (string | fals
   const headlines = {
     kept: `✓ ${name} met its guarantee: ${consistency} (${finding?.check ?? ''}).`,
     broken: `✗ ${name} violated its guarantee: ${consistency} (${finding?.check ?? ''}).`,
-    undecided: `? It is undecided whether ${name} meets its guarantee: ${consistency}.`,
+    undecided: `? The test could not determine whether ${name} meets its guarantee: ${consistency}.`,
   }
   const [reason, hasActiveFaults, recheckFile] = [
     reasonOf(run),
@@ -71,10 +71,13 @@ function linesOf(name: string, run: ConsistencyTestRun): readonly (string | fals
     ),
     trouble !== null && trouble !== reason && `! ${trouble}`,
     hasActiveFaults && '  What to do: run `quorate cluster fault heal`.',
-    keysLeft !== 0 && `! Keys that begin with ${run.prefix} may be left. Remove them with \`quorate data delete\`.`,
+    keysLeft !== 0 &&
+      `! Keys that begin with ${run.prefix} may remain in the cluster. Remove them with \`quorate data delete\`.`,
     files.history !== null && `History: ${files.history}`,
     files.smallest !== null && `Smallest failing part: ${files.smallest}`,
-    finding !== null && recheckFile !== null && `To check it again: ${checkCommandOf(recheckFile, finding, model)}`,
+    finding !== null &&
+      recheckFile !== null &&
+      `To check the history again: ${checkCommandOf(recheckFile, finding, model)}`,
   ]
 }
 

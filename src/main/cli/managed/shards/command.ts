@@ -47,7 +47,7 @@ export function shardsCommand(): Command {
     .argument('[cluster]', 'name or id of the cluster (required if there are several, and before an action)')
     .argument('[action]', `what to change: ${ACTIONS.join(', ')}`)
     .argument('[what]', `remove: the group; move: slots from 0 to ${SLOTS - 1}, as in 0-41,300`)
-    .option('--to <group>', 'move: the group that gets the slots')
+    .option('--to <group>', 'move: the destination group')
     .option('--dry-run', 'show what would move, how much, and how long it is likely to take; change nothing')
     .addOption(
       new Option(
@@ -59,10 +59,10 @@ export function shardsCommand(): Command {
     .addHelpText(
       'after',
       `
-add starts a group and moves its share of the slots to it. remove moves the slots of a group away, then ends it. balance evens out slots, replicas
+add starts a group and moves its share of the slots to it. remove moves the slots of a group away, then removes the group. balance evens out slots, replicas
 and leaders, also after members were added. undo moves back what the last change has moved.
 
-The members apply a change while clients write. The command waits for the end: interrupting the command does not stop the change; --cancel does.
+The members apply a change while clients write. The command waits for completion: interrupting the command does not stop the change; --cancel does.
 Slots that have moved by then stay where they are.
 
 Examples:
@@ -81,7 +81,7 @@ export const parseGroup = (text: string): Result<number, 'usage'> =>
     : fail(
         'usage',
         `"${text}" is not a group.`,
-        'Give its number, from 1 up. `quorate cluster shards NAME` lists the groups.',
+        'Specify a group number, starting from 1. `quorate cluster shards NAME` lists the groups.',
       )
 
 /**
@@ -95,15 +95,13 @@ export function parseShardChange(
 ): Result<ShardChange | null, 'usage'> {
   if (cancel === true || shouldResume === true) return ok(shouldResume === true ? { kind: 'continue' } : null)
   if (to !== undefined && action !== 'move')
-    return fail('usage', 'Only move takes --to.', 'For example: move 0-41,300 --to 2')
+    return fail('usage', '--to applies only to the move action.', 'For example: move 0-41,300 --to 2')
   if (action === undefined)
     return dryRun === true
-      ? fail('usage', '--dry-run needs an action.', `Give one of ${ACTIONS.join(', ')}.`)
+      ? fail('usage', '--dry-run needs an action.', `Specify one of ${ACTIONS.join(', ')}.`)
       : ok(null)
   if (action !== 'remove' && action !== 'move')
-    return what === undefined
-      ? ok({ kind: action })
-      : fail('usage', `${action} takes no argument.`, `Leave ${what} out.`)
+    return what === undefined ? ok({ kind: action }) : fail('usage', `${action} takes no argument.`, `Omit ${what}.`)
   const named = action === 'move' ? to : what
   if (what === undefined || named === undefined)
     return fail(
@@ -123,12 +121,16 @@ async function shards(context: Context<Flags>, name?: string, action?: string, w
   const nameNeeded = failed({
     code: 'usage',
     message: `The name of the cluster must come before ${name}.`,
-    hint: `Write \`quorate cluster shards NAME ${name} …\`. \`quorate cluster status\` lists the names.`,
+    hint: `Use \`quorate cluster shards NAME ${name} …\`. \`quorate cluster status\` lists the names.`,
   })
   if (action !== undefined && !isAction(action))
     return isAction(name)
       ? nameNeeded
-      : failed({ code: 'usage', message: `"${action}" is not an action.`, hint: `Give one of ${ACTIONS.join(', ')}.` })
+      : failed({
+          code: 'usage',
+          message: `"${action}" is not an action.`,
+          hint: `Specify one of ${ACTIONS.join(', ')}.`,
+        })
   const requested = parseShardChange(action, what, flags)
   // A cluster may be named "balance", so a single argument is looked up as a name first.
   const mayBeAction = isAction(name) && action === undefined
@@ -187,8 +189,8 @@ async function cancelChange(context: Calls, info: ClusterInfo): Promise<Outcome>
     requested.error.code === 'wrong-state'
       ? {
           ...requested.error,
-          message: 'No change of the groups can be cancelled now.',
-          hint: `\`quorate cluster shards ${info.name} undo\` moves back what the last change has moved.`,
+          message: 'There is no shard change that can be cancelled now.',
+          hint: `\`quorate cluster shards ${info.name} undo\` reverses the slot moves of the last change.`,
         }
       : requested.error,
   )
@@ -209,7 +211,7 @@ async function waitAndShowShards(context: Calls, info: ClusterInfo, isCancelling
     if (!state.ok)
       return failed({
         ...state.error,
-        hint: `The members continue the change, local ones at their next start. See \`quorate cluster shards ${info.name}\`.`,
+        hint: `The members will continue the change; local members do so at their next start. See \`quorate cluster shards ${info.name}\`.`,
       })
     const operation = state.value.operation?.kind === 'shards' ? state.value.operation : null
     if (operation === null || !isOperationInProgress(operation)) {
@@ -218,8 +220,8 @@ async function waitAndShowShards(context: Calls, info: ClusterInfo, isCancelling
       if (operation?.phase === 'cancelled' && !isCancelling)
         return failed({
           code: 'cancelled',
-          message: 'The change was cancelled before it was done.',
-          hint: 'Slots that had moved stay where they are. Resume with --continue, or undo it.',
+          message: 'The change was cancelled before it finished.',
+          hint: 'Slots that had moved stay where they are. Resume with --continue, or undo the change.',
         })
       // The console shows a change that it did not start only after its next poll of the members.
       const now =

@@ -24,8 +24,8 @@ const formatMoveRoute = ({ slots, from, to }: Pick<ShardMove, 'slots' | 'from' |
 
 function formatMoveWait(waitsFor: NonNullable<MoveProgress['waitsFor']>): string {
   if ('transaction' in waitsFor)
-    return `waits for transaction ${waitsFor.transaction}, which holds keys of the slots and is in doubt`
-  return `waits for ${waitsFor.group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${waitsFor.group}`}, which is not responding`
+    return `is waiting for transaction ${waitsFor.transaction}, which is in doubt and has locked keys in these slots`
+  return `is waiting for ${waitsFor.group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${waitsFor.group}`}, which is not responding`
 }
 
 /** Returns an empty string unless the change is waiting. */
@@ -33,7 +33,7 @@ export function formatShardDelay({ waitsFor, endingGroup }: ShardsProgress): str
   if (waitsFor !== null) return `The move ${formatMoveWait(waitsFor)}.`
   return endingGroup === undefined
     ? ''
-    : `Group ${endingGroup} ends once it has a leader, and its transactions and sagas have ended. \`quorate data transactions\` lists them.`
+    : `Group ${endingGroup} will be removed once it has a leader, and its transactions and sagas have ended. \`quorate data transactions\` lists them.`
 }
 
 const STATE_LABELS: Partial<Record<ShardMove['state'], string>> = {
@@ -56,13 +56,13 @@ export function formatShardProgress({ phase, shards }: Operation): string | null
   const { slots, slotsMoved, groupsLeft, leftMs } = shards
   return (
     [
-      ...(phase === 'cancelling' ? ['It is being cancelled.'] : []),
+      ...(phase === 'cancelling' ? ['The change is being cancelled.'] : []),
       ...(slots > 0
         ? [
             `${formatCount(slotsMoved)} of ${formatSlotCount(slots)} moved${leftMs === null ? '' : `, about ${formatDuration(leftMs)} left`}.`,
           ]
         : []),
-      ...(groupsLeft.length > 0 ? [`Groups that still change their members: ${groupsLeft.join(', ')}.`] : []),
+      ...(groupsLeft.length > 0 ? [`Groups whose membership is still changing: ${groupsLeft.join(', ')}.`] : []),
       formatShardDelay(shards),
     ]
       .join(' ')
@@ -128,7 +128,7 @@ export function describePlan({
   return [
     ...added.map(({ group, members }) => `Group ${group} would start on ${members.join(', ')}.`),
     ...moves.map((move) => `Would move ${formatMoveRoute(move)}: ${formatApproximateSize(move.bytes)}.`),
-    ...removed.map((group) => `Group ${group} would end.`),
+    ...removed.map((group) => `Group ${group} would be removed.`),
     ...replicas.map(
       ({ group, from, to }) => `Group ${group} would run on ${to.join(', ')} in place of ${from.join(', ')}.`,
     ),
@@ -136,13 +136,13 @@ export function describePlan({
     ...(likelyMs === 0
       ? []
       : [
-          `In all: ${formatSlotCount(slots)}, ${formatApproximateSize(bytes)}. ${likelyMs === null ? 'The duration is unknown' : `It is likely to take about ${formatDuration(likelyMs)}`}.`,
+          `Total: ${formatSlotCount(slots)}, ${formatApproximateSize(bytes)}. ${likelyMs === null ? 'The duration is unknown' : `The change is likely to take about ${formatDuration(likelyMs)}`}.`,
         ]),
     ...(refused === null
       ? []
       : refused.code === 'nothing-to-do'
         ? [refused.message]
-        : [`It would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
+        : [`The change would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
     'Nothing was changed.',
   ].join('\n')
 }
@@ -160,13 +160,13 @@ export function describeLosses({ groups, halfDone, hasMore }: RecoveryLosses): r
         return `Group ${group} has no member left (${lost.join(', ')}): all keys of its ${formatSlotCount(slots)} are lost. A new, empty group takes the slots.`
       const [name, what] =
         group === CONFIGURATION_GROUP
-          ? ['The configuration group', 'Locks and changes of the table']
+          ? ['The configuration group', 'Locks and slot table changes']
           : [`Group ${group} (${formatSlotCount(slots)})`, 'Writes']
       return `${name} continues with the log of ${survivor}. ${what} that only ${lost.join(' and ')} held are lost.`
     }),
     ...halfDone.map(
       ({ id, groups: involved, keys, keyCount }) =>
-        `Transaction ${id} may be half done, in groups ${involved.join(', ')}. Check its keys: ${keys.map((key) => JSON.stringify(key)).join(', ')}${keyCount > keys.length ? ` and ${keyCount - keys.length} more` : ''}.`,
+        `Transaction ${id} may be partially applied in groups ${involved.join(', ')}. Check its keys: ${keys.map((key) => JSON.stringify(key)).join(', ')}${keyCount > keys.length ? ` and ${keyCount - keys.length} more` : ''}.`,
     ),
     ...(hasMore
       ? [
@@ -174,7 +174,7 @@ export function describeLosses({ groups, halfDone, hasMore }: RecoveryLosses): r
         ]
       : []),
     ...(groups.length > 0 && halfDone.length === 0 && !hasMore
-      ? ['No member that is left knows of a transaction that may be half done.']
+      ? ['No remaining member knows of a transaction that may be partially applied.']
       : []),
   ]
 }

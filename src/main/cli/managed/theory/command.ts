@@ -54,7 +54,7 @@ Examples:
   $ quorate theory run cap --real
 
 Exit codes:
-  0  the half ended as the theory says: it held, it broke, or the search found nothing
+  0  the run ended as the theory predicts: it held, it broke, or the search found nothing
   1  it did not, or it was stopped before the end
   2  usage error, or no such scenario
   6  the real processes could not be started, or a step failed`
@@ -117,12 +117,12 @@ function realModeUnsupported(scenario: Scenario, half: Half): Outcome {
     ? failed({
         code: 'usage',
         message: `The scenario ${scenario.id} does not run on real processes.`,
-        hint: `Leave out --real, or choose one of ${others.join(', ')}.`,
+        hint: `Omit --real, or choose one of ${others.join(', ')}.`,
       })
     : failed({
         code: 'usage',
-        message: `The half "${half}" of ${scenario.id} needs the simulator.`,
-        hint: 'Leave out --real or --breaks.',
+        message: `The "${half}" variant of ${scenario.id} needs the simulator.`,
+        hint: 'Omit --real or --breaks.',
       })
 }
 
@@ -177,8 +177,8 @@ export function theoryCommand(environment: TheoryEnvironment, finish: Finish): C
     })
   command
     .command('run')
-    .description('run one half of a scenario')
-    .argument('<id>', 'the scenario, as the list names it')
+    .description('run one variant of a scenario')
+    .argument('<id>', 'scenario id, from `quorate theory list`')
     .option('--breaks', 'remove one assumption: the checker must find a violation')
     .option('--real', 'run a simulated scenario on real processes')
     .option('--seed <seed>', 'the seed of the first run')

@@ -54,7 +54,7 @@ async function withLog<Value>(
     return ok(await read(log))
   } catch (error) {
     const message = t`The audit log in ${directory} cannot be read (${errorCode(error)}).`
-    return fail('internal', message, t`Check who owns its files, and their permissions.`)
+    return fail('internal', message, t`Check the owner and permissions of its files.`)
   } finally {
     await log?.close()
   }

@@ -16,7 +16,7 @@ const TOKEN_PREFIX = 'qrt_'
 /** Timers do not count the time that a machine sleeps, nor follow changes of its clock. */
 const EXPIRY_CHECK_MS_MAX = 10_000
 
-const IN_THE_PAST = fail('invalid-input', t`The token would expire in the past.`, t`Choose a later time.`)
+const IN_THE_PAST = fail('invalid-input', t`The token’s expiry time is in the past.`, t`Choose a later time.`)
 
 /** The hash of a disabled token gets a prefix, so that a server of an earlier release rejects it too. */
 function switched({ enabled: _enabled, ...token }: Token, enabled = true): Token {
@@ -72,7 +72,7 @@ export class Tokens {
         return fail(
           'declared',
           t`${name} is declared in the configuration file.`,
-          t`Remove the user there, and reload. Revoke other tokens of that name by their ids.`,
+          t`Remove the user from that file, and reload. Revoke other tokens with that name by id.`,
         )
       const removed = this.#tokens.remove(...matching)
       return removed.ok ? ok(this.#infosOf(matching)) : removed

@@ -43,7 +43,7 @@ export const hashOf = (text: string): string => createHash('sha256').update(text
 const whyUnusable = (token: string): Text | null =>
   /^[\w.~+-]{16,512}$/.test(token)
     ? null
-    : t`A token has 16 to 512 letters, digits or any of - _ . ~ +. Make one with: openssl rand -hex 32`
+    : t`A token must have 16 to 512 letters, digits or any of - _ . ~ +. Generate one with: openssl rand -hex 32`
 
 const userName = v.pipe(
   v.string(),

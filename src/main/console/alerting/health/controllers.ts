@@ -47,10 +47,18 @@ export function ruleController(
       const [scope, name] = [scopeOf(clusters, cluster), ruleKey(cluster, code)]
       if (!scope.ok) return scope
       if (previous && previous.id !== ruleKey(scope.value, code))
-        return fail('invalid-input', t`A rule keeps its code and its cluster.`, t`Change the rule ${name} instead.`)
+        return fail(
+          'invalid-input',
+          t`A rule’s code and cluster cannot be changed.`,
+          t`Change the rule ${name} instead.`,
+        )
       const current = rules.rulesFor(scope.value).get(code)
       if (!previous && current?.isChanged && !current.isDeclared)
-        return fail('name-taken', t`The rule ${name} has been changed already.`, t`Change it again, or reset it first.`)
+        return fail(
+          'name-taken',
+          t`The rule ${name} has already been modified.`,
+          t`Edit the modified rule, or reset it first.`,
+        )
       const saved = rules.put(scope.value, code, override)
       return saved.ok ? ok({ entry: entryOf(scope.value, saved.value) }) : saved
     },

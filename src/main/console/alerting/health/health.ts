@@ -145,7 +145,7 @@ export class Health {
     'health.acknowledge': ({ alertId, note }, context?: CallContext) => {
       const found = this.open().find(({ id }) => id === alertId)
       if (found === undefined)
-        return fail('not-found', t`There is no such open alert.`, t`It may have been resolved meanwhile.`)
+        return fail('not-found', t`There is no such open alert.`, t`The alert may already have been resolved.`)
       const alert = {
         ...found,
         acknowledged: { atMs: this.ports.nowMs(), note, ...(context && { by: context.caller.name }) },
@@ -428,13 +428,13 @@ export class Health {
     return clusterId === null
       ? fail(
           'invalid-input',
-          t`No observed cluster has a member ${missing}.`,
-          t`Check the spelling, or name its cluster.`,
+          t`No monitored cluster has a member named ${missing}.`,
+          t`Check the spelling, or specify the member’s cluster.`,
         )
       : fail(
           'invalid-input',
           t`The cluster has no member ${missing}.`,
-          t`There are: ${known.map(({ name }) => name).join(', ')}.`,
+          t`Choose from: ${known.map(({ name }) => name).join(', ')}.`,
         )
   }
 
@@ -487,7 +487,7 @@ export class Health {
   private rejectUnknownCluster(clusterId: string | null): Result<never, CommonErrorCode> | null {
     return clusterId === null || this.ports.isKnown(clusterId)
       ? null
-      : fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
+      : fail('not-found', t`There is no such cluster.`, t`The cluster may have been removed.`)
   }
 
   private resolveMembers(clusterId: string, ids: readonly string[]): AlertMember[] {

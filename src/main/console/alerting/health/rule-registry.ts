@@ -43,7 +43,7 @@ export const noSuchRule = (code: string, rules: Iterable<AlertRule>) =>
   fail(
     'not-found',
     t`There is no rule called ${code}.`,
-    t`There are: ${Array.from(rules, (each) => each.code).join(', ')}.`,
+    t`Choose from: ${Array.from(rules, (each) => each.code).join(', ')}.`,
   )
 
 /** A `clusterId` of null stands for all clusters. */

@@ -122,7 +122,7 @@ function* limitMistakes(code: string, given: unknown, above: readonly string[]):
   const [limit, own] = [isMapping(given) ? given['limit'] : undefined, RULES.get(code)?.limit]
   if (limit !== undefined && own === null) yield [[...above, 'limit'], t`This rule has no limit.`]
   else if (own?.unit === 'share' && own.value <= 1 && Number(limit) > 1)
-    yield [[...above, 'limit'], t`Give a share from 0 to 1.`]
+    yield [[...above, 'limit'], t`Specify a fraction from 0 to 1.`]
 }
 
 export const rulesSection = v.pipe(

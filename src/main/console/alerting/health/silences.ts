@@ -37,9 +37,9 @@ function succeed(previous: Silence, next: Silence, nowMs: number): [Silence, ...
 function whyInvalid({ fromMs, untilMs }: Silence, nowMs: number): Result<never, 'invalid-input'> | null {
   if (untilMs <= nowMs) return fail('invalid-input', t`The silence would end in the past.`, t`Choose a later time.`)
   if (untilMs <= fromMs)
-    return fail('invalid-input', t`The silence would end before it begins.`, t`Choose a later end.`)
+    return fail('invalid-input', t`The silence would end before it begins.`, t`Choose a later end time.`)
   return untilMs > nowMs + SILENCE_LIMITS.aheadMsMax
-    ? fail('invalid-input', t`A silence ends within a year.`, t`Choose an earlier end, or disable the rule.`)
+    ? fail('invalid-input', t`A silence must end within a year.`, t`Choose an earlier end time, or disable the rule.`)
     : null
 }
 
@@ -94,7 +94,11 @@ export class Silences {
       ...(enabled === false && { enabled }),
     }
     if (!previous && this.unexpired().length >= SILENCE_LIMITS.silencesMax)
-      return fail('too-large', t`There are already ${SILENCE_LIMITS.silencesMax} silences.`, t`End some of them first.`)
+      return fail(
+        'too-large',
+        t`There are already ${SILENCE_LIMITS.silencesMax} silences.`,
+        t`End some silences first.`,
+      )
     const parts = previous ? succeed(previous, silence, nowMs) : ([silence] as const)
     const saved = whyInvalid(silence, nowMs) ?? this.replace(id, parts)
     return saved.ok ? ok(parts[0]) : saved
@@ -104,7 +108,7 @@ export class Silences {
     const silence = this.unexpired().find(({ id }) => id === silenceId)
     return silence
       ? this.replace(silenceId, elapsedPart(silence, this.nowMs()))
-      : fail('not-found', t`There is no such silence.`, t`It may have expired already.`)
+      : fail('not-found', t`There is no such silence.`, t`The silence may have expired already.`)
   }
 
   /** Migrates the silences of earlier versions, which were per alert and stored in the alert. */

@@ -63,7 +63,7 @@ export interface IncidentPorts {
 export const NO_INCIDENT = fail(
   'not-found',
   t`There is no incident with this id.`,
-  joined(bySurface('`quorate incidents` lists them.', ''), t`Old ones expire with the history.`),
+  joined(bySurface('`quorate incidents` lists them.', ''), t`Old incidents expire with the history.`),
 )
 
 /** Skips corrupt rows. */
@@ -207,13 +207,13 @@ export class Incidents {
     const note = { ...given, clusterId: record.clusterId }
     const notes = [...(record.notes ?? []), note]
     if (notes.length > NOTE_LIMITS.countMax)
-      return fail('too-large', t`An incident has at most ${NOTE_LIMITS.countMax} notes.`)
+      return fail('too-large', t`An incident can have at most ${NOTE_LIMITS.countMax} notes.`)
     this.ports.store?.save({ ...record, notes })
     if (this.loadRecord(id)?.notes?.length !== notes.length)
       return fail(
         'unavailable',
         t`The note was not saved: the history cannot be written.`,
-        t`Check the disk of the data directory.`,
+        t`Check the data directory’s disk.`,
       )
     record.notes = notes
     const parent = this.recordOf(record.partOf)

@@ -95,9 +95,10 @@ function prepareFile(file: string): void {
 function verifyFileFormat(db: Sqlite): void {
   const owner = Number(db.pragma('application_id', { simple: true }))
   const tables = Number(db.prepare('SELECT count(*) FROM sqlite_schema').pluck().get())
-  if (owner !== APPLICATION_ID && (owner !== 0 || tables > 0)) throw new ForeignDatabaseError(t`not a Quorate history`)
+  if (owner !== APPLICATION_ID && (owner !== 0 || tables > 0))
+    throw new ForeignDatabaseError(t`not a Quorate history file`)
   const version = Number(db.pragma('user_version', { simple: true }))
-  if (version > MIGRATIONS.length) throw new TextError(t`a newer Quorate wrote it (version ${version})`)
+  if (version > MIGRATIONS.length) throw new TextError(t`it was written by a newer Quorate (version ${version})`)
 }
 
 function migrate(db: Sqlite): void {
@@ -189,7 +190,7 @@ export function openDatabase(
     return fail(
       classifyDiskError(error) ?? 'unwritable',
       t`The history file cannot be opened: ${errorText(error)}`,
-      t`Check the data directory: its permissions, and the space left.`,
+      t`Check the data directory’s permissions and free space.`,
     )
   }
 }

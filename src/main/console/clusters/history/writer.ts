@@ -29,7 +29,7 @@ export interface HistoryWriterOptions {
 
 type Write = (stores: Stores) => void
 
-export const UNAVAILABLE_HINT = t`Check the data directory: its permissions, and the space left.`
+export const UNAVAILABLE_HINT = t`Check the data directory’s permissions and free space.`
 
 export const cannotRead = (): Result<never, 'unavailable'> =>
   fail('unavailable', t`The history cannot be read now.`, UNAVAILABLE_HINT)

@@ -48,5 +48,5 @@ it('reports a link between members, unless its outages are those of the peer', (
 
 it('names the direction in which messages are lost', () =>
   expect(issuesAfter([responding('n1', { links: [{ ...link('n3', true), lossShare: 0.2 }] })])).toEqual([
-    'The link from n3 to n1 is unstable: it loses 20 % of its messages.',
+    'The link from n3 to n1 is unstable: it is losing 20 % of its messages.',
   ]))

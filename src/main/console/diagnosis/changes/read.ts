@@ -26,7 +26,7 @@ export async function readCatalog(
   if (gap) sheet.gaps[unread] = { ...gap, title: t`Roles, grants and schema` }
   if ([...sheet.catalog.values()].some(({ isTruncated }) => isTruncated)) {
     const reason = t`The catalog is large, so only its first objects are compared in detail.`
-    sheet.gaps.push({ code: 'truncated', title: t`Further objects`, grant: null, ...localize({ reason }) })
+    sheet.gaps.push({ code: 'truncated', title: t`Other objects`, grant: null, ...localize({ reason }) })
   }
   return sheet
 }

@@ -27,7 +27,7 @@ const DATED_SHARE_MIN = 0.2
 const ENGINE_IDS = ENGINES.map(({ id }) => id).join(', ')
 const NAME_IT = bySurface(
   `If it is a server’s log, name the engine with --engine: ${ENGINE_IDS}.`,
-  t`If it is a server’s log, choose the engine.`,
+  t`If the file is a server log, choose the engine.`,
 )
 
 export function checkSettings({ engine: name, timeZone }: Pick<LogFilesRequest, 'engine' | 'timeZone'>) {
@@ -36,7 +36,7 @@ export function checkSettings({ engine: name, timeZone }: Pick<LogFilesRequest, 
     return fail('invalid-input', t`${timeZone} is not a time zone.`, t`For example: UTC, Europe/Berlin or +08:00.`)
   const engine = ENGINES.find(({ id, otherSchemes = [] }) => [id, ...otherSchemes].includes(name?.toLowerCase() ?? ''))
   return name !== undefined && engine === undefined
-    ? fail('invalid-input', t`${name} is not a supported engine.`, t`Name one of: ${ENGINE_IDS}.`)
+    ? fail('invalid-input', t`${name} is not a supported engine.`, t`Specify one of: ${ENGINE_IDS}.`)
     : ok({ toUtc, engine })
 }
 
@@ -54,7 +54,7 @@ async function chooseEngine(digests: readonly MemberDigest[], named: Engine | un
     if (parts.every((each) => isUnclaimed(each) && !isDated(each) && !(named && complains(each))))
       return fail(
         'invalid-input',
-        t`${file} does not look like a log: it has no timestamps, and no message of a supported engine.`,
+        t`${file} does not look like a log: it has no timestamps, and no messages from a supported engine.`,
         named ? undefined : NAME_IT,
       )
   const engine = named ?? likeliestEngine([...rankings.values()])
@@ -78,7 +78,7 @@ export async function readLogFiles(
     .filter(({ entries }) => entries.length > 0)
     .map((each) => ({ ...each, name: oneLine(truncate(each.name, NAME_CHARACTERS_MAX)), file: oneLine(each.file) }))
   if (given.length === 0)
-    return fail('invalid-input', t`The log is empty.`, t`If it was rotated, add the earlier file.`)
+    return fail('invalid-input', t`The log is empty.`, t`If the log was rotated, add the earlier file.`)
   const chosen = await chooseEngine(given, settings.value.engine)
   if (!chosen.ok) return chosen
   const { engine, likelier, own } = chosen.value

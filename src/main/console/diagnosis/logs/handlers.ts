@@ -47,7 +47,7 @@ export const logHandlers = (modules: Needs, logs: Logs): Handlers<typeof logsCon
     if (clusters.registry.get(clusterId) === null) return fail('not-found', t`There is no such cluster.`)
     const atMs = platform.options.nowMs()
     if (sinceMs > Math.min(untilMs, atMs + 1_000))
-      return fail('invalid-input', t`The range begins after its end, or in the future.`)
+      return fail('invalid-input', t`The time range starts after it ends, or starts in the future.`)
     await engines.loaded()
     // A console that has just started learns of members and pods by its first poll.
     if (
@@ -65,7 +65,7 @@ export const logHandlers = (modules: Needs, logs: Logs): Handlers<typeof logsCon
       return fail(
         'invalid-input',
         t`There is no such member.`,
-        t`Name one of: ${members.map(({ name }) => name).join(', ')}.`,
+        t`Specify one of: ${members.map(({ name }) => name).join(', ')}.`,
       )
     const { entries, sources } = await logs.read({ ...query, ...(member && named && { nodeId: named.id }) }, signal)
     const names = new Map(

@@ -41,14 +41,14 @@ function problemOf(name: string, marks: ReadonlyMap<string, string>, errors: str
   if (hint !== null || marks.has('denied'))
     return {
       code: 'permission',
-      ...localize({ message: t`The SSH user may not read ${name}.`, ...(hint && { hint }) }),
+      ...localize({ message: t`The SSH user lacks permission to read ${name}.`, ...(hint && { hint }) }),
     }
   if (absent !== undefined)
     return { code: 'missing', ...localize({ message: t`${absent} is not available on the host.` }) }
   if (marks.has('missing')) return { code: 'missing', ...localize({ message: t`${name} does not exist on the host.` }) }
   if (marks.has('irregular')) return { code: 'missing', ...localize({ message: t`${name} is not a regular file.` }) }
   if (marks.has('late'))
-    return { code: 'failed', ...localize({ message: t`${name} could not be read to the end in time.` }) }
+    return { code: 'failed', ...localize({ message: t`Reading ${name} timed out before reaching the end.` }) }
   if (!marks.has('failed') && errors === '') return null
   return { code: 'failed', ...localize({ message: t`Reading ${name} failed.` }), ...(errors && { hint: errors }) }
 }

@@ -40,23 +40,23 @@ const FUTURE_MS_MAX = 60_000
 const noHost = (cluster: string): LogProblem => ({
   code: 'no-host',
   ...localize({
-    message: t`Quorate has no access to the host of this member.`,
+    message: t`Quorate has no access to this member’s host.`,
     hint: bySurface(
       `Set it up with: ${commandLine(['quorate', 'cluster', 'service', cluster, '--detect'])}`,
-      t`Set up host access to read its logs.`,
+      t`Set up host access to read the member’s logs.`,
     ),
   }),
 })
 const NO_SOURCE: LogProblem = {
   code: 'no-source',
   ...localize({
-    message: t`No log is known for this member.`,
-    hint: t`Add its unit, container or log file to its host access.`,
+    message: t`No log source is known for this member.`,
+    hint: t`Add the member’s unit, container or log file to its host access settings.`,
   }),
 }
 const MANAGED: LogProblem = {
   code: 'missing',
-  ...localize({ message: t`The members of a managed cluster keep no log of messages.` }),
+  ...localize({ message: t`The members of a managed cluster do not write a server log.` }),
 }
 
 export interface LogsPorts {
@@ -214,7 +214,7 @@ export class Logs {
     } catch (error) {
       const hint = mapText(errorText(error), asSentence)
       const code = isDenial(error) ? 'permission' : 'unreachable'
-      return [unreadable('engine', '', { code, ...localize({ message: t`The member did not serve its log.`, hint }) })]
+      return [unreadable('engine', '', { code, ...localize({ message: t`The member did not return its log.`, hint }) })]
     }
   }
 }

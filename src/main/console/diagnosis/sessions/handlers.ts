@@ -42,7 +42,7 @@ export function sessionsHandlers(modules: Needs): Handlers<typeof sessionsContra
       reading.set(key, read)
       try {
         const sessions = await read
-        return sessions ? ok(sessions) : fail('not-supported', t`Quorate does not list the sessions of this engine.`)
+        return sessions ? ok(sessions) : fail('not-supported', t`Quorate cannot list sessions for this engine.`)
       } catch (error) {
         return fail(
           'unavailable',

@@ -132,8 +132,8 @@ function parseResourceAddress(text: string, engine: EngineSpec, resource: Resour
   if (place !== undefined) return { ...address, via: KUBERNETES_SCHEME + place }
   const { error } = fail(
     'usage',
-    t`The address names no namespace and cluster.`,
-    t`Write ${resourceFormatOf(resource)}.`,
+    t`The address must include a namespace and a cluster.`,
+    t`Use the form ${resourceFormatOf(resource)}.`,
   )
   return { ...address, conflict: error }
 }
@@ -163,7 +163,7 @@ export function parseAddress(typed: string, engines: readonly EngineSpec[]): Add
     hosts: hosts.length === 0 && engine?.defaultSocket !== undefined ? [engine.defaultSocket] : hosts,
     parameters: parseQuery(query),
     ...(HOST_AFTER_QUERY.test(query) && {
-      conflict: fail('usage', t`A host follows the parameters of the address.`, t`List all hosts before the ?.`).error,
+      conflict: fail('usage', t`The address lists a host after its parameters.`, t`List all hosts before the ?.`).error,
     }),
     ...(differing && {
       conflict: fail(
@@ -196,7 +196,7 @@ export function draftFromParameters(
       if (known === undefined)
         return fail(
           'usage',
-          t`${engine.name} has no such ${name}.`,
+          t`${engine.name} does not support this value of ${name}.`,
           t`Specify one of ${Object.keys(tls.values).join(', ')}.`,
         )
       security = known[1] ?? 'plain'

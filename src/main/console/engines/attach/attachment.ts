@@ -81,7 +81,7 @@ export class Attachment {
       code: 'auth-failed',
       reachability: 'auth-failed',
       step: 'auth',
-      ...localize({ message, hint: t`Restore it.` }),
+      ...localize({ message, hint: t`Restore the password or certificate.` }),
     } as const
     return new Attachment(ports, engine, info, record, null, { tls: null, withheld })
   }

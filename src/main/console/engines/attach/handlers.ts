@@ -53,7 +53,7 @@ export async function detectEngineAtHost(
     ? failAs(connectionError.code, connectionError)
     : fail(
         'unreachable',
-        t`No engine responds at its default port on ${host}.`,
+        t`No supported engine is responding at its default port on ${host}.`,
         t`Specify the port too, or a host to connect through.`,
       )
 }
@@ -84,7 +84,7 @@ export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Ha
         (await parsers
           .find((each) => each.engine.id === engine)
           ?.locate?.(text, tunnelsTo(route, ports), isLocalUser(caller))) ??
-        fail('not-found', t`The text names no configuration store.`, t`Specify the address of one member.`)
+        fail('not-found', t`The text does not specify a configuration store.`, t`Specify the address of one member.`)
       )
     },
     'engines.recognise': ({ endpoint, tls, ...route }) =>

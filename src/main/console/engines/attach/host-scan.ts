@@ -273,8 +273,8 @@ async function runScanScript(
   return after === undefined
     ? fail(
         'refused',
-        t`The host did not list its processes and ports.`,
-        t`Check that your user has a shell there, or type the address.`,
+        t`The host’s processes and ports could not be listed.`,
+        t`Check that your user has a shell on that host, or enter the address manually.`,
       )
     : ok(scriptOutput)
 }

@@ -197,7 +197,7 @@ export async function scanPods(
   const all = await cluster.listPods(namespace)
   const isRestricted = namespace === null && !all.ok && all.error.status === 403
   const pods = isRestricted ? await cluster.listPods(defaultNamespace) : all
-  const narrower = t`With rights in one namespace only, name it: ${KUBERNETES_SCHEME}${context}/NAMESPACE.`
+  const narrower = t`If you have access to only one namespace, specify it: ${KUBERNETES_SCHEME}${context}/NAMESPACE.`
   if (!pods.ok) {
     const failure = isRestricted && pods.error.status === 403 ? all.error : pods.error
     const hint = joined(textOf(failure, 'hint'), isRestricted ? narrower : undefined)
@@ -215,13 +215,21 @@ export async function scanPods(
       confirmations.set(next, await confirm(next, tunnels))
   }
   await Promise.all(Array.from({ length: LIMITS.parallel }, work))
-  const untried = { portIndex: 0, answers: false, isSecure: false, problem: t`There was no time to connect to it.` }
+  const untried = {
+    portIndex: 0,
+    answers: false,
+    isSecure: false,
+    problem: t`The scan timed out before it could connect.`,
+  }
   const findings = candidates.flatMap((each) => findingOf(each, confirmations.get(each) ?? untried, scope))
   // An empty list would say that the other namespaces have no engine either.
   if (isRestricted && findings.length === 0) {
     return fail(
       all.error.code,
-      joined(textOf(all.error, 'message'), t`Only namespace ${defaultNamespace} was searched, and has no engine.`),
+      joined(
+        textOf(all.error, 'message'),
+        t`Only namespace ${defaultNamespace} was searched, and no supported engine was found there.`,
+      ),
       joined(textOf(all.error, 'hint'), narrower),
     )
   }

@@ -220,7 +220,7 @@ function settingsFromArguments(tool: CliTool, words: SourceText[]): ParsedSettin
 /** An operand that looks like a member's address is reported, unless it stands where the tool takes one. */
 function operandSetting(name: string | undefined, word: SourceText): ParsedSetting {
   if (/^[–—]$/.test(word.text))
-    return ['invalid', syntheticText(t`The dash "${word.text}" is not joined to the name of an option.`)]
+    return ['invalid', syntheticText(t`The dash "${word.text}" is not directly followed by an option name.`)]
   const [, address] = /^(?:\w+:\/\/(?:.*@)?|(?=[\w.-]+:\d{2,5},?$))([^/?,]+)/.exec(word.text) ?? []
   const isUnexpected = address !== undefined && (name === undefined || name === 'user')
   return isUnexpected ? ['ignored', syntheticText(address)] : [name ?? 'unused', word]

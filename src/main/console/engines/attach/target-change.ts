@@ -23,17 +23,17 @@ export interface TargetChange {
 export const ANOTHER_CLUSTER = fail(
   'different-clusters',
   t`These endpoints belong to another cluster.`,
-  t`Attach it as a cluster of its own.`,
+  t`Attach it as a separate cluster.`,
 )
 
 const unconfirmed = (reason: Text) =>
   withForm(
     fail(
       'different-clusters',
-      t`${reason}, so it may lead to another cluster. That would get the routes and the history of this one.`,
+      t`${reason}, so the connection may lead to another cluster, which would inherit this cluster’s routes and history.`,
       bySurface(
         'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster set`.',
-        t`Attach another cluster on its own. If it is the same cluster, confirm that under Edit connection in its Settings tab.`,
+        t`If it is a different cluster, attach it separately. If it is the same cluster, confirm that under Edit connection in its Settings tab.`,
       ),
     ),
     { needsConsent: 'sameCluster' },
@@ -64,7 +64,7 @@ export async function membershipAfter(change: TargetChange): Promise<Result<Memb
   const [{ membership }, known, given] = [before, knownAddresses(before), [...new Set(target.endpoints)]]
   if (membership.engineClusterId !== null && engineClusterId !== membership.engineClusterId) return ANOTHER_CLUSTER
   if (!isConfirmed && hasOtherRoute(before.target, target))
-    return unconfirmed(t`The tunnel or its configuration differs`)
+    return unconfirmed(t`The tunnel or its configuration has changed`)
   const remapped = pollTargetsOf(membership).find(
     ({ nodeId, endpoint }) =>
       !membership.unreached?.includes(nodeId) &&
@@ -81,7 +81,7 @@ export async function membershipAfter(change: TargetChange): Promise<Result<Memb
   })
   const strangers = (await Promise.all(checked)).flat()
   if (!isConfirmed && strangers.length > 0)
-    return unconfirmed(t`No known member is found through ${strangers.join(', ')}`)
+    return unconfirmed(t`No known member was found through ${strangers.join(', ')}`)
   // The whole cluster has moved, and what answers at the old addresses is no longer part of it.
   if (given.every((each) => strangers.includes(each))) return ok({ ...newMembership(given), engineClusterId })
   const answeredAt = Object.entries(membership.answeredAt).filter(([endpoint]) => given.includes(endpoint))

@@ -47,7 +47,7 @@ export interface CanaryPorts {
 
 const NO_CANARY = fail(
   'no-canary',
-  t`This kind of cluster has no canary.`,
+  t`This kind of cluster does not support canary writes.`,
   bySurface('`quorate cluster canary --help` lists the engines that have one.', ''),
 )
 
@@ -114,10 +114,10 @@ export class Canaries {
       'canary-failed',
       t`The canary cannot write: ${mapText(textOf(result, 'error'), asSentence)}`,
       joined(
-        t`Check its login, and that it may write ${cluster.engine.canaryTarget}.`,
+        t`Check the canary’s login, and that it has permission to write to ${cluster.engine.canaryTarget}.`,
         bySurface(
           `docs/reference/engines/${cluster.engine.id}.md has the commands that set both up.`,
-          t`The guide’s page on privileges leads to the commands that set both up.`,
+          t`The guide’s page on privileges links to the setup commands for both.`,
         ),
       ),
     )
@@ -164,12 +164,14 @@ export class Canaries {
     return new CanaryWriter(async ({ source: { endpoint }, clientAddress }) => {
       const attached = trial ?? this.#ports.attached(entry.clusterId)
       const password = await readSecret(this.#ports.secrets, entry)
-      if (password === null) throw new TextError(t`Its password was not saved on this machine.`)
+      if (password === null) throw new TextError(t`The canary’s password was not saved on this machine.`)
       const auth = entry.user === null ? null : { user: entry.user, password }
       const openCanary = (await attached?.engine.driver())?.openCanary
       const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)
       if (!openCanary || !access)
-        throw new TextError(t`The password is not sent to ${endpoint}: specify its address with the others.`)
+        throw new TextError(
+          t`Quorate will not send the password to ${endpoint} until you add it to the cluster’s addresses.`,
+        )
       try {
         const connection = await openCanary({ endpoint, clientAddress }, access)
         return {

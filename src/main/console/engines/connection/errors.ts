@@ -101,7 +101,7 @@ export const timeoutError = (endpoint: string, step: ConnectionTestStep['step'],
     'timeout',
     step,
     t`${endpoint} did not respond within ${timeoutMs} ms.`,
-    t`The member may hang or be stopped, or a firewall drops the packets. Check the process and the route to it.`,
+    t`The member may be hung or stopped, or a firewall may be dropping packets. Check the process and the route to it.`,
   )
 
 export const connectionRefusedError = (endpoint: string): ConnectionError =>
@@ -109,8 +109,8 @@ export const connectionRefusedError = (endpoint: string): ConnectionError =>
     'unreachable',
     'refused',
     'tcp',
-    t`${endpoint} refuses connections.`,
-    t`Nothing listens there. Check that the member runs, and that host and port are where it listens for clients.`,
+    t`${endpoint} is refusing connections.`,
+    t`Nothing is listening there. Check that the member is running, and that it listens for clients on this host and port.`,
   )
 
 const TRY_SSH = bySurface('Try the same host with `quorate ssh-debug`.', t`Check the host on the Hosts page.`)
@@ -126,7 +126,7 @@ export const fromRouteBreak = (failure: RouteFailure): ConnectionError => ({
   unreachedHost: failure.host,
 })
 
-const SOCKET_HINT = t`Check the path, that the member runs, and that the user may write to the file.`
+const SOCKET_HINT = t`Check that the path is correct, that the member is running, and that the user has write permission on the file.`
 
 /** Converts the failure of a tunnel. */
 export function fromTunnelFailure(endpoint: string, via: string, failure: TunnelFailure): ConnectionError {
@@ -147,7 +147,7 @@ function fromSocketFileError(file: string, { code = '', message }: NodeJS.ErrnoE
       'no-rights',
       'auth-failed',
       'tcp',
-      t`This user may not open ${file}.`,
+      t`This user does not have permission to open ${file}.`,
       t`Add the user to the group that owns the file.`,
     )
   // A server removes its socket file when it stops, and leaves it when it is killed.
@@ -156,8 +156,8 @@ function fromSocketFileError(file: string, { code = '', message }: NodeJS.ErrnoE
       'unreachable',
       'refused',
       'tcp',
-      code === 'ENOENT' ? t`${file} does not exist.` : t`${file} refuses connections.`,
-      t`Check the path, and that the member runs.`,
+      code === 'ENOENT' ? t`${file} does not exist.` : t`${file} is refusing connections.`,
+      t`Check the path, and that the member is running.`,
     )
   // The backlog of a hung server is full.
   return connectionError(
@@ -183,7 +183,7 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unreachable',
         'unknown',
         'dns',
-        t`The name ${host} is unknown (${error.code}).`,
+        t`The name ${host} could not be resolved (${error.code}).`,
         t`Check the spelling, or specify the IP address.`,
       )
     case 'EHOSTUNREACH':
@@ -204,7 +204,7 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'timeout',
         'tcp',
         t`${endpoint} did not accept the connection.`,
-        t`A firewall may drop the packets, or the host is down.`,
+        t`A firewall may be dropping packets, or the host may be down.`,
       )
     case undefined:
     default:
@@ -213,7 +213,7 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unknown',
         'tcp',
         t`The connection to ${endpoint} failed: ${errorText(error)}.`,
-        t`Check that the member runs there and is reachable from this machine.`,
+        t`Check that the member is running there and is reachable from this machine.`,
       )
   }
 }
@@ -276,8 +276,8 @@ export function fromTlsError(
   }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     return serverCertificateError(
-      t`The certificate of ${endpoint} is for another name.`,
-      t`Use a name in the certificate as the endpoint, or set it as the server name.`,
+      t`The certificate of ${endpoint} was issued for another name.`,
+      t`Connect using a host name listed in the certificate, or set that name as the server name.`,
     )
   }
   if (PEER_ALERT.test(`${code} ${error.message}`)) {
@@ -285,8 +285,8 @@ export function fromTlsError(
       connectionError('certificate-rejected', 'auth-failed', 'tls', message, hint)
     return given.certificate
       ? rejects(
-          t`${endpoint} rejects the provided client certificate.`,
-          t`Specify a certificate that the CA of the cluster issued for client authentication.`,
+          t`${endpoint} rejected the provided client certificate.`,
+          t`Specify a certificate that the cluster’s CA issued for client authentication.`,
         )
       : rejects(
           t`${endpoint} requires a client certificate and none was provided.`,
@@ -321,7 +321,7 @@ export const tlsNotSupportedError = (
     'auth-failed',
     'tls',
     t`${endpoint} does not use TLS.`,
-    t`Attach it without TLS (${addressOf(engine, hosts, false)}), or check the port.`,
+    t`Attach the cluster without TLS (${addressOf(engine, hosts, false)}), or check the port.`,
   )
 
 export const tlsRequiredError = (
@@ -334,7 +334,7 @@ export const tlsRequiredError = (
     'auth-failed',
     'tls',
     t`${endpoint} expects TLS.`,
-    t`Attach it with TLS (${addressOf(engine, hosts, true)}) and specify the CA of the cluster.`,
+    t`Attach the cluster with TLS (${addressOf(engine, hosts, true)}) and specify its CA.`,
   )
 
 export const wrongEngineError = (
@@ -346,10 +346,10 @@ export const wrongEngineError = (
     'wrong-engine',
     'unknown',
     'status',
-    t`${endpoint} responds, but it is not ${name}: ${what}.`,
+    t`${endpoint} responded, but it is not ${name}: ${what}.`,
     isSocketFile(endpoint)
       ? t`Check the path of the socket file.`
-      : t`Check host and port. Clients reach ${name} at port ${defaultPort} unless it was changed.`,
+      : t`Check the host and port. By default, ${name} listens for clients on port ${defaultPort}.`,
   )
 
 export const otherEngineError = (
@@ -362,7 +362,7 @@ export const otherEngineError = (
     'wrong-engine',
     'unknown',
     'status',
-    t`${endpoint} responds, but it is not ${name}: it is ${other.name}.`,
+    t`${endpoint} responded, but it is not ${name}: it is ${other.name}.`,
     t`Specify the port of ${name} (usually ${defaultPort}), or use the address ${addressOf(other, endpoint, isSecure)}`,
   )
 
@@ -375,7 +375,7 @@ export const relativeError = (
 ): ConnectionError => ({
   ...reworded(cause, {
     message: joined(t`${endpoint} runs ${relative}, whose status Quorate cannot read.`, textOf(cause, 'message')),
-    hint: t`It speaks the protocol of ${name}, but replicates by other rules. Watch it with its own tools.`,
+    hint: t`This product speaks the ${name} protocol, but replicates differently. Monitor it with its own tools.`,
   }),
   code: 'wrong-engine',
   relative,
@@ -386,7 +386,7 @@ export const noSocketFilesError = ({ name }: EngineDescription): ConnectionError
     'wrong-engine',
     'unknown',
     'tcp',
-    t`${name} cannot be observed at a socket file.`,
+    t`${name} cannot be monitored through a socket file.`,
     t`Specify host:port.`,
   )
 
@@ -403,8 +403,8 @@ export const authFailedError = (endpoint: string, auth: Target['auth']): Connect
         'auth-failed',
         'auth-failed',
         'auth',
-        t`${endpoint} does not accept the user name or the password.`,
-        t`Check both, then authenticate again.`,
+        t`${endpoint} rejected the user name or password.`,
+        t`Check the user name and password, then authenticate again.`,
       )),
   needsPassword: true,
 })
@@ -414,8 +414,8 @@ export const untrustedHostError = (endpoint: string): ConnectionError =>
     'auth-failed',
     'auth-failed',
     'auth',
-    t`${endpoint} requires a password, and none was sent: any client of the cluster could have announced this address.`,
-    t`If it is a member, specify its address with the others.`,
+    t`${endpoint} requires a password, but Quorate did not send one, because any client of the cluster could have announced this address.`,
+    t`If this server is a member, add its address to the cluster’s addresses.`,
   )
 
 /** `grant` is the command that grants the privilege. */
@@ -424,7 +424,7 @@ export const missingPrivilegeError = (endpoint: string, privilege: Text, grant: 
     'no-rights',
     'auth-failed',
     'auth',
-    t`The user lacks ${privilege} at ${endpoint}.`,
+    t`The user lacks ${privilege} on ${endpoint}.`,
     withStatement(t`Grant it: ${grant}`, grant),
   )
 
@@ -447,8 +447,8 @@ export const badResponseError = (endpoint: string, { name }: EngineDescription, 
     'bad-answer',
     'unknown',
     'status',
-    t`The response of ${endpoint} cannot be read: ${reason}.`,
-    t`Check that ${name} runs there, and read its log.`,
+    t`The response from ${endpoint} cannot be read: ${reason}.`,
+    t`Check that ${name} is running there, and read its log.`,
   )
 
 export const responseTooLargeError = (endpoint: string, bytesMax: number): ConnectionError =>
@@ -456,8 +456,8 @@ export const responseTooLargeError = (endpoint: string, bytesMax: number): Conne
     'bad-answer',
     'unknown',
     'status',
-    t`The response of ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
-    t`Check what runs at that port.`,
+    t`The response from ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
+    t`Check what is listening on that port.`,
   )
 
 export const missingSecretError = (what: Text): ConnectionError => ({
@@ -466,7 +466,7 @@ export const missingSecretError = (what: Text): ConnectionError => ({
     'auth-failed',
     'auth',
     t`The ${what} was not saved on this machine.`,
-    t`Enter it again to resume observing.`,
+    t`Enter it again to resume monitoring.`,
   ),
   lacksSecret: true,
 })
@@ -476,8 +476,8 @@ export const notRelayedError = (name: string): ConnectionError => ({
     'unreachable',
     'unknown',
     'dns',
-    t`${name} is known only through other members, and none reports on it now.`,
-    t`To poll it, add its address.`,
+    t`${name} is known only through other members, and none of them is currently reporting on it.`,
+    t`To poll this member directly, add its address.`,
   ),
   isUnpolled: true,
 })

@@ -49,7 +49,7 @@ async function readPem(what: Text, textOrPath: string): Promise<PemResult<string
     return fail(
       'bad-certificate',
       textOf(text.error, 'message'),
-      textOf(text.error, 'hint') ?? t`Specify the text of the PEM file, or a path that this user may read.`,
+      textOf(text.error, 'hint') ?? t`Specify the contents of the PEM file, or a path that this user can read.`,
     )
   if (isPemText(text.value)) return ok(unindented(text.value))
   return fail(
@@ -57,7 +57,7 @@ async function readPem(what: Text, textOrPath: string): Promise<PemResult<string
     t`${name} contains no PEM data.`,
     /\.jks$|(key|trust)store[^/]*$/i.test(textOrPath)
       ? t`Convert a Java trust store with "keytool -list -rfc -keystore FILE > ca.pem", and a key store with "keytool -importkeystore" and "openssl pkcs12 -nodes".`
-      : t`Convert it with openssl; a PEM file begins with -----BEGIN.`,
+      : t`Convert the file with openssl; a PEM file begins with -----BEGIN.`,
   )
 }
 
@@ -67,8 +67,8 @@ function parseCertificate(what: Text, pem: string): PemResult<X509Certificate> {
   } catch {
     return fail(
       'bad-certificate',
-      t`The ${what} is not a certificate in PEM form.`,
-      t`It begins with -----BEGIN CERTIFICATE-----.`,
+      t`The ${what} is not a certificate in PEM format.`,
+      t`A PEM certificate begins with -----BEGIN CERTIFICATE-----.`,
     )
   }
 }
@@ -79,13 +79,13 @@ function checkKeyPair(certificate: X509Certificate, keyPem: string): PemResult<u
   } catch {
     return fail(
       'bad-certificate',
-      t`The key is not an unencrypted private key in PEM form.`,
+      t`The key is not an unencrypted private key in PEM format.`,
       t`Remove its passphrase with: openssl pkey -in key.pem -out plain.pem`,
     )
   }
   return fail(
     'bad-certificate',
-    t`The key does not belong to the client certificate.`,
+    t`The key does not match the client certificate.`,
     t`Specify a matching certificate and key.`,
   )
 }
@@ -122,7 +122,7 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     // Node drops a damaged certificate of a bundle, and all that follow it, without an error.
     const bundle = parts.ca.match(/-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g) ?? [parts.ca]
     for (const [at, pem] of bundle.entries()) {
-      const ca = parseCertificate(at === 0 ? 'CA' : t`CA's entry ${at + 1}`, pem)
+      const ca = parseCertificate(at === 0 ? 'CA' : t`CA file entry ${at + 1}`, pem)
       if (!ca.ok) return ca
     }
   }
@@ -130,7 +130,11 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     const certificate = parseCertificate(t`client certificate`, parts.certificate)
     if (!certificate.ok) return certificate
     if (Date.parse(certificate.value.validTo) < nowMs) {
-      return fail('bad-certificate', t`The client certificate expired on ${certificate.value.validTo}.`, t`Renew it.`)
+      return fail(
+        'bad-certificate',
+        t`The client certificate expired on ${certificate.value.validTo}.`,
+        t`Renew the certificate.`,
+      )
     }
     const pair = checkKeyPair(certificate.value, parts.key)
     if (!pair.ok) return pair

@@ -30,7 +30,11 @@ export async function routeOf(
 ): Promise<Result<ProjectRoute, 'invalid-input' | 'unreachable'>> {
   const parsed = parseContainerAddress(address)
   if (parsed === null)
-    return fail('invalid-input', t`The address names no project.`, t`Write compose://PROJECT or container://NAME.`)
+    return fail(
+      'invalid-input',
+      t`The address does not specify a project.`,
+      t`Use the form compose://PROJECT or container://NAME.`,
+    )
   const named = (via ?? daemon) === undefined ? await defaultEndpoint(environment) : ok(daemon)
   if (!named.ok) return named
   const compose = { project: parsed.project, ...(named.value && { daemon: named.value }), ...(relay && { relay }) }
@@ -140,10 +144,10 @@ async function notFound({ project }: ContainerTunnels, address: string): Promise
   const others = (groups.ok ? groups.value : []).slice(0, 20).map((each) => each.address)
   return fail(
     'not-found',
-    t`Docker at ${project.client.endpoint} has no ${address}.`,
+    t`${address} was not found in Docker at ${project.client.endpoint}.`,
     others.length > 0
-      ? t`Name one of: ${others.join(', ')}.`
-      : t`Start it, or check DOCKER_HOST and the Docker context.`,
+      ? t`Specify one of: ${others.join(', ')}.`
+      : t`Start the containers, or check DOCKER_HOST and the Docker context.`,
   )
 }
 

@@ -65,7 +65,11 @@ export class Dependencies {
   set(clusterId: string, on: string | null): Result<null, CommonErrorCode | 'circular-dependency'> {
     const { clusters, stored } = this.#ports
     if (on !== null && clusters.get(on) === null)
-      return fail('not-found', t`There is no such cluster to depend on.`, t`It may have been detached.`)
+      return fail(
+        'not-found',
+        t`The cluster specified as the dependency does not exist.`,
+        t`The cluster may have been detached.`,
+      )
     const chain = new Set(on === null ? [] : [on])
     for (const id of chain) chain.add(this.dependencyOf(id) ?? id)
     if (chain.has(clusterId))

@@ -33,8 +33,8 @@ export async function succeedSession(
         'unreachable',
         'unknown',
         'status',
-        t`${endpoint} runs, but a status query hangs in its session ${pid}.`,
-        t`Find what that session waits for. Polling resumes when it ends.`,
+        t`${endpoint} is running, but a status query is hanging in session ${pid}.`,
+        t`Find out what that session is waiting for. Polling resumes when it ends.`,
       ),
     )
   LAST_SESSIONS.set(access, session)

@@ -29,7 +29,7 @@ export function parseBoundedJson(text: string): unknown {
   )
     throw new TextError(t`it contains too many values`)
   const value = parseExactJson(text, DIGITS_MAX)
-  if (value === undefined) throw new TextError(t`it is not complete JSON`)
+  if (value === undefined) throw new TextError(t`the JSON is incomplete`)
   return value
 }
 

@@ -221,7 +221,7 @@ test('a member without an address does not ask for one that the user has given a
   })
   await cluster.discover()
   expect(cluster.moment().observations.find(({ nodeId }) => nodeId === 'b')?.reason).toContain(
-    'It may be the one at dead:1, where no member has responded.',
+    'This member’s address may be dead:1, but no member has responded there.',
   )
 })
 

@@ -565,10 +565,10 @@ export class ObservedCluster {
           'unreachable',
           'unknown',
           'dns',
-          t`${target.name} announces no address for clients.`,
+          t`${target.name} does not advertise a client address.`,
           unclaimed.length > 0
-            ? t`It may be the one at ${unclaimed.reduce((others, each) => t`${others} or ${each}`)}, where no member has responded.`
-            : t`It may be down, or may not have joined yet. If it has an address, specify that with the others.`,
+            ? t`This member’s address may be ${unclaimed.reduce((others, each) => t`${others} or ${each}`)}, but no member has responded there.`
+            : t`The member may be down, or may not have joined yet. If it has an address, add it to the cluster’s addresses.`,
         ),
       }
     }
@@ -637,7 +637,7 @@ export class ObservedCluster {
       this.#firstReports?.push({ endpoint: target.endpoint, clusterId, memberId, members: reported.members })
     const hasOtherId = own !== null && clusterId !== null && own !== clusterId
     if (hasOtherId || hasSeceded(target.nodeId, outcome.response, this.#latest)) {
-      const why = hasOtherId ? t`${clusterId}, not ${own}` : t`it leads a group of its own`
+      const why = hasOtherId ? t`${clusterId}, not ${own}` : t`it is the leader of a separate group`
       const reason = t`${target.endpoint} belongs to another cluster (${why}). Detach the cluster and attach it again if that is intended.`
       return { ...unreachableObservation(about, 'unknown', reason), isOtherCluster: true }
     }
@@ -655,7 +655,7 @@ export class ObservedCluster {
       return unreachableObservation(
         about,
         'unknown',
-        t`${target.endpoint} responds as ${memberId}, which was removed from the cluster.`,
+        t`${target.endpoint} identifies itself as ${memberId}, which was removed from the cluster.`,
       )
     }
     this.#responseMetadata.set(memberId, reported)
@@ -675,7 +675,7 @@ export class ObservedCluster {
       return unreachableObservation(
         about,
         'unknown',
-        t`${target.endpoint} responds as another member (${memberId}). Its advertised address may be wrong, or a proxy is in front of it.`,
+        t`${target.endpoint} identifies itself as another member (${memberId}). Its advertised address may be wrong, or a proxy may be in front of it.`,
       )
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''

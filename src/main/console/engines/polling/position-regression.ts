@@ -89,6 +89,6 @@ export const positionRegressionRule = (engineId: string): EngineRule => ({
   source: 'Quorate',
   shows: ['down'],
   title: t`Data regressed`,
-  message: t`The cluster was wiped or restored, or another cluster responds at its addresses: {subject} regressed ({detail}), and no member that responded had the earlier data.`,
-  advice: t`Stop the writes, check where the addresses lead, and keep the data of members that are down.`,
+  message: t`The cluster was wiped or restored, or another cluster is responding at its addresses: {subject} regressed ({detail}), and no member that responded had the earlier data.`,
+  advice: t`Stop writes, check which servers the addresses point to, and preserve the data of members that are down.`,
 })

@@ -102,7 +102,10 @@ export class Reach {
         this.#seenByPeers.has(nodeId) || peers.some(({ observation }) => observation.peerStatus?.[nodeId] === 'down')
       // The console's own error says nothing about the cause.
       return isMissed && error.reachability === 'unknown'
-        ? { reachability: 'timeout', ...localize({ reason: joined(t`The other members no longer see it.`, failure) }) }
+        ? {
+            reachability: 'timeout',
+            ...localize({ reason: joined(t`The other members no longer see this member.`, failure) }),
+          }
         : {}
     }
     const hasLasted = atMs - (this.#failedAtMs.get(nodeId) ?? atMs) >= PEERS_NOTICE_MS

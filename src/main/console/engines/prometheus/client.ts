@@ -102,7 +102,7 @@ export class PrometheusClient {
       this.#nowMs(),
     )
     if (!tls.ok) return failAs('prometheus-unreachable', tls.error)
-    if (this.#isClosed) return fail('prometheus-unreachable', t`${host} is no longer queried.`)
+    if (this.#isClosed) return fail('prometheus-unreachable', t`${host} is no longer being queried.`)
     try {
       return await (this.#origin ??= this.#open(tls.value?.ca ?? undefined)).request(
         `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${parameters.toString()}`,
@@ -117,21 +117,25 @@ export class PrometheusClient {
       if (error instanceof ProxyError)
         return fail('prometheus-unreachable', t`${host} cannot be reached: ${errorText(error)}.`, error.hint)
       if (error instanceof TooLargeError)
-        return fail('prometheus-strange', t`The response of ${host} is too large.`, t`Narrow the label selector.`)
+        return fail('prometheus-strange', t`The response from ${host} is too large.`, t`Narrow the label selector.`)
       if (code === 'ERR_INVALID_CHAR')
-        return fail('prometheus-refused', t`The token contains characters that HTTP cannot carry.`, t`Paste it again.`)
+        return fail(
+          'prometheus-refused',
+          t`The token contains characters that HTTP does not allow.`,
+          t`Paste the token again.`,
+        )
       if (error instanceof DeadlineError)
         return fail(
           'prometheus-unreachable',
           t`${host} did not respond within ${seconds(LIMITS.queryTimeoutMs)} s.`,
-          t`Choose a shorter time, or narrow the label selector.`,
+          t`Choose a shorter time range, or narrow the label selector.`,
         )
       return fail(
         'prometheus-unreachable',
         t`${host} cannot be reached (${code || t`the connection ended`}).`,
         /CERT|SIGN|SSL|EPROTO/.test(code)
-          ? t`Check that it uses TLS, and specify the CA of its certificate.`
-          : t`Check the address, and whether Prometheus runs.`,
+          ? t`Check that the server uses TLS, and specify the CA that issued its certificate.`
+          : t`Check the address, and that Prometheus is running.`,
       )
     }
   }
@@ -164,17 +168,17 @@ export class PrometheusClient {
     if (status === 401 || status === 403)
       return fail(
         'prometheus-refused',
-        t`${host} refuses the login (status ${status}).`,
+        t`${host} rejected the login (status ${status}).`,
         /no org id/i.test(text)
-          ? t`Name the tenant, which is sent as X-Scope-OrgID.`
+          ? t`Specify the tenant, which is sent as X-Scope-OrgID.`
           : t`Check the token, or the user and the password.`,
       )
     const parsed = v.safeParse(parsedSchema, text, { abortEarly: true })
     if (!parsed.success)
       return fail(
         'prometheus-strange',
-        t`${host} does not respond as Prometheus does (status ${status}).`,
-        t`Specify the address of its web page, with the path if it has one.`,
+        t`${host} did not respond like a Prometheus server (status ${status}).`,
+        t`Specify the address of the Prometheus web UI, including any path.`,
       )
     const shown = (said: string): string =>
       (this.#secret === '' ? said : said.replaceAll(this.#secret, '…')).slice(0, LIMITS.textCharactersMax)
@@ -182,15 +186,15 @@ export class PrometheusClient {
       return fail(
         'prometheus-strange',
         t`${host} reports: ${shown(parsed.output.error)}`,
-        t`Check the label selector, or choose a shorter time.`,
+        t`Check the label selector, or choose a shorter time range.`,
       )
     // A sum over a part of the series would be a wrong value. Remarks on a query's style leave its result whole.
     const warning = parsed.output.warnings.find((each) => !each.startsWith('PromQL info'))
     if (warning !== undefined || parsed.output.isPartial)
       return fail(
         'prometheus-strange',
-        t`The response of ${host} may be partial, and is not shown: ${warning === undefined ? t`a storage node is missing` : shown(warning)}`,
-        t`Check the stores that it queries.`,
+        t`The response from ${host} may be partial, and is not shown: ${warning === undefined ? t`a storage node is missing` : shown(warning)}`,
+        t`Check the storage backends that the server queries.`,
       )
     return ok(
       parsed.output.data.result.map(({ metric, values }) => ({

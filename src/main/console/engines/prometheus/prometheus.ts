@@ -47,7 +47,7 @@ export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'kuberne
 
 const NO_SECRET = fail(
   'prometheus-refused',
-  t`Quorate holds no token or password for this server.`,
+  t`No token or password is stored for this server.`,
   bySurface(
     'Enter it in the menu of the cluster, under Prometheus.',
     t`Enter it in the cluster’s Settings tab, under Older history.`,
@@ -58,7 +58,7 @@ const NOT_EXPORTED = fail(
   t`The members of this cluster export no metrics that Quorate supports.`,
   bySurface(
     'See docs/reference/prometheus.md for the engines that do.',
-    t`The reference on Prometheus lists the engines that do.`,
+    t`The reference page on Prometheus lists the supported engines.`,
   ),
 )
 

@@ -12,7 +12,7 @@ export const RESTART = t`then restart it`
 /** `isPresent`: the command line is known to have that setting. */
 export const onCommandLine = (flag: string, { isPresent = false } = {}): Translations =>
   isPresent
-    ? t`on its command line, in place of the present value: ${flag}`
+    ? t`on its command line, in place of the current value: ${flag}`
     : t`on its command line, in place of any other value: ${flag}`
 
 /** Joins the fixes of several members, each under the names of those that it is for. */

@@ -119,22 +119,22 @@ export const SAVED_FILES: Omit<Gap, 'reason'> = {
 export const ALL_SETTINGS = { code: 'settings', title: t`Settings`, isUnread: true } as const
 
 export const HARMS = {
-  logins: t`Clients can be refused after a promotion`,
-  capacity: t`Load that fits now can be rejected after a promotion`,
-  results: t`The same request can give another result after a promotion`,
+  logins: t`Clients may be rejected after a promotion`,
+  capacity: t`Load that the cluster handles now may be rejected after a promotion`,
+  results: t`The same request can return a different result after a promotion`,
   timeouts: t`Requests or sessions time out differently after a promotion`,
   durability: t`A promotion changes which writes survive a crash`,
-  crash: t`A crash of the host loses acknowledged writes`,
-  corruption: t`A power loss or kernel crash can corrupt its data`,
-  readOnly: t`It would reject writes after its promotion`,
-  asynchronous: t`A failover loses the writes that have not been replicated`,
+  crash: t`A host crash would lose acknowledged writes`,
+  corruption: t`A power loss or kernel crash can corrupt the member’s data`,
+  readOnly: t`The member would reject writes after its promotion`,
+  asynchronous: t`A failover would lose the writes that have not been replicated`,
 } as const satisfies Record<string, Translations>
 
 export const NEEDS = {
-  memory: t`Its host must have the memory for this value.`,
-  disk: t`Its volume must have room for this.`,
-  certificate: t`TLS first needs a certificate and key of its own on that host, or the server does not start.`,
-  library: t`Each library must first be installed on that host, or the server does not start.`,
+  memory: t`The host must have enough memory for this value.`,
+  disk: t`The volume must have enough space for this value.`,
+  certificate: t`Before you enable TLS, that host needs its own certificate and key, or the server will not start.`,
+  library: t`Each library must first be installed on that host, or the server will not start.`,
 } as const satisfies Record<string, Translations>
 
 /** Matches whole names. The patterns are separated by white space, and `*` is any text. */
@@ -153,8 +153,8 @@ export const CANNOT_TERMINATE = {
   of: [MISSING_TO_TERMINATE],
   when: isSet,
   isClusterWide: true,
-  title: t`No login of Quorate has {value}`,
-  harm: t`It cannot terminate another user’s session that blocks writes`,
+  title: t`No configured login has {value}`,
+  harm: t`Quorate cannot terminate another user’s session that blocks writes`,
   fix: t`Set an operator login that has this privilege.`,
 } as const satisfies Omit<Check, 'source'>
 

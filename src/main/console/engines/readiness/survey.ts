@@ -51,8 +51,8 @@ export async function readMember(
   const signal = AbortSignal.any([survey.signal, deadline.signal])
   const service = ports.hosts.serviceOf(moment.clusterId, id)
   async function onHost(script: string): Promise<string> {
-    if (!service) throw new TextError(t`This needs access to the host.`)
-    if (service.container) throw new TextError(t`Files in a container are not read.`)
+    if (!service) throw new TextError(t`This check needs access to the host.`)
+    if (service.container) throw new TextError(t`Quorate does not read files inside a container.`)
     const ran = await ports.hosts.read(service, script, { signal, timeoutMs: HOST_TIMEOUT_MS })
     if (!ran.ok && ran.error.code === 'login-rejected') throw new DeniedError(textOf(ran.error, 'message'))
     if (!ran.ok) throw new TextError(textOf(ran.error, 'message'))

@@ -14,14 +14,14 @@ export const isBusy = ({ state }: RawSession): boolean => state === 'active' || 
 export function whyRefused(verb: SessionVerb, session: RawSession): Translations | null {
   const { kind, refusal, awaitsReplica, isEnding } = session
   if (kind === 'replay' || kind === 'replication')
-    return t`It is a replication worker, and ending it would interrupt replication.`
+    return t`The session is a replication worker, and terminating it would interrupt replication.`
   if (refusal) return refusal
-  if (kind !== 'client' && kind !== 'maintenance') return t`It belongs to the engine itself.`
+  if (kind !== 'client' && kind !== 'maintenance') return t`The session belongs to the engine itself.`
   if (awaitsReplica)
-    return t`Its commit may be waiting for a standby. Ending it would leave a write that no standby has confirmed.`
-  if (isEnding) return t`It was terminated already, and is rolling back.`
+    return t`The session’s commit may be waiting for a standby. Terminating it would leave a write that no standby has confirmed.`
+  if (isEnding) return t`The session has already been terminated, and is rolling back.`
   return verb === 'cancel' && !isBusy(session)
-    ? t`No query is running, so cancelling has no effect. Terminate it instead.`
+    ? t`No query is running, so cancelling has no effect. Terminate the session instead.`
     : null
 }
 

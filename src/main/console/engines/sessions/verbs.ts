@@ -15,19 +15,19 @@ const LASTING_MS = 1_000
 const OPERATOR_LOGIN = { kind: 'command', name: 'cluster operator' } as const
 const SET_OPERATOR = bySurface(
   t`Keep the monitoring login read-only. Enter a login with that privilege in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`,
-  t`Keep the monitoring login read-only. Enter a login with that privilege.`,
+  t`Keep the monitoring login read-only. Enter a separate login with that privilege.`,
   OPERATOR_LOGIN,
 )
 
 const DESCRIPTIONS: Readonly<Record<SessionVerb, Pick<VerbDescription, 'title' | 'description' | 'risk'>>> = {
   cancel: {
     title: t`Cancel a query`,
-    description: t`Makes the running statement of a session fail, and keeps its connection.`,
+    description: t`Cancels a session’s running statement, and keeps its connection open.`,
     risk: 'none',
   },
   terminate: {
     title: t`Terminate a session`,
-    description: t`Ends a session, which rolls back its transaction and releases its locks.`,
+    description: t`Terminates a session, which rolls back its transaction and releases its locks.`,
     risk: 'can-lose-data',
   },
 }
@@ -52,9 +52,9 @@ const serverOf = (context: Context<unknown>, { moment }: ClusterSnapshot, member
 })
 
 function lossOf({ transactionMs }: Target): Translations {
-  if (transactionMs === null) return t`Whatever the session has not committed.`
+  if (transactionMs === null) return t`Any work that the session has not committed.`
   const age = formatDuration(Math.max(0, transactionMs))
-  return t`The uncommitted work of its transaction, which began ${age} ago.`
+  return t`The uncommitted work of the session’s transaction, which began ${age} ago.`
 }
 
 const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, Target | null> => ({
@@ -84,7 +84,10 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
             ? Math.abs((now.statementId ?? 0) - (target.statementId ?? 0)) <= (engine.statementIdSlack ?? 0)
             : target.transactionId === null || target.transactionId === now.transactionId),
       )
-    const gone: Explanation = { message: t`Session ${id} has ended, or gone on to other work.`, advice: LOOK_AGAIN }
+    const gone: Explanation = {
+      message: t`Session ${id} has ended, or has moved on to other work.`,
+      advice: LOOK_AGAIN,
+    }
     const refusalOf = (now: RawSession | undefined): Explanation | null => {
       const message = now && whyRefused(verb, now)
       return message ? { message } : null
@@ -103,17 +106,17 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
       conditions: [
         {
           code: 'same-session',
-          text: t`It is still the same session, at the same work`,
+          text: t`The session is unchanged, and is still doing the same work`,
           check: async (context) => ((await find(context)) ? null : gone),
         },
         {
           code: 'session-can-end',
-          text: t`It is a client’s work, and waits for no standby`,
+          text: t`The session belongs to a client, and is not waiting for a standby`,
           check: async (context) => refusalOf(await find(context)),
         },
         {
           code: 'privileges',
-          text: t`The login may end it`,
+          text: t`The login has permission to signal the session`,
           async check(context) {
             const now = await find(context)
             if (now === undefined || refusalOf(now)) return null
@@ -144,10 +147,10 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
             const after = await retry(() => find(context).catch(() => now), goesOn, UNTIL_ENDED)
             if (goesOn(after))
               throw new OperationError({
-                message: t`Session ${id} was signalled, and was not seen to stop.`,
+                message: t`Session ${id} was signalled, but Quorate could not confirm that it stopped.`,
                 advice: LOOK_AGAIN,
               })
-            if (after?.isEnding) context.report(t`Its locks stay until its rollback has ended.`)
+            if (after?.isEnding) context.report(t`The session holds its locks until its rollback finishes.`)
           },
         },
       ],

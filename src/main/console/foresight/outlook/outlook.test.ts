@@ -97,9 +97,9 @@ it('lists every kind of limit, soonest first', async () => {
   )
   expect(await list()).toEqual([
     'n1 may reach its memory limit in about 5 h (between 4 h and 7 h).',
-    'The slot reports on n1 may reach its limit of retained WAL in about 10 h (between 7 h and 14 h).',
-    'The disk of db1 may fill in about 30 h (between 18 h and 43 h).',
-    'The certificate of n1 expires: in 29 d.',
+    'The slot reports on n1 may reach its WAL retention limit in about 10 h (between 7 h and 14 h).',
+    'The disk on db1 may fill up in about 30 h (between 18 h and 43 h).',
+    'The certificate for n1 expires: in 29 d.',
   ])
 })
 

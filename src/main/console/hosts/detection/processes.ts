@@ -125,7 +125,7 @@ export class MemberProcesses {
   /** Reads the host now. Fails without host access, or if the host does not respond. */
   async state(clusterId: string, nodeId: string, signal?: AbortSignal): Promise<Result<MemberHostState>> {
     const service = this.#ports.hosts.serviceOf(clusterId, nodeId)
-    if (service === null) return fail('no-host-access', t`The member has no host access.`)
+    if (service === null) return fail('no-host-access', t`Host access is not set up for this member.`)
     const member = { clusterId, nodeId, service }
     const examined = await this.examine(member, { signal })
     if (!examined.ok && examined.error.code !== 'unsupported') return examined

@@ -31,21 +31,21 @@ function withoutProcess(service: Service, { finding, probe, sought: { endpoint }
   switch (finding.kind) {
     case 'other-host':
       return refuse(
-        fail('other-host', t`${endpoint} is not an address of ${host}.`, t`Name the host that runs the member.`),
+        fail('other-host', t`${endpoint} is not an address of ${host}.`, t`Specify the host that runs the member.`),
       )
     case 'other-program':
       return refuse(
         fail(
           'other-program',
-          t`On ${host}, no visible process of this engine listens on ${endpoint}.`,
-          t`If a pooler or a proxy does, enter the host and the files of the member yourself.`,
+          t`On ${host}, no visible process of this engine is listening on ${endpoint}.`,
+          t`If a pooler or a proxy is listening there, enter the member’s host and files manually.`,
         ),
       )
     case 'hidden':
       return keep(
         fail(
           'no-permission',
-          t`The SSH user cannot see which process listens on ${endpoint}.`,
+          t`The SSH user cannot see which process is listening on ${endpoint}.`,
           openFilesHint(probe.facts('login')[0] ?? '', finding.process),
         ),
       )
@@ -53,8 +53,8 @@ function withoutProcess(service: Service, { finding, probe, sought: { endpoint }
       return keep(
         fail(
           'not-running',
-          t`On ${host}, nothing listens on ${endpoint}.`,
-          t`Check the port. If it is right, name the member’s unit, container or log file yourself.`,
+          t`On ${host}, nothing is listening on ${endpoint}.`,
+          t`Check the port. If it is correct, specify the member’s unit, container or log file manually.`,
         ),
       )
     default:
@@ -111,29 +111,29 @@ export async function propose(
       problems.push(
         fail(
           'no-permission',
-          t`The SSH user may not stop and start the member.`,
+          t`The SSH user is not allowed to stop and start the member.`,
           sudoersHint(login, control.user, needed.join(', ')),
         ),
       )
   } else if (!isControlled(service))
     problems.push(
-      fail('no-commands', t`The member has no unit or container.`, t`For restarts, enter its host commands yourself.`),
+      fail(
+        'no-commands',
+        t`The member has no systemd unit or container.`,
+        t`To enable restarts, enter its stop and start commands manually.`,
+      ),
     )
   if (finding.kind !== 'found')
     problems.push(
       fail(
         'not-running',
         t`The member is not running, so these settings were inferred from the host’s units, containers and files.`,
-        t`Check them, and detect again once the member runs.`,
+        t`Check the settings, and run detection again once the member is running.`,
       ),
     )
   else if (finding.main.facts('cwd').length === 0)
     problems.push(
-      fail(
-        'no-permission',
-        t`The SSH user cannot see the open files of the member.`,
-        openFilesHint(login, finding.main),
-      ),
+      fail('no-permission', t`The SSH user cannot see the member’s open files.`, openFilesHint(login, finding.main)),
     )
   for (const [at, file] of logFiles.entries()) {
     const remedy = missingPermission(after(`log ${at} `))

@@ -31,7 +31,7 @@ export function childProcesses({ agentEntry, log }: ChildProcessOptions): ForkAg
         resolve(
           fail(
             'start-failed',
-            t`The process of ${name} could not be started: ${error.message}.`,
+            t`The process for ${name} could not be started: ${error.message}.`,
             t`The system may be out of processes or memory.`,
           ),
         ),

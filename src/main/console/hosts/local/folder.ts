@@ -75,7 +75,7 @@ export function localFolder(directory: string): Folder {
         return fail(
           'start-failed',
           t`${directory} could not be removed (${codeOf(error)}).`,
-          t`Check that nothing else uses the directory and that it belongs to you, then delete it again.`,
+          t`Check that you own the directory and that nothing else is using it, then try deleting it again.`,
         )
       }
     },
@@ -102,7 +102,7 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 function writeFailure(error: unknown, directory: string): { readonly ok: false; readonly error: Failure<HostCode> } {
   const code = codeOf(error)
   if (code === 'ENOSPC' || code === 'EDQUOT')
-    return fail('no-space', t`The disk with ${directory} is full.`, t`Free some space and try again.`)
+    return fail('no-space', t`The disk that holds ${directory} is full.`, t`Free some space and try again.`)
   return fail(
     'start-failed',
     t`${directory} could not be written (${code}).`,

@@ -99,7 +99,7 @@ class LocalAgent implements Agent {
 
   async signal(signal: AgentSignal): ReturnType<Agent['signal']> {
     if (process.platform === 'win32' && signal !== 'SIGKILL')
-      return fail('unsupported', t`Windows cannot pause a process.`, t`Cut the links of the node instead.`)
+      return fail('unsupported', t`Windows cannot pause a process.`, t`Cut the node’s network links instead.`)
     try {
       if (this.exit === null && this.process.kill(signal)) return ok(null)
     } catch {

@@ -57,8 +57,8 @@ export async function holdPort(host: string, port: number, isHeld: boolean): Ret
       resolve(
         fail(
           'port-in-use',
-          t`Nothing can listen on ${key}: ${error.message}.`,
-          t`Check that the address is one of that host.`,
+          t`Cannot listen on ${key}: ${error.message}.`,
+          t`Check that the address belongs to that host.`,
         ),
       ),
     )

@@ -56,7 +56,7 @@ async function runIn(
   const result = valueOf(await collect(valueOf(started), signal, { input, charactersMax: OUTPUT_CHARACTERS_MAX }))
   if (NOT_EXECUTED.includes(result.exitCode) || result.output.includes(CLOSED)) return null
   const end = ENDED.exec(result.output)
-  if (end === null) throw new TextError(t`The container ended while a command ran in it.`)
+  if (end === null) throw new TextError(t`The container exited while a command was running in it.`)
   return { exitCode: Number(end[1]), output: result.output.slice(0, end.index) }
 }
 

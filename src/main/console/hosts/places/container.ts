@@ -68,12 +68,12 @@ export class ContainerPlace implements Place {
   async read(script: string, signal: AbortSignal, charactersMax: number): Promise<Result<ScriptResult>> {
     const container = await this.find()
     if (container.ok && container.value.status !== 'running')
-      return fail('not-running', t`The container of ${this.name} is not running.`)
+      return fail('not-running', t`${this.name}’s container is not running.`)
     const started = container.ok ? await exec(this.project.client, container.value.id, ['sh']) : container
     const input = `{ (eval ${shellQuote(script)}); } </dev/null 2>&1; exit\n`
     const ran = started.ok ? await collect(started.value, signal, { input, charactersMax }) : started
     return ran.ok && NOT_EXECUTED.includes(ran.value.exitCode) && ran.value.output.includes('OCI runtime')
-      ? fail('unsupported', t`The image of ${this.name} has no shell.`)
+      ? fail('unsupported', t`${this.name}’s image has no shell.`)
       : ran
   }
 

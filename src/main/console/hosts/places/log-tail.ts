@@ -48,7 +48,10 @@ export async function readTail(body: Readable, selection: Selection): Promise<Ta
     if ((scanned += chunk.length) > SCANNED_BYTES_MAX)
       return tail({
         code: 'failed',
-        ...localize({ message: t`The range holds too much to read to its end.`, hint: t`Choose a shorter range.` }),
+        ...localize({
+          message: t`The time range contains too much log data to read in full.`,
+          hint: t`Choose a shorter range.`,
+        }),
       })
   }
   if (open !== '') add(open)

@@ -44,7 +44,7 @@ export async function readPod(
     ...(await eventLines(client, { namespace, name })),
   ]
   if (container === undefined) {
-    const problem = { code: 'missing', ...localize({ message: t`The pod was deleted, and its log with it.` }) } as const
+    const problem = { code: 'missing', ...localize({ message: t`The pod was deleted, along with its log.` }) } as const
     return [{ ...unreadable('pod', name, problem), offsetMs, lines: await ofKubernetes() }]
   }
   const previous = pod?.terminations.find((each) => each.container === container.name && each.isPrevious)

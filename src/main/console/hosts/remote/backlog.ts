@@ -121,7 +121,7 @@ export class Backlog {
     if (this.isWaiting)
       return nowMs - this.polledAtMs < BACKLOG_LIMITS.askEveryMs
         ? undefined
-        : this.add(failedObservation('timeout', t`The process did not respond on its own host.`))
+        : this.add(failedObservation('timeout', t`The process did not respond to a local check on its host.`))
     this.isWaiting = true
     this.polledAtMs = nowMs
     void this.request().then((reply) => {

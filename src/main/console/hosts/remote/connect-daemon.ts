@@ -61,10 +61,10 @@ export interface DaemonConnection {
 }
 
 const HINTS: Readonly<Record<Exclude<BootstrapErrorCode, 'start-failed'>, Text>> = {
-  'no-node': t`Install Node 20 or newer there.`,
-  'node-too-old': t`Install Node 20 or newer there.`,
-  'no-space': t`Free some space in the home directory there.`,
-  'read-only': t`The home directory there has to be writable for its user.`,
+  'no-node': t`Install Node 20 or newer on the host.`,
+  'node-too-old': t`Install Node 20 or newer on the host.`,
+  'no-space': t`Free some space in the home directory on the host.`,
+  'read-only': t`The SSH user’s home directory on the host must be writable.`,
   'agent-changed': CHANGED_HINT,
 }
 
@@ -121,16 +121,16 @@ async function runBootstrap(
           reported.kind === 'failed' ? reported.code : '',
           reported.kind === 'failed'
             ? describeFault(reported.fault, String(reported.text))
-            : t`It requested the same binary again.`,
+            : t`The host requested the same binary again.`,
         )
     }
   } catch (error) {
     if (error instanceof RangeError)
-      return bootstrapFailure(stream, 'start-failed', t`Its login shell does not stop printing.`)
+      return bootstrapFailure(stream, 'start-failed', t`The host’s login shell keeps printing output.`)
     return bootstrapFailure(
       stream,
       'start-failed',
-      t`Quorate could not start there. ${stderrTail().trim() || t`The host gave no output.`}`,
+      t`Quorate could not start on the host. ${stderrTail().trim() || t`The host produced no output.`}`,
     )
   } finally {
     clearTimeout(timer)
@@ -143,14 +143,14 @@ function bootstrapFailure(stream: Duplex, reported: string, text: Text): Result<
   const code = (Object.keys(HINTS) as (keyof typeof HINTS)[]).find((each) => each === reported)
   const message = mapText(text, (each) => each.slice(0, ERROR_CHARACTERS_MAX))
   return code === undefined
-    ? fail('start-failed', message, t`Log in there with ssh and check ~/.quorate.`)
+    ? fail('start-failed', message, t`Log in to the host with ssh and check ~/.quorate.`)
     : fail(code, message, HINTS[code])
 }
 
 function describeFault(fault: BootstrapFault | undefined, detail: string): Text {
   if (fault === 'corrupted') return t`${detail} was corrupted in transfer.`
   if (fault === 'changed') return t`${detail} differs from what Quorate installed. It was not started.`
-  if (fault === 'no-daemon') return t`The host daemon did not start: ${detail || t`it gave no output`}`
-  if (fault === 'old-node') return t`Node ${detail} is too old: 20 is needed.`
+  if (fault === 'no-daemon') return t`The host daemon did not start: ${detail || t`it produced no output`}`
+  if (fault === 'old-node') return t`Node ${detail} is too old: version 20 or newer is required.`
   return detail
 }

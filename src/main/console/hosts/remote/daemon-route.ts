@@ -52,7 +52,7 @@ export class DaemonRoute implements Route {
         ...localize({
           message:
             this.connectedAtMs === -Infinity
-              ? t`The console is connecting to its host.`
+              ? t`The console is connecting to the member’s host.`
               : t`Quorate's host daemon on ${this.host} is not responding.`,
         }),
       }

@@ -176,7 +176,11 @@ export class HostDaemon {
     if (running === undefined) return processExited()
     const message = parseToAgent(raw)
     if (typeof message === 'string')
-      return fail('wrong-state', t`The host does not understand this console: ${message}.`, t`Upgrade the cluster.`)
+      return fail(
+        'wrong-state',
+        t`The host did not understand this console’s request: ${message}.`,
+        t`Upgrade the cluster.`,
+      )
     if (message.kind === 'observe' || message.kind === 'control') {
       const reply = await this.sendRequest(running.agent, message)
       return reply === null ? processExited() : ok({ ...reply, id: message.id })

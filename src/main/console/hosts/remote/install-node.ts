@@ -49,20 +49,20 @@ export async function installNode(
   if (wanted === null)
     return fail(
       cause.code,
-      joined(why, t`Quorate has no build that runs there (${system}, ${library}).`),
+      joined(why, t`Quorate has no Node build for this host (${system}, ${library}).`),
       textOf(cause, 'hint'),
     )
   if (home === 'noexec')
     return fail(
       cause.code,
-      joined(why, t`Programs in the home directory may not run.`),
-      t`Install Node 20 or newer there, or mount the directory without noexec.`,
+      joined(why, t`Programs in the home directory are not allowed to run.`),
+      t`Install Node 20 or newer on the host, or mount the directory without noexec.`,
     )
   if (/^unwritable.*(Read-only|denied)/.test(home))
     return fail(
       'read-only',
-      joined(why, t`None can be installed there.`),
-      t`The home directory there has to be writable for its user.`,
+      joined(why, t`Node cannot be installed on the host.`),
+      t`The SSH user’s home directory on the host must be writable.`,
     )
   const read = await readNode(
     wanted,
@@ -91,12 +91,12 @@ export async function installNode(
     return fail(
       'no-space',
       t`There is not enough space for Node: ${stderr}`,
-      t`Free some space in the home directory there.`,
+      t`Free some space in the home directory on the host.`,
     )
   return fail(
     'start-failed',
-    t`Node could not be installed there: ${stderr || t`it arrived damaged or does not start`}.`,
-    t`Install Node 20 or newer there.`,
+    t`Node could not be installed on the host: ${stderr || t`it was corrupted in transfer or does not start`}.`,
+    t`Install Node 20 or newer on the host.`,
   )
 }
 
@@ -142,7 +142,7 @@ async function runScript(
     return fail(
       'start-failed',
       t`The host closed the session before it finished. ${stderr().trim()}`,
-      t`Try again. If the error persists, install Node 20 or newer there.`,
+      t`Try again. If the error persists, install Node 20 or newer on the host.`,
     )
   } finally {
     clearTimeout(timer)

@@ -12,7 +12,7 @@ import { REMOTE_PATHS } from './paths'
 /** Number of hex digits of the SHA-256 used as a folder name. */
 export const VERSION_CHARACTERS = 16
 export const PROGRAM_FILES = [REMOTE_PATHS.keeper, REMOTE_PATHS.agent] as const
-export const CHANGED_HINT = t`If nobody you know changed it, find out who did. Then remove the directory that holds it, and try again.`
+export const CHANGED_HINT = t`If the change is unexpected, find out who made it. Then remove the directory that holds the file, and try again.`
 
 /** Computes the version from the hashes of `PROGRAM_FILES`, in that order. */
 export const versionOf = (hashes: readonly string[]): string =>

@@ -39,7 +39,7 @@ it.skipIf(process.platform === 'win32')(
     expect(await readNode(wanted, onFetch)).toEqual({ ok: true, value: Buffer.from('the program') })
     expect(onFetch).toHaveBeenCalledOnce()
     expect(await readNode({ ...wanted, integrity: 'sha512-other' }, onFetch)).toMatchObject({
-      error: { message: 'The npm registry sent a node-other@1.0.0 with the wrong hash.' },
+      error: { message: 'The download of node-other@1.0.0 from the npm registry has the wrong hash.' },
     })
 
     const [right, wrong] = [
@@ -52,7 +52,7 @@ it.skipIf(process.platform === 'win32')(
       expect(await readNode({ ...wanted, sha256: 'other' }, onFetch, file)).toMatchObject(wrong)
     }
     expect(await readNode(wanted, onFetch, '/dev/zero')).toMatchObject({
-      error: { message: 'No Node can be read from /dev/zero.' },
+      error: { message: 'No Node binary could be read from /dev/zero.' },
     })
     expect(onFetch).not.toHaveBeenCalled()
 

@@ -77,12 +77,12 @@ const notFetched = (wanted: NodePackage, message: Text): BinaryResult =>
 export async function readNode(wanted: NodePackage, onFetch: () => void, file = ''): Promise<BinaryResult> {
   if (file !== '') {
     const program = await readBinary(file).catch(() => null)
-    if (program === null) return notFetched(wanted, t`No Node can be read from ${file}.`)
+    if (program === null) return notFetched(wanted, t`No Node binary could be read from ${file}.`)
     const hash = sha256(program)
     if (hash === wanted.sha256) return ok(program)
     // A file for another CPU architecture does not block this host.
     if (![...PACKAGES.values()].some((each) => each.sha256 === hash))
-      return notFetched(wanted, t`${file} has the wrong hash for ${releaseOf(wanted)}.`)
+      return notFetched(wanted, t`${file} does not match the expected hash for ${releaseOf(wanted)}.`)
   }
   const own = isPackaged ? null : await fromCheckout(wanted).catch(() => null)
   if (own !== null) return ok(own)
@@ -133,7 +133,7 @@ async function fromRegistry(wanted: NodePackage, cwd: string): Promise<BinaryRes
     .digest('base64')}`
   return integrity === wanted.integrity
     ? ok(await readBinary(archive))
-    : notFetched(wanted, t`The npm registry sent a ${packageSpec} with the wrong hash.`)
+    : notFetched(wanted, t`The download of ${packageSpec} from the npm registry has the wrong hash.`)
 }
 
 /** Downloads from nodejs.org, because a packaged Quorate may be installed without npm. */
@@ -146,5 +146,5 @@ async function fromReleases(wanted: NodePackage, folder: string): Promise<Binary
   const program = await readBinary(archive)
   return sha256(program) === wanted.sha256
     ? ok(program)
-    : notFetched(wanted, t`${url.host} sent a ${releaseOf(wanted)} with the wrong hash.`)
+    : notFetched(wanted, t`The download of ${releaseOf(wanted)} from ${url.host} has the wrong hash.`)
 }

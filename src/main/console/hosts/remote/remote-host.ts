@@ -83,7 +83,7 @@ const DAEMON_TOO_OLD: FromAgent = {
   code: 'bad-start',
   ...localize({
     message: t`An older Quorate manages the members on this host, and it does not support shards.`,
-    hint: t`Stop the clusters on this host and close their consoles. After a minute its host daemon has exited: start them again.`,
+    hint: t`Stop the clusters on this host and close their consoles. Wait a minute for the host daemon to exit, then start them again.`,
   }),
 }
 const startedSchema = v.object({
@@ -205,7 +205,7 @@ export class RemoteHost implements Host {
     const startRecord = await readStartRecord(this, name)
     // An older daemon would start an agent that is not running.
     if (this.exitedBeforeConnect === null || this.running.has(name)) return this.startOrAdopt(name, true)
-    return fail('start-failed', this.whyDown(name, startRecord) ?? t`It was stopped.`)
+    return fail('start-failed', this.whyDown(name, startRecord) ?? t`The process was stopped.`)
   }
 
   /** Returns why the agent is down, or null if it was stopped on request. */
@@ -237,7 +237,7 @@ export class RemoteHost implements Host {
     }
     return remaining().length === 0
       ? ok(null)
-      : this.unreachable({ code: 'unreachable', ...localize({ message: t`a process there did not exit.` }) })
+      : this.unreachable({ code: 'unreachable', ...localize({ message: t`a process on the host did not exit.` }) })
   }
 
   private async startOrAdopt(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
@@ -420,7 +420,7 @@ export class RemoteHost implements Host {
     for (const [name, agent] of [...this.agents]) {
       if (running.some((each) => each.name === name && each.pid === agent.pid)) continue
       const result = ended.find((each) => each.name === name && each.pid === agent.pid)
-      const why = wasRestarted ? t`${this.name} was restarted.` : t`All processes of Quorate on ${this.name} exited.`
+      const why = wasRestarted ? t`${this.name} was restarted.` : t`All Quorate processes on ${this.name} exited.`
       this.ended(name, agent, result ?? { code: null, signal: null, why: english(why) })
     }
   }

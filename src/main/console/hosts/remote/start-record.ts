@@ -52,5 +52,5 @@ export const exitReason = (ended: EndedAgent | undefined, host: Host): Text | nu
   ended?.code === 0
     ? null
     : ended === undefined
-      ? t`Its process on ${host.name} has exited.`
-      : t`Its process on ${host.name} has exited (${ended.signal ?? t`exit code ${String(ended.code)}`}).`
+      ? t`The member’s process on ${host.name} has exited.`
+      : t`The member’s process on ${host.name} has exited (${ended.signal ?? t`exit code ${String(ended.code)}`}).`

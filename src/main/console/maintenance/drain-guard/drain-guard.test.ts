@@ -95,7 +95,7 @@ describe('the verdict', () => {
   test.each(['n1', 'n2'])('a healthy cluster can do without %s', async (id) => {
     expect(await guarded().review(id)).toEqual({
       isAllowed: true,
-      text: `Quorate allows the eviction of shop/pod-${id}.`,
+      text: `Quorate allowed the eviction of shop/pod-${id}.`,
     })
   })
 
@@ -103,7 +103,7 @@ describe('the verdict', () => {
     const { review, allows } = guarded(healthy().with(2, silent('n3', how)))
     expect(await review('n2')).toEqual({
       isAllowed: false,
-      text: 'Quorate holds back the eviction of shop/pod-n2: store would accept no writes without it (already unavailable: n3).',
+      text: 'Quorate blocked the eviction of shop/pod-n2: store would stop accepting writes without this pod (already unavailable: n3).',
     })
     expect(await allows('n3')).toBe(true)
   })

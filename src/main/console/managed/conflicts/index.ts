@@ -30,8 +30,8 @@ function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
     ? state
     : fail(
         'protocol-unsupported',
-        t`This cluster stores no conflicts.`,
-        t`Only quorum and multi-primary clusters have them.`,
+        t`This cluster does not store conflicts.`,
+        t`Only quorum and multi-primary clusters have conflicts.`,
       )
 }
 
@@ -51,7 +51,7 @@ async function withMemberClient<Done>(
     return fail(
       'not-running',
       textOf(credentials.error, 'message'),
-      t`Stop the cluster and start it again: missing keys are then generated.`,
+      t`Stop the cluster and start it again to generate the missing keys.`,
     )
   const [{ host }, to] = [node, { host: node.address, port: node.port }]
   const client = connectCluster({

@@ -79,38 +79,41 @@ export class ConsistencyTests {
     const { nowMs, onStart } = this.options
     const target = this.options.target(clusterId)
     if (target === null)
-      return fail('not-a-sandbox', t`Quorate does not run this cluster.`, t`Run the test on a managed cluster.`)
+      return fail('not-a-sandbox', t`Quorate does not manage this cluster.`, t`Run the test on a managed cluster.`)
     const { phase, protocol, options, nodes, operation } = target.state()
     if (settings.model !== 'kv' && PROTOCOLS[protocol].leaderless === true)
       return fail(
         'needs-agreement',
         t`Transactions need consensus, which this protocol does not provide.`,
-        t`Test it with the model kv.`,
+        t`Run the test with the kv model.`,
       )
     if (settings.model !== 'kv' && settings.consistency !== 'strong')
       return fail(
         'level-refused',
-        t`Transactions are tested at the level strong.`,
-        t`Choose that level, or the model kv.`,
+        t`Transactions are tested at the strong consistency level.`,
+        t`Choose that level, or the kv model.`,
       )
     const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
     if (!offered.ok) return offered
     if (phase !== 'running')
-      return fail('not-running', t`The cluster is ${STATE_NAMES[phase]}.`, t`Test it once it is running.`)
+      return fail('not-running', t`The cluster is ${STATE_NAMES[phase]}.`, t`Run the test once the cluster is running.`)
     if (isOperationInProgress(operation))
-      return fail('wrong-state', t`The cluster is being changed.`, t`Test it once that is done.`)
+      return fail('wrong-state', t`The cluster is being changed.`, t`Run the test once the change has finished.`)
     if (this.isRunning(clusterId))
       return fail(
         'wrong-state',
         t`A consistency test of this cluster is already running.`,
-        t`Wait for it, or cancel it.`,
+        t`Wait for the test to finish, or cancel it.`,
       )
     const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))]
     if (hosts.length > 0 && settings.faults.length > 0 && !isConfirmed) {
       return fail(
         'needs-yes',
         t`The consistency test would disrupt members on ${listed(hosts)}.`,
-        bySurface('Confirm with --yes, or test with --faults none.', t`Confirm that, or test without faults.`),
+        bySurface(
+          'Confirm with --yes, or test with --faults none.',
+          t`Confirm the disruption, or test without faults.`,
+        ),
       )
     }
     for (const known of this.runs.keys()) if (this.options.target(known) === null) this.runs.delete(known)

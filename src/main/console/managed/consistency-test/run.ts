@@ -159,7 +159,7 @@ export class ConsistencyTestRunner {
     else if (event.kind === 'cleared') this.update({ keysLeft: event.keysLeft })
     else if (event.kind === 'judged') this.update({ finding: event.finding })
     else if (this.texts[event.file].length < LIMITS.fileCharactersMax) this.texts[event.file] += event.text
-    else this.abort(t`The history grew too long.`)
+    else this.abort(t`The test history grew too long.`)
   }
 
   private handleCounts({ atMs, counts }: Extract<ConsistencyTestEvent, { kind: 'counted' }>): void {

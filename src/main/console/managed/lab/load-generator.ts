@@ -92,7 +92,7 @@ export class LoadGenerator {
   }
 
   adjust(settings: LoadSettings): Result<null, 'not-running'> {
-    if (!this.process) return fail('not-running', t`No load is running on this cluster.`, t`Start it first.`)
+    if (!this.process) return fail('not-running', t`No test load is running on this cluster.`, t`Start it first.`)
     this.process.post({ kind: 'load-settings', settings })
     this.update({ settings })
     return ok(null)

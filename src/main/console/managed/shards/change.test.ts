@@ -110,7 +110,7 @@ it('a group is added: the move waits and says why, is cancelled, goes on, is tak
     .poll(operation)
     .toMatchObject({
       phase: 'failed',
-      failure: { message: expect.stringContaining('the disk of the target is full') as unknown },
+      failure: { message: expect.stringContaining('the target’s disk is full') as unknown },
     })
   await sandbox.changeShards(clusterId, { kind: 'continue' })
   fleet.advance(['moving', 'ending', 'done'])

@@ -54,7 +54,8 @@ export async function planAgainstCluster(
   const busy =
     cluster.phase === 'running'
       ? cluster.operations.busyError
-      : fail('wrong-state', t`The cluster is ${STATE_NAMES[cluster.phase]}.`, t`Try again once it runs.`).error
+      : fail('wrong-state', t`The cluster is ${STATE_NAMES[cluster.phase]}.`, t`Try again once the cluster is running.`)
+          .error
   return ok({
     change,
     plan: { ...plan, refused: isPlanRunning(placement.value.table) ? plan.refused : (busy ?? plan.refused) },
@@ -110,10 +111,14 @@ export function watchPlan(cluster: Cluster, { planId, replicas }: WatchedPlan): 
   return async (isCancelling) => {
     const { observations } = await cluster.refresh()
     if (cluster.phase !== 'running')
-      return fail('wrong-state', t`The cluster was stopped meanwhile.`, t`Start it, and the members resume the change.`)
+      return fail(
+        'wrong-state',
+        t`The cluster was stopped in the meantime.`,
+        t`Start the cluster, and the members will resume the change.`,
+      )
     const placement = placementIn(observations)
     if ((currentTable(observations)?.plan.id ?? planId) < planId)
-      return fail('unknown-outcome', t`The change is not in the slot table.`, t`Request it again.`)
+      return fail('unknown-outcome', t`The change is not in the slot table.`, t`Request the change again.`)
     if (placement === null || placement.table.plan.id < planId)
       return ok({ slots: 0, slotsMoved: 0, groupsLeft: [], leftMs: null, waitsFor: { group: CONFIGURATION_GROUP } })
     const { table } = placement

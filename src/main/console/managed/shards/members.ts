@@ -24,7 +24,7 @@ export async function checkShardMemberChange(
         t`Add an ordinary member.`,
         bySurface(
           '`quorate cluster shards NAME balance` gives it replicas.',
-          t`Balancing, in the Shards tab, gives it replicas.`,
+          t`To assign replicas to the member, balance the cluster in the Shards tab.`,
         ),
       ),
     )
@@ -47,10 +47,10 @@ export async function checkShardMemberChange(
       'no-leader',
       t`${groupLabel(leaderless.id)} has no quorum, so it cannot change its members.`,
       joined(
-        t`Bring its members back.`,
+        t`Bring the group’s members back.`,
         bySurface(
           'If they are lost for good, use `quorate cluster recover NAME`.',
-          t`If they are lost for good, recover the cluster.`,
+          t`If the members are permanently lost, recover the cluster.`,
         ),
       ),
     )
@@ -58,7 +58,7 @@ export async function checkShardMemberChange(
   if (change.kind === 'remove' && respondingNodes(observations).filter((each) => each !== old).length < REPLICAS) {
     return fail(
       'group-refused',
-      t`Fewer than ${REPLICAS} other nodes respond, and every group needs ${REPLICAS}.`,
+      t`Fewer than ${REPLICAS} other nodes are responding, and every group needs ${REPLICAS}.`,
       t`Bring the others back, or replace them first.`,
     )
   }
@@ -83,7 +83,7 @@ export function tableCatchUp(cluster: Cluster, nodeId: string): Poll {
     return fail(
       'not-caught-up',
       t`${nodeId} has not caught up, and has no replicas.`,
-      t`Check its status and its links. Then remove ${nodeId} and try again.`,
+      t`Check its status and network links. Then remove ${nodeId} and try again.`,
     )
   }
 }

@@ -151,8 +151,8 @@ function refusalOf(
   if (leaderless !== undefined)
     return fail(
       'no-leader',
-      t`${groupLabel(leaderless)} has no leader, and this change needs it.`,
-      t`Bring its members back first.`,
+      t`${groupLabel(leaderless)} has no leader, but is needed for this change.`,
+      t`Bring the group’s members back first.`,
     ).error
   const unresponsive = replicas
     .flatMap(({ from, to }) => to.filter((each) => !from.includes(each)))
@@ -160,8 +160,8 @@ function refusalOf(
   if (unresponsive !== undefined)
     return fail(
       'wrong-state',
-      t`${unresponsive} is not responding, and would get replicas.`,
-      t`Bring it back, replace it or remove it first.`,
+      t`${unresponsive} is not responding, but would be assigned replicas.`,
+      t`First bring the member back, replace it or remove it.`,
     ).error
   const mayLead = leaders.filter(({ to }) => respondingNodes(observations).includes(to))
   return [added, removed, moves, replicas, mayLead].some(({ length }) => length > 0)

@@ -44,7 +44,7 @@ export function slotProgress(): (placement: PlacementObservation, nowMs: number)
 }
 
 const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, Text>> = {
-  'no-space': t`Free space on the members of the target.`,
+  'no-space': t`Free space on the target group’s members.`,
   'too-fast': t`Lower the rate of writes to these slots.`,
   differs: t`Check the disks of both groups.`,
   'group-lost': t`Check the groups.`,
@@ -61,7 +61,7 @@ export function planOutcome(table: ShardTable): Result<'done' | 'cancelled', 'ta
   return fail(
     'taken-back',
     t`The move from group ${from} to group ${to} was rolled back: ${MESSAGES[`shards.failure.${failure}`]}. ${moved}`,
-    joined(ADVICE[failure], bySurface('Then resume with --continue.', t`Then continue it in the Shards tab.`)),
+    joined(ADVICE[failure], bySurface('Then resume with --continue.', t`Then continue the change in the Shards tab.`)),
   )
 }
 
@@ -84,7 +84,7 @@ export function blockerOf(
   const unresponsive = wanted.find((each) => !group.voters.includes(each) && !responding.includes(each))
   return unresponsive === undefined
     ? { text: t`${name} has not copied its data to ${listed(wanted)}.`, isStuck: false }
-    : { text: t`${name} waits for ${unresponsive}, which is not responding.`, isStuck: true }
+    : { text: t`${name} is waiting for ${unresponsive}, which is not responding.`, isStuck: true }
 }
 
 /** Returns a function that reports true once the same blocker has lasted too long. */

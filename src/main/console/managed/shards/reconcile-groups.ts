@@ -65,7 +65,11 @@ export function groupReconciler(
   return async () => {
     const { observations } = await cluster.refresh()
     if (cluster.phase !== 'running')
-      return fail('wrong-state', t`The cluster was stopped meanwhile.`, t`Start it, then request the change again.`)
+      return fail(
+        'wrong-state',
+        t`The cluster was stopped in the meantime.`,
+        t`Start the cluster, then request the change again.`,
+      )
     const blocker =
       (await moveReplicas(cluster, observations, options)) ?? (await chooseVoters(cluster, observations, options))
     return blocker !== null && hasTimedOut(blocker)
@@ -90,7 +94,7 @@ async function moveReplicas(
   if (groups.length > 0) {
     // A briefly slow member must not cost a group its third replica.
     if (options.isForced !== true && options.by === undefined && nodes.length < REPLICAS)
-      return { text: t`Fewer than ${REPLICAS} of the other nodes respond.`, isStuck: true }
+      return { text: t`Fewer than ${REPLICAS} of the other nodes are responding.`, isStuck: true }
     const isGone = (entry: ShardEntry): boolean =>
       groupOfEntry(observations, entry).observations.length === 0 &&
       entry.members.some((id) => options.leaving.includes(id))
@@ -100,7 +104,7 @@ async function moveReplicas(
       gone ? { kind: 'give-up', version, group: gone.id, members: gone.wanted } : { kind: 'assign', version, groups },
     )
     return {
-      text: sent.ok ? t`The table does not show the new members.` : textOf(sent.error, 'message'),
+      text: sent.ok ? t`The slot table does not show the new members.` : textOf(sent.error, 'message'),
       isStuck: true,
     }
   }

@@ -64,12 +64,12 @@ type Code = LifecycleCode | 'no-leader' | 'still-quorate' | 'wrong-state' | 'unk
 export async function observeLostGroups(cluster: Cluster): Promise<Result<readonly NodeObservation[], Code>> {
   const observations = await stableObservations(cluster)
   if (placementIn(observations) === null)
-    return fail('no-leader', t`No responding member can be used for recovery.`, t`Start one of them first.`)
+    return fail('no-leader', t`No responding member can be used for recovery.`, t`Start one of the members first.`)
   if (lossesIn(observations).groups.length === 0 && cluster.lost.length === 0) {
     return fail(
       'still-quorate',
-      t`No group has lost its majority: enough members of each one respond.`,
-      t`Change the members in the ordinary way, or heal the links.`,
+      t`No group has lost its majority: enough members of each one are responding.`,
+      t`Use a normal membership change, or restore the network links.`,
     )
   }
   return ok(observations)
@@ -100,15 +100,15 @@ export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLo
   if (stillLeaderless !== undefined)
     return fail(
       'unknown-outcome',
-      t`${groupLabel(stillLeaderless.id)} was told to recover, and has no leader yet.`,
-      t`Heal cut links and make sure that all remaining members respond. Then repeat this.`,
+      t`${groupLabel(stillLeaderless.id)} was instructed to recover, but has no leader yet.`,
+      t`Restore any cut links and make sure that all remaining members are responding. Then repeat the recovery.`,
     )
   const skipped = mayMissIds ? await withRetries(() => sendChange(cluster, { kind: 'skip-ids' })) : ok(null)
   if (!skipped.ok)
     return fail(
       'unknown-outcome',
-      t`The recovered table accepts no changes yet. ${textOf(skipped.error, 'message')}`,
-      t`Make sure that all remaining members respond. Then repeat this.`,
+      t`The recovered slot table is not accepting changes yet. ${textOf(skipped.error, 'message')}`,
+      t`Make sure that all remaining members are responding. Then repeat the recovery.`,
     )
   const regroup = groupReconciler(cluster, { leaving: lost, isForced: true })
   for (let done = await regroup(); !done.ok || !done.value; done = await regroup()) if (!done.ok) return done

@@ -52,11 +52,11 @@ export function placementOf(
       'not-sharded',
       bySurface(
         'This cluster was created without --shards, so it keeps its one group.',
-        t`This cluster was created without shards, so it keeps its one group.`,
+        t`This cluster was created without shards, so it is limited to one group.`,
       ),
       bySurface(
         `Create a cluster with --shards (1 to ${GROUPS_MAX}), and copy the data there. With --shards 1 it can grow later.`,
-        t`Create a cluster with 1 to ${GROUPS_MAX} shards, and copy the data there. With one shard it can grow later.`,
+        t`Create a cluster with 1 to ${GROUPS_MAX} shards, and copy the data there. A cluster with one shard can grow later.`,
       ),
     )
   }
@@ -64,7 +64,7 @@ export function placementOf(
   return placement === null
     ? fail(
         'no-table',
-        t`No member responds, so the slot table is unknown.`,
+        t`No member is responding, so the slot table is unknown.`,
         phase === 'running' ? t`Bring a member back.` : t`Start the cluster.`,
       )
     : ok(placement)

@@ -77,7 +77,7 @@ export class TheoryRuns {
     if (!canRunOnProcesses(scenario, inquiry.settings, inquiry.half))
       return fail(
         'invalid-input',
-        t`Real processes cannot run this scenario with these settings.`,
+        t`With these settings, this scenario cannot run on real processes.`,
         t`Use the simulator.`,
       )
     if (signal.aborted) return fail('cancelled', t`The run was cancelled.`)

@@ -67,7 +67,7 @@ export async function runOnProcesses(
     return fail(
       'start-failed',
       t`The step “${stages[at]?.text ?? ''}” failed: ${error.text}`,
-      t`Run it again. The machine may be overloaded, or its disk may be full.`,
+      t`Run the scenario again. The machine may be overloaded, or its disk may be full.`,
     )
   } finally {
     bench.bindRun(signal, () => undefined)
@@ -245,7 +245,7 @@ class SideRun {
   private freeze(id: string): void {
     const pid = this.bench.state.nodes.find(({ nodeId }) => nodeId === id)?.pid ?? null
     if (pid === null || !signal(pid, 'SIGSTOP'))
-      throw new RunAbortedError(t`This system cannot freeze the process of ${id}.`)
+      throw new RunAbortedError(t`This system cannot suspend the ${id} process.`)
     this.frozen.set(id, pid)
   }
 

@@ -106,7 +106,7 @@ export class TestCluster {
 
   async pause(ms: number): Promise<void> {
     await sleep(ms)
-    if (this.signal.aborted) throw new RunAbortedError(t`It was cancelled.`)
+    if (this.signal.aborted) throw new RunAbortedError(t`The operation was cancelled.`)
   }
 
   /**
@@ -136,7 +136,7 @@ export class TestCluster {
     const { patienceMs: timeoutMs, lookEveryMs: intervalMs } = TEST_CLUSTER_LIMITS
     await this.pause(intervalMs)
     const holds = await waitUntil(condition, { timeoutMs, intervalMs, signal: this.signal })
-    if (this.signal.aborted) throw new RunAbortedError(t`It was cancelled.`)
+    if (this.signal.aborted) throw new RunAbortedError(t`The operation was cancelled.`)
     return holds
   }
 
@@ -178,7 +178,8 @@ export class TestCluster {
     const { sight, isReached } = await this.waitForStates([{ is: 'whole' }], 1, null)
     if (!isReached)
       throw new RunAbortedError(
-        this.state.nodes.map((node) => textOf(node, 'reason')).find(Boolean) ?? t`The members did not find each other.`,
+        this.state.nodes.map((node) => textOf(node, 'reason')).find(Boolean) ??
+          t`The members did not discover each other.`,
       )
     this.events = []
     this.lists = []

@@ -34,17 +34,16 @@ async function withClient<Done>(
       t`Create a consensus cluster, for example with Raft.`,
     )
   if (phase === 'stopped' || phase === 'stopping')
-    return fail('not-running', t`The cluster is ${STATE_NAMES[phase]}.`, t`Start it first.`)
+    return fail('not-running', t`The cluster is ${STATE_NAMES[phase]}.`, t`Start the cluster first.`)
   const credentials = readCredentials(credentialsFile)
   if (!credentials.ok)
     return fail(
       'not-running',
       textOf(credentials.error, 'message'),
-      t`Stop the cluster and start it again: missing keys are then generated.`,
+      t`Stop the cluster and start it again to generate the missing keys.`,
     )
   const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)
-  if (key?.ok === false)
-    return fail('not-running', textOf(key.error, 'message'), t`Restore the key file of the clients.`)
+  if (key?.ok === false) return fail('not-running', textOf(key.error, 'message'), t`Restore the clients’ key file.`)
   const members = nodes.map(({ nodeId, host, address, port }) => ({
     nodeId,
     host: address,

@@ -51,8 +51,8 @@ const unknownTimeout = (reason: TuningAdvice['text']): TuningAdvice => ({
   verdict: 'unknown',
   text: reason,
 })
-const NO_GUIDANCE = unknownTimeout(t`Quorate has no advice on the timeouts of this kind of cluster.`)
-const NOT_RUN = unknownTimeout(t`Advice on a managed cluster needs the console that runs it.`)
+const NO_GUIDANCE = unknownTimeout(t`Quorate has no timeout recommendations for this kind of cluster.`)
+const NOT_RUN = unknownTimeout(t`Tuning advice for a managed cluster is available only from the console that runs it.`)
 const ALONE = unknownTimeout(t`A single voter has no elections to tune.`)
 
 function settledGroups({ managed, live }: Sources, clusterId: string): readonly LoadedGroup[] | null {
@@ -133,13 +133,13 @@ export function openTuner(sources: Sources): Tuner {
     whyHeld: (clusterId) => {
       const info = registry.get(clusterId)
       if (sources.modeOf(clusterId) !== 'operate') return t`the cluster is read-only.`
-      if (info && needsApproval(info)) return t`changes of this cluster need approval.`
+      if (info && needsApproval(info)) return t`changes to this cluster need approval.`
       return sources.mayAct() ? null : t`it needs a running, active console.`
     },
   })
   const close = every(SAMPLE_EVERY_MS, () => void rebalancer.tick())
   const isSharded = (clusterId: string): boolean => managed.cluster(clusterId)?.file.shards !== undefined
-  const noCluster = fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
+  const noCluster = fail('not-found', t`There is no such cluster.`, t`The cluster may have been removed.`)
   /** Callers that ask at the same time share one replay. */
   const pending = new Map<string, Promise<TuningAdvice[]>>()
   return {
@@ -164,7 +164,7 @@ export function openTuner(sources: Sources): Tuner {
             t`Only a managed cluster with shards is rebalanced automatically.`,
             bySurface(
               'For any other, `quorate tune` names the change, and you apply it.',
-              t`For any other, the Readiness tab names the change, and you apply it.`,
+              t`For other clusters, the Readiness tab recommends a change for you to apply.`,
             ),
           )
         const saved = rebalancer.set(clusterId, everyMs)

@@ -37,7 +37,7 @@ export function leaderAdvice(
   const best = bestLeader(leader, candidates, voters)
   const latency = (voter: Voter): string => ms(commitLatencyMs(voter, voters))
   const name = voters.find(({ id }) => id === best.id)?.name ?? best.id
-  const basis = hasLinks ? '' : t` by flush times alone`
+  const basis = hasLinks ? '' : t` (based on flush times alone)`
   return best === leader
     ? {
         topic,
@@ -47,7 +47,7 @@ export function leaderAdvice(
     : {
         topic,
         verdict: 'change',
-        text: t`Let ${name} lead: a commit would take about ${latency(best)}${basis}, instead of ${latency(leader)} under ${leader.name}.`,
+        text: t`Make ${name} the leader: a commit would take about ${latency(best)}${basis}, instead of ${latency(leader)} under ${leader.name}.`,
         action: { kind: 'switchover', to: best.id },
       }
 }

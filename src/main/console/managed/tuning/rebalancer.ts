@@ -62,8 +62,8 @@ export class Rebalancer {
     return {
       everyMs,
       text: held
-        ? t`Automatic rebalancing is on, but waits: ${held}`
-        : t`Automatic rebalancing is on: at most one step in ${seconds} s, each in the audit log.`,
+        ? t`Automatic rebalancing is on, but is on hold: ${held}`
+        : t`Automatic rebalancing is on: at most one step every ${seconds} s, each recorded in the audit log.`,
     }
   }
 

@@ -12,7 +12,7 @@ export function spreadAdvice(groups: readonly LoadedGroup[] | null, mayMoveSlots
     return {
       topic,
       verdict: 'too-early',
-      text: t`Too early to tell: every member has to respond, every group needs a leader, and no change may be in progress.`,
+      text: t`Too early to tell: every member must be responding, every group must have a leader, and no change can be in progress.`,
     }
   const step = (mayMoveSlots ? slotStep(groups) : null) ?? leaderStep(groups)
   const skew = skewOf(groups)?.toFixed(1)
@@ -20,7 +20,7 @@ export function spreadAdvice(groups: readonly LoadedGroup[] | null, mayMoveSlots
     return {
       topic,
       verdict: 'change',
-      text: t`Move ${step.slots.length} slots from group ${step.group} to group ${step.to}: group ${step.group} takes ${String(skew)} times the mean of the writes. This does not help if a few keys take most of them.`,
+      text: t`Move ${step.slots.length} slots from group ${step.group} to group ${step.to}: group ${step.group} receives ${String(skew)} times the mean write load. This does not help if a few keys receive most of the writes.`,
       action: { kind: 'move', slots: rangesOf(step.slots), to: step.to },
     }
   if (step !== null) {
@@ -32,7 +32,7 @@ export function spreadAdvice(groups: readonly LoadedGroup[] | null, mayMoveSlots
     return {
       topic,
       verdict: 'change',
-      text: t`Let ${step.to} lead group ${step.group}: ${from} leads ${String(busy?.count)} groups with ${String(busy?.writes)} writes a second, and ${step.to} leads ${String(idle?.count)} with ${String(idle?.writes)}.`,
+      text: t`Make ${step.to} the leader of group ${step.group}: ${from} leads ${String(busy?.count)} groups (${String(busy?.writes)} writes/s), while ${step.to} leads ${String(idle?.count)} (${String(idle?.writes)} writes/s).`,
       action: { kind: 'switchover', to: step.to, group: String(step.group) },
     }
   }
@@ -40,7 +40,7 @@ export function spreadAdvice(groups: readonly LoadedGroup[] | null, mayMoveSlots
     return {
       topic,
       verdict: 'unknown',
-      text: t`The busiest group takes ${String(skew)} times the mean of the writes, and moving slots did not help. A few keys probably take most of them.`,
+      text: t`The busiest group receives ${String(skew)} times the mean write load, and moving slots did not help. A few keys probably receive most of the writes.`,
     }
   return {
     topic,
@@ -48,6 +48,6 @@ export function spreadAdvice(groups: readonly LoadedGroup[] | null, mayMoveSlots
     text:
       skew === undefined
         ? t`Leaders are spread evenly. There are too few writes to compare.`
-        : t`Leaders and writes are spread evenly: the busiest group takes ${skew} times the mean.`,
+        : t`Leaders and writes are spread evenly: the busiest group receives ${skew} times the mean write load.`,
   }
 }

@@ -20,7 +20,7 @@ const topic = 'election-timeout'
 /** The longest that a replay holds the console's thread. */
 const SLICE_MS = 5
 
-export const TOO_EARLY = t`Too early to tell: it takes ${TUNING_SAMPLES_MIN} samples of the members' delays from the last hour.`
+export const TOO_EARLY = t`Too early to tell: ${TUNING_SAMPLES_MIN} samples of member latency from the last hour are needed.`
 
 const known = (delays: readonly (Delay | null)[]): Delay[] => delays.filter((each) => each !== null)
 
@@ -40,21 +40,21 @@ const verdictText = (currentMs: number, advisedMs: number, isFine: boolean): Tra
     : t`${advisedMs > currentMs ? t`Raise` : t`Lower`} the election timeout from ${ms(currentMs)} to ${ms(advisedMs)}.`
 
 function failoverText({ failoverMs: before }: Trial, { failoverMs: after }: Trial): Translations {
-  if (after === null) return t`no failover that completes`
+  if (after === null) return t`no completed failover`
   if (before === null) return t`failover in ${ms(after)} instead of no stable leader`
   const [difference, isSlower] = [ms(Math.abs(after - before)), after > before]
-  return t`failover ${difference} ${isSlower ? t`slower` : t`faster`}`
+  return t`failover was ${difference} ${isSlower ? t`slower` : t`faster`}`
 }
 
 function replayText({ durationMs, current, advised }: NonNullable<TuningAdvice['replay']>): Translations {
   const [failover, minutes] = [failoverText(current, advised), durationMs / 60_000]
   const count = t.context('replay')`${advised.elections} election${advised.elections === 1 ? '' : 's'}`
   const isSame = advised.elections === current.elections
-  const elections = isSame ? t`${count} as now` : t.context('replay')`${count} instead of ${current.elections}`
-  return t`Replayed for ${minutes} minutes in the simulator: with ${ms(advised.timeoutMs)}, ${elections}, and ${failover}.`
+  const elections = isSame ? t`${count} (unchanged)` : t.context('replay')`${count} instead of ${current.elections}`
+  return t`Replayed for ${minutes} minutes in the simulator with a timeout of ${ms(advised.timeoutMs)}: ${elections}, and ${failover}.`
 }
 
-const MARGIN_ONLY = t`The change only adds a margin: the replay had no needless election with the present timeout.`
+const MARGIN_ONLY = t`The change only adds a margin: the replay had no unnecessary elections with the current timeout.`
 
 async function inSlices<Value>(steps: Generator<undefined, Value>): Promise<Value> {
   for (;;) {
@@ -148,11 +148,11 @@ export function attachedTimeoutAdvice(
   const [advised, usual] = [ms(advisedMs), ms(defaultMs)]
   const summary =
     verdict === 'unknown'
-      ? t`If the members are as far from each other as from the console, the election timeout should be ${advised}.`
+      ? t`If the latency between members is the same as their latency to the console, the election timeout should be ${advised}.`
       : currentMs !== null
         ? verdictText(currentMs, advisedMs, verdict === 'fine')
-        : t`Quorate cannot read the election timeout in force. Check that it is at least ${advised}; the default is ${usual}.`
-  const distance = t`Judging by the console's own round trips, those between members take ${ms(low.typicalMs)} to ${ms(high.typicalMs)}.`
+        : t`Quorate cannot read the current election timeout. Check that it is at least ${advised}; the default is ${usual}.`
+  const distance = t`Round trips between members take an estimated ${ms(low.typicalMs)} to ${ms(high.typicalMs)}, based on the console's own round trips.`
   return {
     ...cited,
     verdict: currentMs === null ? 'unknown' : verdict,

@@ -39,7 +39,7 @@ export async function checkMemberPlan(cluster: Cluster, { change, newId }: Membe
   if (!checked.ok || newId === null) return checked
   return newId === nextNodeId(cluster)
     ? checkRoom(cluster)
-    : fail('wrong-state', t`The name ${newId} has been used.`, t`Make a new plan.`)
+    : fail('wrong-state', t`The name ${newId} has already been used.`, t`Make a new plan.`)
 }
 
 export class MemberSteps {
@@ -56,7 +56,7 @@ export class MemberSteps {
   }
 
   add(nodeId: string, kind: MemberKind): Step<RunLock>[] {
-    const title = t`Start ${nodeId} and add it`
+    const title = t`Start ${nodeId} and add it to the cluster`
     const command = `start ${nodeId}\nchange-members add ${nodeId} ${kind}`
     // A sharded cluster chooses its voters itself.
     const add = this.#final(nodeId, { id: 'add', title, command }, (context) =>
@@ -114,7 +114,7 @@ export class MemberSteps {
     }
     const swapText = {
       id: 'swap',
-      title: t`Swap ${old} for ${by}, and delete its directory`,
+      title: t`Swap ${old} for ${by}, and delete ${old}’s directory`,
       command: `change-members promote ${by}, remove ${old}\nstop ${old}`,
     }
     const mayVote = (): boolean => this.#stored(old) === undefined || isSwapping(target.cluster().operations.older)
@@ -143,7 +143,7 @@ export class MemberSteps {
 
   /** For a fixed membership: the member returns under its own name. */
   rebuild(nodeId: string): Step<RunLock>[] {
-    const title = t`Delete the log of ${nodeId} and start it`
+    const title = t`Delete ${nodeId}’s log and start the member`
     return [
       this.#final(nodeId, { id: 'rebuild', title, command: `start ${nodeId}` }, (context) =>
         this.#begin(context, async (cluster, isRepeated) => {
@@ -176,7 +176,7 @@ export class MemberSteps {
       ...catchUpText(nodeId),
       memberId: nodeId,
       timeoutMs: 2 * MANAGED_LIMITS.replaceCatchUpTimeoutMs,
-      advice: t`Check its status and its links, then continue.`,
+      advice: t`Check the member’s status and network links, then continue.`,
       isDone: async () => {
         await this.#target.cluster().refresh()
         return isReady() && (status ??= statusOf(this.#target.cluster(), nodeId))().isCaughtUp()

@@ -73,12 +73,12 @@ function conditionsOf({ cluster }: Target, change: ManagedMemberChange, newId: s
     },
     {
       code: 'keeps-quorum',
-      text: t`A quorum responds afterwards`,
+      text: t`A quorum remains available after the change`,
       check: () =>
         (toleranceAfter(cluster(), membersOf(cluster()), change) ?? 0) >= 0
           ? null
           : {
-              message: t`Too few of the remaining members respond.`,
+              message: t`Too few of the remaining members are responding.`,
               advice: t`First bring back, replace or remove the members that are not responding.`,
             },
     },
@@ -104,7 +104,7 @@ function common(
     ...(holders.length > 0 && { loss: t`Acknowledged writes that exist only on ${holderNames}.` }),
     warnings: [
       silent.length > 0 && t`Not responding: ${silentNames}.`,
-      after === 0 && t`Afterwards, one more failure stops writes.`,
+      after === 0 && t`After this change, one more failure would stop writes.`,
     ].filter((each) => each !== false),
     isPersistent: true,
     conditions: conditionsOf(target, change, newId),
@@ -153,7 +153,7 @@ const ADDITIONS = {
   witness: {
     id: 'add-witness',
     title: t`Add a witness`,
-    description: t`Starts a member that votes, holds no data and never leads.`,
+    description: t`Starts a member that votes, but holds no data and never becomes leader.`,
     as: t`a witness`,
   },
 } as const
@@ -185,7 +185,7 @@ const because = (message: Translations): Explanation => ({ message })
 const promote = (target: Target): ManagedVerb<Facts> => ({
   id: 'promote',
   title: t`Promote a learner`,
-  description: t`Makes a learner a voter.`,
+  description: t`Promotes a learner to a voter.`,
   risk: 'none',
   inputs: { member: 'required' },
   whyNot: () =>
@@ -204,7 +204,10 @@ const promote = (target: Target): ManagedVerb<Facts> => ({
       check: async () => {
         const status = statusOf(target.cluster(), nodeId)
         if (await holdsSoon(target.cluster(), () => status().isCaughtUp())) return null
-        return { ...because(t`${nodeId} lags, or is not responding.`), advice: t`Check its process and its links.` }
+        return {
+          ...because(t`${nodeId} is lagging, or is not responding.`),
+          advice: t`Check the member’s process and network links.`,
+        }
       },
     }
     return {
@@ -217,7 +220,7 @@ const promote = (target: Target): ManagedVerb<Facts> => ({
   },
 })
 
-const DIRECTORY_DELETED = t`It cannot be undone: the directory of the member is deleted.`
+const DIRECTORY_DELETED = t`This cannot be undone: the member’s directory is deleted.`
 
 const remove = (target: Target): ManagedVerb<Facts> => ({
   id: 'remove',
@@ -250,7 +253,7 @@ function replacement(
   return {
     ...common(target, snapshot, facts, change, newId),
     summary: t`Replaces ${nodeId} with ${newId}${where}.`,
-    undo: t`Cancel it while ${newId} catches up. After the swap, the directory of ${nodeId} is deleted.`,
+    undo: t`Cancel the operation while ${newId} is catching up. After the swap, ${nodeId}’s directory is deleted.`,
     steps: new MemberSteps(target, { change, newId, direct: facts.direct }).replace(nodeId, newId, kind),
   }
 }

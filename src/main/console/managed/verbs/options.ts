@@ -92,7 +92,7 @@ const save = (target: Target, { options, plan, phase }: Facts): Step<RunLock> =>
 export const changeOptions = (target: Target): ManagedVerb<Facts | Failure> => ({
   id: 'options',
   title: t`Change options`,
-  description: t`Saves protocol options, and restarts the members in turn.`,
+  description: t`Saves protocol options, and restarts the members one at a time.`,
   risk: 'pauses-writes',
   inputs: { set: 'required' },
   async inspect(_context, _snapshot, { set = '' }) {
@@ -110,7 +110,7 @@ export const changeOptions = (target: Target): ManagedVerb<Facts | Failure> => (
     const procedure = restartProcedure(target, snapshot, facts.restart, summary)
     return {
       ...procedure,
-      undo: t`Set the former values. A cancelled run restarts no further member, and the new values stay saved.`,
+      undo: t`Restore the previous values. A cancelled run restarts no more members, but the new values remain saved.`,
       conditions: [isPossible(target, set, facts)],
       steps: [save(target, facts), ...procedure.steps],
     }

@@ -35,13 +35,13 @@ export async function findLosses(cluster: Cluster): Promise<Result<Losses>> {
 
 const shardWarnings = ({ groups, halfDone, hasMore }: RecoveryLosses): Translations[] => [
   ...groups.flatMap(({ group, survivor, slots }) =>
-    survivor === null ? t`No member of group ${group} is left: all keys of its ${slots} slots are lost.` : [],
+    survivor === null ? t`Group ${group} has no members left: all keys in its ${slots} slots are lost.` : [],
   ),
   ...halfDone.map(({ id, keys, keyCount }) => {
     const names = listed([...keys, ...(keyCount > keys.length ? ['…'] : [])])
     return t`Transaction ${id} may be partially applied. Check these keys afterwards: ${names}.`
   }),
-  ...(hasMore ? [t`More transactions may be partially applied than are listed.`] : []),
+  ...(hasMore ? [t`Other transactions, not listed here, may also be partially applied.`] : []),
 ]
 
 export const hasGroupWithoutQuorum = (cluster: Cluster): boolean =>
@@ -73,19 +73,19 @@ export const recover = (target: Target): ManagedVerb<Losses> => ({
       summary: t`Continues without ${names}.`,
       tolerates: { during: 0, after: inShards ? null : toleranceOf(target.cluster().file, remaining) },
       loss: t`Writes, even acknowledged ones, that exist only on ${names}.`,
-      undo: t`It cannot be undone: the lost members never start again.`,
+      undo: t`This cannot be undone: the lost members can never start again.`,
       warnings: [t`If the members can be brought back, do that instead.`, ...(inShards ? shardWarnings(inShards) : [])],
       conditions: [
         {
           code: 'members-lost',
-          text: t`There is no quorum, and exactly these are lost: ${names}`,
+          text: t`There is no quorum, and exactly these members are lost: ${names}`,
           timeoutMs: CONDITION_TIMEOUT_MS,
           check: async () => {
             const now = await findLosses(target.cluster())
             if (!now.ok) return explain(now.error)
             if (now.value.lost.join() === lost.join()) return null
             return {
-              message: t`Other members respond than when the plan was made.`,
+              message: t`The set of responding members has changed since the plan was made.`,
               advice: t`Check the cluster, and make a new plan.`,
             }
           },
@@ -96,7 +96,7 @@ export const recover = (target: Target): ManagedVerb<Losses> => ({
         {
           id: 'recover',
           memberId: null,
-          title: t`Force a membership without ${names}`,
+          title: t`Force a new membership without ${names}`,
           command: `change-members --force remove ${lost.join(' ')}`,
           isPointOfNoReturn: true,
           timeoutMs: CREATE_TIMEOUT_MS,
@@ -119,26 +119,26 @@ const hasExhaustedTerms = ({ observations }: ClusterMoment): boolean =>
 export const restartTerms = (target: Target): ManagedVerb<{ readonly isDirect: true } | undefined> => ({
   id: 'restart-terms',
   title: t`Reset exhausted terms`,
-  description: t`Resets terms that are too high for another election.`,
+  description: t`Resets election terms that are too high to allow another election.`,
   risk: 'pauses-writes',
   inputs: {},
   whyNot: ({ moment }) =>
     whyUnavailable(target.cluster(), 'restart-terms') ??
-    (hasExhaustedTerms(moment) ? null : { message: t`The terms are not exhausted.` }),
+    (hasExhaustedTerms(moment) ? null : { message: t`The election terms are not exhausted.` }),
   plan: (snapshot, _request, facts) => ({
     summary: t`Restarts the members whose terms are exhausted.`,
     tolerates: { during: 0, after: null },
     pause: { expectedMs: 2 * electionTimeoutMs(target.cluster()) },
-    undo: t`None is needed: the logs stay as they are.`,
+    undo: t`No undo is needed: the logs are not changed.`,
     conditions: [
       {
         code: 'all-respond',
-        text: t`Every member responds`,
+        text: t`Every member is responding`,
         check: () =>
           snapshot.moment.expected.every(({ id }) => isResponding(target.cluster(), id))
             ? null
             : {
-                message: t`Without every member, two could lead in one term.`,
+                message: t`Unless every member takes part, two leaders could be elected in one term.`,
                 advice: t`Bring back the members that are not responding.`,
               },
       },
@@ -148,7 +148,7 @@ export const restartTerms = (target: Target): ManagedVerb<{ readonly isDirect: t
       {
         id: 'restart-terms',
         memberId: null,
-        title: t`Restart them with a lower term`,
+        title: t`Restart the affected members, lowering their terms`,
         command: 'restart-terms',
         isPointOfNoReturn: true,
         timeoutMs: 60_000,

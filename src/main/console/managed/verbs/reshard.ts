@@ -20,7 +20,7 @@ interface Facts extends WatchedPlan {
 
 /** The journal's key: `sent`, or `refused`. */
 const PROPOSAL = 'proposal'
-const TOO_LATE = { message: t`The members had already finished.` }
+const TOO_LATE = { message: t`The members had already finished the change.` }
 
 function parseChange(typed: string): Result<ShardChange, 'usage'> {
   const kind = (['add', 'balance', 'continue', 'undo'] as const).find((each) => each === typed)
@@ -30,8 +30,8 @@ function parseChange(typed: string): Result<ShardChange, 'usage'> {
   if (slots !== undefined) return ok({ kind: 'move', slots, to: Number(to) })
   return fail(
     'usage',
-    t`"${typed}" is not a resharding.`,
-    t`Give add, "remove GROUP", "move SLOTS to GROUP", balance, continue or undo.`,
+    t`"${typed}" is not a valid resharding action.`,
+    t`Specify add, "remove GROUP", "move SLOTS to GROUP", balance, continue or undo.`,
   )
 }
 
@@ -55,7 +55,7 @@ export const directReshard = (facts: Facts): DirectPlan<Facts> => ({
 })
 
 function summaryOf({ proposal }: Facts): Translations {
-  if (proposal === undefined) return t`Finishes a resharding.`
+  if (proposal === undefined) return t`Finishes a resharding operation.`
   const { added, removed, slots, replicas, leaders } = proposal.plan
   const parts = [
     ...added.map(({ group }) => t`adds group ${group}`),
@@ -122,7 +122,7 @@ function stepsOf(target: Target, facts: Facts): Step<RunLock>[] {
     {
       id: 'move',
       memberId: null,
-      title: t`Wait until the members have carried it out`,
+      title: t`Wait until the members have applied the change`,
       command: '',
       timeoutMs: CHANGE_TIMEOUT_MS,
       isDone: observing(target, (run) => until(run, 'done')),
@@ -133,7 +133,7 @@ function stepsOf(target: Target, facts: Facts): Step<RunLock>[] {
 export const reshard = (target: Target): ManagedVerb<Facts | Failure> => ({
   id: 'reshard',
   title: t`Reshard`,
-  description: t`Adds or removes a group, or moves slots, while clients write.`,
+  description: t`Adds or removes a group, or moves slots, while clients keep writing.`,
   risk: 'none',
   inputs: { change: 'required' },
   whyNot: () => whyUnavailable(target.cluster()),
@@ -149,7 +149,7 @@ export const reshard = (target: Target): ManagedVerb<Facts | Failure> => ({
     return {
       summary: summaryOf(facts),
       tolerates: { during: canLose, after: canLose },
-      undo: t`Cancelling rolls back the unfinished moves. The change "undo" moves back the others.`,
+      undo: t`Cancelling rolls back the unfinished moves. To reverse the finished moves, reshard with "undo".`,
       isPersistent: true,
       conditions: facts.proposal ? [isPossible(target, facts.proposal.wanted, facts.planId)] : [],
       guard: locking(snapshot),

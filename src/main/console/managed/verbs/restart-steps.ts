@@ -16,7 +16,7 @@ const RESTART_TIMEOUT_MS = 10 * 60_000
 const RETRY_HINT = t`Then request the change again.`
 const STOPPED = fail(
   'wrong-state',
-  t`The cluster was stopped meanwhile.`,
+  t`The cluster was stopped in the meantime.`,
   t`The change takes effect on all members when the cluster is started.`,
 )
 
@@ -34,7 +34,7 @@ function summaryOf(cluster: Cluster): Text {
 const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLock> => ({
   id: `await-${nodeId}`,
   memberId: nodeId,
-  title: t`Wait until the cluster can spare ${nodeId}`,
+  title: t`Wait until the cluster can run without ${nodeId}`,
   command: '',
   timeoutMs: CHANGE_TIMEOUT_MS,
   isDone: observing(target, (run) => async (forMs) => {
@@ -49,7 +49,7 @@ const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLo
     if (forMs < timeoutMs) return ok(false)
     const why =
       state === 'running'
-        ? t`the cluster could not spare it for ${timeoutMs / 1000} s. ${summaryOf(cluster)}`
+        ? t`after ${timeoutMs / 1000} s, the cluster still could not run without it. ${summaryOf(cluster)}`
         : t`it is ${state === undefined ? t.context('process')`gone` : STATE_NAMES[state]}.`
     return fail(
       'would-lose-quorum',
@@ -82,7 +82,7 @@ const catchUp = (target: Target, nodeId: string, rollout: Rollout | undefined): 
       return fail(
         'unknown-outcome',
         t`${nodeId} was restarted and has not caught up within ${timeoutMs / 1000} s. ${summaryOf(cluster)}`,
-        t`Check its status and its links. ${RETRY_HINT}`,
+        t`Check the member’s status and network links. ${RETRY_HINT}`,
       )
     }
   }),
@@ -143,7 +143,7 @@ export function restartSteps(
       if (cluster().phase !== 'running') orFail(run, STOPPED)
       if (restarted.ok) return
       const message = textOf(restarted.error, 'message')
-      const hint = textOf(restarted.error, 'hint') ?? t`Start it from the list of processes.`
+      const hint = textOf(restarted.error, 'hint') ?? t`Start the member from the process list.`
       orFail(run, fail('start-failed', t`${nodeId} did not start again: ${message}`, joined(hint, RETRY_HINT)))
     },
   }

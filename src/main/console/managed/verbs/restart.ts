@@ -73,7 +73,7 @@ async function whyNotSpared(
   const isComplete = cluster.file.nodes.every(({ nodeId }) => isResponding(cluster, nodeId))
   return {
     message: t`Writes would stop during a restart of ${names}.`,
-    advice: isComplete ? t`Heal cut links or add a voter. Or stop the cluster and start it again.` : BRING_BACK,
+    advice: isComplete ? t`Restore any cut links or add a voter. Or stop the cluster and start it again.` : BRING_BACK,
   }
 }
 
@@ -82,12 +82,13 @@ function conditionsOf(target: Target, facts: RestartFacts): Condition<RunLock>[]
   return [
     {
       code: 'members-ready',
-      text: t`Each member to restart can start and catch up`,
+      text: t`Each member to be restarted can start and catch up`,
       timeoutMs: CONDITION_TIMEOUT_MS,
       check: async () => {
         const cluster = target.cluster()
         const damaged = nodeIds.find((each) => cluster.node(each)?.state === 'damaged')
-        if (damaged !== undefined) return { message: t`The log of ${damaged} is damaged.`, advice: t`Rebuild it.` }
+        if (damaged !== undefined)
+          return { message: t`The log of ${damaged} is damaged.`, advice: t`Rebuild the member.` }
         const unknown = cluster.unknownStateError(nodeIds)
         if (unknown !== null) throw new TextError(textOf(unknown.error, 'message'))
         const statuses = nodeIds.flatMap((nodeId) =>
@@ -96,12 +97,15 @@ function conditionsOf(target: Target, facts: RestartFacts): Condition<RunLock>[]
         const behind = (): string[] => statuses.flatMap(({ nodeId, now }) => (now().isCaughtUp() ? [] : nodeId))
         if (await holdsSoon(cluster, () => behind().length === 0)) return whyFailed(checkNotNewer(cluster))
         const names = listed(behind())
-        return { message: t`Not responding or not caught up: ${names}.`, advice: t`Check its process and its links.` }
+        return {
+          message: t`Not responding or not caught up: ${names}.`,
+          advice: t`Check the member’s process and network links.`,
+        }
       },
     },
     {
       code: 'keeps-quorum',
-      text: t`A quorum remains during each restart`,
+      text: t`Quorum holds during each restart`,
       timeoutMs: CONDITION_TIMEOUT_MS,
       check: () => whyNotSpared(target.cluster(), nodeIds, facts),
     },
@@ -150,7 +154,7 @@ export function restartProcedure(
 
 export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
   ...RESTART_VERB,
-  description: t`Restarts one member, or all in turn with the leader last.`,
+  description: t`Restarts one member, or all of them one at a time, with the leader last.`,
   whyNot: () => whyUnavailable(target.cluster()),
   inspect: (_context, { moment }, { member }) =>
     Promise.resolve(
@@ -158,7 +162,7 @@ export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
     ),
   plan: (snapshot, _request, facts) => {
     const [names, outdated] = [listed(facts.nodeIds), listed(facts.outdated)]
-    const upgrades = t`This also upgrades ${outdated} to the binary of this console.`
+    const upgrades = t`This also upgrades ${outdated} to this console’s binary.`
     return {
       ...restartProcedure(target, snapshot, facts, t`Restarts ${names}.`),
       warnings: facts.outdated.length > 0 ? [upgrades] : [],
@@ -169,7 +173,7 @@ export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
 export const upgrade = (target: Target): ManagedVerb<RestartFacts> => ({
   id: 'upgrade',
   title: t`Upgrade`,
-  description: t`Restarts, in turn, the members that run an older binary than this console.`,
+  description: t`Restarts members that run an older binary than this console, one at a time.`,
   risk: 'pauses-writes',
   inputs: { maxPauseMs: 'optional' },
   whyNot: () => {

@@ -51,6 +51,6 @@ export async function repeat(run: ActiveRun, { signal }: Context<RunLock>, poll:
 
 export const CLUSTER_CHANGED = fail(
   'wrong-state',
-  t`The cluster has changed meanwhile.`,
-  t`Check its state and try again.`,
+  t`The cluster has changed in the meantime.`,
+  t`Check the cluster’s state and try again.`,
 )

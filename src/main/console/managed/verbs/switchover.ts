@@ -78,17 +78,20 @@ function inspect(cluster: Cluster, id: number | undefined): Facts {
 }
 
 function candidateReady(target: Target, id: number | undefined, to: string): Condition<RunLock> {
-  const because = (message: Translations) => ({ message, advice: t`Check it and its links, or choose another member.` })
+  const because = (message: Translations) => ({
+    message,
+    advice: t`Check the member and its network links, or choose another member.`,
+  })
   return {
     code: 'candidate-ready',
-    text: t`${to} may lead, responds and has caught up`,
+    text: t`${to} is eligible to lead, is responding and has caught up`,
     timeoutMs: CONDITION_TIMEOUT_MS,
     check: async () => {
       const cluster = target.cluster()
       await cluster.refresh()
       const { electable, observations } = groupOf(cluster, id)
       const candidateIn = (all: readonly NodeObservation[]) => all.find(({ nodeId }) => nodeId === to)
-      if (!electable.includes(to)) return because(t`${to} is not a voter that holds the data.`)
+      if (!electable.includes(to)) return because(t`${to} is not a data-bearing voter.`)
       if (candidateIn(observations) === undefined) return because(t`${to} is not responding.`)
       if (cluster.divergence.lackedBy(to) !== undefined)
         return because(t`${to} holds writes that the others have lost.`)
@@ -97,7 +100,7 @@ function candidateReady(target: Target, id: number | undefined, to: string): Con
         const now = groupOf(cluster, id)
         return hasCaughtUp(candidateIn(now.observations), now.leaderId, committed)
       })
-      return isLevel ? null : because(t`${to} lags, or is cut off from the leader.`)
+      return isLevel ? null : because(t`${to} is lagging, or is cut off from the leader.`)
     },
   }
 }
@@ -182,9 +185,9 @@ export function switchover(target: Target): ManagedVerb<Facts> {
         return {
           code: 'bad-argument',
           message: t`There is no group ${String(request.group)}.`,
-          advice: t`Its groups: ${rangesOf(groupIds)}.`,
+          advice: t`Available groups: ${rangesOf(groupIds)}.`,
         }
-      if (leaderId === null) return noCandidate(t`There is no leader to hand over.`)
+      if (leaderId === null) return noCandidate(t`There is no leader to switch over from.`)
       const to =
         request.to ??
         stalledLast(
@@ -195,7 +198,7 @@ export function switchover(target: Target): ManagedVerb<Facts> {
       if (to === leaderId)
         return { code: 'no-candidate', message: t`${to} is already the leader.`, advice: t`Choose another member.` }
       const why = preferred.includes(to)
-        ? t`It is the first preferred leader that can take over.`
+        ? t`This member is the first preferred leader that can take over.`
         : t`No other voter has a more recent log.`
       const group = ofGroup(id)
       const { canLose } = snapshot.derivation.margin
@@ -207,9 +210,9 @@ export function switchover(target: Target): ManagedVerb<Facts> {
         undo: t`Switch over to ${leaderId}.`,
         warnings: [
           (preferred[0] ?? to) !== to &&
-            t`${String(preferred[0])} is the preferred leader, so it leads again after a start or a rolling restart.`,
+            t`${String(preferred[0])} is the preferred leader, so it will become the leader again after a start or a rolling restart.`,
           (request.maxPauseMs ?? Infinity) < timeoutMs &&
-            t`A transfer cannot be recalled. If it stalls, writes pause for an election timeout, about ${timeoutMs} ms.`,
+            t`A transfer cannot be cancelled once it has started. If it stalls, writes pause for an election timeout, about ${timeoutMs} ms.`,
         ].filter((each) => each !== false),
         conditions: [candidateReady(target, id, to)],
         guard: locking(snapshot),
@@ -220,7 +223,7 @@ export function switchover(target: Target): ManagedVerb<Facts> {
             title: t`Transfer leadership to ${to}`,
             command: `transfer-leadership ${to}`,
             timeoutMs: 20_000,
-            advice: t`Check which member leads, then plan it again.`,
+            advice: t`Check which member is the leader, then make a new plan.`,
             // Members report a change of their role by themselves, so no poll waits for a bystander.
             isDone: () => Promise.resolve(groupOf(target.cluster(), id).leaderId === to),
             send: async () => void orThrow(await transferLeadership(target.cluster(), to, id)),

@@ -61,6 +61,6 @@ export function whyUnavailable(cluster: Cluster, needed?: Operation): Explanatio
   if (possible?.ok === false) return explain(possible.error)
   if (cluster.phase === 'running') return null
   return cluster.phase === 'starting'
-    ? explain(cluster.notRunningError(t`Wait until it has started.`).error)
-    : { message: t`The cluster is not running.`, advice: t`Start it first.` }
+    ? explain(cluster.notRunningError(t`Wait until the cluster has started.`).error)
+    : { message: t`The cluster is not running.`, advice: t`Start the cluster first.` }
 }

@@ -40,8 +40,8 @@ function whyUnseenNeeded({ cluster, subject }: Situation, id: string): GateFindi
   if (!isNeeded && !isFollowed && succession?.incumbentId !== id) return null
   const name = memberName(cluster, id)
   return {
-    message: t`${name} does not respond to the console, but its cluster may still rely on it.`,
-    advice: t`Restore the console’s access to it first.`,
+    message: t`${name} is not responding to the console, but its cluster may still rely on it.`,
+    advice: t`Restore the console’s access to the member first.`,
     isUnknown: true,
   }
 }
@@ -57,11 +57,15 @@ function whyNeeded(absence: EffectOf<'stops' | 'replaces-data'>, situation: Situ
   if (cost === 'none') return whyUnseenNeeded(situation, memberId)
   if (cost === 'pause' && restart === 'pausing') return null
   if (cost === 'unknown')
-    return { message: t`It is not known whether writes go on without ${name}.`, advice: BRING_BACK, isUnknown: true }
+    return {
+      message: t`It is not known whether writes would continue without ${name}.`,
+      advice: BRING_BACK,
+      isUnknown: true,
+    }
   return cost === 'pause' && restart === undefined
     ? {
-        message: t`Writes would stop without ${name}: no member can be spared.`,
-        advice: t`Add a member first, or restart it instead.`,
+        message: t`Writes would stop without ${name}: the cluster has no member to spare.`,
+        advice: t`Add a member first, or restart this member instead.`,
       }
     : { message: t`Writes would stop without ${name}, since other members have failed.`, advice: BRING_BACK }
 }
@@ -76,7 +80,7 @@ function isAstray(memberId: string, effects: readonly Effect[], { moment }: Clus
 
 export const MEMBER_SPARED: Rule = {
   code: 'member-can-be-spared',
-  text: t`Quorums and commits can do without the member`,
+  text: t`Quorums and commits do not depend on the member`,
   canWaive: true,
   concerns: ({ kind }) => kind === 'stops' || kind === 'replaces-data',
   whyNot: (effects, situation) =>
@@ -89,7 +93,7 @@ const takesOutPart = (effect: Effect): effect is EffectOf<'reboots'> => effect.k
 
 export const HOST_SPARED: Rule = {
   code: 'host-can-be-spared',
-  text: t`It can spare the host`,
+  text: t`The cluster can run without the host`,
   canWaive: true,
   concerns: takesOutPart,
   whyNot: (effects, situation) =>
@@ -132,11 +136,11 @@ function whyReplicasCut(absence: Absence, { cluster }: Situation, memberId: stri
   const names = listFirstNames([...members.map((id) => memberName(cluster, id)), ...outsiders])
   return [
     {
-      message: t`${names} replicates from ${name}, and would receive nothing while that is out.`,
+      message: t`Replication to ${names} would stop while the source, ${name}, is down.`,
       advice:
         outsiders.length > 0
-          ? t`Attach what is a member of this cluster, and point the rest at another source first.`
-          : t`Point that at another source first.`,
+          ? t`First attach the replicas that are members of this cluster, and point the rest at another source.`
+          : t`Point the affected replicas at another source first.`,
       isUnknown: true,
     },
   ]
@@ -144,7 +148,7 @@ function whyReplicasCut(absence: Absence, { cluster }: Situation, memberId: stri
 
 export const REPLICAS_FED: Rule = {
   code: 'replicas-keep-source',
-  text: t`No replica loses its source`,
+  text: t`No replica loses its replication source`,
   canWaive: true,
   concerns: isLasting,
   whyNot: (effects, situation) =>
@@ -155,7 +159,7 @@ export const REPLICAS_FED: Rule = {
 
 export const ROUTES_SERVED: Rule = {
   code: 'routes-keep-member',
-  text: t`Every route keeps a member to lead to`,
+  text: t`Every route still has a member to send traffic to`,
   canWaive: true,
   concerns: (effect) => isLasting(effect) && !(effect.kind === 'reboots' && effect.isWhole),
   whyNot: (effects, { cluster, routes, out }) =>
@@ -169,7 +173,7 @@ export const ROUTES_SERVED: Rule = {
       const names = namesOf(emptied)
       const gone = namesOf(membersIn(absence).map((id) => ({ name: memberName(cluster, id) })))
       return {
-        message: t`Without ${gone}, ${names} would lead nowhere.`,
+        message: t`Without ${gone}, ${names} would have no member to send traffic to.`,
         advice: t`Bring another replica back, or let the route fall back to the primary.`,
         isUnknown: true,
         mayPass: emptied.every(({ memberIds }) => memberIds.some((id) => !places.includes(id))),
@@ -179,7 +183,7 @@ export const ROUTES_SERVED: Rule = {
 
 export const DEPENDENTS_SPARED: Rule = {
   code: 'dependents-keep-store',
-  text: t`No other cluster loses its store`,
+  text: t`No other cluster loses its coordination store`,
   canWaive: true,
   concerns: isAbsence,
   whyNot(effects, { cluster, dependents }) {
@@ -190,8 +194,8 @@ export const DEPENDENTS_SPARED: Rule = {
     const store = cluster.info.name
     return [
       {
-        message: t`${names} depends on ${store}, and its writes would stop too.`,
-        advice: t`Pause its failover first, or add members to the store.`,
+        message: t`Writes to ${names} depend on ${store}, and would stop too.`,
+        advice: t`Pause failover in each dependent cluster first, or add members to the coordination store.`,
         isUnknown: true,
       },
     ]
@@ -203,20 +207,20 @@ function whyHostUnknown({ memberIds }: EffectOf<'reboots'>, { cluster, hosts, la
   const unattached = readingOf(host)?.unattached
   if (unattached?.length) {
     const names = listFirstNames([...new Set(unattached)])
-    const message = t`The host also runs ${names}, which no attached cluster has. What depends on that is unknown.`
-    return [{ message, advice: t`Attach its cluster first.`, isUnknown: true }]
+    const message = t`The host also runs ${names}, outside any attached cluster. Quorate cannot tell what else would be affected.`
+    return [{ message, advice: t`Attach the missing cluster first.`, isUnknown: true }]
   }
   if (unattached === null) {
     const message = t`The SSH user cannot see the processes on the host.`
-    const advice = t`Add it to the group that hidepid exempts.`
+    const advice = t`Add the SSH user to the group that is exempt from hidepid.`
     return [{ message, advice, isUnknown: true }]
   }
   if (host?.reading !== undefined || !lacksStore) return failureOf(host)
   const { name } = cluster.info
   return [
     {
-      message: t`The store of ${name} is not attached, and may have a member on the host.`,
-      advice: t`Attach it, or set up host access.`,
+      message: t`The coordination store of ${name} is not attached, and may have a member on the host.`,
+      advice: t`Attach the store, or set up host access.`,
       isUnknown: true,
     },
   ]
@@ -224,7 +228,7 @@ function whyHostUnknown({ memberIds }: EffectOf<'reboots'>, { cluster, hosts, la
 
 export const SERVERS_ATTACHED: Rule = {
   code: 'servers-attached',
-  text: t`No server of an unattached cluster is known on the host`,
+  text: t`The host is not known to run members of any unattached cluster`,
   canWaive: true,
   concerns: ({ kind }) => kind === 'reboots',
   whyNot: (effects, situation) => ofKind(effects, 'reboots').flatMap((each) => whyHostUnknown(each, situation)),

@@ -71,10 +71,12 @@ export class Bystanders {
     const name = this.#stopped?.name
     return {
       message: joined(
-        t`${names} went down with the stop command of ${String(name)}.`,
-        areBack.every(Boolean) ? t`It was started again.` : t`It could not be started again: check it now.`,
+        t`The stop command for ${String(name)} also stopped ${names}.`,
+        areBack.every(Boolean)
+          ? t`Each affected member was started again.`
+          : t`At least one affected member could not be started again: check now.`,
       ),
-      advice: t`Correct them ${remedy.with('cluster service')}`,
+      advice: t`Correct the host commands ${remedy.with('cluster service')}`,
     }
   }
 

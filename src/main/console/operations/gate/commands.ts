@@ -100,15 +100,15 @@ function whyNotOwn(memberId: string, { cluster, hosts }: Situation): GateFinding
   const name = memberName(cluster, memberId)
   return [
     {
-      message: t`The host or the commands of ${name} are those of ${other}.`,
-      advice: t`Correct them ${remedy.with('cluster service')}`,
+      message: t`The host or the commands configured for ${name} belong to ${other}.`,
+      advice: t`Correct the host commands ${remedy.with('cluster service')}`,
     },
   ]
 }
 
 export const OWN_COMMANDS: Rule = {
   code: 'own-commands',
-  text: t`The host commands point at no other member`,
+  text: t`The host commands do not target another member`,
   concerns: ({ kind }) => kind === 'runs-commands',
   whyNot: (effects, situation) =>
     [...new Set(ofKind(effects, 'runs-commands').map(({ memberId }) => memberId))].flatMap((id) =>

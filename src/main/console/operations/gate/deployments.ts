@@ -105,23 +105,23 @@ function harmsOf(fate: Fate, cluster: ClusterSnapshot): Explanation[] {
   const harms = [
     stops &&
       deployment.isRemovedOnStop && {
-        message: t`The container ${name} was started with --rm, so a stop deletes it with its anonymous volumes.`,
+        message: t`The container ${name} was started with --rm, so stopping it deletes it and its anonymous volumes.`,
         advice: t`Replace it with a container that has a named volume and no --rm.`,
       },
     isCycled &&
       storageOf(fate) === 'memory' && {
-        message: t`The data of ${name} is on a tmpfs, so the member comes back empty.`,
+        message: t`${name}’s data is on a tmpfs, so the member would come back empty.`,
         advice: volumeEdit(fate),
       },
     // A replica that only restarts copies its source again, as its owner intends.
     launch.erasesDespite !== undefined &&
       (leaderId === id || (isCycled && (!follows || leaderId !== undefined))) && {
-        message: t`The command of ${name} deletes its data at every start, also the writes that only this member has.`,
+        message: t`${name}’s container command deletes its data at every start, including the writes that only this member has.`,
         advice: guardEdit(fate),
       },
     launch.copiesDespite !== undefined &&
       (isCycled || leaderId === id) && {
-        message: t`The command of ${name} waits for a copy into an empty directory, so it would never start the server again.`,
+        message: t`${name}’s container command waits for a data copy that requires an empty directory, so the server would never start again.`,
         advice: guardEdit(fate),
       },
     // A role that is only the server's default is left to the engine's conditions.
@@ -129,7 +129,7 @@ function harmsOf(fate: Fate, cluster: ClusterSnapshot): Explanation[] {
       follows &&
       launch.role?.source === null &&
       launch.role.setting !== '' && {
-        message: t`${name} is defined with ${launch.role.setting}, so it would start as a second primary.`,
+        message: t`${name} is configured with ${launch.role.setting}, so it would start as a second primary.`,
         advice: joined(
           roleEdit(cluster, id, leaderId ?? leaderFor(cluster, id)?.id) ?? undefined,
           t`Recreate the container without starting it, once another member is the primary.`,
@@ -143,7 +143,7 @@ function whyUnnamed({ id, leaderId, deployment: { name, peerName } }: Fate): Exp
   if (id !== leaderId || peerName !== null) return []
   return [
     {
-      message: t`The other members could follow ${name} only by its IP address, which may pass to another container.`,
+      message: t`The other members could follow ${name} only by its IP address, which may be reassigned to another container.`,
       advice: t`Connect the containers to a user-defined network.`,
     },
   ]
@@ -159,7 +159,7 @@ function hasDataCondition({ id, deployment }: Fate, cluster: ClusterSnapshot): C
   return [
     {
       code: 'data-present',
-      text: t`The entrypoint of ${name} finds its data`,
+      text: t`${name}’s entrypoint will find the existing data`,
       command,
       canWaive: true,
       timeoutMs: HOST_TIMEOUT_MS,
@@ -169,7 +169,7 @@ function hasDataCondition({ id, deployment }: Fate, cluster: ClusterSnapshot): C
         if (!result.output.includes('missing')) return null
         return {
           message: t`${directory} holds no database, so the entrypoint of ${name} would create an empty one and run it as a primary.`,
-          advice: t`Restore its volume. Or rejoin the member, after a failover if it was the primary.`,
+          advice: t`Restore the member’s volume, or rejoin the member (fail over first if it was the primary).`,
         }
       },
     },
@@ -194,7 +194,7 @@ export function deploymentConditions(plan: Planned, verb: string, cluster: Clust
   return [
     {
       code: 'containers-come-back',
-      text: t`Each container comes back with its data, in its role`,
+      text: t`Each container restarts with its data and in the correct role`,
       check: () => reason,
     },
     ...returning.flatMap((fate) => hasDataCondition(fate, cluster)),
@@ -208,19 +208,19 @@ function warningsOf(fate: Fate, verb: string): Translations[] {
   const warnings = [
     (stops || starts || id === leaderId) &&
       storageOf(fate) === 'layer' &&
-      joined(t`The data of ${name} is outside any volume, so recreating its container erases it.`, volumeEdit(fate)),
-    stops && !starts && deployment.file !== null && t`The next \`compose up\` starts ${name} again.`,
+      joined(t`${name}’s data is outside any volume, so recreating its container erases it.`, volumeEdit(fate)),
+    stops && !starts && deployment.file !== null && t`The next \`compose up\` will start ${name} again.`,
     stops &&
       (!starts || isRepaired) &&
       deployment.startsAtBoot &&
       joined(
-        t`${name} also starts whenever its daemon does.`,
+        t`${name} also starts whenever its Docker daemon starts.`,
         edit(deployment, t`replace \`${'restart: always'}\` with \`${'restart: unless-stopped'}\``),
       ),
-    isRepaired && t`Do not start ${name} or run \`compose up\` until the repair has ended.`,
+    isRepaired && t`Do not start ${name} or run \`compose up\` until the repair has finished.`,
     isRepaired &&
       deployment.mounts.some(({ path }) => path === directory) &&
-      t`${repairVolume.path} is the volume ${repairVolume.name}, which stays until you remove it.`,
+      t`${repairVolume.path} is the volume ${repairVolume.name}, which is retained until you remove it.`,
   ]
   return warnings.filter((each) => each !== false)
 }
@@ -230,7 +230,7 @@ export function deploymentWarnings(plan: Planned, verb: string, cluster: Cluster
   const fates = fatesOf(plan, cluster)
   const harms = verb === 'failover' ? fates.flatMap((fate) => harmsOf(fate, cluster)) : []
   const edits = fates.flatMap(({ id, leaderId }) => roleEdit(cluster, id, leaderId) ?? [])
-  const fixed = t`The containers’ definitions fix their roles, so a restart or \`compose up\` would undo this change. Make these edits afterwards:`
+  const fixed = t`The containers’ definitions hard-code their roles, so a restart or \`compose up\` would undo this change. Make these edits afterwards:`
   return [
     ...harms.map(({ message, advice }) => joined(message, advice)),
     ...fates.flatMap((fate) => warningsOf(fate, verb)),

@@ -169,7 +169,7 @@ export class Gate {
     const effects = ofKind(this.#effectsOf([step]), 'copies-from', 'takes-space')
     const gathering: Gathering = { occasion: 'watch', timeoutsMs: WATCH.hostTriesMs }
     // Otherwise it only waits for the engine's own copy.
-    const ended = step.send && t`"${step.title}" was ended.`
+    const ended = step.send && t`The step "${step.title}" was aborted.`
     const beganAtMs = this.#session.cluster.view().moment.atMs
     let first: Situation | null = null
     let objectedAtMs = Infinity
@@ -184,7 +184,7 @@ export class Gate {
   }
 
   #explain({ code, isUnknown, mayPass, message, advice }: Objection): Reason {
-    const waiver = t`To go on: ${remedy.waive(code)}`
+    const waiver = t`To continue: ${remedy.waive(code)}`
     const all = isUnknown && this.#canWaive(code) ? joined(advice, waiver) : advice
     return { message, ...(all && { advice: all }), ...(mayPass && { mayPass }) }
   }

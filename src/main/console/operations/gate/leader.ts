@@ -3,7 +3,7 @@ import type { Explanation } from '#contract/plans'
 import { isUnknown, type GroupObservation } from '#core/observation'
 import { ofKind } from '../effects'
 import { groupsLedBy, responds } from '../restart/readiness'
-import { bySurface, joined, t } from '#core/base'
+import { bySurface, joined, listedNames, t } from '#core/base'
 import { argumentFor, memberName, type ClusterSnapshot } from '../verb'
 import { replicasOf } from './replication'
 import type { Rule } from './situation'
@@ -41,17 +41,17 @@ export function whyNotFollow(cluster: ClusterSnapshot, memberId: string, leaderI
   const mayLead = names !== '' || ledLast(cluster, memberId) !== undefined
   return {
     message: joined(
-      names ? t`${names} still replicates from ${name}.` : undefined,
+      names ? t`${name} is still the replication source for ${listedNames(names)}.` : undefined,
       mayLead
-        ? t`Nothing proves that ${leader} has replaced ${name}, and not the reverse.`
+        ? t`There is no proof that ${leader} has replaced ${name}, rather than the reverse.`
         : t`${leader} is not confirmed as the primary.`,
     ),
     advice:
       isAccepted && names
-        ? t`Rejoin ${names} first.`
+        ? t`Rejoin ${listedNames(names)} first.`
         : bySurface(
-            t`Decide whose writes to keep. If they are those of ${leader}, confirm it as the primary: ${confirm}`,
-            t`Decide whose writes to keep. If they are those of ${leader}, confirm it as the primary.`,
+            t`Decide whose writes to keep. To keep ${leader}’s writes, confirm it as the primary: ${confirm}`,
+            t`Decide whose writes to keep. To keep ${leader}’s writes, confirm it as the primary.`,
           ),
   }
 }
@@ -62,13 +62,13 @@ export function whyLeaderGone(view: Pick<ClusterSnapshot, 'moment'>, leaderId: s
   const leader = memberName(view, leaderId)
   return {
     message: t`${leader} is no longer the only leader.`,
-    advice: t`Once the cluster has one leader, plan the repair again. What was saved stays.`,
+    advice: t`Once the cluster has one leader, plan the repair again. Any data already saved is retained.`,
   }
 }
 
 export const ANOTHER_LEADS: Rule = {
   code: 'another-leads',
-  text: t`Another member is the accepted leader`,
+  text: t`Another member is recognised as the leader`,
   concerns: ({ kind }) => kind === 'follows' || kind === 'replaces-data',
   whyNot: (effects, { cluster }) =>
     ofKind(effects, 'follows', 'replaces-data').flatMap(

@@ -2,7 +2,7 @@
 import type { ClusterMoment, GroupObservation } from '#core/observation'
 import { lossOf, type ImpactSubject } from '#core/observe'
 import { responds } from '../restart/readiness'
-import { joined, t } from '#core/base'
+import { joined, listedNames, t } from '#core/base'
 import { memberName, type Reason } from '../verb'
 
 /** A hidden group wants 0 replicas. */
@@ -49,12 +49,12 @@ export function whyNotSpared(
     ? t`Writes would stop without ${String(names)}.`
     : losesControl
       ? t`A quorum would be lost without ${String(names)}.`
-      : t`It is not known whether writes go on without ${String(names)}.`
+      : t`It is not known whether writes would continue without ${String(names)}.`
   const mayPass = others.length > 0 || outcome === 'unknown' || subject.derivation.state !== 'quorate'
   return {
-    message: joined(effect, missing ? t`Already out: ${missing}.` : undefined),
+    message: joined(effect, missing ? t`Already unavailable: ${missing}.` : undefined),
     advice: hosts
-      ? t`Wait until the maintenance of ${hosts} has ended.`
+      ? t`Wait until maintenance on ${listedNames(hosts)} has ended.`
       : mayPass
         ? t`Bring the other members back first.`
         : t`Add a member on another host first.`,

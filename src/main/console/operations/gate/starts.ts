@@ -35,7 +35,7 @@ function whyNotStart(cluster: ClusterSnapshot, effect: EffectOf<'starts'>, readi
     const { replicaId, amount } = reading.lacks
     const missing = amount ? formatAmount(amount) : t`an unknown number of writes`
     return {
-      message: t`${name} would start as the primary without ${missing} that ${memberName(cluster, replicaId)} has. Its files may come from an older copy, or a crash may have cut its log short.`,
+      message: t`${name} would start as the primary, but is missing ${missing} that ${memberName(cluster, replicaId)} has. Its files may come from an older copy, or a crash may have truncated its log.`,
       advice: promoteInstead(cluster, name, replicaId),
     }
   }
@@ -44,7 +44,7 @@ function whyNotStart(cluster: ClusterSnapshot, effect: EffectOf<'starts'>, readi
     const replicas = listed(comeback.replicaIds.map((id) => memberName(cluster, id)))
     return {
       message: joined(
-        t`${name} would start as the primary with less data than its replicas, which discards ${formatAmount(comeback.amount)} on ${replicas}.`,
+        t`${name} would start as the primary with less data than its replicas, discarding ${formatAmount(comeback.amount)} on ${replicas}.`,
         reading.why,
       ),
       advice: promoteInstead(cluster, name, comeback.candidateId),
@@ -53,8 +53,8 @@ function whyNotStart(cluster: ClusterSnapshot, effect: EffectOf<'starts'>, readi
   if (comeback.kind === 'loses-own' && !effect.isSaved) {
     const leader = memberName(cluster, comeback.leaderId)
     return {
-      message: t`${name} holds ${formatAmount(comeback.amount)} that ${leader} lacks, and would overwrite its data with that of ${leader}.`,
-      advice: t`Copy its data directory first, or rejoin it, which saves those writes${planCommand(cluster, 'rejoin', name)}`,
+      message: t`${name} holds ${formatAmount(comeback.amount)} that ${leader} lacks, and would overwrite its own data with ${leader}’s.`,
+      advice: t`Copy the member’s data directory first, or rejoin the member, which saves those writes${planCommand(cluster, 'rejoin', name)}`,
     }
   }
   if (comeback.kind !== 'unknown' || comeback.check !== 'data') return null
@@ -66,7 +66,7 @@ function whyNotStart(cluster: ClusterSnapshot, effect: EffectOf<'starts'>, readi
     ),
     advice:
       comeback.candidateId === null
-        ? t`Copy the data files of the members that do not respond, and start the member with the newest data first.`
+        ? t`Copy the data files of the members that are not responding, and start the member with the newest data first.`
         : promoteInstead(cluster, name, comeback.candidateId),
   }
 }
@@ -83,7 +83,7 @@ function whyNotRestart(
   const { data = 'unknown', why } = reading
   if (data === 'all' || (data === 'unknown' && persistence.kind === 'log')) return null
   const name = memberName(cluster, memberId)
-  const advice = t`Turn on persistence in the running server and in its configuration file, and use a stop command that saves.`
+  const advice = t`Turn on persistence in the running server and in its configuration file, and use a stop command that saves the data.`
   if (data === 'unknown')
     return { isUnknown: true, message: joined(t`${name} may restart without its data.`, why), advice }
   const { keys, unsavedChanges } = persistence
@@ -92,8 +92,8 @@ function whyNotRestart(
     : t`an unknown number of writes`
   const message =
     data === 'nothing'
-      ? t`${name} would restart empty, which discards ${formatAmount({ count: keys, unit: 'keys' })}.`
-      : t`${name} would restart with the data that it last saved, which discards ${amount}.`
+      ? t`${name} would restart empty, discarding ${formatAmount({ count: keys, unit: 'keys' })}.`
+      : t`${name} would restart with the data that it last saved, discarding ${amount}.`
   return { message: joined(message, why), advice }
 }
 
@@ -107,14 +107,14 @@ function whyNotBootstrap(
   if (!bootstrapsBy || !moment.expected.some(({ id }) => id !== memberId && responds(moment, id))) return null
   const name = memberName(cluster, memberId)
   return {
-    message: t`${name} starts with ${bootstrapsBy}, so it would fail to start or form a second cluster, whose writes are later lost.`,
+    message: t`${name} is configured to start with ${bootstrapsBy}, so it would either fail to start or form a second cluster, whose writes would later be lost.`,
     advice: t`Change that option first, so that ${name} joins the other members.`,
   }
 }
 
 export const STARTS_WITH_DATA: Rule = {
   code: 'starts-with-data',
-  text: t`No start discards acknowledged writes`,
+  text: t`Starting a member does not discard acknowledged writes`,
   canWaive: true,
   concerns: (effect) => effect.kind === 'starts' && !effect.rejoins,
   whyNot: (effects, { cluster, starts }) =>
@@ -140,14 +140,14 @@ function undoneOn(memberId: string, { cluster, starts }: Situation): GateFinding
   const { pausedBy = [] } = lastReport(cluster, memberId) ?? {}
   const { resets = [] } = starts.get(memberId) ?? {}
   const pause = {
-    message: t`Replication on ${name} was paused with ${listed(pausedBy)}. The operation can end that pause, and ${name} may hold the last copy of data that has been changed or deleted since.`,
+    message: t`Replication on ${name} was paused with ${listed(pausedBy)}. The operation may resume it, and ${name} may hold the last copy of data that has been changed or deleted since.`,
     advice: responds(cluster.moment, memberId)
       ? t`Save what you need from ${name}, and resume replication first.`
       : t`Copy the data directory of ${name} first.`,
   }
   const reset = {
-    message: t`A restart of ${name} undoes what was set at run time: ${listed(resets)}.`,
-    advice: t`Revert that first, or put it in the configuration file if it is a setting.`,
+    message: t`Restarting ${name} would undo these run-time changes: ${listed(resets)}.`,
+    advice: t`Revert each change first, or put it in the configuration file if it is a setting.`,
   }
   return [...(pausedBy.length > 0 ? [pause] : []), ...(resets.length > 0 ? [reset] : [])]
 }
@@ -156,7 +156,7 @@ const RESETTING = ['starts', 'follows', 'replaces-data'] as const
 
 export const KEEPS_INTENT: Rule = {
   code: 'keeps-intent',
-  text: t`No pause or safeguard that an operator has set is undone`,
+  text: t`Pauses and safeguards set by an operator stay in place`,
   canWaive: true,
   concerns: (effect) => RESETTING.some((kind) => kind === effect.kind),
   whyNot(effects, situation) {

@@ -79,8 +79,8 @@ function whyTooTight({ path, volume, peakBytes, isUpperBound, claimedBytes, shar
   return [
     {
       message: joined(
-        t`No space: ${path} takes about ${size}, and ${free} are free.`,
-        claimedBytes > 0 ? t`Another operation is about to take ${claimed}.` : undefined,
+        t`No space: ${path} needs about ${size}, and ${free} is free.`,
+        claimedBytes > 0 ? t`Another operation is about to use ${claimed}.` : undefined,
         shared?.[sharers?.isCertain ? 'certain' : 'possible'],
       ),
       advice: joined(MAKE_ROOM, t`Lost writes can be saved on another volume with ${remedy.flag('--save-to')}.`),
@@ -92,12 +92,12 @@ function whyTooTight({ path, volume, peakBytes, isUpperBound, claimedBytes, shar
 function whyUnmeasured({ memberId, path }: EffectOf<'takes-space'>, { hosts }: Situation): GateFinding[] {
   const host = hosts.get(memberId)
   if (readingOf(host)?.volumes.has(path) !== false) return failureOf(host)
-  return [{ message: t`The free space of ${path} is unknown.`, isUnknown: true }]
+  return [{ message: t`The free space in ${path} is unknown.`, isUnknown: true }]
 }
 
 export const SPACE_FITS: Rule = {
   code: 'copy-fits',
-  text: t`What is written fits on its volume, with a reserve`,
+  text: t`The data to be written fits on its volume, with space to spare`,
   canWaive: true,
   concerns: ({ kind }) => kind === 'takes-space',
   whyNot: (effects, situation) => [
@@ -114,5 +114,5 @@ export function whyVolumeLow(effects: readonly Effect[], situation: Situation): 
   if (!low?.sharers) return null
   const { names } = low.sharers
   const free = formatBytes(low.volume.freeBytes)
-  return { message: t`No space: only ${free} were left on a volume that is shared with ${names}.`, advice: MAKE_ROOM }
+  return { message: t`No space: only ${free} was left on a volume that is shared with ${names}.`, advice: MAKE_ROOM }
 }

@@ -38,7 +38,7 @@ function whySourceHarmed(
   if (own?.reachability !== 'ok' && (isReplaced || isMissed || hasFailed(cluster.moment, memberId)))
     return {
       message: t`${name}, the source of the copy, is gone.`,
-      advice: t`Bring it back or fail over, and plan the repair again.`,
+      advice: t`Bring the source back or fail over, and plan the repair again.`,
     }
   // Commits that wait for a standby need the copy to finish.
   const lacksStandby = own?.groups.some(({ waitsFor }) => waitsFor && waitsFor.among.length < waitsFor.count)
@@ -70,7 +70,7 @@ function whySourceFills(
   const name = memberName(now.cluster, memberId)
   const free = formatBytes(volume.freeBytes)
   return {
-    message: t`No space: only ${free} were left on the volume of ${name}, the source of the copy.`,
+    message: t`No space: only ${free} was left on the volume of ${name}, the source of the copy.`,
     advice: MAKE_ROOM,
   }
 }

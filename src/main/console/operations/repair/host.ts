@@ -12,7 +12,7 @@ import { asOwner, LACKS_GNU, locked, login, makeHome, proven, READER_MARK } from
 
 type Shell = Pick<Context<unknown>, 'shell'>
 
-export const PLAN_AGAIN = t`Remove the cause, check the member’s host and directory ${remedy.using('cluster service')}, and make a new plan.`
+export const PLAN_AGAIN = t`Fix the cause, check the member’s host and directory ${remedy.using('cluster service')}, and make a new plan.`
 
 const TRY_AGAIN = t`Then continue the operation, or make a new plan.`
 
@@ -28,7 +28,7 @@ export function hostFailure(
   const [{ host }, grant] = [service, missingPermission(output)]
   if (grant !== null)
     return new OperationError({
-      message: t`On ${host}, the SSH user may not use the files of ${name}.`,
+      message: t`On ${host}, the SSH user is not allowed to access ${name}’s files.`,
       advice: asTranslations(grant),
     })
   const reason = /^quorate: (.{1,600})/m.exec(output)?.[1]
@@ -38,7 +38,7 @@ export function hostFailure(
       : t`${name} on ${host}: ${reason}`
   if (reason === LACKS_GNU) return new OperationError({ message, advice: MANUAL_STEPS })
   if (service.deployment && advice === PLAN_AGAIN && !isDiskFull(output))
-    return new OperationError({ message, advice: t`Remove the cause, and make a new plan.` })
+    return new OperationError({ message, advice: t`Fix the cause, and make a new plan.` })
   return new OperationError({
     message,
     advice: isDiskFull(output) ? joined(MAKE_ROOM, advice === PLAN_AGAIN ? TRY_AGAIN : advice) : advice,
@@ -72,7 +72,7 @@ export const isContained = ({ service, cluster, member }: Repair): boolean =>
     /(^|[\s/])(docker|docker-compose|podman|nerdctl|kubectl)\s/.test(service.start) ||
     observationOf(cluster.moment, member.id)?.source.path === 'port-forward')
 
-export const MANUAL_STEPS = t`By hand: stop it, copy its volume to keep the lost writes, replace its data by a new copy of the leader’s, and start it as a replica. Under an operator, use that operator’s command.`
+export const MANUAL_STEPS = t`To repair the member by hand: stop it, copy its volume to keep the lost writes, replace its data with a new copy of the leader’s, and start it as a replica. If an operator manages it, use that operator’s command.`
 
 export const ATTACH_PROJECT = t`For members in Docker, attach the cluster as compose://PROJECT or container://NAME, so that Quorate can use their names and volumes.`
 
@@ -81,14 +81,14 @@ export function whyOutsideVolume({ deployment }: Repair['service'], directory: s
   if (deployment === undefined || isOnVolume(deployment, directory)) return null
   const { name } = deployment
   return {
-    message: t`${directory} of ${name} is outside any volume, so Quorate cannot reach it while the container is stopped.`,
-    advice: t`Copy it out with \`docker cp\`, and mount the copy as a volume: \`${name}-data:${directory}\`. Recreating the container erases the original.`,
+    message: t`${directory} on ${name} is outside any volume, so Quorate cannot reach it while the container is stopped.`,
+    advice: t`Copy the data out with \`docker cp\`, and mount the copy as a volume: \`${name}-data:${directory}\`. Recreating the container erases the original.`,
   }
 }
 
 export const noContainer = (name: string): Reason => ({
   message: t`${name} has no container.`,
-  advice: t`Create it with \`docker compose up --no-start SERVICE\`, and plan again.`,
+  advice: t`Create the container with \`docker compose up --no-start SERVICE\`, and plan again.`,
 })
 
 export function assertNotContained(repair: Repair): void {
@@ -115,7 +115,9 @@ export function directoryOf(repair: Repair, reported?: string | null): string {
   }
   throw new OperationError({
     message: t`The data directory of ${name} is not known.`,
-    advice: deployment ? MANUAL_STEPS : t`Give its absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
+    advice: deployment
+      ? MANUAL_STEPS
+      : t`Specify its absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
   })
 }
 

@@ -68,7 +68,7 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
   const silent = (): OperationError =>
     new OperationError(
       {
-        message: t`${host} does not answer. "${step.title}" may still be running there.`,
+        message: t`${host} is not responding. "${step.title}" may still be running there.`,
         advice: t`Once the host is back, continue the operation.`,
         mayPass: true,
       },
@@ -92,12 +92,12 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
       const output = await ask(context, status)
       silentSinceMs = output === null ? Math.min(silentSinceMs, performance.now()) : Infinity
       if (performance.now() - silentSinceMs > SILENCE_MS_MAX) throw new OperationError(silent().explanation)
-      if (output === null) throw new TextError(t`${host} does not answer.`)
+      if (output === null) throw new TextError(t`${host} is not responding.`)
       const { state, copied, code } = fieldsOf(output)
       if (state === 'running') {
         if (progress) reportCopied(context, Number(copied) * 1_024, progress.totalBytes)
         // An error keeps the runner from sending the step again.
-        throw new TextError(t`It is still running.`)
+        throw new TextError(t`The job is still running.`)
       }
       if (progress) context.remember(COPIED_KEY, '')
       if (state === 'done' || code === '0') return true
@@ -106,7 +106,7 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
       context.remember(failedKey, 'yes')
       if (code) throw hostFailure(target, Number(code), output.replace(/\nstate=ended[^]*/, ''), step.advice)
       throw new OperationError({
-        message: t`${target.member.name} on ${host}: The job was lost, as by a reboot or a full disk.`,
+        message: t`${target.member.name} on ${host}: The job was lost, possibly because of a reboot or a full disk.`,
         advice: step.advice ?? PLAN_AGAIN,
       })
     },

@@ -34,6 +34,6 @@ export function whyNoLeader(view: View, memberId: string): Explanation {
     ? { message: t`${name} is the leader.`, advice: t`Choose another member, or switch over first.` }
     : {
         message: t`There is no single leader that ${name} could follow.`,
-        advice: t`Start the leader or fail over first. Of two, confirm one as the primary.`,
+        advice: t`Start the leader or fail over first. If there are two leaders, confirm one as the primary.`,
       }
 }

@@ -39,8 +39,8 @@ export const leftOutParticipant = (journal: Journal): Participant => ({
     const name = memberName(cluster, member.id)
     const check = (): never => {
       throw new OperationError({
-        message: t`A bootstrap has left ${name} out. It may hold lost writes, and would join with other data than its group.`,
-        advice: joined(JSON.parse(advice) as Translations, t`If that is done: ${remedy.waive(CODE)}`),
+        message: t`${name} was left out of a bootstrap. It may hold lost writes, and would join with data that differs from its group’s.`,
+        advice: joined(JSON.parse(advice) as Translations, t`If you have done so: ${remedy.waive(CODE)}`),
       })
     }
     const title = t`${name} has no data from before the bootstrap`

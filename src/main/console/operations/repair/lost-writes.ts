@@ -168,7 +168,7 @@ export async function listLostCommits(
     return fail(
       'unavailable',
       t`This incident has no lost commits that can be listed.`,
-      t`Where the engine logs transactions, they are read on the former primary’s host, from its files or their saved copy.`,
+      t`If the engine logs transactions, Quorate reads them on the former primary’s host, from its files or a saved copy.`,
     )
   const { cluster, memberId, name, onHost } = loss
   const { host, count, state } = onHost
@@ -181,8 +181,13 @@ export async function listLostCommits(
       (...about) => cluster.repairHook?.listLostCommits?.(...about, onHost),
     )
     if (commits === null)
-      return fail('unavailable', unread, t`This needs access to the host, and a primary to compare with.`)
-    if (commits.length === 0) return fail('unavailable', unread, t`Its files no longer hold them.`)
+      return fail(
+        'unavailable',
+        unread,
+        t`Listing lost commits needs access to the host, and a primary to compare with.`,
+      )
+    if (commits.length === 0)
+      return fail('unavailable', unread, t`The member’s files no longer contain the lost commits.`)
     return ok({ commits, total: Math.max(count ?? 0, commits.length), member: name, host })
   } catch (error) {
     const reason = error instanceof AttemptTimeout ? t`${host} did not respond in time.` : errorText(error)

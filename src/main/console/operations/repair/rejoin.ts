@@ -34,8 +34,8 @@ async function startAgain<Control>(context: Context<Control>, start: Verb<Contro
   const { cluster: planned, member } = repair
   const { moment, derivation } = await context.observe()
   if (responds(moment, member.id)) return
-  const stays = t`${member.name} stays stopped.`
-  const again = t`Plan its rejoin again.`
+  const stays = t`${member.name} remains stopped.`
+  const again = t`Plan the rejoin again.`
   if (groupsLedBy(planned.moment, member.id).length > 0) throw new OperationError({ message: stays, advice: again })
   const lastResponses = lastReports(planned).filter(({ nodeId }) => !responds(moment, nodeId))
   const cluster = { ...planned, moment, derivation, lastResponses }
@@ -49,7 +49,7 @@ async function startAgain<Control>(context: Context<Control>, start: Verb<Contro
 function lastStep<Control>(repair: Rejoin, { whyStuck, hasCaughtUp }: RejoinPart<Control>): Step<Control> {
   const { cluster, member } = repair
   const step = catchUp<Control>(cluster, member.id, '')
-  const advice = t`Read the log of ${member.name}. If it cannot follow, rejoin it with ${remedy.flag('--rebuild')}.`
+  const advice = t`Read the log of ${member.name}. If it cannot follow the leader, rejoin it with ${remedy.flag('--rebuild')}.`
   let failingSinceMs = Infinity
   return {
     ...step,
@@ -65,7 +65,7 @@ function lastStep<Control>(repair: Rejoin, { whyStuck, hasCaughtUp }: RejoinPart
         if (changed) throw new TextError(changed.message)
         const own = observationOf(view.moment, member.id)
         if (!hasCaughtUp && own !== undefined && own.reachability !== 'ok')
-          throw new TextError(t`${member.name} does not respond.`)
+          throw new TextError(t`${member.name} is not responding.`)
         failingSinceMs = Infinity
         return false
       } catch (error) {
@@ -83,7 +83,7 @@ export const rejoinVerb = <Control>(
 ): Verb<Control> => ({
   id: 'rejoin',
   title: t`Rejoin`,
-  description: t`Saves the writes that only a member has, and makes it follow the leader: as it is, rewound, or rebuilt.`,
+  description: t`Saves a member’s unreplicated writes, and makes it follow the leader, rewinding or rebuilding it if needed.`,
   risk: 'can-lose-data',
   inputs: { member: 'required', rebuild: 'optional', maxRate: 'optional', saveTo: 'optional', acceptLoss: 'optional' },
   needsResolver: true,
@@ -124,7 +124,7 @@ export const rejoinVerb = <Control>(
         during: canLose && canLose - Number(isStopping),
         after: toleranceWith(cluster, member.id) ?? (follows ? canLose : null),
       },
-      undo: t`None after the point of no return. A rollback before it leaves ${member.name} with its data, and starts it again if it ran as a replica.`,
+      undo: t`Cannot be undone after the point of no return. Before that, a rollback leaves ${member.name} with its data, and starts it again if it was running as a replica.`,
       warnings: part.warnings ?? [],
       isPersistent: true,
       conditions: mergeConditions([part, ...part.steps].flatMap(({ conditions = [] }) => conditions)),

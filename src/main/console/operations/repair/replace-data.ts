@@ -1,5 +1,5 @@
 /** Replaces a member's data. The directory itself stays, and the new files get its group, ACLs and label. */
-import { joined, t, type Translations } from '#core/base'
+import { joined, listedNames, t, type Translations } from '#core/base'
 import type { VerbInput } from '#contract/plans'
 import { formatBytes } from '#core/observe'
 import { shellQuote } from '#main/ssh/shell'
@@ -45,7 +45,7 @@ other=$(entries "$dir" \\( -name .ssh -o -name .profile -o -name .bashrc -o -typ
 
 const exclusiveCondition = <Control>(target: Target): Condition<Control> => ({
   code: 'directory-exclusive',
-  text: t`${target.directory} holds only its data`,
+  text: t`${target.directory} contains only this member’s data`,
   command: exclusive(target),
   timeoutMs: HOST_TIMEOUT_MS,
   check: (context) => readHost(context, target, exclusive(target)).then(() => null),
@@ -72,15 +72,13 @@ export function setAsideStep<Control>(target: Target, own: Partial<Script<Contro
   const [{ name }, { host }, { script = setAside(target) }] = [target.member, target.service, own]
   const step = hostStep<Control>(target, {
     id: 'set-aside',
-    title: t`Set the old data of ${name} aside`,
+    title: t`Move ${name}’s old data aside`,
     script,
     isPointOfNoReturn: true,
     effects: replacesData(target),
     async send(context) {
       for (const [, old = ''] of (await changeHost(context, target, script)).matchAll(/^old=(.*)$/gm))
-        context.report(
-          t`The old data of ${name} is kept on ${host}. Once you no longer need it: rm -r ${shellQuote(old)}`,
-        )
+        context.report(t`${name}’s old data is kept on ${host}. Once you no longer need it: rm -r ${shellQuote(old)}`)
     },
     ...own,
   })
@@ -158,8 +156,8 @@ export const rehearsalStep = <Control>(
   jobStep(target, {
     ...work,
     id: 'rehearse',
-    title: t`Try the copy for ${target.member.name}, and discard it`,
-    advice: t`Nothing was deleted. Remove the cause, and make a new plan.`,
+    title: t`Make a trial copy for ${target.member.name}, and discard it`,
+    advice: t`Nothing was deleted. Fix the cause, and make a new plan.`,
     effects: [...copiesFromLeader(target, locksTables), ...(bytes ? [takesSpace(target, bytes)] : [])],
     script: `${MAKE_NEW}\n(\n${work.script}\n)\n${DROP_NEW}`,
     cleanUp: DROP_NEW,
@@ -179,7 +177,7 @@ export function mustDelete(found: Survey, { bytes, laterBytes = 0, saved }: Copy
 export const deleteStep = <Control>(target: Target, found: Survey, bytes: number): RepairStep<Control> =>
   jobStep(target, {
     id: 'delete-data',
-    title: t`Delete the data of ${target.member.name}`,
+    title: t`Delete ${target.member.name}’s data`,
     script: `unused; unchanged; ${exclusive(target)}\n${makesRoom(bytes)}\n${KEEP_ACLS}
 mark; entries "$dir" -exec rm -rf --one-file-system {} +`,
     effects: [...replacesData(target), takesSpace(target, -found.bytes)],
@@ -189,17 +187,17 @@ mark; entries "$dir" -exec rm -rf --one-file-system {} +`,
   })
 
 export const deletionLoss = ({ member: { name } }: Target): Translations =>
-  t`The old data of ${name} is deleted before the copy, once its lost writes are saved. Its volume cannot keep both.`
+  t`${name}’s volume has no room for both the old and the new data. Its old data will be deleted after its lost writes are saved, and before the copy starts.`
 
 export function describeSpace(found: Survey, bytes: number): Translations {
   const [size, free] = [formatBytes(bytes), formatBytes(found.freeBytes)]
-  return t`The copy takes about ${size}, and ${free} are free.`
+  return t`The copy needs about ${size}, and ${free} is free.`
 }
 
 function describeLinks(links: readonly string[]): Translations | undefined {
   const names = links.join(', ')
   if (names === '') return undefined
-  return t`These links are not carried over, and what they lead to is no longer used: ${names}.`
+  return t`These symbolic links are not carried over, and their targets will no longer be used: ${listedNames(names)}.`
 }
 
 /** The old data stays in place until the copy is complete, if both fit. */
@@ -223,7 +221,7 @@ export function planCopy<Control>(target: Target, found: Survey, copy: Copy<Cont
   })
   const swap = setAsideStep<Control>(target, {
     id: 'replace-data',
-    title: t`Put the copy in place of the data of ${name}`,
+    title: t`Replace ${name}’s data with the copy`,
     script: `${NEW}\n[ -d "$new" ] || [ -e "$work/set-aside" ] || fail "$new is gone."\n${setAside(target)}
 if [ -d "$new" ]; then unused; entries "$new" -exec mv -t "$dir" {} +; rm -rf "$new" "$home/acls"; sync -f "$dir"; fi`,
   })

@@ -19,18 +19,18 @@ export function repairOf(cluster: ClusterSnapshot, request: VerbRequest): Repair
   if (maxRate !== undefined && rateOf(request) === null)
     return {
       code: 'bad-argument',
-      message: t`${remedy.flag('--max-rate')} takes bytes a second, from 32K to 1G, such as 50M.`,
+      message: t`${remedy.flag('--max-rate')} must be a rate in bytes per second, from 32K to 1G, such as 50M.`,
     }
   if (saveTo !== undefined && !/^\/\P{Cc}*$/u.test(saveTo))
     return {
       code: 'bad-argument',
-      message: t`${remedy.flag('--save-to')} takes an absolute path on the member’s host.`,
+      message: t`${remedy.flag('--save-to')} must be an absolute path on the member’s host.`,
     }
   if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
   if (saveTo !== undefined && service.deployment && !isOnVolume(service.deployment, path.posix.normalize(saveTo)))
     return {
       code: 'bad-argument',
-      message: t`${remedy.flag('--save-to')} takes a path on one of the container’s volumes.`,
+      message: t`${remedy.flag('--save-to')} must be a path on one of the container’s volumes.`,
     }
   const stamp = new Date(cluster.moment.atMs).toISOString().replace(/[-:]/g, '')
   return { cluster, member: { id, name }, service, leader: leaderFor(cluster, id), request, stamp }
@@ -38,5 +38,5 @@ export function repairOf(cluster: ClusterSnapshot, request: VerbRequest): Repair
 
 export function useRejoin({ cluster: { info }, member }: Repair): Explanation['message'] {
   const cluster = argumentFor(info)
-  return t`Rejoin it instead, which saves its lost writes first${remedy.by('plan', cluster, 'rejoin', member.name)}`
+  return t`Rejoin the member instead, which saves its lost writes first${remedy.by('plan', cluster, 'rejoin', member.name)}`
 }

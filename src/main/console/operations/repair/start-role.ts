@@ -88,9 +88,12 @@ is_absent ${mark} || ${asOwner(target, read)}`
 function unreadMark({ member: { name } }: Repair, error: unknown): OperationError {
   const grant = error instanceof OperationError ? error.explanation.advice : undefined
   return new OperationError({
-    message: joined(t`Quorate cannot tell whether a repair has left the data of ${name} incomplete.`, errorText(error)),
+    message: joined(t`Quorate cannot tell whether a repair has left ${name}’s data incomplete.`, errorText(error)),
     // Last, so that nothing is pasted into sudoers with it.
-    advice: joined(t`If you know that none has, confirm that with ${remedy.flag('--waive', DATA_COMPLETE)}.`, grant),
+    advice: joined(
+      t`If you know that no repair has left it incomplete, confirm that with ${remedy.flag('--waive', DATA_COMPLETE)}.`,
+      grant,
+    ),
   })
 }
 
@@ -119,7 +122,7 @@ export function wholeConditions<Control>(
   }
   const condition: Condition<Control> = {
     code: DATA_COMPLETE,
-    text: t`No repair has left the data of ${name} incomplete`,
+    text: t`No repair has left ${name}’s data incomplete`,
     command: PRINT_MARK,
     canWaive: true,
     timeoutMs: HOST_TIMEOUT_MS,
@@ -129,8 +132,8 @@ export function wholeConditions<Control>(
       })
       if (mark === '') return null
       return {
-        message: t`A repair has left the data of ${name} incomplete.`,
-        advice: joined(t`If you have restored it yourself, remove ${mark}.`, useRejoin(repair)),
+        message: t`A repair has left ${name}’s data incomplete.`,
+        advice: joined(t`If you have restored the data yourself, remove ${mark}.`, useRejoin(repair)),
       }
     },
   }
@@ -139,12 +142,12 @@ export function wholeConditions<Control>(
 
 export const unknownConfiguration = ({ member: { name }, service: { host, deployment } }: Repair): OperationError =>
   new OperationError({
-    message: t`The configuration of ${name} is not known on ${host}, or cannot be read there.`,
+    message: t`${name}’s configuration on ${host} is unknown or cannot be read.`,
     advice: deployment
-      ? t`Give the server’s options in the container’s command, or in a mounted file that the command names.`
+      ? t`Specify the server’s options in the container’s command, or in a mounted file that the command refers to.`
       : bySurface(
-          t`Name its file, which the SSH user must be able to read, also by sudo -n: quorate cluster service … --config-file PATH`,
-          t`Name its file ${remedy.using('cluster service')}. The SSH user must be able to read it, also by sudo -n.`,
+          t`Specify the configuration file, which the SSH user must be able to read, directly or with sudo -n: quorate cluster service … --config-file PATH`,
+          t`Specify the configuration file ${remedy.using('cluster service')}. The SSH user must be able to read it, directly or with sudo -n.`,
         ),
   })
 
@@ -154,7 +157,7 @@ export const foreignConfiguration = (
 ): OperationError =>
   new OperationError({
     message: t`The server on ${host} has ${setting}, so it is not ${name}.`,
-    advice: t`Correct its host and files ${remedy.with('cluster service')}`,
+    advice: t`Correct the member’s host and files ${remedy.with('cluster service')}`,
   })
 
 export interface Preparation<Control> {

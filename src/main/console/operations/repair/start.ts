@@ -79,9 +79,11 @@ export const startVerb = <Control>(
     const canCatchUp = repair.leader !== null || state === 'quorate' || state === 'at-risk'
     const start = startStep<Control>(repair, async (context) => runs((await context.observe()).moment, id, hook))
     const unsaved =
-      request.saveTo && !own.beforeStart?.length ? [t`This start saves nothing in ${request.saveTo}.`] : []
+      request.saveTo && !own.beforeStart?.length
+        ? [t`Starting this member does not save anything in ${request.saveTo}.`]
+        : []
     return {
-      summary: isUp ? t`${name} runs already.` : t`Start ${name}.`,
+      summary: isUp ? t`${name} is already running.` : t`Start ${name}.`,
       tolerates: { during: margin.canLose, after: isUp ? margin.canLose : toleranceWith(cluster, id) },
       undo: t`Stop ${name}.`,
       warnings: [...parts.flatMap(({ warnings = [] }) => warnings), ...unsaved],
@@ -119,7 +121,11 @@ export const withStartChecks = <Control>(
     if ('code' in procedure || 'code' in repair || !hook?.start || !facts.whileDown) return procedure
     const part = hook.start.plan(repair, facts.whileDown.start)
     if ('code' in part) {
-      const refused = { code: 'can-start', text: t`${repair.member.name} can start as it is`, check: () => part }
+      const refused = {
+        code: 'can-start',
+        text: t`${repair.member.name} can be started in its current state`,
+        check: () => part,
+      }
       return { ...procedure, conditions: [...procedure.conditions, refused] }
     }
     return {

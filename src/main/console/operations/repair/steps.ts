@@ -52,7 +52,7 @@ export function stopStep<Control>(target: Target): Step<Control> {
     id: 'stop',
     memberId: member.id,
     host: service.host,
-    title: t`Stop ${member.name}, if it runs`,
+    title: t`Stop ${member.name}, if it is running`,
     command: service.stop,
     timeoutMs: STOP_TIMEOUT_MS,
     advice: CHECK_COMMANDS,
@@ -119,8 +119,8 @@ export const takesSpace = ({ member, directory }: Target, bytes: number, path = 
 /** The warning of a plan whose checks and scripts log in at the leader. */
 export const sendsPassword = ({ service: { host, deployment } }: Repair, user: string): Translations =>
   deployment
-    ? t`The password of ${user} is sent to a temporary container, to log in at the leader from there. Checking this plan has sent it too.`
-    : t`The password of ${user} is sent to ${host} over SSH, to log in at the leader from there. Checking this plan has sent it too.`
+    ? t`The password for ${user} will be sent to a temporary container, to log in to the leader from there. It has already been sent to check this plan.`
+    : t`The password for ${user} will be sent to ${host} over SSH, to log in to the leader from there. It has already been sent to check this plan.`
 
 /** "3 transactions". */
 export function amountOf({ count, unit, isLowerBound }: FoundWrites): Translations {
@@ -210,7 +210,7 @@ ${guardedSave(saving.script)}
 printf '\\nsaved=%s\\nspare=%s\\n' "$saved" "$(spare "$saved")"`
       const output = await changeHost(context, target, script).catch((error: unknown) => {
         if (!(error instanceof OperationError) || !isDiskFull(error.message)) throw error
-        const advice = t`Its data is untouched. Free some space, or plan again with ${remedy.flag('--save-to', 'DIRECTORY')} on another volume.`
+        const advice = t`The member’s data is untouched. Free some space, or plan again with ${remedy.flag('--save-to', 'DIRECTORY')} on another volume.`
         throw new OperationError({ ...error.explanation, advice })
       })
       const { saved: path = '', spare } = fieldsOf(output)
@@ -223,7 +223,7 @@ printf '\\nsaved=%s\\nspare=%s\\n' "$saved" "$(spare "$saved")"`
         JSON.stringify({ ...saved, listed: saved.listed?.slice(0, LISTED_WRITES_MAX) }),
       )
       const amount = amountOf(writes)
-      context.report(t`Saved ${amount} that only ${name} had, in ${String(saved.path)} on ${host}.`)
+      context.report(t`Saved ${amount} that existed only on ${name} to ${String(saved.path)} on ${host}.`)
     },
   })
 }

@@ -27,7 +27,7 @@ export const stopVerb = <Control>(
 ): Verb<Control, Facts> => ({
   id: 'stop',
   title: t`Stop`,
-  description: t`Stops a member if the quorum holds without it.${switchover ? t` A leader hands over first.` : ''}`,
+  description: t`Stops a member if the quorum holds without it.${switchover ? t` A leader hands over leadership first.` : ''}`,
   risk: 'pauses-writes',
   inputs: { member: 'required', forMs: 'optional', maxPauseMs: 'optional' },
   whyNot: whyNoCommands,
@@ -59,7 +59,7 @@ export const stopVerb = <Control>(
     const stop = stopAfter(handOver, bare)
     const { canLose } = cluster.derivation.margin
     const left = canLose && canLose - Number(isUp)
-    const election = t`Writes to what ${name} leads wait for an election.`
+    const election = t`Writes to groups led by ${name} will wait for an election.`
     return {
       summary: handOver ? t`Switch over from ${name}, and stop it.` : t`Stop ${name}.`,
       risk: handOver?.pause || leads ? 'pauses-writes' : 'none',

@@ -71,7 +71,7 @@ export function embed<Control>(
     const procedure = verb.plan(cluster, pinned, (fromJson(facts) as [unknown])[0])
     if ('code' in procedure) throw new OperationError(procedure)
     if (!isDeepStrictEqual(commandsOf(procedure), commandsOf(planned)))
-      throw new TextError(t`The hand-over would need other steps than the plan shows.`)
+      throw new TextError(t`The switchover would need different steps from those in the plan.`)
     latest = { facts, procedure }
     return procedure
   }
@@ -117,7 +117,7 @@ export function embed<Control>(
   const ready: Step<Control> = {
     id: `${prefix}ready`,
     memberId,
-    title: t`Wait until ${name} can hand over`,
+    title: t`Wait until ${name} can hand over leadership`,
     command: '',
     timeoutMs: READY_TIMEOUT_MS,
     async isDone(context) {

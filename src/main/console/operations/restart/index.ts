@@ -1,7 +1,7 @@
 /** The verb `restart` for any engine, through the members' host commands. It judges by observations alone. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { bySurface, remedy, t } from '#core/base'
+import { bySurface, listedNames, remedy, t } from '#core/base'
 import { memberName, type ClusterSnapshot, type Condition, type Verb, type VerbRequest } from '../verb'
 import {
   embed,
@@ -40,7 +40,7 @@ const rankByLeadership = ({ moment }: ClusterSnapshot, id: string): number =>
   handOverRequest({ moment }, id, { waive: [] }) === null ? groupsLedBy(moment, id).length : Number.MAX_SAFE_INTEGER
 
 export const lacksCommands = (names: string): Explanation => ({
-  message: t`There are no stop and start commands for ${names}.`,
+  message: t`No stop and start commands are configured for ${listedNames(names)}.`,
   advice: bySurface(
     t`Set them in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND`,
     t`Set them ${remedy.with('cluster service')}`,
@@ -51,12 +51,15 @@ function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly str
   const nameOf = (id: string): string => memberName(cluster, id)
   const allRespond: Condition<Control> = {
     code: 'members-respond',
-    text: t`All members respond`,
+    text: t`All members are responding`,
     async check(context) {
       const { moment } = await context.observe()
       const silent = order.flatMap((id) => (responds(moment, id) ? [] : nameOf(id))).join(', ')
       if (silent === '') return null
-      return { message: t`No response from ${silent}.`, advice: t`Bring them back, or restart single members.` }
+      return {
+        message: t`No response from ${listedNames(silent)}.`,
+        advice: t`Bring those members back, or restart members individually.`,
+      }
     },
   }
   return [
@@ -92,7 +95,7 @@ export function planHandOver<Control>(
   if (!('code' in procedure))
     return embed(switchover, procedure, { cluster, memberId: id, prefix: `${prefix}hand-over.`, request: own })
   const [name, { message }] = [memberName(cluster, id), procedure]
-  return { ...procedure, message: t`${name} leads, and cannot hand over. ${message}` }
+  return { ...procedure, message: t`${name} is the leader, and cannot hand over leadership. ${message}` }
 }
 
 export function restartVerb<Control>(
@@ -141,8 +144,8 @@ export function restartVerb<Control>(
     const [stop, ...afterStop] = stopAndStart(cluster, { memberId, service, prefix, pausesWrites, afterStart })
     const own = isRestarted ? [] : [stopAfter(handOver, stop), ...afterStop]
     const warning = pausesWrites
-      ? t`Writes that need ${name} stop until it is back, and what it holds only in memory is lost.`
-      : t`Writes to what ${name} leads wait for an election.`
+      ? t`Writes that need ${name} stop until it is back, and any data that it holds only in memory is lost.`
+      : t`Writes to groups led by ${name} will wait for an election.`
     return {
       handOver,
       pausesWrites: (pausesWrites && !isRestarted) || leads,
@@ -165,7 +168,7 @@ export function restartVerb<Control>(
   return {
     ...RESTART_VERB,
     inputs: { ...RESTART_VERB.inputs, acceptLoss: 'optional' },
-    description: t`Restarts one member, or all in turn: followers first, each caught up before the next.`,
+    description: t`Restarts one member, or all in turn, followers first, waiting for each to catch up.`,
     whyNot: ({ services, moment }) =>
       Object.keys(services).length > 0 ? null : lacksCommands(moment.expected.map(({ name }) => name).join(', ')),
     async inspect(context, cluster, request) {
@@ -203,7 +206,8 @@ export function restartVerb<Control>(
       const [{ canLose }, names] = [cluster.derivation.margin, namesOf(order)]
       const isStopping = order.some((id) => responds(cluster.moment, id))
       return {
-        summary: order.length === 1 ? t`Restart ${names}.` : t`Restart ${names}, in this order.`,
+        summary:
+          order.length === 1 ? t`Restart ${listedNames(names)}.` : t`Restart ${listedNames(names)}, in this order.`,
         risk: pauses.length > 0 ? 'pauses-writes' : 'none',
         tolerates: { during: canLose && canLose - Number(isStopping), after: canLose },
         ...(pauses.length > 0 && {
@@ -212,7 +216,7 @@ export function restartVerb<Control>(
             ...(capMs < Infinity && { capMs }),
           },
         }),
-        undo: t`A rollback starts the member that is stopped, and leaves the rest as they are.`,
+        undo: t`A rollback starts the stopped member, and leaves the others as they are.`,
         ...inTurn([{ steps: [], conditions: sharedConditions<Control>(cluster, order) }, ...parts]),
       }
     },

@@ -46,7 +46,7 @@ export function stopAndStart<Control>(
     if (result !== null && result.exitCode !== 0 && !(await isUp(context)))
       throw new OperationError(commandFailure({ name, service }, result, service.start))
     const wait = { timeoutMs: START_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal: context.signal }
-    if (!(await waitUntil(() => isUp(context), wait))) throw new TextError(t`${name} does not respond.`)
+    if (!(await waitUntil(() => isUp(context), wait))) throw new TextError(t`${name} is not responding.`)
   }
 
   /** A start must not overlap with the stop that it reverses. */
@@ -127,7 +127,7 @@ export function catchUp<Control>(
     title: t`Wait until ${name} has caught up`,
     command: '',
     timeoutMs: CATCH_UP_TIMEOUT_MS,
-    advice: t`Check that it came back in its role and replicates. No further member was stopped.`,
+    advice: t`Check that the member came back in its role and is replicating. No further member was stopped.`,
     isSafePoint: true,
     async isDone(context) {
       const reason = await whyStuck?.(context)

@@ -26,4 +26,4 @@ export const inTurn = <Control>(turns: readonly MemberRestart<Control>[]): Share
 
 /** Why a leader does not hand over. `settings` are those that a standby cannot have lower than its primary. */
 export const inPlaceWarning = (name: string, settings: readonly string[]) =>
-  t`${name} restarts before its standbys and without a hand-over, because they can lower these settings only after it: ${listed(settings)}. Writes stop until it is back, whatever ${remedy.flag('--max-pause')} says.`
+  t`${name} restarts before its standbys and without a switchover, because these settings must be lowered on the primary first: ${listed(settings)}. Writes stop until it is back, regardless of ${remedy.flag('--max-pause')}.`

@@ -69,7 +69,7 @@ export function reactivationBy(sockets: readonly SocketUnit[], service: Controll
   if (socket === undefined) return null
   return {
     message: t`On ${service.host}, ${socket} would start ${String(unit)} again at the next connection.`,
-    advice: t`Name both in its stop and start commands, as in: systemctl stop ${socket} ${String(unit)}`,
+    advice: t`Include both units in the member’s stop and start commands, as in: systemctl stop ${socket} ${String(unit)}`,
   }
 }
 

@@ -53,7 +53,7 @@ export class ResultChecker {
   }
 
   /** Stands in for `end` where a recovery or a failover must follow at once. */
-  skip(reason = t`The run was cut short.`): void {
+  skip(reason = t`The run was interrupted.`): void {
     const members = this.#execution.session.snapshot.moment.expected
     this.#record({ findings: [], unchecked: [notChecked(members, reason)] })
   }

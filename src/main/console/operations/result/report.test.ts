@@ -43,7 +43,7 @@ test('a secret is compared by its digest, and a setting that is not reported is 
   expect(messages({ values: before }, { values: { password: { value: '?', digest: 'y' } } })).toEqual([
     'password changed on n1.',
     "user.app changed on n1 from on to ''.",
-    'Not checked: settings of n1. These were not reported after the run: jit.',
+    'Not checked: settings of n1. These settings were not reported after the run: jit.',
   ])
 })
 
@@ -64,10 +64,12 @@ test.each([
 
 test('a lead in one stream does not hide a loss in another', () => {
   const gtids = (a, b) => ({ position: at(a + b, 'gtid', { streams: { counts: { a, b }, label: `${a},${b}` } }) })
-  expect(messages(gtids(5n, 5n), gtids(4n, 9n))).toEqual(['The position of n1 went back from 5,5 to 4,9.'])
+  expect(messages(gtids(5n, 5n), gtids(4n, 9n))).toEqual([
+    'The replication position of n1 moved backwards from 5,5 to 4,9.',
+  ])
 })
 
 test('a long report is cut, and says so', () => {
   const all = (value) => ({ values: Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`s${i}`, value])) })
-  expect(messages(all('0'), all('1')).slice(30)).toEqual(['Further changes that are not listed: 70.'])
+  expect(messages(all('0'), all('1')).slice(30)).toEqual(['Additional changes not listed: 70.'])
 })

@@ -48,7 +48,7 @@ function compareSettings(
   if (rules === 'managed') return {}
   if (rules === 'unread') return { gap: t`Quorate does not read the settings of this engine.` }
   if (after === undefined) return { gap: t`There was no response after the run.` }
-  if (before === undefined) return { gap: after.gap ?? t`This console has no reading from before the run.` }
+  if (before === undefined) return { gap: after.gap ?? t`This console has no baseline from before the run.` }
   const findings = changesBetween(before, after)
     .filter(({ name }) => !rules.isAutomatic(name, after) && !announced.settings.includes(name))
     .filter(({ name }) => !(announced.changesRole && rules.isRoleBound(name)))
@@ -65,7 +65,8 @@ function compareSettings(
       return { kind: 'setting', memberId: member.id, name, before: from, after: to, message }
     })
   const missing = [...before.values].flatMap(([name, { value }]) => (value === '' || valueIn(after, name) ? [] : name))
-  const gap = missing.length === 0 ? undefined : t`These were not reported after the run: ${firstNames(missing)}.`
+  const gap =
+    missing.length === 0 ? undefined : t`These settings were not reported after the run: ${firstNames(missing)}.`
   return { findings, gap: after.gap ?? before.gap ?? gap }
 }
 
@@ -75,17 +76,18 @@ function comparePositions(
   reports: Reports,
 ): Comparison {
   if (announced.goesBack) return {}
-  if (before === undefined) return { gap: t`This console has no reading from before the run.` }
-  if (!reports.before.some(hasPositions)) return { gap: t`No member reported a position.` }
+  if (before === undefined) return { gap: t`This console has no baseline from before the run.` }
+  if (!reports.before.some(hasPositions)) return { gap: t`No member reported a replication position.` }
   // A sentinel or an arbiter has no log.
   if (!hasPositions(before) && !hasPositions(after)) return {}
   const setbacks = setbacksOf(before, after, reports)
-  if (setbacks === null) return { gap: t`The positions before and after the run are not known to share a history.` }
+  if (setbacks === null)
+    return { gap: t`The replication positions before and after the run are not known to belong to the same history.` }
   const findings = setbacks.map(({ groupId, ...setback }): ResultFinding => {
     const from = shown(positionLabel(setback.before))
     const to = shown(positionLabel(setback.after))
     const where = after.groups.length > 1 ? `${member.name} (${shown(groupId)})` : member.name
-    const message = t`The position of ${where} went back from ${from} to ${to}.`
+    const message = t`The replication position of ${where} moved backwards from ${from} to ${to}.`
     return { kind: 'position', memberId: member.id, name: groupId, before: from, after: to, message }
   })
   return { findings }
@@ -114,7 +116,7 @@ function unlisted(findings: readonly ResultFinding[]): ResultCheck['unchecked'] 
   if (findings.length === 0) return []
   const kinds = [...new Set(findings.map(({ kind }) => kind))]
   const memberIds = [...new Set(findings.map(({ memberId }) => memberId))]
-  return [{ kinds, memberIds, message: t`Further changes that are not listed: ${findings.length}.` }]
+  return [{ kinds, memberIds, message: t`Additional changes not listed: ${findings.length}.` }]
 }
 
 export function compareReadings(

@@ -79,11 +79,11 @@ interface ServiceChange {
   readonly service: Service | null
 }
 
-const NO_CLUSTER = fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
+const NO_CLUSTER = fail('not-found', t`There is no such cluster.`, t`The cluster may have been removed.`)
 const MANAGED = fail(
   'invalid-input',
   t`A managed cluster needs no logins, host commands or manager.`,
-  t`Name an attached one.`,
+  t`Specify an attached cluster.`,
 )
 /** A dialog would not show the command as it runs. */
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u
@@ -166,7 +166,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       t`The commands were not approved.`,
       bySurface(
         `Run in a terminal: ${commandLine(command)}`,
-        t`Allow them when the desktop app asks. On a server, run: ${commandLine(command)}`,
+        t`Approve the commands when the desktop app prompts you. On a server, run: ${commandLine(command)}`,
       ),
     )
   }
@@ -227,7 +227,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
         t`Enter it again with \`quorate cluster operator\`.`,
         t`Enter it again ${remedy.with('cluster operator')}`,
       )
-      throw new TextError(joined(t`The password of ${login.user} is unavailable.`, advice))
+      throw new TextError(joined(t`The password for ${login.user} is unavailable.`, advice))
     }
     const { operator, replication } = this.#find(clusterId)
     return { operator: await unseal(operator), replication: await unseal(replication) }
@@ -249,9 +249,9 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     const byId = new Map(changes.map(({ nodeId, service }) => [nodeId, service]))
     const services = [...byId].flatMap(([nodeId, service]) => (service ? { nodeId, service } : []))
     if (!services.every(({ nodeId }) => this.#ports.members(clusterId).some(({ id }) => id === nodeId)))
-      return fail('not-found', t`The cluster has no such member.`, t`It may have been removed.`)
+      return fail('not-found', t`The cluster has no such member.`, t`The member may have been removed.`)
     if (services.some(({ service: { stop, start } }) => (stop === undefined) !== (start === undefined)))
-      return fail('invalid-input', t`Give stop and start together.`)
+      return fail('invalid-input', t`Specify the stop and start commands together.`)
     const refusal = await this.whyUnapproved({ id: clusterId, name: cluster.name }, services, caller)
     const others = this.#find(clusterId).services.filter(({ nodeId }) => !byId.has(nodeId))
     return refusal ?? this.#changed(clusterId, { services: [...others, ...services] })

@@ -63,7 +63,8 @@ export async function openDataDirectory(requested: string, options: DataDirector
       return opened.value.document(name, schema, fallback)
     } catch {
       const file = opened.value.file(name)
-      const set = () => refusal(t`${file} could not be read, so it is not replaced.`, t`Mend it, and restart.`)
+      const set = () =>
+        refusal(t`${file} could not be read, so it will not be overwritten.`, t`Repair the file, and restart Quorate.`)
       return { ...openDocument(file, schema, fallback, options.nowMs, { isReadOnly: true, text: '' }), set }
     }
   }
@@ -84,7 +85,7 @@ async function openDespiteFaults(directory: string, options: DataDirectoryOption
     const copy = openReadOnly(directory, format.ok ? format.value : FORMAT, options)
     if (!copy.ok) return copy
     const set = () =>
-      refusal(textOf(opened.error, 'message'), joined(textOf(opened.error, 'hint'), t`This takes a restart.`))
+      refusal(textOf(opened.error, 'message'), joined(textOf(opened.error, 'hint'), t`A restart is then required.`))
     return ok({ ...copy.value, probe: set, document: (...args) => ({ ...copy.value.document(...args), set }) })
   } catch {
     return opened
@@ -112,7 +113,9 @@ function openUnlocked(directory: string, options: DataDirectoryOptions, cause: F
   const refuse = (failure: Failure) =>
     refusal(
       textOf(failure, 'message'),
-      failure.code === 'not-usable' ? t`Make it writable.` : t`Stop that, and restart this server.`,
+      failure.code === 'not-usable'
+        ? t`Make the data directory writable.`
+        : t`Stop the other process, and restart this server.`,
     )
   return ok({
     path: directory,
@@ -160,8 +163,8 @@ async function openStrictly(directory: string, options: DataDirectoryOptions): P
       return fail(
         'not-usable',
         isReadOnly
-          ? t`The disk with ${tmpdir()} is full, so the history of the data directory cannot be copied there.`
-          : t`The disk with the data directory ${directory} is full.`,
+          ? t`The disk that holds ${tmpdir()} is full, so the data directory’s history cannot be copied there.`
+          : t`The disk that holds the data directory ${directory} is full.`,
         t`Free some space and start again.`,
       )
     return fail(
@@ -169,7 +172,7 @@ async function openStrictly(directory: string, options: DataDirectoryOptions): P
       t`The data directory ${directory} cannot be used (${errorCode(error)}).`,
       bySurface(
         'Choose a directory that you own with --data, or correct its permissions.',
-        t`Correct its owner and its permissions.`,
+        t`Correct the directory’s owner and permissions.`,
       ),
     )
   }

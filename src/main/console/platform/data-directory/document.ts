@@ -23,7 +23,7 @@ import { parseStored, type StoredContent } from './stored-content'
 export class UnreadableFile extends TextError {
   readonly hint: Text
 
-  constructor(message: Text, hint: Text = t`Check who owns this file and its permissions.`) {
+  constructor(message: Text, hint: Text = t`Check the file’s owner and permissions.`) {
     super(message)
     this.hint = hint
   }

@@ -59,7 +59,7 @@ export function replaceFile(file: string, text: string): Result<null, WriteCode>
 
 export const writeFailure = (file: string, error: unknown): Result<never, WriteCode> =>
   isDiskFull(error)
-    ? fail('no-space', t`The disk with ${file} is full.`, t`Free some space and try again.`)
+    ? fail('no-space', t`The disk that holds ${file} is full.`, t`Free some space and try again.`)
     : fail(
         'write-failed',
         t`${file} could not be written (${errorCode(error)}).`,

@@ -95,14 +95,14 @@ export function jsonFilesIn(directory: string, subdirectory: string, depth: numb
 function findNewerFile(directory: string): Text | null {
   const schema = historySchemaVersion(path.join(directory, HISTORY_FILE)) ?? 0
   if (schema > HISTORY_SCHEMA_VERSION)
-    return t`${HISTORY_FILE} has version ${schema}, and this release reads up to ${HISTORY_SCHEMA_VERSION}`
+    return t`${HISTORY_FILE} has version ${schema}, but this release supports only up to ${HISTORY_SCHEMA_VERSION}`
   const nested = [...jsonFilesIn(directory, 'sandboxes', 2), ...jsonFilesIn(directory, 'sessions', 1)]
   for (const name of [...DOCUMENTS, LEGACY_RECORDS_FILE, ...nested]) {
     const content = readObject(path.join(directory, name))
     const version = content?.['version'] ?? content?.['format']
     const supported = FILE_VERSIONS[path.basename(name)] ?? 1
     if (typeof version === 'number' && version > supported)
-      return t`${name} has version ${version}, and this release reads up to ${supported}`
+      return t`${name} has version ${version}, but this release supports only up to ${supported}`
   }
   return null
 }
@@ -116,7 +116,7 @@ export function checkFormat(directory: string): Result<number | null, 'newer-for
     return fail(
       'not-usable',
       t`The data directory ${path.resolve(directory)} cannot be used: it is a file.`,
-      bySurface('Give a directory with --data.', t`Move that file away.`),
+      bySurface('Give a directory with --data.', t`Move that file elsewhere.`),
     )
   const has = (name: string): boolean => existsSync(path.join(directory, name))
   const marked = has(MARKER_FILE) ? readObject(path.join(directory, MARKER_FILE))?.['format'] : null
@@ -128,7 +128,7 @@ export function checkFormat(directory: string): Result<number | null, 'newer-for
     )
   const newer =
     typeof marked === 'number' && marked > FORMAT
-      ? t`it has format ${marked}, and this release reads up to ${FORMAT}`
+      ? t`it has format ${marked}, but this release supports only up to ${FORMAT}`
       : findNewerFile(directory)
   if (newer !== null)
     return fail(

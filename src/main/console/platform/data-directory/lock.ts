@@ -124,7 +124,7 @@ export async function acquireLock(
   }
   return fail(
     'in-use',
-    t`The lock ${file} keeps changing its owner.`,
+    t`The owner of the lock ${file} keeps changing.`,
     t`Another Quorate is starting on the same data directory; wait for it.`,
   )
 }
@@ -227,7 +227,7 @@ function inUse(directory: string, holder: Holder): { readonly ok: false; readonl
     isOnThisHost(holder)
       ? t`The data directory ${directory} is in use by ${what} (process ${holder.pid}).`
       : t`The data directory ${directory} is in use by ${what} (process ${holder.pid} on ${holder.host}).`,
-    bySurface('Use that one, stop it, or choose another directory with --data.', t`Use that one, or stop it.`),
+    bySurface('Use that one, stop it, or choose another directory with --data.', t`Use that instance, or stop it.`),
   )
 }
 

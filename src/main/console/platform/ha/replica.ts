@@ -48,7 +48,7 @@ export class Replica {
     this.#connection = connection
     const follow = async (): Promise<never> => {
       for await (const events of store.watch(revision)) if (this.#connection === connection) this.#apply(events)
-      throw new TextError(t`The watch has ended.`)
+      throw new TextError(t`The watch on the shared store has ended.`)
     }
     follow().catch(connection.fail)
     this.attached.publish()
@@ -84,7 +84,7 @@ export class Replica {
       unsubscribe = this.changes.subscribe(() => void (this.#revision >= revision && resolve(true)))
     })
     const isReached = await withTimeoutOr(reached, CATCH_UP_TIMEOUT_MS, false).finally(unsubscribe)
-    if (!isReached) throw new TextError(t`The watch has stalled.`)
+    if (!isReached) throw new TextError(t`The watch on the shared store has stalled.`)
   }
 
   #apply(events: readonly KeyValue[]): void {

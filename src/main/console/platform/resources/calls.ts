@@ -164,7 +164,11 @@ export class ResourceCalls {
     const named = withId.length > 0 ? withId : all.filter((each) => isSameName(nameOf(resource, each), name))
     if (named.length > 1) {
       const ids = named.map((each) => resource.key(each)).join(', ')
-      return fail('invalid-input', t`Several ${resource.plural} are named ${name}.`, t`Give one of these ids: ${ids}`)
+      return fail(
+        'invalid-input',
+        t`Several ${resource.plural} are named ${name}.`,
+        t`Specify one of these ids: ${ids}`,
+      )
     }
     const found = named[0] ?? this.#controller.implied?.(name)
     if (isVisible(found)) return ok(found)

@@ -9,7 +9,7 @@ import { clusterOf, isEnabled, nameOf, type CollectionDefinition, type StoredLis
 import { subjectOf } from './subject'
 
 export const staleError = (what: Text): Result<never, 'stale'> =>
-  fail('stale', t`${what} has changed since it was read. Nothing was saved.`, t`Read it again, and repeat the change.`)
+  fail('stale', t`${what} has changed since it was read. Nothing was saved.`, t`Reload it, and repeat the change.`)
 
 type Origin = 'call' | 'file' | 'peer'
 
@@ -82,12 +82,16 @@ export class Collection<Entry extends object = object> {
       return fail(
         'invalid-input',
         t`${this.#subject(previous)} cannot be renamed.`,
-        t`Add another, and remove this one.`,
+        t`Add a new one, and remove this one.`,
       )
     const refusal = this.#whyNotSet(entry)
     if (refusal !== null || isDeepStrictEqual(this.get(key), previous)) return refusal
     return previous === undefined
-      ? fail('name-taken', t`${this.#subject(entry)} exists already.`, t`Choose another name, or change that one.`)
+      ? fail(
+          'name-taken',
+          t`${this.#subject(entry)} already exists.`,
+          t`Choose another name, or edit the existing one.`,
+        )
       : staleError(this.#subject(previous))
   }
 
@@ -145,7 +149,7 @@ export class Collection<Entry extends object = object> {
     const { kind, countMax } = this.#definition
     if (this.isDeclared(entry)) return declaredError(this.#subject(entry), this.#file)
     return this.get(this.#definition.key(entry)) === undefined && this.#list.get().length >= countMax
-      ? fail('too-large', t`There is no room for another ${kind}: the limit is ${countMax}.`, t`Remove one first.`)
+      ? fail('too-large', t`Cannot add another ${kind}: the limit is ${countMax}.`, t`Remove one first.`)
       : null
   }
 

@@ -50,7 +50,7 @@ it('tells a form which fields are wrong, in each language, and which secrets wou
   }
   const chinese = expect.stringMatching(/\p{Script=Han}/u)
   expect((await formOf({ note: 1, second: { passwordEnv: 'UNSET' } })).mistakes).toEqual([
-    { path: 'note', text: { en: 'Give text: put the value in quotes.', 'zh-CN': chinese } },
+    { path: 'note', text: { en: 'Specify a string: put the value in quotes.', 'zh-CN': chinese } },
     {
       path: 'second.passwordEnv',
       text: { en: 'The environment variable UNSET is not set, or is empty.', 'zh-CN': chinese },

@@ -20,7 +20,7 @@ const PROMPT_CHARACTERS_MAX = 1_000
 const MISTAKES_MAX = 10
 const KEEP_THEM = bySurface(
   'To keep them, add --keep-secrets (over HTTP: keepSecrets).',
-  t`Or confirm that they are kept.`,
+  t`Or confirm that you want to keep the stored secrets.`,
 )
 
 const labelOf = (path: readonly (string | number)[]): string =>
@@ -79,7 +79,7 @@ export class Edit<Parsed> {
     if (output !== undefined && mistakes.length === 0) return ok(output)
     return invalidFields(
       mistakes.slice(0, MISTAKES_MAX).map(({ path, message, hidesKey }) => [hidesKey ? '' : labelOf(path), message]),
-      t`Correct that, and try again. Nothing was saved.`,
+      t`Correct the input, and try again. Nothing was saved.`,
     )
   }
 
@@ -116,7 +116,7 @@ export class Edit<Parsed> {
     if (channel === 'terminal' || refused.length === 0) return null
     return fail(
       'forbidden',
-      t`${labelsOf(refused.slice(0, 1))} names a file, a variable or a command of the console's machine.`,
+      t`${labelsOf(refused.slice(0, 1))} refers to a file, a variable or a command on the console's machine.`,
       t`Use the configuration file, or the command line on that machine.`,
     )
   }
@@ -135,8 +135,8 @@ export class Edit<Parsed> {
     if (moving.length === 0 || (keepsSecrets && mayKeep)) return null
     const refusal = fail(
       mayKeep ? 'secrets-would-move' : 'forbidden',
-      t`With the change of ${labelsOf(addresses)}, someone else may get what is stored as ${labelsOf(moving)}.`,
-      joined(t`Give each secret again, or remove it.`, mayKeep ? KEEP_THEM : undefined),
+      t`Changing ${labelsOf(addresses)} could expose the stored ${labelsOf(moving)} to someone else.`,
+      joined(t`Enter each secret again, or remove it.`, mayKeep ? KEEP_THEM : undefined),
     )
     return withForm(refusal, { movingSecrets: moving.map(({ path }) => labelOf(path)) })
   }
@@ -148,7 +148,10 @@ export class Edit<Parsed> {
       if (value !== STORED || !(kept instanceof KeptSecret || marks.includes('secret'))) continue
       const secret = kept instanceof KeptSecret ? await kept.read(secrets) : null
       if (secret === null)
-        return invalidFields([[labelOf(path), t`It is not stored, or cannot be read.`]], t`Give it again.`)
+        return invalidFields(
+          [[labelOf(path), t`The secret is not stored, or cannot be read.`]],
+          t`Enter the secret again.`,
+        )
       values.set(path.join('\0'), secret)
     }
     return ok(

@@ -28,7 +28,11 @@ export function resourceHandlers(ports: HandlerPorts): Handlers<typeof resources
     async (input: Input, context: CallContext): Promise<Result<Value>> => {
       const resource = kinds.find(({ kind }) => kind === input.kind)
       if (resource === undefined)
-        return fail('not-found', t`There is no such kind.`, t`Give one of ${kinds.map(({ kind }) => kind).join(', ')}.`)
+        return fail(
+          'not-found',
+          t`There is no such kind of resource.`,
+          t`Specify one of ${kinds.map(({ kind }) => kind).join(', ')}.`,
+        )
       const result = Promise.allSettled([ports.loaded(), changes && lastChanges.get(input.kind)]).then(() =>
         context.signal.aborted
           ? fail('cancelled', t`The call was cancelled.`)

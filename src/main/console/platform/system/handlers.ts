@@ -26,7 +26,7 @@ export function systemHandlers({
     'system.handshakes': async () => ok(await measureHandshakes()),
     'system.status': () => ok(status()),
     'system.dismiss': ({ noticeId }) =>
-      notices.dismiss(noticeId) ? ok(null) : fail('not-found', t`There is no such notice that could be dismissed.`),
+      notices.dismiss(noticeId) ? ok(null) : fail('not-found', t`There is no such notice to dismiss.`),
     'system.settings': () => ok(settings.get()),
     'system.setSettings': (change) => settings.change(change),
     'system.watch': (_input, sink) => {

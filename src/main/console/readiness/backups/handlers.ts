@@ -301,7 +301,7 @@ export class ClusterBackups {
           const leader = moment.observations.find(
             ({ nodeId }) => responds(moment, nodeId) && groupsLedBy(moment, nodeId).length > 0,
           )
-          if (leader === undefined) throw new TextError(t`No leader responds.`)
+          if (leader === undefined) throw new TextError(t`No leader is responding.`)
           // A leader without an address is known through a member that relays.
           const { nodeId } = [leader, ...moment.observations].find(({ source }) => source.endpoint !== '') ?? leader
           const signal = AbortSignal.timeout(TIMEOUT_MS.member)

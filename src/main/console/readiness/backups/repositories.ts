@@ -17,7 +17,7 @@ export function repositoryFindings(
   const finding = (
     code: string,
     title: ReadinessFinding['title'],
-    consequence = t`It would not replace another repository that is lost`,
+    consequence = t`This repository could not serve as a fallback if another were lost`,
   ): ReadinessFinding[] => [
     backupFinding(
       { code: `${code}.${name}`, severity: 'warning', title, consequence, fix },
@@ -26,5 +26,5 @@ export function repositoryFindings(
   ]
   if (error) return finding('backups-unreadable', t`The repository ${name} cannot be read`, asTranslations(error))
   if (newest === null) return finding('no-backup', t`The repository ${name} has no usable backup`)
-  return isOverdue ? finding('backup-overdue', t`The repository ${name} has no backup of the last ${maxAge}`) : []
+  return isOverdue ? finding('backup-overdue', t`The repository ${name} has no backup from the last ${maxAge}`) : []
 }

@@ -23,7 +23,7 @@ const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024))
 /** Any admin may set a source, and must not gain a shell on the console's machine by that. */
 const sshHost = v.pipe(
   line,
-  v.check((host) => host !== THIS_MACHINE, saying(t`Name an SSH host.`)),
+  v.check((host) => host !== THIS_MACHINE, saying(t`Specify an SSH host.`)),
 )
 const tool = marked(v.picklist(BACKUP_TOOLS), 'audited')
 const fields = {
@@ -45,7 +45,7 @@ const schema = (source: Source) =>
     checkKeys((entries) => {
       const isRead = BACKUP_TOOLS.some((each) => each !== 'job' && each === entries['tool'])
       return ['host', 'stanza'].flatMap((key) =>
-        isRead && !(key in entries) ? [[key, t`This tool needs it.`] as const] : [],
+        isRead && !(key in entries) ? [[key, t`This backup tool requires this setting.`] as const] : [],
       )
     }),
   )
@@ -65,7 +65,7 @@ export const backupSourceResource = defineResource<v.InferOutput<ReturnType<type
       v.maxLength(SOURCES_MAX),
       v.checkItems(
         (each, at, all) => all.findIndex(({ cluster }) => cluster === each.cluster) === at,
-        saying(t`This cluster has a source already.`),
+        saying(t`This cluster already has a backup source.`),
       ),
     ),
   ),

@@ -60,7 +60,7 @@ export function statusOf({ clusterName, source, records, reading, readAtMs, nowM
     const fix = ownFix ?? `# ${FIRST_STEPS[code] ?? 'once a backup has succeeded'}\n${command}`
     findings.push(backupFinding({ code, severity, title, consequence, fix }, values))
   }
-  const unprotected = t`Replication also copies a deletion or a corruption`
+  const unprotected = t`Replication also copies deletions and corruption`
   const [maxAge, { failed }] = [formatDuration(maxAgeMs ?? 0), records]
   const reportOk = hasTool ? '' : '--report ok'
   if (hasTool && reading?.error !== undefined)
@@ -72,7 +72,7 @@ export function statusOf({ clusterName, source, records, reading, readAtMs, nowM
       '',
     )
   if (isOverdue)
-    add('backup-overdue', 'warning', t`No backup of the last ${maxAge} is known`, unprotected, reportOk, {
+    add('backup-overdue', 'warning', t`No known backup from the last ${maxAge}`, unprotected, reportOk, {
       maxAge,
       newest: newest ? new Date(newest.atMs).toISOString() : '-',
     })
@@ -90,7 +90,7 @@ export function statusOf({ clusterName, source, records, reading, readAtMs, nowM
     add(
       'backup-failed',
       'warning',
-      t`The last backup job has failed`,
+      t`The last backup job failed`,
       failed.detail ? asTranslations(failed.detail) : unprotected,
       reportOk,
       { reported: new Date(failed.atMs).toISOString() },
@@ -99,7 +99,7 @@ export function statusOf({ clusterName, source, records, reading, readAtMs, nowM
     add(
       'no-restore-test',
       'info',
-      t`No restore test is known`,
+      t`No restore test is on record`,
       t`A broken backup would go unnoticed`,
       '--report restored',
     )

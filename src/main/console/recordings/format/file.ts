@@ -46,7 +46,7 @@ const lineSchema = v.tuple([v.string(), v.custom<Patch>((patch) => typeof patch 
 const NOT_A_RECORDING = fail('invalid-input', t`This file is not a Quorate recording.`)
 const TOO_LARGE_UNPACKED = fail('too-large', t`This recording is too large when unpacked.`)
 export const damaged = (why: Text): Result<never, 'invalid-input'> =>
-  fail('invalid-input', t`This recording is damaged: ${why}`, t`Copy or export it again.`)
+  fail('invalid-input', t`This recording is damaged: ${why}`, t`Copy or export the recording again.`)
 
 /** Estimates the size of a value. Throws if it is nested too deeply. */
 function bytesOf(value: unknown, depth = 0): number {
@@ -120,7 +120,7 @@ async function unpack(file: Buffer): Promise<Read<Buffer>> {
     return ok(await promisify(gunzip)(file, { maxOutputLength: LIMITS.unpackedBytesMax }))
   } catch (error) {
     if (errorCode(error) === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE_UNPACKED
-    return damaged(errorCode(error) === 'Z_BUF_ERROR' ? t`It is cut short.` : t`It cannot be unpacked.`)
+    return damaged(errorCode(error) === 'Z_BUF_ERROR' ? t`The file is truncated.` : t`The file cannot be unpacked.`)
   }
 }
 
@@ -138,7 +138,11 @@ function checkHeader(line: Buffer | undefined): Read<null> {
   const { version } = header.output
   return version <= VERSION
     ? ok(null)
-    : fail('invalid-input', t`A newer Quorate made this recording (format ${version}).`, t`Upgrade Quorate to open it.`)
+    : fail(
+        'invalid-input',
+        t`This recording was made by a newer Quorate (format ${version}).`,
+        t`Upgrade Quorate to open it.`,
+      )
 }
 
 const isKnown = (kind: string): kind is EntryKind => Object.hasOwn(ENTRY_SCHEMAS, kind)

@@ -159,7 +159,7 @@ it('offers to confirm a rival, and an abandoned one only while the primary is mi
   const { see, confirm, alerts, primary, discovery } = await open()
   expect([see('aaa abb'), discovery.primaryOf('c1', '')]).toEqual(['a', 'a'])
   expect(alerts()).toEqual([expect.stringContaining("quorate resolve 'Orders DB' --confirm b")])
-  await expect(confirm('c')).rejects.toThrow('c does not respond as a primary')
+  await expect(confirm('c')).rejects.toThrow('c is not responding as a primary')
   await confirm('b')
   expect([primary(), discovery.primaryOf('c1', ''), alerts()]).toEqual(['b', 'b', []])
   see('axa')

@@ -18,7 +18,9 @@ interface Facts {
   readonly isAbandoned: boolean
 }
 
-const ELECTED: Explanation = { message: t`This cluster elects its primary, and the answer follows that.` }
+const ELECTED: Explanation = {
+  message: t`This cluster elects its own primary, and service discovery follows the election.`,
+}
 
 function objectionIn(confirmed: Resolution | null, memberId: string, name: string): Explanation | null {
   const member = confirmed?.members.find(({ id }) => id === memberId)
@@ -26,30 +28,30 @@ function objectionIn(confirmed: Resolution | null, memberId: string, name: strin
     return null
   return member?.reason.key === 'resolve.member.claims'
     ? {
-        message: t`The engine names another primary than ${name}, and would discard the writes to it.`,
+        message: t`The engine reports a primary other than ${name}, and would discard writes made to ${name}.`,
         advice: t`Move the primary with a switchover.`,
       }
     : {
-        message: t`${name} does not respond as a primary.`,
-        advice: t`Confirming promotes nobody. For that, plan a switchover or a failover.`,
+        message: t`${name} is not responding as a primary.`,
+        advice: t`Confirming does not promote a member. To promote one, plan a switchover or a failover.`,
       }
 }
 
 function consequences(name: string, { incumbent, isIncumbent, isAbandoned }: Facts) {
-  const unfenced = t`No other primary is stopped. Clients that bypass routes and names can still write to it.`
-  const abandoned = t`${name} holds a history that was abandoned. It lacks every write since then.`
+  const unfenced = t`This does not stop any other primary. Clients that bypass routes and service discovery can still write to one.`
+  const abandoned = t`${name} is on an abandoned branch of the log, and lacks every write made since that branch was abandoned.`
   const other = isIncumbent ? null : incumbent
   return {
     warnings: [...(isAbandoned ? [abandoned] : []), unfenced],
     loss: t`The writes that ${other ?? t`another primary`} has and ${name} lacks.`,
-    undo: t`Confirm another member. The writes to ${name} until then stay only there.`,
+    undo: t`Confirm another member. Writes made to ${name} in the meantime remain only on ${name}.`,
   }
 }
 
 export const confirmVerb = (resolutions: Resolutions): Verb<unknown, Facts> => ({
   id: 'confirm-primary',
   title: t`Confirm as primary`,
-  description: t`Points routes and names to a member that already claims to be the primary.`,
+  description: t`Points routes and service discovery to a member that already claims to be the primary.`,
   risk: 'can-lose-data',
   inputs: { member: 'required' },
   whyNot: ({ moment }) =>
@@ -83,10 +85,12 @@ export const confirmVerb = (resolutions: Resolutions): Verb<unknown, Facts> => (
         throw new OperationError({ message: asTranslations(textOf(saved.error, 'message')) }, { hadNoEffect: true })
     }
     return {
-      summary: t`Point routes and names to ${name} as the primary.`,
+      summary: t`Point routes and service discovery to ${name} as the primary.`,
       tolerates: { during: canLose, after: canLose },
       ...consequences(name, facts),
-      conditions: [{ code: 'claims-primary', text: t`${name} claims the role, and the engine names no other`, check }],
+      conditions: [
+        { code: 'claims-primary', text: t`${name} claims to be the primary, and the engine reports no other`, check },
+      ],
       steps: [
         {
           id: 'confirm',

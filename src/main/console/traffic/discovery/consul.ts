@@ -90,11 +90,11 @@ async function request({ url, token, ca }: ConsulTarget, path: string, body?: un
     status: response.statusCode,
     text: String(await readBody(response, RESPONSE_BYTES_MAX)),
   })).catch((error: unknown) => {
-    if (error instanceof TooLargeError) throw new TextError(t`The response of ${base.host} is too large.`)
+    if (error instanceof TooLargeError) throw new TextError(t`The response from ${base.host} is too large.`)
     throw new TextError(t`Consul at ${base.host} cannot be reached (${reasonOf(error)}).`)
   })
   if (status === 403 || /Permission denied/.test(status === 409 ? text : ''))
-    throw new TextError(t`Consul denies the request. Its token needs node:write and service:write.`)
+    throw new TextError(t`Consul denied the request. The token needs node:write and service:write.`)
   if (status !== 200)
     throw new TextError(
       t`${base.host} responded with status ${String(status)}: ${oneLine(text.replaceAll(token ?? '\0', '…').slice(0, 200))}`,
@@ -106,7 +106,7 @@ async function request({ url, token, ca }: ConsulTarget, path: string, body?: un
 async function synchronize(target: ConsulTarget, wanted: ReadonlyMap<string, Entry[] | null>): Promise<void> {
   const { node: Node } = target
   const parsed = v.safeParse(nodeSchema, await request(target, `catalog/node/${Node}`))
-  if (!parsed.success) throw new TextError(t`${new URL(target.url).host} does not respond like Consul.`)
+  if (!parsed.success) throw new TextError(t`${new URL(target.url).host} does not appear to be a Consul server.`)
   if (parsed.output !== null && !isMarked(parsed.output.Node))
     throw new TextError(t`Consul has a node ${Node} that Quorate did not register. Choose another node name.`)
   const present = new Map(Object.values(parsed.output?.Services ?? {}).map((each) => [each.ID, each]))

@@ -76,7 +76,11 @@ export class Publishers {
         }
         const changed = PUBLISHERS.filter((each) => each in changes)
         if (changed.some((each) => each in this.#ports.flags))
-          return fail('declared', t`A flag of \`quorate serve\` sets this.`, t`Start the server without that flag.`)
+          return fail(
+            'declared',
+            t`This setting is controlled by a \`quorate serve\` flag.`,
+            t`Start the server without that flag.`,
+          )
         if (changed.some((each) => each in this.#declared.targets))
           return declaredError(t`This setting`, this.#declared.file)
         const result = await this.#change(changed, { ...(await this.#targets()), ...changes })

@@ -90,7 +90,7 @@ const services = v.pipe(
   v.array(service),
   v.check(
     (all) => all.flatMap(({ instances }) => instances).length <= INSTANCES_MAX,
-    saying(t`Give at most ${INSTANCES_MAX} instances in all.`),
+    saying(t`Specify at most ${INSTANCES_MAX} instances in total.`),
   ),
 )
 
@@ -137,8 +137,8 @@ export function withStoredQueries(given: Service, previous: Service | undefined)
     else
       return fail(
         'invalid-input',
-        t`No query is stored for this check of ${each.address}.`,
-        t`Give the whole address of the check.`,
+        t`No query string is stored for this health check of ${each.address}.`,
+        t`Specify the health check’s full URL.`,
       )
   }
   return ok({ ...given, instances })

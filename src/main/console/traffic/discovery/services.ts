@@ -93,7 +93,9 @@ export class Services {
       if (!saved.ok) return saved
       await this.checked(name)
       const current = this.#instance(name, address)
-      return current ? ok(this.#statusOf(current)) : fail('not-found', t`The instance was deregistered meanwhile.`)
+      return current
+        ? ok(this.#statusOf(current))
+        : fail('not-found', t`The instance was deregistered in the meantime.`)
     },
     'services.deregister': ({ name, address }) => {
       const previous = this.#ports.services.get(name)
@@ -107,7 +109,7 @@ export class Services {
       const instance = this.#instance(name, address)
       if (instance === undefined) return this.#notFound(name, address)
       if (instance.check.kind !== 'ttl')
-        return fail('no-ttl', t`${address} has no TTL check.`, t`Register it again with a TTL.`)
+        return fail('no-ttl', t`${address} has no TTL check.`, t`Register the instance again with a TTL.`)
       this.#monitors.get(name)?.get(address)?.beat()
       this.#share(instance, this.#ports.nowMs())
       return ok(this.#statusOf(instance))
@@ -241,12 +243,12 @@ export class Services {
       .all()
       .flatMap((each) => (each.name === name || services.isDeclared(each) ? [] : each.instances))
     if (!this.has(name) && isClusterLabel(name))
-      return fail('name-taken', t`A cluster has the name ${name}.`, t`Choose another name.`)
+      return fail('name-taken', t`A cluster already has the name ${name}.`, t`Choose another name.`)
     if (others.length + instances.length > INSTANCES_MAX || instances.length > SERVICE_INSTANCES_MAX)
       return fail(
         'too-many',
-        t`A console holds at most ${INSTANCES_MAX} instances, and ${SERVICE_INSTANCES_MAX} of one service.`,
-        t`Deregister some, or keep a fleet of this size in Consul.`,
+        t`A console can have at most ${INSTANCES_MAX} instances in total, and ${SERVICE_INSTANCES_MAX} per service.`,
+        t`Deregister some instances, or use Consul for a fleet of this size.`,
       )
     return this.#save(service)
   }

@@ -34,7 +34,7 @@ export class Addresses {
     const [, name = '', port] = /^\[?([\w.:-]+)\]?:([1-9]\d{0,4})$/.exec(address) ?? []
     if (!(Number(port) < 2 ** 16)) return t`it has no usable address`
     const ip = isIP(name) === 0 ? await this.#lookUp(name) : name
-    if (ip === undefined) return t`its name is unknown on ${this.#host.name}`
+    if (ip === undefined) return t`its name does not resolve on ${this.#host.name}`
     const other = this.#hostAt(origin)
     // The same port on the proxy's own machine could be another database.
     if (isLoopbackHost(ip) && !(await this.#isSameMachine(other))) return t`it is a loopback address of ${other.name}`

@@ -11,7 +11,7 @@ import type { Reconciler } from './reconciler'
 export const MOVABLE = 'routes-movable'
 const REACH_MS = 6_000
 const FOLLOW_MS = 15_000
-const SILENT = t`Its proxy does not respond.`
+const SILENT = t`The route’s proxy is not responding.`
 
 export const movesPrimary = ({ pausesWrites, candidateId }: PlannedOperation): boolean =>
   pausesWrites || candidateId !== null
@@ -37,7 +37,7 @@ export const movableCondition = (
   resolve: (route: Route) => Resolution,
 ): Condition<unknown> => ({
   code: MOVABLE,
-  text: t`Every route to the primary can be moved`,
+  text: t`Every route to the primary can be redirected`,
   canWaive: true,
   timeoutMs: 2 * REACH_MS,
   async check() {
@@ -47,8 +47,8 @@ export const movableCondition = (
       // Only a condition that throws can be waived.
       if (why !== null)
         throw new OperationError({
-          message: joined(t`The route ${name} may be left behind.`, why),
-          advice: t`Repair or remove it. To go on although its clients may be unable to write, use ${remedy.flag('--waive', MOVABLE)}.`,
+          message: joined(t`The route ${name} may not switch to the new primary.`, why),
+          advice: t`Repair or remove the route. To continue even though its clients may be unable to write, use ${remedy.flag('--waive', MOVABLE)}.`,
         })
     }
     await Promise.all(reconcilers.map(requireMovable))
@@ -63,7 +63,9 @@ export function unroutedWarnings({ cluster, candidateId }: PlannedOperation): Tr
   )
   if (candidateId === null || isAutomatic || cluster.info.isManaged || cluster.derivation.rule !== 'primary') return []
   const name = memberName(cluster, candidateId)
-  return [t`Without a route, Quorate does not redirect clients: they, or their proxy, must find ${name}.`]
+  return [
+    t`Without a route, Quorate does not redirect clients: they or their proxy must discover ${name} on their own.`,
+  ]
 }
 
 /** A proxy that does not run has no clients, and starts at the primary. */
@@ -87,11 +89,11 @@ export async function requireFollowed(
   const { name, problem } = reconciler.status()
   throw new OperationError({
     message: joined(
-      t`The cluster was changed, but the route ${name} was not seen to follow. Its clients may be unable to write.`,
+      t`The cluster was changed, but Quorate could not confirm that the route ${name} switched. Its clients may be unable to write.`,
       problem ? asTranslations(textOf(problem, 'message')) : undefined,
     ),
     advice: joined(
-      t`It follows once the console reaches its proxy, and that reaches the primary.`,
+      t`The route will switch once the console can reach its proxy, and the proxy can reach the primary.`,
       remedy.see('route', 'list'),
     ),
   })

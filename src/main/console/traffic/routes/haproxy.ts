@@ -223,7 +223,7 @@ export class Haproxy {
     return new RouteError(
       /in use/i.test(reason) ? 'port-in-use' : 'proxy-failed',
       t`${listen} cannot be opened on ${this.#host.name}: ${reason.toLowerCase()}.`,
-      t`Choose a free port above 1023, at an address of that machine.`,
+      t`Choose a free port above 1023, on one of that machine’s addresses.`,
     )
   }
 
@@ -242,9 +242,9 @@ export class Haproxy {
     throw new RouteError(
       'proxy-failed',
       isReason(state)
-        ? t`HAProxy on ${this.#host.name} does not answer: ${state}`
+        ? t`HAProxy on ${this.#host.name} is not responding: ${state}`
         : t`HAProxy on ${this.#host.name} did not reload.`,
-      t`If it hangs, kill it: Quorate starts it again. An SSH host must allow the forwarding of UNIX sockets.`,
+      t`If HAProxy is hung, kill it: Quorate will restart it. An SSH host must allow the forwarding of UNIX sockets.`,
     )
   }
 
@@ -252,13 +252,13 @@ export class Haproxy {
   async #read(): Promise<ProxyState | Text> {
     try {
       const processes = parseProcesses(await this.#exchange(['show proc']))
-      if (processes === null) return t`It has no worker.`
+      if (processes === null) return t`HAProxy has no worker process.`
       const [workerPid, ...formerPids] = processes.workers
       const info = await this.#exchange([`@!${workerPid} show info`])
       // The proxy may decide between the two. In this order, the weights are never older than its decision.
       const shown = [...(steeringIdIn(info) === undefined ? [] : ['steering show']), 'show stat']
       const worker = parseWorker(info + (await this.#exchange(shown.map((each) => `@!${workerPid} ${each}`))))
-      if (worker === null) return t`It reports no statistics.`
+      if (worker === null) return t`HAProxy is not reporting statistics.`
       const former = await Promise.all(
         formerPids.map(async (pid) => parseSessions(await this.#exchange([`@!${pid} show sess`]).catch(() => ''), pid)),
       )
@@ -280,7 +280,7 @@ export class Haproxy {
         if (error) reject(error)
         else resolve(response)
       }
-      const timer = setTimeout(end, RESPONSE_TIMEOUT_MS, new TextError(t`Its socket timed out.`))
+      const timer = setTimeout(end, RESPONSE_TIMEOUT_MS, new TextError(t`The HAProxy socket timed out.`))
       stream.setEncoding('utf8').on('data', (text: string) => {
         response += text
         if (response.length > RESPONSE_CHARACTERS_MAX) end()

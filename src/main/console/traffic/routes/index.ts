@@ -75,7 +75,7 @@ type ChangeCode = CommonErrorCode | RouteErrorCode | 'standby' | 'name-taken' | 
 
 const STANDBY = fail(
   'standby',
-  t`Only the active server changes routes, and this one is not.`,
+  t`Only the active server can change routes, and this server is not active.`,
   t`Use the active server, or wait until one is elected.`,
 )
 const noSuchRoute = (name: string) =>
@@ -143,7 +143,7 @@ export class Routes {
         return fail(
           'invalid-input',
           t`This change would copy a client key to ${entry.host}.`,
-          t`Remove copyKey with it, and set that again afterwards.`,
+          t`Remove copyKey as part of this change, and set it again afterwards.`,
         )
       const saved = await this.#inTurn(() => this.#put(entry, previous, context))
       return saved.ok ? ok({ entry }) : saved
@@ -326,7 +326,7 @@ export class Routes {
     const isService = fields.service !== undefined
     const mistake =
       isService === (fields.clusterId !== null)
-        ? t`A route leads to either a cluster or a service.`
+        ? t`A route must point to either a cluster or a service.`
         : whyInconsistent(fields, isService)
     if (mistake !== null) return fail('invalid-input', mistake)
     const target = await validate({ name: '', ...fields }, context)
@@ -348,14 +348,14 @@ export class Routes {
     if (hasPeers() && entry.sshConfig !== undefined && entry.sshConfig !== previous?.sshConfig)
       return fail(
         'invalid-input',
-        t`Servers take no file name from each other, so a shared route has no SSH configuration of its own.`,
+        t`Servers do not accept file paths from each other, so a shared route cannot have its own SSH configuration.`,
         t`Declare the route in the configuration file, or put its host into each server's ~/.ssh/config.`,
       )
     const rival = routes
       .enabled()
       .find(({ name, host, listen }) => name !== previous?.name && host === entry.host && listen === entry.listen)
     return rival && isEnabled(entry)
-      ? fail('port-in-use', t`The route ${rival.name} listens on ${entry.listen}.`, t`Choose another port.`)
+      ? fail('port-in-use', t`The route ${rival.name} already listens on ${entry.listen}.`, t`Choose another port.`)
       : routes.refusal(entry, previous)
   }
 
@@ -411,13 +411,13 @@ export class Routes {
     return state === 'stopped'
       ? fail(
           'proxy-failed',
-          t`Only a running console moves a proxy.`,
+          t`Only a running console can move a proxy.`,
           bySurface('Start the window or `quorate serve`.', ''),
         )
       : fail(
           'member-unreachable',
-          t`The console does not see the members of ${route.name}.`,
-          t`Try again once it does.`,
+          t`The console cannot see the members of ${route.name}.`,
+          t`Try again once the members are visible.`,
         )
   }
 
@@ -430,7 +430,7 @@ export class Routes {
       if (own?.state && own.route.listen !== route.listen)
         await own.haproxy.requireMovable(own.route.listen, route.listen)
       if (!own && !this.#isRecorded(proxy) && (await trial.haproxy.inspect()) !== null)
-        return fail('port-in-use', t`The proxy of another console listens on ${route.listen}.`, t`Choose another port.`)
+        return fail('port-in-use', t`Another console’s proxy is listening on ${route.listen}.`, t`Choose another port.`)
       // Any member may become the one that it leads to.
       await trial.requireReachable(extend?.(route)?.upstreams ?? resolve(withRole(route, 'any')).destinations ?? [])
     } catch (error) {

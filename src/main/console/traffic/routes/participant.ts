@@ -1,6 +1,6 @@
 /** What routes add to operations: new connections wait while writes pause, and a member is drained before a restart. */
 import type { Route } from '#contract/routes'
-import { remedy, t, textOf } from '#core/base'
+import { listedNames, remedy, t, textOf } from '#core/base'
 import type { AddedStep, Participant, ParticipantContext, PlannedOperation } from '../../operations'
 import { ROUTE_IN_DOUBT_KEY } from '../../operations/progress'
 import { memberName, OperationError } from '../../operations/verb'
@@ -55,14 +55,14 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
     ...step,
     id: 'verify',
     at: 'after',
-    title: t`Verify that the primary is reached through ${held}`,
+    title: t`Verify that the primary is reachable through ${held}`,
     timeoutMs: 2 * STEP_TIMEOUT_MS,
     isRequired: true,
   }
   const draining = (memberId: string): AddedStep[] => {
     const name = memberName(cluster, memberId)
-    const drain = t`Drain ${name} in ${names}`
-    const restore = t`Return ${name} to ${names}`
+    const drain = t`Drain ${name} from ${listedNames(names)}`
+    const restore = t`Return ${name} to ${listedNames(names)}`
     return [
       { ...step, id: 'drain', at: 'before-restart', memberId, title: drain },
       { ...step, id: 'restore', at: 'after-restart', memberId, title: restore },
@@ -118,7 +118,7 @@ async function holdAll(
   )
   const names = reconcilers.flatMap(({ route }, i) => (held[i] ? [] : route.name)).join(', ')
   if (names === '') return
-  const message = t`The connections to ${names} could not be held.`
+  const message = t`The connections to ${listedNames(names)} could not be held.`
   if (mayStop) throw new OperationError({ message, advice: remedy.see('route', 'list') })
   context.report(message)
 }

@@ -206,7 +206,7 @@ export class Reconciler {
       throw new RouteError(
         'member-unreachable',
         t`A proxy on ${host.name} cannot reach ${member}: ${reason}.`,
-        t`Run the proxy on a host that reaches the members' client addresses.`,
+        t`Run the proxy on a host that can reach the members' client addresses.`,
       )
     }
     const checks =

@@ -14,14 +14,14 @@ export function whyNotReplace(
   if (running.state === 'holding')
     return fail(
       'proxy-failed',
-      t`An operation holds the connections of ${route.name}.`,
-      t`Try again once it has ended.`,
+      t`An operation is holding the connections to ${route.name}.`,
+      t`Try again once the operation has finished.`,
     )
   // The same name may then be another machine, where the proxy could not be told from the former one.
   if (route.host === running.host && route.sshConfig !== running.sshConfig)
     return fail(
       'invalid-input',
-      t`An enabled route keeps the SSH configuration of its host.`,
+      t`The SSH configuration of a route’s host cannot be changed while the route is enabled.`,
       t`Disable the route first.`,
     )
   // Without an answer, the proxy would go on leading to the former members.
@@ -29,7 +29,7 @@ export function whyNotReplace(
     (destinations === null || (destinations.length === 0 && route.fallback !== true))
     ? fail(
         'member-unreachable',
-        t`With this change, ${route.name} would lead nowhere now.`,
+        t`With this change, ${route.name} would currently have no member to send traffic to.`,
         t`Wait until a member qualifies, or disable the route first.`,
       )
     : null

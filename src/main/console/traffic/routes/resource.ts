@@ -62,7 +62,7 @@ const route = (source: Source) =>
     checkKeys((entries) => {
       const mistake =
         'cluster' in entries && 'service' in entries
-          ? t`Give either cluster or service.`
+          ? t`Specify either cluster or service.`
           : whyInconsistent(entries, 'service' in entries)
       return mistake === null ? [] : [[null, mistake]]
     }),

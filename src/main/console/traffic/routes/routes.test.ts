@@ -163,7 +163,7 @@ describe("a member's address", () => {
     ['localhost:5432', {}, { ip: '127.0.0.1', port: 5432 }],
     ['[::1]:5432', {}, { ip: '::1', port: 5432 }],
     ['localhost:5432', { host: 'db1' }, 'it is a loopback address of db1'],
-    ['unknown:5432', {}, 'its name is unknown on here'],
+    ['unknown:5432', {}, 'its name does not resolve on here'],
     ['a"\n server evil 127.0.0.1:1', {}, 'it has no usable address'],
     ['/path/to.sock', {}, 'it has no usable address'],
   ])('%s from %o is %o', async (address, origin, located) =>

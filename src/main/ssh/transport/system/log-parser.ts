@@ -110,7 +110,7 @@ export class SshLogParser {
     ],
     [
       /^debug1: Next authentication method: (?!publickey)(\S+)/,
-      (method) => (this.attempt = method === 'keyboard-interactive' ? t`questions of the server` : method),
+      (method) => (this.attempt = method === 'keyboard-interactive' ? t`keyboard-interactive authentication` : method),
     ],
     [
       /^no such identity: (.+): No such file/,
@@ -196,7 +196,7 @@ export class SshLogParser {
         ok: false,
         code: null,
         ...localize({
-          text: t`Weak, but your ssh allows it: ${weak}.`,
+          text: t`Your ssh client allows weak cryptography: ${weak}.`,
           hint: t`Update the SSH server on that host, then remove the setting that allows it from your SSH configuration.`,
         }),
       })
@@ -247,8 +247,8 @@ export class SshLogParser {
       return {
         code: 'needs-system-ssh',
         ...localize({
-          message: t`${settings.name} can only be reached by the program ssh, which is missing here.`,
-          hint: t`Install the client of OpenSSH.`,
+          message: t`${settings.name} can only be reached with the ssh program, which is missing on this machine.`,
+          hint: t`Install the OpenSSH client.`,
         }),
       }
     if (has(/Host key verification failed|HAS CHANGED!/)) return this.hostKeyFailure()
@@ -269,7 +269,7 @@ export class SshLogParser {
         code: 'ssh-failed',
         ...localize({
           message: t`ssh did not accept your configuration: ${reason}.`,
-          hint: t`Correct it until \`ssh ${settings.name}\` works.`,
+          hint: t`Correct the configuration until \`ssh ${settings.name}\` works.`,
         }),
       }
     if (this.stage === 'greeting') return notAnSshServer(settings, reason)
@@ -278,7 +278,7 @@ export class SshLogParser {
           code: 'not-reached',
           ...localize({
             message: t`${settings.name} is unreachable: ${reason}.`,
-            hint: t`Check that it runs, and that \`ssh ${settings.name}\` works.`,
+            hint: t`Check that the host is running, and that \`ssh ${settings.name}\` works.`,
           }),
         }
       : connectionBroken(settings, reason)
@@ -298,7 +298,7 @@ export class SshLogParser {
       code,
       ...localize({
         message: t`${jump.name} is unreachable: ${reason}.`,
-        hint: t`Check that it runs, and that \`ssh ${jump.name}\` works.`,
+        hint: t`Check that the host is running, and that \`ssh ${jump.name}\` works.`,
       }),
     }
   }

@@ -117,7 +117,7 @@ export function connectBySystemSsh(options: SystemSshOptions): Promise<ConnectRe
       resolve(
         fail(
           'no-socket-files',
-          t`No socket file can be created: ${(error as Error).message}.`,
+          t`Cannot create a socket file: ${(error as Error).message}.`,
           t`Free space in the temporary directory, or set TMPDIR to another one.`,
         ),
       )

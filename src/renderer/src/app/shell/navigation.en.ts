@@ -11,7 +11,7 @@ export default {
   },
   navigation: {
     more: '{n} more',
-    oneHour: 'Shows one hour of the range',
+    oneHour: 'Shows only one hour of the time range',
     views: 'Views of {tab}',
     learn: 'Learn',
     guide: 'Guide',
@@ -21,9 +21,9 @@ export default {
     collapse: 'Collapse sidebar',
     toggle: 'Expand or collapse the sidebar',
     adding: {
-      attach: 'Monitor a cluster that already runs.',
+      attach: 'Monitor a cluster that is already running.',
       welcome: 'Run a sandbox here, or a new cluster on your hosts.',
-      adopt: 'Take over a cluster that another Quorate started.',
+      adopt: 'Take over a cluster that another Quorate console started.',
       sites: 'Show the clusters of a Quorate server.',
     },
     pages: {

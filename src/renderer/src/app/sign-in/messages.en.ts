@@ -4,7 +4,7 @@ export default {
     singleSignOn: 'Use single sign-on',
     or: 'or',
     token: 'Token',
-    tokenHint: 'An administrator creates one with “quorate token create”.',
+    tokenHint: 'An administrator can create a token with “quorate token create”.',
     submit: 'Sign in',
     signOut: 'Sign out',
     signOutFailed: 'Could not sign out',
@@ -12,12 +12,12 @@ export default {
       empty: 'Paste your token.',
       unauthorized: 'This token is unknown, revoked or expired.',
       'rate-limited':
-        'The sign-in failed, as too many from your address have. Check your login, and try again in a minute.',
+        'Sign-in failed, and there have been too many failed attempts from your address. Check your credentials, and try again in a minute.',
       ended: 'Your session has ended. Sign in again to continue.',
       unreachable: 'The server is unreachable. Try again.',
-      'wrong-address': 'The server accepts no sign-in at this address. Open its configured URL.',
+      'wrong-address': 'The server does not accept sign-ins at this address. Open its configured URL.',
       'no-cookie': 'The browser did not keep the session. Allow cookies for this site.',
-      'no-group': 'Your account is in no group that has access to Quorate. Ask an administrator.',
+      'no-group': 'Your account is not in any group that has access to Quorate. Ask an administrator.',
       'attempt-expired': 'The sign-in took too long, or began in another tab. Try again.',
       'provider-unreachable': 'The identity provider is unavailable. Try again later, or use a token.',
       'provider-refused': 'The identity provider refused the sign-in, or it was cancelled.',
@@ -30,7 +30,7 @@ export default {
       failures: {
         'server-gone': {
           title: 'The server is unreachable.',
-          hint: 'The data shown may be stale. Quorate keeps trying to reconnect. A reverse proxy must pass WebSockets.',
+          hint: 'The data shown may be stale. Quorate keeps trying to reconnect. A reverse proxy must forward WebSocket connections.',
         },
       },
     },

@@ -6,7 +6,7 @@ export default {
   },
   config: {
     title: 'Configuration file',
-    inUse: 'This server runs with {file}.',
+    inUse: 'This server is using {file}.',
     hint: 'Saves the attached clusters, rules and receivers as a file for quorate serve --config. Secrets are left out.',
     export: 'Export…',
     failed: 'The configuration could not be exported',

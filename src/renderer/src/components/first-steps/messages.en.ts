@@ -1,7 +1,7 @@
 export default {
   firstSteps: {
     title: 'Know why writes stop, and what is lost',
-    text: 'Quorate watches every member of a cluster. After a failure it names the cause, counts the lost writes, and plans the repair.',
+    text: 'Quorate watches every member of a cluster. After a failure it identifies the cause, counts the lost writes, and plans the repair.',
     failover: {
       text: 'A real PostgreSQL primary is killed under load, loses writes, and is rejoined. The recording plays in under a minute.',
       more: 'Also:',
@@ -23,7 +23,7 @@ export default {
     actions: { failover: 'See a failover', 'lock-queue': 'See a lock queue', 'store-quorum': 'See an etcd outage' },
     questions: {
       failover: 'Does a failover lose writes?',
-      'lock-queue': 'Why do writes hang with no member down?',
+      'lock-queue': 'Why do writes hang when no member is down?',
       'store-quorum': 'What does Patroni do without its etcd?',
     },
     words: 'recording example demo tour',
@@ -31,30 +31,27 @@ export default {
     next: 'Next',
     again: 'Play again',
     dismiss: 'Dismiss the captions',
-    calm: {
-      title: 'Clients are writing to {cluster}.',
-      text: 'This is a recording of a real cluster. Nothing in it is edited.',
-    },
+    calm: { title: 'Clients are writing to {cluster}.', text: 'This is an unedited recording of a real cluster.' },
     stop: { title: 'Writes stop. {cause}', text: 'Quorate finds the cause in the members’ logs and sessions.' },
     storeStop: {
       title: 'The store loses its quorum. {cause}',
-      text: 'Writes to {cluster} stop soon after. Quorate makes one incident of both.',
+      text: 'Writes to {cluster} stop soon after. Quorate groups both failures into one incident.',
     },
     loss: {
       title: 'Writes are back, but {lost-writes} are lost.',
-      text: 'They never reached the new primary. Quorate counts them in the files of {member}.',
+      text: 'These writes never reached the new primary. Quorate counts them in {member}’s files.',
     },
     rescue: {
-      title: 'The operator takes the advised step: {action}.',
-      text: 'It saves the lost writes before it rewinds {member}.',
+      title: 'The operator takes the recommended step: {action}.',
+      text: 'Quorate saves the lost writes before it rewinds {member}.',
     },
     repair: {
-      title: 'The operator takes the advised step: {action}.',
+      title: 'The operator takes the recommended step: {action}.',
       text: 'Quorate shows the plan first, and checks each step.',
     },
     end: {
       title: 'Cause, downtime, lost writes and repair, on one page.',
-      text: 'Your own incidents get the same page. Its log lines and exact counts need SSH access to the hosts.',
+      text: 'Your own incidents get the same page. Log lines and exact counts require SSH access to the hosts.',
     },
   },
 }

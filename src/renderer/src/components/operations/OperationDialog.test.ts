@@ -41,7 +41,7 @@ const planOf = (change: Partial<Plan> = {}): Plan => ({
   createdAtMs: Date.now(),
   expiresAtMs: Date.now() + 60_000,
   summary: text('db-b becomes the leader.'),
-  candidate: { memberId: 'b', why: text('It has no lag.') },
+  candidate: { memberId: 'b', why: text('The primary has no lag.') },
   risk: 'pauses-writes',
   tolerates: { now: 1, during: null, after: 1 },
   pause: { expectedMs: 200, budgetMs: 2_500 },
@@ -151,7 +151,7 @@ describe('the operation dialog', () => {
     await open({ preset: { to: 'b', slot: 'unused' } })
     expect(inputsOf('operations.plan')).toEqual([{ clusterId: 'c1', verb: 'rotate', input: { to: 'b' }, waive: [] }])
     for (const shown of [
-      'Why db-b: It has no lag.',
+      'Why db-b: The primary has no lag.',
       'Rolls back after 2.5 s',
       'Unknownduring',
       'Runs in a shell on host-a',
@@ -273,7 +273,7 @@ describe('the operation dialog', () => {
     await press('Apply')
     setConnection('reconnecting')
     await flushPromises()
-    expect(body.text()).toContain('These are the steps as last seen.')
+    expect(body.text()).toContain('The steps show their last known state.')
     expect(body.text()).not.toMatch(/Running|have been paused/)
     expect(button('Cancel and roll back')?.element.disabled).toBe(true)
   })

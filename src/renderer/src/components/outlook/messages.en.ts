@@ -1,7 +1,7 @@
 export default {
   outlook: {
     interval: '80 % interval',
-    pastNote: 'As forecast at the selected time. A chart also shows what came.',
+    pastNote: 'This is the forecast as of the selected time. Charts also show what actually happened.',
     recorded: 'Recorded',
     limit: 'Limit',
     median: 'Forecast',

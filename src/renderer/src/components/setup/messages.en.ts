@@ -23,7 +23,7 @@ export default {
       title: 'The cluster needs a monitoring login',
       containers: 'Use the containers’ passwords',
       fromContainers:
-        'Quorate reads the passwords that the containers were given, and sends them only to those containers.',
+        'Quorate reads the passwords configured in the containers, and sends them only to those containers.',
       create: 'Create one',
       existing: 'Use an existing one',
       connect: 'Log in',
@@ -31,12 +31,12 @@ export default {
       ran: 'I have run the script',
     },
     hosts: {
-      title: 'Read these hosts?',
+      title: 'Inspect these hosts?',
       note: 'Approval 1 of 2',
       text: 'Quorate looks for the members’ units, logs and commands, and changes nothing. It shows new host keys before it logs in. Clear a name to skip that host.',
       name: 'SSH name of {host}',
-      presumed: 'Possibly {endpoint}, where the monitoring login is tried',
-      approve: 'Read these hosts',
+      presumed: 'Possibly {endpoint}, where the monitoring login will be tried',
+      approve: 'Inspect these hosts',
     },
     findings: {
       title: 'Use these logs and commands?',
@@ -49,7 +49,7 @@ export default {
     grants: {
       title: 'Grants',
       logins: 'New logins, with generated passwords: {names}.',
-      either: 'Enter an administrator’s login to let Quorate create them, or run the script yourself.',
+      either: 'Enter an administrator’s login to let Quorate create the logins, or run the script yourself.',
       hosts: 'The SSH user lacks permissions on {hosts}. Run the script there as root.',
       admin: 'Administrator',
       password: 'Administrator’s password',
@@ -57,7 +57,7 @@ export default {
       plan: 'Plan',
       script: 'Script',
       copy: 'Copy the script',
-      prefix: 'Prefix of the new logins',
+      prefix: 'Prefix for new logins',
       prefixRule: 'Use up to 20 lower-case letters, digits and underscores, starting with a letter.',
       noStore: 'Without a secret store, a restart loses the generated passwords. Keep a copy of the script.',
     },

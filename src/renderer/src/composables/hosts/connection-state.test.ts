@@ -13,6 +13,6 @@ it.each([
   ['its name is known', [step('name')], 'connecting'],
   ['a key was not accepted, and the next is tried', [step('host-key'), step('login', null, false)], 'connecting'],
   ['it let the user in', [step('host-key'), step('login')], 'entering'],
-  ['Quorate works there', [step('login'), step('channel')], 'ready'],
+  ['Quorate can run on this host', [step('login'), step('channel')], 'ready'],
   ['it has no Node', [step('login'), step('channel', 'no-node')], 'failed'],
 ] as const)('%s: %s', (_story, steps, state) => expect(hostConnectionState(steps)).toBe(state))

@@ -35,7 +35,7 @@ export default {
       stamp: 'Timestamp',
     },
     merge: 'Merge into one value',
-    mergeNote: 'replaces only the versions above; any other remains a sibling',
+    mergeNote: 'replaces only the versions above; any other version remains a sibling',
     keep: 'Keep version {number}',
     newValue: 'Write a new value',
     write: 'Merge',

@@ -16,12 +16,13 @@ export default {
     perSecond: '{value}/s',
     steady: 'steady',
     noTrend: 'A trend needs three complete readings.',
-    noLag: 'No offset is committed, or the leader did not report its end.',
+    noLag: 'No offset is committed, or the leader did not report the end offset.',
     source: 'Reported by its coordinator {coordinator} at {when}. Protocol: {protocol}.',
     none: 'No consumer group is visible',
-    noneHint: 'A group appears once it has a member or an offset, if the monitoring user may describe it.',
+    noneHint:
+      'A group appears once it has a member or an offset, if the monitoring user has permission to describe it.',
     gone: 'This group is not listed at the selected time.',
     more: '{n} more are not shown.',
-    silent: 'Any groups still coordinated by {names} are missing.',
+    silent: 'Any consumer groups still coordinated by {names} are missing from this list.',
   },
 }

@@ -24,7 +24,7 @@ export default {
       free: 'safe to restart',
       unsure: 'effect of a restart unknown',
       silent: 'not responding',
-      neededByQuorum: 'the quorum needs it: do not restart',
+      neededByQuorum: 'needed for quorum: do not restart',
       needed: '{count} {nouns} needs it: do not restart | {count} {nouns} need it: do not restart',
     },
     chips: {
@@ -68,7 +68,8 @@ export default {
       label: 'Selected group',
       worst: 'Worst: {name}',
       all: 'Find another',
-      largestLag: 'Charts show a member’s largest lag in any group; with more than 100 groups, in the worst 100.',
+      largestLag:
+        'Charts show each member’s largest lag in any group. With more than 100 groups, only the worst 100 are included.',
     },
     filter: 'Filter by name',
     keys: 'Move between rows and open one',
@@ -78,6 +79,6 @@ export default {
     held: 'The order has changed. Rows keep their place until you leave the table.',
     single: 'This cluster has no groups at the selected time',
     unavailable: 'Could not load this group',
-    ofMember: 'It belongs to more groups. See the group list for each.',
+    ofMember: 'This member belongs to more groups. See the group list for details.',
   },
 }

@@ -83,13 +83,13 @@ export default {
         useRuleSet: 'Choose rule set',
       },
       hosts: { retry: 'Reconnect host', answer: 'Answer SSH prompt', detect: 'Detect members on hosts' },
-      incidents: { note: 'Add note', catchUp: 'Examine unobserved time' },
+      incidents: { note: 'Add note', catchUp: 'Examine monitoring gap' },
       load: { start: 'Start load', adjust: 'Adjust load', stop: 'Stop load' },
       setup: {
         start: 'Start setup',
         choose: 'Choose cluster to set up',
         logIn: 'Set up monitoring login',
-        readHosts: 'Approve reading hosts',
+        readHosts: 'Approve host inspection',
         apply: 'Apply setup',
       },
       sandbox: {

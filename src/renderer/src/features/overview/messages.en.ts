@@ -29,8 +29,8 @@ export default {
     },
     hints: {
       margin: 'How many more members can fail before writes stop',
-      requests: 'Of all members, including monitoring and replication',
-      lag: 'Of the replica that is furthest behind',
+      requests: 'Requests across all members, including monitoring and replication',
+      lag: 'Lag of the replica that is furthest behind',
     },
     columns: {
       cluster: 'Cluster',

@@ -1,7 +1,7 @@
 export default {
   checkup: {
     title: 'Installation check',
-    hint: 'Checks the disk, database, clock, certificates, secrets, receivers and logins. It changes and sends nothing.',
+    hint: 'Checks the disk, database, clock, certificates, secrets, receivers and logins. Nothing is changed or sent.',
     run: 'Check now',
     failed: 'Could not check the installation',
     none: 'No fault was found.',
@@ -21,11 +21,11 @@ export default {
       'Older samples, events and changes are deleted. After a day, metrics have a resolution of one minute.',
     historySize: 'History size limit',
     historySizeHint:
-      'Such as 20G. Above it the oldest metrics are deleted, never events, alerts or incidents. Empty: no limit.',
-    historySizeRule: 'Give a size of at least 1M, such as 500M or 20G.',
+      'For example, 20G. Above this size the oldest metrics are deleted, but never events, alerts or incidents. Leave empty for no limit.',
+    historySizeRule: 'Enter a size of at least 1M, such as 500M or 20G.',
     days: 'days',
     pollAuto: 'Automatic interval',
-    pollAutoHint: 'Every 500 ms, and every 2 s for a healthy cluster that nobody has open or follows.',
+    pollAutoHint: 'Polls every 500 ms, or every 2 s for a healthy cluster that is not being viewed or followed.',
     poll: 'Poll interval',
     pollHint: 'Each member is polled at its own endpoint at this interval.',
     browser: {
@@ -39,10 +39,10 @@ export default {
     resume: 'Restart local clusters on launch',
     startAtLogin: 'Start at login',
     startAtLoginHint: 'Quorate starts in the tray, and monitors without a window.',
-    resumeHint: 'Clusters that were running when Quorate was closed start with it.',
+    resumeHint: 'Clusters that were running when Quorate was closed start again when it launches.',
     postQuantum: 'Require post-quantum key exchange',
     postQuantumHint:
-      'Quorate’s own TLS then refuses sites, browsers and members without X25519MLKEM768. Members apply it at their next start.',
+      'Quorate’s own TLS connections then reject sites, browsers and members that do not support X25519MLKEM768. Members apply this setting at their next start.',
     sources: 'Updates and downloads',
     updatesUrl: {
       label: 'Check for updates',
@@ -58,13 +58,13 @@ export default {
       title: 'High availability',
       self: 'This server',
       noPeers: 'No other server is running.',
-      peersUnknown: 'The other servers are unknown.',
+      peersUnknown: 'The state of the other servers is unknown.',
       meanings: {
         active: 'This server sends the notifications and runs the operations.',
-        standby: 'This server observes. Another one sends the notifications and runs the operations.',
-        electing: 'This server does not know yet which one is active.',
+        standby: 'This server is only monitoring. Another server sends the notifications and runs the operations.',
+        electing: 'This server does not know yet which server is active.',
         isolated:
-          'This server cannot take part in the election. It sends notifications, and an operation needs a waiver.',
+          'This server cannot take part in the election. It sends notifications, but operations require a waiver.',
       },
     },
     about: 'About',

@@ -18,7 +18,11 @@ const SHORT_CHARACTERS_MAX = 18
     :aria-label="localize('explanation')"
     :aria-live="slide ? 'polite' : undefined"
   >
-    <Formula :class="{ short: scenario.formula.length <= SHORT_CHARACTERS_MAX }" :text="scenario.formula" />
+    <Formula
+      v-if="!scenario.formula.includes('::')"
+      :class="{ short: scenario.formula.length <= SHORT_CHARACTERS_MAX }"
+      :text="scenario.formula"
+    />
     <template v-if="slide === null">
       <p v-for="(paragraph, at) of scenario.explanation" :key="at">{{ localize(paragraph) }}</p>
       <small>{{ localize('source', { source: scenario.source }) }}</small>

@@ -22,8 +22,8 @@ export default {
         chain: 'Writes travel from the head to the tail, which serves reads.',
         quorum: 'Leaderless: a write waits for W members, a read queries R.',
         'multi-primary': 'Every member accepts writes immediately, even when isolated. Writes may conflict.',
-        raft: 'A leader elected by term orders all writes. Members may crash.',
-        paxos: 'A leader holds a ballot that a majority promised to. Members may crash.',
+        raft: 'A leader, elected for each term, orders all writes. Members may crash.',
+        paxos: 'A leader holds a ballot that a majority has promised to honour. Members may crash.',
         pbft: 'Replicas vote on every batch and sign their messages. Members may be Byzantine.',
       },
       tolerance: {

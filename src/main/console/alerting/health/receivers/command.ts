@@ -20,9 +20,7 @@ export const runCommand = (
     child.on('error', failed)
     child.on('exit', () => setTimeout(() => child.stderr.destroy(), STDERR_DRAIN_MS).unref())
     child.on('close', (code, signal) => {
-      const exit = signal
-        ? t`The program exited with ${signal}.`
-        : t`The program exited with exit code ${String(code)}.`
+      const exit = signal ? t`The program exited with ${signal}.` : t`The program exited with code ${String(code)}.`
       const output = stderrTail.replace(/\p{C}+/gu, ' ').trimEnd()
       done(code === 0 ? null : { ...notDelivered(joined(exit, output)), reasonWithoutOutput: exit })
     })

@@ -29,10 +29,10 @@ export interface ControllerPorts {
 
 type Code = CommonErrorCode | 'needs-consent'
 
-export const NO_SUCH_RECEIVER = fail('not-found', t`There is no such receiver.`, t`It may have been removed.`)
+export const NO_SUCH_RECEIVER = fail('not-found', t`There is no such receiver.`, t`The receiver may have been removed.`)
 const USE_TERMINAL = bySurface(
   'Use a terminal, with `quorate alerts receivers add` or `quorate receiver`.',
-  t`Allow it when the desktop app asks. On a server, only its command line or configuration file can set this.`,
+  t`Approve the command when the desktop app prompts you. On a server, it can be set only on the command line or in the configuration file.`,
 )
 
 export function createController(collection: Collection<Settings>, ports: ControllerPorts) {
@@ -55,7 +55,7 @@ export function createController(collection: Collection<Settings>, ports: Contro
     const known = before === undefined || before.kind === 'command' ? [] : referencesOf(before)
     return referencesOf(target).every((each) => known.some((other) => isDeepStrictEqual(each, other)))
       ? null
-      : fail('needs-consent', t`Only the local command line can name a file or a variable.`, USE_TERMINAL)
+      : fail('needs-consent', t`A file or a variable can be specified only on the local command line.`, USE_TERMINAL)
   }
 
   /** The queue may have moved on while the change waited for consent or for the secret store. */
@@ -72,29 +72,37 @@ export function createController(collection: Collection<Settings>, ports: Contro
     previous?: Settings,
   ): Promise<Result<Settings, Code | 'name-taken'>> {
     if (previous && previous.target.kind !== target.kind)
-      return fail('invalid-input', t`The kind of a receiver cannot change.`, t`Add another, and remove this one.`)
+      return fail('invalid-input', t`A receiver’s kind cannot be changed.`, t`Add a new receiver, and remove this one.`)
     const refusal = await refusalOf(target, caller, previous?.target)
     if (refusal !== null) return refusal
     if (route.language === 'zh-CN' && (target.kind === 'webhook' || target.kind === 'command'))
-      return fail('invalid-input', t`Webhooks and commands get English.`, t`Leave out the language.`)
+      return fail('invalid-input', t`Webhooks and commands always receive messages in English.`, t`Omit the language.`)
     if (KIND_TRAITS[target.kind].gets === 'beats' && (clusterIds.length > 0 || route.severity !== undefined))
-      return fail('invalid-input', t`A heartbeat has no cluster and no severity.`, t`Leave them out.`)
+      return fail(
+        'invalid-input',
+        t`A heartbeat cannot be filtered by cluster or severity.`,
+        t`Omit the cluster and the severity.`,
+      )
     const checked = await toStoredTarget(target, ports.secrets)
     if (!checked.ok) return checked
     if (clusterIds.some((id) => ports.cluster(id) === null))
-      return fail('not-found', t`There is no such cluster.`, t`It may have been removed.`)
+      return fail('not-found', t`There is no such cluster.`, t`The cluster may have been removed.`)
     const id = previous?.id ?? randomBytes(4).toString('hex')
     const keepsName = previous !== undefined && name === specNameOf(previous)
     const taken = collection.all().flatMap((each) => (each.id === id ? [] : [each.name, specNameOf(each)]))
     if (name !== undefined && !keepsName && taken.some((each) => isSameName(each, name)))
-      return fail('name-taken', t`A receiver named ${name} exists.`, t`Choose another name, or remove that one.`)
+      return fail(
+        'name-taken',
+        t`A receiver named ${name} already exists.`,
+        t`Choose another name, or remove the existing receiver.`,
+      )
     const { destination } = checked.value
     const isUnnamed = name === undefined || (keepsName && previous.destination === undefined)
     const named = isUnnamed ? { name: destination } : { name, destination }
     const settings = withClusters({ id, ...route, ...named, target: checked.value.target, alerts: [] }, clusterIds)
     // What the next start could not read must not be stored.
     if (!v.safeParse(storedReceiverSchema, settings).success)
-      return fail('invalid-input', t`The user, the authority or the command is too long.`, t`Shorten it.`)
+      return fail('invalid-input', t`The user name, CA certificate or command is too long.`, t`Use a shorter value.`)
     return previous ? replace(settings) : collection.set(settings)
   }
 
@@ -105,7 +113,11 @@ export function createController(collection: Collection<Settings>, ports: Contro
   ): Promise<Result<Saved<Settings>>> {
     const changesHost = Object.keys(changes['headers'] ?? {}).some((name) => name.toLowerCase() === 'host')
     if (previous && changesHost && caller.channel !== 'terminal' && !('url' in changes))
-      return fail('invalid-input', t`The header Host decides who gets the secrets.`, t`Give the url again with it.`)
+      return fail(
+        'invalid-input',
+        t`The Host header determines which server receives the secrets.`,
+        t`Specify the URL again together with this header.`,
+      )
     const clusterIds = new Set(clusters.map((name) => ports.clusters.idOf(name) ?? ''))
     const saved = await save(spec, [...clusterIds], caller, previous)
     return saved.ok ? ok({ entry: saved.value }) : saved

@@ -49,7 +49,10 @@ async function send(attempt: Attempt, stop: AbortSignal): Promise<Delivery> {
   const { response = '', ...failure } = delivery
   const quoted = quote(response, endpoint.value)
   if (quoted === '') return failure
-  return { ...failure, ...notDelivered(t`${textOf(failure, 'reason')} It says: "${quoted}"`, textOf(failure, 'hint')) }
+  return {
+    ...failure,
+    ...notDelivered(t`${textOf(failure, 'reason')} The receiver responded: "${quoted}"`, textOf(failure, 'hint')),
+  }
 }
 
 export function deliver(attempt: Attempt, stop: AbortSignal): Promise<Delivery> {

@@ -41,10 +41,10 @@ export function unreachable(error: unknown): DeliveryFailure {
     ? notDelivered(
         t`The server's certificate is not trusted (${code}).`,
         joined(
-          t`Check its name and expiry.`,
+          t`Check the certificate’s host name and expiry date.`,
           bySurface(
             'For a private authority, give its certificate: caFile, or --ca-file.',
-            t`For a private authority, edit the receiver and give its certificate.`,
+            t`For a private CA, edit the receiver and add the CA certificate.`,
           ),
         ),
       )

@@ -63,10 +63,10 @@ function failureOf(error: SmtpError): DeliveryFailure {
   if (rejectedErrors.length > 0) return rejectionOf(rejectedErrors)
   if (responseCode === undefined) return unreachable(error)
   if (codeOf(error) === 'ETLS')
-    return notDelivered(t`The server offers no STARTTLS.`, t`Use smtps://, or a port with STARTTLS, such as 587.`)
+    return notDelivered(t`The server does not offer STARTTLS.`, t`Use smtps://, or a port with STARTTLS, such as 587.`)
   if (responseCode < 500) return notDelivered(t`The server deferred the message with status ${responseCode}.`)
   const loginHint = NO_PASSWORD_LOGIN.test(response)
-    ? t`The server may take no password logins. Send through a relay instead.`
+    ? t`The server might not accept password logins. Send through a relay instead.`
     : t`Check the user and the password.`
   return codeOf(error) === 'EAUTH' || responseCode === 530
     ? refused(t`The server refused the login with status ${responseCode}.`, loginHint)

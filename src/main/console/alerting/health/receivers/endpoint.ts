@@ -31,7 +31,7 @@ export const headerMistake = (value: string): Text | null =>
   /^[\t\x20-\x7e]*$/.test(value) ? null : t`The value of a header must be one line of ASCII.`
 
 export const caMistake = (text: string): Text | null =>
-  /-----BEGIN (TRUSTED )?CERTIFICATE-----/.test(text) ? null : t`The authority must be a certificate in PEM.`
+  /-----BEGIN (TRUSTED )?CERTIFICATE-----/.test(text) ? null : t`The CA certificate must be in PEM format.`
 
 export function parseUrl(kind: ServiceKind, text: string): Checked<URL> {
   const url = URL.canParse(text.trim()) ? new URL(text.trim()) : null
@@ -40,12 +40,12 @@ export function parseUrl(kind: ServiceKind, text: string): Checked<URL> {
     return fail(
       'invalid-input',
       kind === 'email' ? t`This is not the URL of an SMTP server.` : t`This is not a webhook URL.`,
-      t`Begin it with ${secure}// or ${plain}//.`,
+      t`The URL must begin with ${secure}// or ${plain}//.`,
     )
   if (/^[^?]*[,;]https?:\/\/|\shttps?:\/\//i.test(text.trim()))
-    return fail('invalid-input', t`A webhook has one URL.`, t`Add a receiver for each.`)
+    return fail('invalid-input', t`A webhook can have only one URL.`, t`Add a receiver for each URL.`)
   if (kind === 'ntfy' && url.pathname === '/')
-    return fail('invalid-input', t`The URL has no topic.`, t`Append it, as in https://ntfy.example/alerts.`)
+    return fail('invalid-input', t`The URL has no topic.`, t`Append the topic, as in https://ntfy.example/alerts.`)
   return ok(url)
 }
 
@@ -56,15 +56,21 @@ export const destinationOf = ({ protocol, host }: URL): string => `${protocol}//
 export function settingsMistake({ kind, user, secret, headers, from, to = [], everyMs }: Service): Text | null {
   const takes = KIND_TRAITS[kind].secret
   const mistakes: [boolean, Text][] = [
-    [takes === null && secret !== undefined, t`The kind ${kind} has no secret besides its URL.`],
+    [takes === null && secret !== undefined, t`A receiver of kind ${kind} has no secret besides its URL.`],
     [takes === 'routingKey' && secret === undefined, t`PagerDuty needs the routing key of an integration.`],
-    [user !== undefined && takes !== 'login' && takes !== 'password', t`The kind ${kind} has no user.`],
-    [user !== undefined && secret === undefined, t`A user needs a password.`],
-    [takes === 'password' && secret !== undefined && user === undefined, t`A password needs a user.`],
+    [
+      user !== undefined && takes !== 'login' && takes !== 'password',
+      t`A receiver of kind ${kind} does not take a user name.`,
+    ],
+    [user !== undefined && secret === undefined, t`A user name requires a password.`],
+    [takes === 'password' && secret !== undefined && user === undefined, t`A password requires a user name.`],
     [kind === 'email' && (from === undefined || to.length === 0), t`E-mail needs a sender and a recipient.`],
-    [kind === 'email' && headers !== undefined, t`E-mail has no HTTP headers.`],
-    [kind !== 'email' && (from !== undefined || to.length > 0), t`Only e-mail has a sender and recipients.`],
-    [kind !== 'heartbeat' && everyMs !== undefined, t`Only a heartbeat has an interval.`],
+    [kind === 'email' && headers !== undefined, t`An e-mail receiver cannot have HTTP headers.`],
+    [
+      kind !== 'email' && (from !== undefined || to.length > 0),
+      t`Only an e-mail receiver can have a sender and recipients.`,
+    ],
+    [kind !== 'heartbeat' && everyMs !== undefined, t`Only a heartbeat can have an interval.`],
   ]
   return mistakes.find(([applies]) => applies)?.[1] ?? null
 }
@@ -95,7 +101,7 @@ function unusable(reason: Text): never {
 
 async function readFile(file: string): Promise<string> {
   if (/:\/\//.test(file) || !path.isAbsolute(file) || PER_PROCESS_PATH.test(file))
-    unusable(t`A reference must be the absolute path of a regular file.`)
+    unusable(t`A file reference must be the absolute path of a regular file.`)
   const read = await readTextFile(file, { bytesMax: FILE_BYTES_MAX, isRegular: true })
   return read.ok ? read.value : unusable(textOf(read.error, 'message'))
 }
@@ -103,7 +109,7 @@ async function readFile(file: string): Promise<string> {
 async function readReference(reference: Exclude<ValueOrReference, string>): Promise<string> {
   if ('file' in reference) {
     const text = (await readFile(reference.file)).replace(/^\s*\n|\n\s*$/g, '')
-    return /^.+$/.test(text) ? text : unusable(t`${reference.file} must have one line of text.`)
+    return /^.+$/.test(text) ? text : unusable(t`${reference.file} must contain exactly one line of text.`)
   }
   // Any other spelling may be the secret itself.
   const shown = /^[A-Z_][A-Z\d_]*$/.test(reference.env) ? ` ${reference.env}` : ''
@@ -163,10 +169,10 @@ export async function sealService(service: Service, store: SecretStore): Promise
   return holdsCredentials(service)
     ? fail(
         'invalid-input',
-        t`These settings may hold a secret, and there is no secret store.`,
+        t`These settings may contain a secret, but no secret store is available.`,
         bySurface(
           'Give the secret in a file: `quorate alerts receivers add` takes --url-file, --secret-file and --header-file, and `quorate receiver` keys such as urlFile and tokenFile.',
-          t`Unlock the system’s keyring, or keep the secret in a file. On a server, only its command line or configuration file can name one.`,
+          t`Unlock the system’s keyring, or keep the secret in a file. On a server, that file can be specified only on its command line or in its configuration file.`,
         ),
       )
     : ok({ ...service, isSealed: false })

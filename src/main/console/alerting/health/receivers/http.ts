@@ -39,9 +39,9 @@ const ERROR_BODY_TIMEOUT_MS = 1_000
 /** Client errors that pass: a proxy's login, timeout, too early, and too many requests. */
 const TRANSIENT_STATUSES = [407, 408, 425, 429]
 const HINTS: Readonly<Record<number, Text>> = {
-  400: t`Check that the kind fits this service, and its key if it takes one.`,
+  400: t`Check that the receiver’s kind matches this service, and check the key if one is required.`,
   401: t`Check the credentials.`,
-  403: t`Check the credentials, and what they allow.`,
+  403: t`Check the credentials and their permissions.`,
   404: t`Check the URL. The service may have revoked it.`,
   410: t`The channel or integration no longer exists. Create a new one.`,
 }
@@ -58,14 +58,18 @@ function retryAfterOf({ headers }: IncomingMessage, nowMs: number): Pick<Deliver
 function failureOf(response: IncomingMessage, nowMs: number): DeliveryFailure {
   const status = response.statusCode ?? 0
   const reason = t`The server responded with status ${status}.`
-  if (status >= 300 && status < 400) return notDelivered(reason, t`Quorate follows no redirect. Give the final URL.`)
+  if (status >= 300 && status < 400)
+    return notDelivered(reason, t`Quorate does not follow redirects. Specify the final URL.`)
   const retryAfter = retryAfterOf(response, nowMs)
   if (status >= 400 && status < 500 && !TRANSIENT_STATUSES.includes(status) && retryAfter.retryAfterMs === undefined)
     return refused(
       t`The server refused the message with status ${status}.`,
-      HINTS[status] ?? t`Check the URL, and that the kind fits this service.`,
+      HINTS[status] ?? t`Check the URL, and that the receiver’s kind matches this service.`,
     )
-  return { ...notDelivered(reason, status === 429 ? t`The service limits the rate.` : undefined), ...retryAfter }
+  return {
+    ...notDelivered(reason, status === 429 ? t`The service is rate-limiting requests.` : undefined),
+    ...retryAfter,
+  }
 }
 
 async function deliveryOf(response: IncomingMessage, judge: HttpRequest['judge'], nowMs: number): Promise<Delivery> {

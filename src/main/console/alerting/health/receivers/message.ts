@@ -125,7 +125,7 @@ export const incidentLetter = (incident: Incident, severity: Severity, site: str
 
 export const testLetter = (nowMs: number, language: ReportLanguage): Letter => ({
   labels: { alertname: 'test', cluster: 'test', cluster_id: 'test', issue: 'test', severity: 'info' },
-  annotations: { summary: t`A test from Quorate.`[language], description: t`Nothing is wrong.`[language] },
+  annotations: { summary: t`This is a test from Quorate.`[language], description: t`Nothing is wrong.`[language] },
   startsAtMs: nowMs,
   fingerprint: fingerprintOf('test'),
 })

@@ -27,8 +27,8 @@ export const OUTBOX_LIMITS = {
 } as const
 
 const QUEUE_FULL = notDelivered(
-  t`Its queue is full with ${OUTBOX_LIMITS.entriesMax} open alerts, so further ones wait.`,
-  t`Raise its severity, or divide the clusters among several receivers.`,
+  t`The receiver’s queue is full (${OUTBOX_LIMITS.entriesMax} open alerts), so further alerts are waiting.`,
+  t`Raise the receiver’s minimum severity, or divide the clusters among several receivers.`,
 )
 
 /** An open alert or incident. */

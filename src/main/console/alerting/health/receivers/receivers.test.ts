@@ -186,7 +186,7 @@ describe('a webhook', () => {
         { clusterId: null, target: { kind: 'webhook', url } },
         FROM_WINDOW,
       ),
-    ).toMatchObject({ error: { message: 'A webhook has one URL.' } })
+    ).toMatchObject({ error: { message: 'A webhook can have only one URL.' } })
   })
 
   test('that redirects has failed, and its secret is in no file, list or failure', async () => {
@@ -238,7 +238,7 @@ describe('a command', () => {
   test('reads the message as data, and no shell reads its arguments', async () => {
     const hostile = '$(exit 1); `reboot` "'
     expect(await run(hostile, 'grep', '-qxF', hostile)).toBe('done')
-    expect(await run('other', 'grep', '-qxF', hostile)).toBe('The program exited with exit code 1.')
+    expect(await run('other', 'grep', '-qxF', hostile)).toBe('The program exited with code 1.')
   })
 
   test('that is missing, does not read or hangs harms nothing', async () => {

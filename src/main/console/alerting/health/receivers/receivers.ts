@@ -98,7 +98,8 @@ export class Receivers {
     'receivers.test': async ({ receiverId }) => {
       const found = this.find(receiverId)
       if (found === undefined) return NO_SUCH_RECEIVER
-      if (!isEnabled(found.settings)) return fail('not-delivered', t`The receiver is disabled.`, t`Enable it first.`)
+      if (!isEnabled(found.settings))
+        return fail('not-delivered', t`The receiver is disabled.`, t`Enable the receiver first.`)
       const failure = await found.outbox.test(this.dispatcher.testMessage(found.settings))
       if (failure !== null) return fail('not-delivered', textOf(failure, 'reason'), textOf(failure, 'hint'))
       if (this.hasStarted) void found.outbox.drain()

@@ -57,7 +57,7 @@ function connectionKeys(source: Source, kind: ServiceKind) {
   const passwordMistake = (text: string): Text | null =>
     source.isRequest || new URL(text).password === ''
       ? null
-      : t`A password does not belong in this file. Use urlFile or urlEnv.`
+      : t`Do not put a password in this file. Use urlFile or urlEnv.`
   return {
     url: optional(
       v.pipe(
@@ -113,7 +113,7 @@ const headersSchema = (source: Source) =>
     checkKeys((headers) =>
       Object.entries(headers).flatMap(([name, value]) =>
         !source.isRequest && isCredentialHeader(name) && typeof value !== 'object'
-          ? [[name, t`A secret does not belong in this file. Use { valueFile: FILE } or { valueEnv: NAME }.`] as const]
+          ? [[name, t`Do not put a secret in this file. Use { valueFile: FILE } or { valueEnv: NAME }.`] as const]
           : [],
       ),
     ),
@@ -147,9 +147,9 @@ function* findMistakes(
   if (kind === 'pagerduty' && !keyOf('routingKey'))
     yield [null, bySurface('One of routingKeyFile, routingKeyEnv is required.', t`The routing key is required.`)]
   if ('user' in entries && !password)
-    yield ['user', bySurface('A user needs passwordFile or passwordEnv.', t`A user needs a password.`)]
-  if (password && !('user' in entries)) yield [password, t`A password needs a user.`]
-  if (password && token) yield [token, t`Give a password or a token, not both.`]
+    yield ['user', bySurface('A user needs passwordFile or passwordEnv.', t`A user name requires a password.`)]
+  if (password && !('user' in entries)) yield [password, t`A password requires a user name.`]
+  if (password && token) yield [token, t`Specify a password or a token, not both.`]
 }
 
 /** The keys of any kind, as they are parsed. */

@@ -156,14 +156,17 @@ const judgeBy =
     const code = codeIn(body, fields)
     if (code === 0) return null
     if (code === undefined)
-      return notDelivered(t`The response is not one of ${service}.`, t`Check the URL and the kind.`)
+      return notDelivered(
+        t`The response does not appear to come from ${service}.`,
+        t`Check the URL and the receiver’s kind.`,
+      )
     // Feishu's 9499 stands for a bad request too.
     const retryAfterMs = transient[code] ?? (/too many request|too fast|frequency limit/i.test(body) ? 0 : undefined)
     const hint = hints[code] ?? t`Check the URL and the bot.`
     return retryAfterMs === undefined
       ? { ...refused(t`${service} refused the message with code ${code}.`, hint), response: body }
       : {
-          ...notDelivered(t`${service} is busy, or limits the rate (code ${code}).`, t`Quorate retries.`),
+          ...notDelivered(t`${service} is busy or is rate-limiting requests (code ${code}).`, t`Quorate will retry.`),
           retryAfterMs,
         }
   }
@@ -203,7 +206,7 @@ const judgeFeishu = judgeBy({
   transient: { 11232: 0 },
   hints: {
     19021: t`Check the signing secret, and this machine's clock.`,
-    19022: t`Add this machine's address to those that the bot allows.`,
+    19022: t`Add this machine's address to the bot’s allowlist.`,
     19024: t`Add Quorate to the bot's keywords.`,
   },
 })

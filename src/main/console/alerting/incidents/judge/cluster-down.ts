@@ -7,9 +7,9 @@ import type { Facts } from './facts'
 import { causeStep, open, step, symptomStep, type Choice } from './steps'
 
 const BY_ELECTION = t`Start every member with its data intact. They elect a leader once a majority is back.`
-const ONLY_ONE = t`Only one member’s address is known. If the cluster has more, check those first.`
+const ONLY_ONE = t`Only one member’s address is known. If the cluster has other members, check those first.`
 
-const FIND_OUT = t`If the cluster is down, set up host access to find out why. Otherwise give a running member’s address.`
+const FIND_OUT = t`If the cluster is down, set up host access to find out why. Otherwise specify a running member’s address.`
 
 /** Only the hosts can tell a cluster that is down from a wrong address. */
 export const askHosts: Choice = ({ record, facts }) => {

@@ -54,7 +54,7 @@ test.each([
   ['warning', 'pg2 down', recordOf()],
   ['warning', 'pg2 went down, 3 times', recordOf({ ...OVER, times: 3 })],
   ['critical', 'Writes stopped: pg2 down', recordOf({}, STOPPED)],
-  ['critical', 'Writes not seen to resume: pg2 down', recordOf({}, { ...STOPPED, writes: 'unknown' })],
+  ['critical', 'Write recovery not confirmed: pg2 down', recordOf({}, { ...STOPPED, writes: 'unknown' })],
   ['critical', 'Failover from pg2 to pg1: ≥11.6 KiB lost, 31 s down', recordOf(failedOver())],
   ['critical', 'Failover from pg2 to pg1: 39 transactions lost, 31 s down', recordOf(failedOver('on-disk'))],
   ['critical', 'Failover from pg2 to pg1: 39 transactions lost, 31 s down', withoutFacts(recordOf(failedOver('gone')))],
@@ -265,7 +265,7 @@ test.each<[string, IncidentRecord, string?, string?]>([
 
 test('a process that is gone is all that is known of the cause', () => {
   const { whole } = judge(recordOf(diagnosed('gone', { isCause: false })))
-  expect(fieldRows(whole, 0, formatInEnglish)[0]).toEqual(['Cause', 'The process of pg2 ended for an unknown reason.'])
+  expect(fieldRows(whole, 0, formatInEnglish)[0]).toEqual(['Cause', 'The process on pg2 exited for an unknown reason.'])
 })
 
 test('writes that were in doubt are not called unaffected', () =>

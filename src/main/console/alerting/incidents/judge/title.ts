@@ -3,7 +3,7 @@ import { rootCauseOf } from '#contract/diagnosis'
 import { fitsTitle, type JudgedLoss, type Judgement } from '#contract/judgement'
 import { roundedUpMs } from '#contract/judgement-fields'
 import { JUDGEMENT_MESSAGES, judgementMessage as message, type JudgementKey } from '#contract/judgement-messages'
-import type { Text } from '#core/base'
+import { listedNames, type Text } from '#core/base'
 import {
   CLIENT_WRITES_FAILING,
   formatBytes,
@@ -50,7 +50,7 @@ function namingsOf(record: BaseIncidentRecord, nodeIds: readonly string[]): Text
       ? (names ?? name)
       : known.join(', ')
   return [
-    ...(listed === undefined ? [] : [String(listed)]),
+    ...(listed === undefined ? [] : [listedNames(String(listed))]),
     textOf(message('title.members', { count: Math.max(1, nodeIds.length) })),
   ]
 }

@@ -47,7 +47,7 @@ export class ReadWorker<Request = ReadRequest> {
   read(request: Request, signal?: AbortSignal): Promise<ReadReply> {
     return new Promise((resolve) => {
       if (this.#waiting.length >= HISTORY_LIMITS.readsWaitingMax)
-        return resolve(fail('unavailable', t`Too many reads of the history are waiting.`, t`Try again in a moment.`))
+        return resolve(fail('unavailable', t`Too many history queries are waiting.`, t`Try again in a moment.`))
       this.#waiting.push({ request, signal, resolve })
       if (this.#running === undefined) this.#advance()
     })
@@ -95,7 +95,7 @@ export class ReadWorker<Request = ReadRequest> {
       })
       .on('error', onFailure)
       .on('messageerror', onFailure)
-      .on('exit', () => onFailure(new TextError(t`its worker has ended`)))
+      .on('exit', () => onFailure(new TextError(t`its worker has exited`)))
   }
 
   /** A read that has ended its worker is not repeated: on the main thread, it could end the console. */

@@ -12,10 +12,10 @@ const RAFT_BLOCKED: EngineRule = {
   pendingForMs: 0,
   source: 'Quorate',
   shows: ['writes'],
-  title: t`Leader serves no consistent reads`,
-  message: t`{name} leads, but its consistent reads fail ({detail}).`,
-  cause: t`Such a read waits where writes do: for the disk and the state machine of the leader, and for a quorum.`,
-  advice: t`Check the disk of the leader, and read its log. While it sends heartbeats, no other server takes over.`,
+  title: t`Consistent reads failing on leader`,
+  message: t`{name} is the leader, but its consistent reads are failing ({detail}).`,
+  cause: t`Like writes, consistent reads depend on the leader’s disk and state machine, and on a quorum.`,
+  advice: t`Check the leader’s disk and log. As long as the leader sends heartbeats, no other server takes over.`,
 }
 
 export const CONSUL: EngineSpec = {
@@ -35,7 +35,7 @@ export const CONSUL: EngineSpec = {
     maxMs: 10_000,
     stepMs: 1_000,
     settings: (timeoutMs) => [`# in its performance block, at least: raft_multiplier = ${timeoutMs / 1_000}`],
-    text: t`Consul's default timing suits small servers. It asks for round trips below 50 ms on average, and below 100 ms in 99 % of cases.`,
+    text: t`Consul's default timing suits small servers. It requires round-trip times below 50 ms on average, and below 100 ms at the 99th percentile.`,
     source: 'https://developer.hashicorp.com/consul/docs/reference/architecture/server',
   },
   loadLogs: () => import('../hashicorp/logs'),

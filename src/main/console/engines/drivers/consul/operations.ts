@@ -19,7 +19,7 @@ const SWITCHOVER = switchoverVerb({
   path: (successorId) => `operator/raft/transfer-leader?id=${encodeURIComponent(successorId)}`,
   whyNot: ({ moment }) =>
     moment.observations.some(({ version }) => WITHOUT_TRANSFER.test(knownOr(version, '')))
-      ? { message: t`It needs Consul 1.15 or later.` }
+      ? { message: t`This operation needs Consul 1.15 or later.` }
       : null,
   async isPermitted({ operator }) {
     const response = await operator.send('POST', 'internal/acl/authorize', [{ Resource: 'operator', Access: 'write' }])
@@ -27,7 +27,7 @@ const SWITCHOVER = switchoverVerb({
     return response.status !== 403 && parseBody(decisionsSchema, response)[0].Allow
   },
   async leads({ monitor }) {
-    const response = monitor.expectOk(await monitor.get('agent/self'), t`the privilege agent:read`, AGENT_GRANT)
+    const response = monitor.expectOk(await monitor.get('agent/self'), t`the agent:read privilege`, AGENT_GRANT)
     return parseBody(selfSchema, response).stats.raft?.state === 'Leader'
   },
 })

@@ -163,7 +163,7 @@ test('a cut-off leader is shown as that; managers that wait for it still respond
   const swarm = await mockSwarm(NAMES)
   await swarm.observe()
   swarm.replies['/nodes'] = (name) => (name === 'm1' ? nodes('m1', ['m2', 'm3']) : null)
-  expect((await swarm.observe()).text).toBe('Unknown. 3 of 3 voters respond, but too few name their leader.')
+  expect((await swarm.observe()).text).toBe('Unknown. 3 of 3 voters are responding, but too few report their leader.')
   swarm.replies['/nodes'] = (name) => (name === 'm1' ? nodes('m1', ['m2', 'm3']) : nodes('m3', ['m1']))
   const { text, margin, codes } = await swarm.observe()
   expect([text, margin.canLose]).toEqual([expect.stringMatching(/^Writes go on\. m3 leads\./), 0])

@@ -106,7 +106,7 @@ class ManagerSession implements Session {
           'no-rights',
           'auth-failed',
           'auth',
-          t`${this.#endpoint} refuses GET ${path}.`,
+          t`${this.#endpoint} denied GET ${path}.`,
           t`Allow GET for /_ping, /info and /nodes in the proxy or the authorization plug-in.`,
         ),
       )
@@ -175,14 +175,17 @@ class ManagerSession implements Session {
     if (listing === 'locked')
       return unusableError(
         t`${this.#endpoint} is locked.`,
-        t`Run docker swarm unlock there, or specify another manager too.`,
+        t`Run docker swarm unlock on that manager, or specify another manager too.`,
       )
     return typeof listing === 'string'
       ? unusableError(
-          t`${this.#endpoint} reaches no leader, and only the leader lists the managers.`,
+          t`${this.#endpoint} cannot reach a leader, and only the leader can list the managers.`,
           t`Try again after the election, or start a majority of the managers.`,
         )
-      : unusableError(t`${this.#endpoint} has not reported which manager it is.`, t`Its daemon is slow. Try again.`)
+      : unusableError(
+          t`${this.#endpoint} has not reported which manager it is.`,
+          t`The Docker daemon is responding slowly. Try again.`,
+        )
   }
 }
 

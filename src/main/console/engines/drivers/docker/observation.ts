@@ -89,8 +89,8 @@ function relayedResult(
         'unreachable',
         'timeout',
         'status',
-        t`The leader does not reach ${name} at ${address}.`,
-        t`Check that its daemon runs and is unlocked, and the network between the managers.`,
+        t`The leader cannot reach ${name} at ${address}.`,
+        t`Check that the manager’s daemon is running and unlocked, and check the network between the managers.`,
       ),
     }
   const report = buildObservation({

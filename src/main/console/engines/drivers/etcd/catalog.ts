@@ -37,7 +37,7 @@ export async function readCatalog(
   if (!(revision > 1) && access.monitoringAuth === null) return
   async function list(type: 'user' | 'role', describe: (name: string) => Promise<string[]>): Promise<void> {
     const { names } = await control.read(`${type}List`, {}, namesSchema).catch((error: unknown) => {
-      throw isRejection(error, DENIED) ? new DeniedError(t`Only the role root may list users and roles.`) : error
+      throw isRejection(error, DENIED) ? new DeniedError(t`Only the root role may list users and roles.`) : error
     })
     const objects: CatalogObject[] = []
     for (const name of names.slice(0, NAMES_MAX)) objects.push([`${type} ${name}`, await describe(name)])

@@ -49,7 +49,7 @@ export const ETCD: EngineSpec = {
       `# environment: ETCD_HEARTBEAT_INTERVAL=${timeoutMs / 10} ETCD_ELECTION_TIMEOUT=${timeoutMs}`,
       `# file: heartbeat-interval: ${timeoutMs / 10}, election-timeout: ${timeoutMs}`,
     ],
-    text: t`etcd advises a heartbeat interval of about one round trip, an election timeout of at least ten, and the same values on all members.`,
+    text: t`etcd recommends a heartbeat interval of about one round trip, an election timeout of at least ten round trips, and the same values on all members.`,
     source: 'https://etcd.io/docs/v3.5/tuning/',
   },
   loadLogs: () => import('./logs'),

@@ -163,7 +163,7 @@ export class EtcdEndpoint {
       return { ok: true, value: v.parse(schema, method.responseDeserialize(response)) }
     } catch (error) {
       const code = v.isValiError(error) ? Code.UNIMPLEMENTED : Code.INTERNAL
-      return { ok: false, error: new GrpcError(code, t`the response is not etcd's: ${errorText(error)}`) }
+      return { ok: false, error: new GrpcError(code, t`the response is not from etcd: ${errorText(error)}`) }
     }
   }
 

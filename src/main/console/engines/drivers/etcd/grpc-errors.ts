@@ -22,20 +22,20 @@ export function statusAuthFailureOf(error: GrpcError, hasPassword: boolean): Sta
 
 /** Returns the error for a rejected Status call when /metrics is not available as a fallback. */
 export function statusUnavailableError(endpoint: string, authFailure: StatusAuthFailure): ConnectionError {
-  const alternative = t`set the port of /metrics with the option ${HTTP_PORT}`
+  const alternative = t`set the /metrics port with the ${HTTP_PORT} option`
   return authFailure === 'status-denied'
     ? connectionError(
         'no-rights',
         'auth-failed',
         'auth',
-        t`${endpoint} accepts the login, but this version of etcd shows its status only to the role root.`,
-        t`Upgrade to 3.5.32 or 3.6.12, grant the role root, or ${alternative}.`,
+        t`${endpoint} accepts the login, but this version of etcd shows its status only to the root role.`,
+        t`Upgrade to 3.5.32 or 3.6.12, grant the root role, or ${alternative}.`,
       )
     : connectionError(
         'unreachable',
         'unknown',
         'auth',
-        t`${endpoint} responds, but issues no token yet: the login is slow, or there is no quorum.`,
+        t`${endpoint} is responding, but has not issued a token yet: the login is slow, or there is no quorum.`,
         t`Bring back any members that are down, or ${alternative}.`,
       )
 }
@@ -59,15 +59,18 @@ export function classifyGrpcError(
   if (/authentication failed, invalid user ID or password/i.test(details)) {
     return rejected(
       t`${endpoint} does not accept the user name or the password.`,
-      t`Check both, then authenticate again.`,
+      t`Check the user name and password, then authenticate again.`,
     )
   }
   if (isAuthDisabled(error)) {
-    return rejected(t`${endpoint} has no authentication enabled.`, t`Attach the cluster without user and password.`)
+    return rejected(
+      t`${endpoint} does not have authentication enabled.`,
+      t`Attach the cluster without a user name or password.`,
+    )
   }
   if (code === Code.UNAUTHENTICATED || code === Code.PERMISSION_DENIED || /user name is empty/i.test(details)) {
     return rejected(
-      t`${endpoint} rejects the request: ${details}.`,
+      t`${endpoint} rejected the request: ${details}.`,
       t`Specify the user and password of a monitoring user.`,
     )
   }
@@ -77,11 +80,11 @@ export function classifyGrpcError(
   const failed = (message: Text, hint: Text): ConnectionError =>
     connectionError('unreachable', 'unknown', step, message, hint)
   if (/^etcdserver: /.test(details))
-    return definite(failed(t`${endpoint} responds with an error: ${details}.`, t`See the log of that member.`))
+    return definite(failed(t`${endpoint} responded with an error: ${details}.`, t`Check that member’s log.`))
   return ambiguous(
     failed(
       t`The request to ${endpoint} failed: ${error.text}.`,
-      t`Check that etcd runs there, and that this is its client port, not its peer port.`,
+      t`Check that etcd is running there, and that this is its client port, not its peer port.`,
     ),
   )
 }

@@ -61,7 +61,7 @@ class EtcdStore implements Store {
     const request = { create_request: { ...this.#range(''), start_revision: afterRevision + 1 } }
     for await (const message of this.#endpoint.stream(STORE_METHODS.watch, request, this.#token)) {
       const { canceled, cancel_reason: reason, events } = v.parse(watchSchema, message)
-      if (canceled) throw new TextError(t`${this.#endpoint.endpoint} has ended the watch: ${reason || 'compacted'}.`)
+      if (canceled) throw new TextError(t`${this.#endpoint.endpoint} cancelled the watch: ${reason || 'compacted'}.`)
       yield events.map(({ type, kv }) => this.#relative(type === 'PUT' ? kv : { ...kv, value: null }))
     }
   }

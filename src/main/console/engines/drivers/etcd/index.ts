@@ -32,8 +32,8 @@ async function testAuthentication(
     case 'rejected':
       return { step: failedStep(endpoint, state.connectionError), connectionError: state.connectionError }
     case 'none': {
-      const text = t`${endpoint} issues no token, so the password was not checked.`
-      const hint = t`A login needs a quorum, and a learner accepts none. Polling continues without a token.`
+      const text = t`${endpoint} did not issue a token, so the password was not checked.`
+      const hint = t`Logging in requires a quorum, and learners do not accept logins. Polling continues without a token.`
       return {
         step: { endpoint, step: 'auth', ok: false, code: 'unreachable', ...localize({ text, hint }) },
         connectionError: null,
@@ -66,7 +66,7 @@ function memberListStep(endpoint: string, response: EtcdResponse): ConnectionTes
     )
   return failed(
     t`This member does not report its member list.`,
-    t`A learner never does, and a voter may need a token. Specify the addresses of the others.`,
+    t`Learners never list the members, and a voter may need a token. Specify the addresses of the other members.`,
   )
 }
 

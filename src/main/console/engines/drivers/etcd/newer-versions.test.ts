@@ -64,7 +64,7 @@ describe('where Status takes the role root', () => {
       codes: ['etcd.status-denied'],
     })
     expect(seen.told).toContain(
-      'The login is accepted, but this version of etcd shows its status only to the role root',
+      'The login is accepted, but this version of etcd shows its status only to the root role',
     )
     expect(seen.observations[0]?.version).toBe('3.6.11')
   })

@@ -38,7 +38,7 @@ function roleOf({ status, raft }: EtcdResponse): Measured<Role> {
 
 const ALARM_TEXTS: Readonly<Record<string, Text>> = {
   NOSPACE: t`The database has reached its space quota; the cluster accepts no more writes. Compact, defragment every member, then disarm the alarm.`,
-  CORRUPT: t`The data of this member differs from that of the others. Stop it and replace it.`,
+  CORRUPT: t`This member’s data differs from the other members’. Stop the member and replace it.`,
 }
 
 /** Converts the errors of Status: alarms, and other conditions as plain messages. */

@@ -76,7 +76,7 @@ function assign(name: string, value: string, it: Member): Fix {
   }
   const form = Object.entries(forms).find(([each]) => each === (origin === 'default' ? it.get('form') : origin))?.[1]
   if (form === undefined)
-    return t`Set ${name} to ${value} where it has that setting. Its command line or environment was not read, and etcd exits if a flag repeats ${variable}.`
+    return t`Set ${name} to ${value} wherever the member already defines it. Quorate has not read its command line or environment, and etcd exits if both a flag and ${variable} are set.`
   const { place, key, line } = form
   if (value === '') return [t`remove ${key} from ${place}`, ONE_BY_ONE]
   return [t`in ${place}, replacing any other ${key}`, line, ONE_BY_ONE]
@@ -102,7 +102,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['force-new-cluster'],
     when: 'true',
-    harm: t`At its next start it drops all other members`,
+    harm: t`At its next start, the member drops all other members from the cluster`,
     fix: '',
     source: '',
   },
@@ -111,8 +111,8 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: [QUOTA],
     when: (it) => it.number(QUOTA) < largestQuota(it),
-    harm: t`The smallest quota stops the writes of the whole cluster`,
-    needs: t`Its host must have the disk and memory for a database of this size.`,
+    harm: t`Reaching the smallest quota stops writes for the whole cluster`,
+    needs: t`The member’s host must have enough disk space and memory for a database of this size.`,
     fix: (it) => assign(QUOTA, String(largestQuota(it)), it),
     source: MAINTENANCE,
   },
@@ -122,8 +122,8 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: [RETENTION],
     when: '0',
-    harm: t`The history grows up to the quota, unless a client compacts it`,
-    needs: t`No client may need older revisions: compaction deletes them.`,
+    harm: t`The history grows until it reaches the quota, unless a client compacts it`,
+    needs: t`Make sure that no client needs older revisions: compaction deletes them.`,
     fix: (it) =>
       it.get('auto-compaction-mode') === 'revision'
         ? t`Set ${RETENTION} to the number of revisions to keep.`
@@ -135,7 +135,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['election-timeout'],
     when: (_, value) => Number(value) > 30_000,
-    harm: t`It waits up to twice that long before it starts an election`,
+    harm: t`The member waits up to twice the election timeout before it starts an election`,
     fix: (it) =>
       assign('election-timeout', String(Math.min(30_000, Math.max(5_000, 10 * it.number('heartbeat-interval')))), it),
     source: TUNING,
@@ -145,7 +145,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['pre-vote'],
     when: 'false',
-    harm: t`When it returns from a partition, it deposes the leader`,
+    harm: t`When the member returns from a partition, it forces the leader to step down`,
     fix: 'true',
     source: '',
   },
@@ -154,7 +154,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['strict-reconfig-check'],
     when: 'false',
-    harm: t`It accepts a change of the members that loses the quorum`,
+    harm: t`The member accepts membership changes that would lose the quorum`,
     fix: 'true',
     source: '../runtime-configuration/',
   },
@@ -170,7 +170,7 @@ export const READINESS: EngineReadiness<EtcdControl> = {
     'log* debug enable-(pprof|log-rotation) metrics max-(snapshots|wals) snapshot-count *warning-* *tracing*',
   ),
   harms: [
-    [TIMERS, 'failover', t`Unequal timers make the leadership unstable`],
+    [TIMERS, 'failover', t`Mismatched timeouts make leadership unstable`],
     [
       named('max-(request-bytes|txn-ops|concurrent-streams)'),
       'capacity',
@@ -213,7 +213,7 @@ export const READINESS: EngineReadiness<EtcdControl> = {
     const quota = Number(/^etcd_server_quota_backend_bytes (\S+)/m.exec(metrics?.text ?? '')?.[1])
     const about =
       quota || flags.size > 0
-        ? ({ code: 'environment', title: t`Settings in its environment or file` } as const)
+        ? ({ code: 'environment', title: t`Settings in the environment or configuration file` } as const)
         : ALL_SETTINGS
     const output = await sheet.attempt({ ...SAVED_FILES, ...about }, () => onHost(ON_HOST))
     const found = [...(output ?? '').matchAll(/^(?:ETCD_)?([\w-]+)[=:] *['"]?(.*?)['"]?(?: +#.*)?$/gm)].map(

@@ -130,7 +130,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     [null, /requires a token.*--token-file/],
     ['“quoted”', /not ASCII\. Copy it again/],
     ['expired', /does not accept the token/],
-    ['powerless', /lacks the privilege agent:read.*policy = "read"/],
+    ['powerless', /lacks the agent:read privilege.*policy = "read"/],
   ])('the token %s is explained', async (token, reason) => {
     expect((await (await start(token)).observe()).reasons).toMatch(reason)
   })

@@ -159,7 +159,10 @@ class AgentSession implements Session {
   /** At the limit, a server often resets the connection without a reply. */
   #rethrow(error: unknown): never {
     throw error instanceof Error && 'code' in error && ['ECONNRESET', 'EPIPE'].includes(String(error.code))
-      ? limitError(t`${this.#endpoint} closes new connections, as it does at its limit for one address.`, 'if-followed')
+      ? limitError(
+          t`${this.#endpoint} is closing new connections, as it does when a client address reaches its connection limit.`,
+          'if-followed',
+        )
       : error
   }
 
@@ -173,9 +176,9 @@ class AgentSession implements Session {
     if (isLeaderless && isTokenRejected(request.value))
       throw unusableError(
         t`${this.#endpoint} has no leader, so it cannot verify the token.`,
-        t`Wait for an election. If there is none, check that a majority of the servers run.`,
+        t`Wait for an election. If there is none, check that a majority of the servers are running.`,
       )
-    const self = parseBody(selfSchema, this.#api.expectOk(request.value, t`the privilege agent:read`, agentGrant))
+    const self = parseBody(selfSchema, this.#api.expectOk(request.value, t`the agent:read privilege`, agentGrant))
     const { raft } = self.stats
     if (raft === undefined)
       throw unusableError(
@@ -224,8 +227,8 @@ class AgentSession implements Session {
       known.some(({ notes }) => peers.includes(notes?.[RAFT_ADDRESS] ?? ''))
     if (isMember) return peers
     throw unusableError(
-      t`${this.#endpoint} lists no server of this cluster, so it was not sent the token.`,
-      t`Let it join the cluster, or attach it separately.`,
+      t`${this.#endpoint} does not list any of this cluster’s servers, so it was not sent the token.`,
+      t`Join the server to the cluster, or attach it separately.`,
     )
   }
 

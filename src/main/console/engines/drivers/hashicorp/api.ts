@@ -44,7 +44,7 @@ export const limitError = (message: Text, rejectsClients: true | 'if-followed'):
       'unknown',
       'status',
       message,
-      t`Check which client holds the connections, before you raise http_max_conns_per_client.`,
+      t`Check which client is holding the connections before you raise http_max_conns_per_client.`,
     ),
     rejectsClients,
   })
@@ -93,18 +93,15 @@ export class Api {
   async getWithoutToken(path: string): Promise<HttpResponse> {
     const response = await this.#anonymous.get(`/v1/${path}`, ABANDON_AFTER_MS)
     if (response.status !== 429 || !CONNECTION_LIMIT.test(response.text)) return response
-    throw limitError(
-      t`${this.#endpoint} accepts no more connections from the address that Quorate connects from.`,
-      true,
-    )
+    throw limitError(t`${this.#endpoint} is not accepting any more connections from Quorate’s address.`, true)
   }
 
   get(path: string, timeoutMs = ABANDON_AFTER_MS): Promise<HttpResponse> {
     if (this.#isMalformed)
       return Promise.reject(
         rejected(
-          t`The token for ${this.#endpoint} has a space, or a character that is not ASCII.`,
-          t`Copy it again, without quotes or a name.`,
+          t`The token for ${this.#endpoint} contains a space or a non-ASCII character.`,
+          t`Copy only the token’s value, without quotes or a name.`,
         ),
       )
     return this.#authorized.get(`/v1/${path}`, timeoutMs)
@@ -133,7 +130,7 @@ export class Api {
     if (isTokenRejected(response))
       throw rejected(
         t`${endpoint} does not accept the token.`,
-        t`It has expired, was revoked, or belongs to another cluster. Create a new one, then authenticate again.`,
+        t`The token has expired, was revoked, or belongs to another cluster. Create a new one, then authenticate again.`,
       )
     if (response.status !== 403) throw new Error(this.describe(response))
     if (this.#token === '')

@@ -39,9 +39,9 @@ export const autopilotRules = (id: string, name: string): EngineRule[] => [
     isVague: true,
     source: `${name}, autopilot`,
     shows: ['replication'],
-    title: t`Unhealthy for autopilot`,
+    title: t`Unhealthy in autopilot`,
     message: t`Autopilot reports {name} as unhealthy.`,
-    advice: t`Check its link to the leader, its disk and its log.`,
+    advice: t`Check the server’s link to the leader, its disk and its log.`,
   },
   {
     code: `${id}.recovery`,
@@ -50,7 +50,7 @@ export const autopilotRules = (id: string, name: string): EngineRule[] => [
     step: STEPS.restoreMembers,
     title: t`Recovery from a lost quorum`,
     message: t`The quorum is lost.`,
-    cause: t`Too few voters run.`,
+    cause: t`Too few voters are running.`,
     advice: t`Bring the missing servers back with their data. Only if they are gone for good, and not merely cut off: stop the others, back up their data, and recover with raft/peers.json as the documentation of ${name} describes. That can lose writes.`,
   },
   {
@@ -59,10 +59,10 @@ export const autopilotRules = (id: string, name: string): EngineRule[] => [
     namesConsumer: true,
     title: t`Server removed from Raft`,
     message: t`{subject} is no longer in the Raft configuration, and does not count toward the quorum.`,
-    cause: t`It left, or autopilot or an operator removed it.`,
+    cause: t`The server left the cluster, or was removed by autopilot or an operator.`,
     advice: bySurface(
-      t`Let it join again. If it is gone for good: quorate cluster forget CLUSTER MEMBER.`,
-      t`Let it join again. If it is gone for good, forget it in its member panel.`,
+      t`Rejoin the server to the cluster. If it is gone for good: quorate cluster forget CLUSTER MEMBER.`,
+      t`Rejoin the server to the cluster. If it is gone for good, forget it in its member panel.`,
     ),
   },
 ]
@@ -84,9 +84,9 @@ export const agentRules = (id: string, name: string): EngineRule[] => [
     isEffect: true,
     source: `${name}, autopilot's default LastContactThreshold`,
     shows: ['network'],
-    title: t`Late contact with the leader`,
+    title: t`Leader contact overdue`,
     message: t`{name} last heard from the leader {valueMs} ago; the limit is {limitMs}.`,
-    advice: t`Check the load of the leader, and the latency between the servers.`,
+    advice: t`Check the load on the leader, and the latency between the servers.`,
   },
 ]
 
@@ -99,7 +99,7 @@ export const agentMetrics = (id: string): NonNullable<EngineSpec['metrics']> => 
       'ms',
       'highest',
       t`Last contact`,
-      t`The time since a follower heard from the leader: last_contact of its Raft statistics.`,
+      t`Time since a follower last heard from the leader (last_contact in its Raft statistics).`,
       `${id}.last-contact`,
     ],
     [
@@ -107,14 +107,14 @@ export const agentMetrics = (id: string): NonNullable<EngineSpec['metrics']> => 
       'count',
       'highest',
       t`Entries since the snapshot`,
-      t`last_log_index minus last_snapshot_index of the Raft statistics.`,
+      t`last_log_index minus last_snapshot_index, from the Raft statistics.`,
     ],
     [
       `${id}.goroutines`,
       'count',
       'highest',
       t`Goroutines`,
-      t`goroutines of the runtime statistics. They grow with connections and blocking queries.`,
+      t`The goroutine count from the runtime statistics. It grows with connections and blocking queries.`,
     ],
   ]),
   'clock-offset-ms',

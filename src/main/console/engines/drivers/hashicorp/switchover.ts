@@ -1,5 +1,5 @@
 /** The verb `switchover` of Consul, Nomad and Vault: one request to the leader. Raft loses no acknowledged write. */
-import { bySurface, remedy, t, TextError, type Translations } from '#core/base'
+import { bySurface, listedNames, remedy, t, TextError, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { knownOr, type ClusterMoment } from '#core/observation'
@@ -76,8 +76,8 @@ const isReady = (moment: ClusterMoment, leader: Member, member: Member): boolean
   (lagOf(moment, leader, member) ?? Infinity) <= LAG_ENTRIES_MAX
 
 const notReady = (names: string, leader: Member): Explanation => ({
-  message: t`Not following ${leader.name}, or too far behind: ${names}.`,
-  advice: t`Bring them back, or wait until they have caught up.`,
+  message: t`Not following ${leader.name}, or too far behind: ${listedNames(names)}.`,
+  advice: t`Bring those servers back, or wait until they have caught up.`,
 })
 
 function conditionsOf(
@@ -93,14 +93,14 @@ function conditionsOf(
   return [
     {
       code: 'candidate-ready',
-      text: t`A successor follows the leader, and has caught up`,
+      text: t`A successor is following the leader, and has caught up`,
       timeoutMs: OBSERVE_TIMEOUT_MS,
       check: async (context) =>
         (await lagging(context, successors)).length < successors.length ? null : notReady(namesOf(successors), leader),
     },
     {
       code: 'privileges',
-      text: t`The token may change the leader`,
+      text: t`The token is allowed to transfer leadership`,
       check: async (context) =>
         (await transfer.isPermitted(context.control(leader.id)))
           ? null
@@ -113,7 +113,7 @@ function conditionsOf(
             },
     },
     bystandersCondition((context) => lagging(context, others), {
-      text: t`The other voters follow the leader`,
+      text: t`The other voters are following the leader`,
       timeoutMs: OBSERVE_TIMEOUT_MS,
       describe: (names) => notReady(names, leader).message,
     }),
@@ -125,13 +125,13 @@ function stepsOf(transfer: Transfer, leader: Member, successors: readonly Member
   const path = transfer.path(successors[0]?.id ?? '')
   const hasTakenOver = async (context: Context<Control>, { id }: Member): Promise<true> => {
     if (await transfer.leads(context.control(id))) return true
-    throw new TextError(t`it does not lead`)
+    throw new TextError(t`it is not the leader`)
   }
   return [
     {
       id: 'transfer',
       memberId: leader.id,
-      title: t`Make ${leader.name} hand over the leadership`,
+      title: t`Transfer leadership away from ${leader.name}`,
       command: `${method} /v1/${path}`,
       pausesWrites: true,
       resumesWrites: true,
@@ -144,7 +144,7 @@ function stepsOf(transfer: Transfer, leader: Member, successors: readonly Member
         const reason = operator.describe(response)
         // After a server error, the transfer may have begun.
         if (response.status >= 500) throw new Error(reason)
-        const message = t`${leader.name} refused: ${reason}.`
+        const message = t`${leader.name} rejected the request: ${reason}.`
         throw new OperationError({ message }, { hadNoEffect: true })
       },
       // The old leader is asked first, because a successor that hangs would delay the request.
@@ -161,7 +161,7 @@ function stepsOf(transfer: Transfer, leader: Member, successors: readonly Member
       async isDone(context) {
         const { moment } = await context.observe()
         const successor = successors.find((each) => lagOf(moment, each, leader) !== null)
-        if (successor) context.report(t`${successor.name} leads.`)
+        if (successor) context.report(t`${successor.name} is now the leader.`)
         return successor !== undefined
       },
     },
@@ -176,7 +176,7 @@ const noCandidate = (message: Translations, advice: Translations): Refusal => ({
 
 const WARNINGS = {
   retry: t`A request that arrives during the change may fail, and its client must retry it.`,
-  budget: t`The pause cannot be ended early: it lasts until a leader is elected, whatever ${remedy.flag('--max-pause')} says.`,
+  budget: t`The pause cannot be ended early: it lasts until a leader is elected, regardless of ${remedy.flag('--max-pause')}.`,
 }
 
 /** The leader that the voters agree on, and its other voters. */
@@ -207,7 +207,7 @@ export const switchoverVerb = (transfer: Transfer): Verb<Control> => ({
     const roles = rolesOf(cluster)
     if (roles === null)
       return noCandidate(
-        t`There is no leader that a quorum confirms.`,
+        t`No leader is confirmed by a quorum.`,
         t`Wait for the election, or bring a majority of the servers back.`,
       )
     const { leader, followers } = roles
@@ -223,20 +223,20 @@ export const switchoverVerb = (transfer: Transfer): Verb<Control> => ({
       )
     const successors = transfer.namesSuccessor ? [best] : eligible
     const [names, { canLose }] = [namesOf(successors), derivation.margin]
-    const why = t`No voter is closer to the leader than ${best.name}.`
+    const why = t`No other voter has less lag than ${best.name}.`
     const hasAddress = ({ id }: Member): boolean =>
       moment.expected.some((each) => each.id === id && each.endpoint !== '')
     const others = transfer.namesSuccessor ? followers.filter((each) => each !== best) : followers
     return {
       summary: transfer.namesSuccessor
-        ? t`${names} becomes the leader, and ${leader.name} follows it.`
-        : t`${leader.name} steps down, and one of ${names} is elected.`,
+        ? t`${listedNames(names)} becomes the leader, and ${leader.name} follows it.`
+        : t`${leader.name} steps down, and one of ${listedNames(names)} is elected.`,
       ...(transfer.namesSuccessor && { candidate: { memberId: best.id, why: request.to === undefined ? why : null } }),
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: transfer.expectedPauseMs },
       undo: transfer.namesSuccessor
-        ? t`Switch over to ${leader.name} again.`
-        : t`None is needed. A further switchover may elect any voter.`,
+        ? t`Switch back to ${leader.name}.`
+        : t`None is needed. Another switchover may elect any voter.`,
       warnings: [WARNINGS.retry, ...(request.maxPauseMs === undefined ? [] : [WARNINGS.budget])],
       conditions: conditionsOf(transfer, leader, successors, others),
       steps: stepsOf(transfer, leader, transfer.namesSuccessor ? successors : successors.filter(hasAddress)),

@@ -26,8 +26,8 @@ function namedServers({ access }: MemberConnection): string[] {
       'bad-name',
       'unknown',
       'dns',
-      t`${invalid} is not host:port.`,
-      t`Write ?servers=HOST:PORT,HOST:PORT.`,
+      t`${invalid} is not in host:port format.`,
+      t`Use the format ?servers=HOST:PORT,HOST:PORT.`,
     ),
   )
 }

@@ -28,15 +28,15 @@ export const KUBERNETES: EngineSpec = {
   terms: { roles: { primary: t`API server` } },
   metrics: [
     ...defineBrokerMetrics([
-      ['k8s.ready', 'count', 'sum', t`Ready API servers`, t`1 while the API server is ready: the status of /readyz.`],
+      ['k8s.ready', 'count', 'sum', t`Ready API servers`, t`1 while the API server is ready, according to /readyz.`],
       [
         'k8s.readiness-time',
         'ms',
         'highest',
         t`Readiness check`,
-        t`The duration of /readyz, which includes a request to the storage.`,
+        t`Response time of /readyz, which includes a request to the storage backend.`,
       ],
-      ['k8s.read-time', 'ms', 'highest', t`Consistent read`, t`The duration of a consistent list of the leases.`],
+      ['k8s.read-time', 'ms', 'highest', t`Consistent read`, t`Time taken to list the leases with a consistent read.`],
       [
         'k8s.leases',
         'count',
@@ -49,7 +49,7 @@ export const KUBERNETES: EngineSpec = {
         'ms',
         'highest',
         t`Lease renewal`,
-        t`The time since the scheduler or the controller manager renewed its lease: renewTime.`,
+        t`Time since the scheduler or the controller manager last renewed its lease (renewTime).`,
       ],
     ]),
     'clock-offset-ms',

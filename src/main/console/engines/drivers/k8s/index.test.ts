@@ -83,7 +83,9 @@ test('each API server is a member, and the summary names the holders of the leas
   expect(await look()).toMatchObject({
     state: 'quorate',
     codes: [],
-    sentence: expect.stringMatching(/All 2 respond; can lose 1\. Leases: kube-scheduler → cp1\./) as string,
+    sentence: expect.stringMatching(
+      /All 2 members are responding; can lose 1\. Leases: kube-scheduler → cp1\./,
+    ) as string,
   })
 })
 
@@ -127,7 +129,7 @@ test('with rights in one namespace, its leases are shown and the missing privile
   const { look, servers } = await controlPlane([])
   servers[0].put('leases', leaseOf('db', 'operator', 'pod-1'))
   servers[0].forbidden = /v1\/leases|kube-system/
-  expect((await look()).sentence).toMatch(/db\/operator → pod-1\..*right to list leases of the whole cluster/)
+  expect((await look()).sentence).toMatch(/db\/operator → pod-1\..*right to list leases cluster-wide/)
 })
 
 test('an expired token makes the state unknown, and the summary says what to do', async () => {

@@ -70,7 +70,7 @@ export interface LeaseList {
   readonly missingPrivilege: Text | null
 }
 
-const ALL_LEASES = t`list leases of the whole cluster`
+const ALL_LEASES = t`list leases cluster-wide`
 
 /** `isCached` accepts an answer from the server's cache, which may be arbitrarily old. */
 export async function listLeases(

@@ -140,7 +140,7 @@ export class ServerSession implements Session {
   async #checkReadiness(): Promise<Readiness | null> {
     const what = { path: '/readyz?verbose', privilege: READYZ, timeoutMs: READINESS_TIMEOUT_MS }
     const { value: response, rttMs: tookMs } = await timed(() => this.#client.send(what))
-    if (!response.ok) return { failure: t`/readyz does not respond`, tookMs }
+    if (!response.ok) return { failure: t`/readyz is not responding`, tookMs }
     const { status, text } = response.value
     return status === 403 ? null : { failure: readinessFailure(status, text), tookMs }
   }

@@ -118,7 +118,7 @@ function tlsOf(properties: ReadonlyMap<string, string>): Values {
     }
   if ([...properties.keys()].some((key) => /^ssl\.(\w+\.pem|truststore\.certificates|keystore\.key)$/.test(key)))
     return {
-      invalid: t`Quorate reads certificates and keys from files. Save them, and name them in ssl.ca.location, ssl.certificate.location and ssl.key.location.`,
+      invalid: t`Quorate reads certificates and keys from files. Save them to files, and specify the paths in ssl.ca.location, ssl.certificate.location and ssl.key.location.`,
     }
   const identification = 'ssl.endpoint.identification.algorithm'
   return {

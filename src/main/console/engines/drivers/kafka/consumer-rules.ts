@@ -13,8 +13,8 @@ export const CONSUMER_RULES: readonly EngineRule[] = [
     shows: [],
     step: STEPS.checkConsumers,
     title: t`Consumer group stalled`,
-    message: t`Consumer group {subject} has committed nothing on {detail} for {valueMs}, while records wait.`,
-    advice: t`Read the log of the consumer that has this partition. Raise the limit if it commits this rarely by design.`,
+    message: t`Consumer group {subject} has committed nothing on {detail} for {valueMs}, although records are waiting.`,
+    advice: t`Read the log of the consumer assigned to this partition. If it commits infrequently by design, raise this rule’s limit.`,
   },
   {
     ...COMMON,
@@ -23,8 +23,8 @@ export const CONSUMER_RULES: readonly EngineRule[] = [
     shows: [],
     step: STEPS.checkConsumers,
     title: t`Consumer group stopped`,
-    message: t`Consumer group {subject} has no members, and records on {detail} have waited for {valueMs}.`,
-    advice: t`Start its consumers. If the group is no longer needed, delete it with kafka-consumer-groups.`,
+    message: t`Consumer group {subject} has no members, and records on {detail} have been waiting for {valueMs}.`,
+    advice: t`Start the group’s consumers. If the group is no longer needed, delete it with kafka-consumer-groups.`,
   },
   {
     ...COMMON,
@@ -33,9 +33,9 @@ export const CONSUMER_RULES: readonly EngineRule[] = [
     limit: { value: 0.9, unit: 'share' },
     shows: [],
     title: t`Consumer near end of retention`,
-    message: t`Consumer group {subject} has yet to read {value} of what {detail} retains.`,
-    cause: t`It is so far behind that retention may delete records before it reads them.`,
-    advice: t`Raise retention.ms and retention.bytes of the topic until the group has caught up, or add consumers.`,
+    message: t`Consumer group {subject} has yet to read {value} of the records retained in {detail}.`,
+    cause: t`The group is so far behind that retention may delete records before they are read.`,
+    advice: t`Raise the topic’s retention.ms and retention.bytes until the group has caught up, or add consumers.`,
   },
 ]
 
@@ -44,5 +44,5 @@ export const CONSUMER_LAG: EngineMetric = {
   unit: 'count',
   whole: 'sum',
   title: t`Consumer lag`,
-  help: t`The records after the committed offsets of the groups that it coordinates.`,
+  help: t`Records beyond the committed offsets of the consumer groups that this broker coordinates.`,
 }

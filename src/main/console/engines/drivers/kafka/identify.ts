@@ -31,7 +31,7 @@ export const unreachableAddressError = (address: string): ReturnType<typeof conn
     'unknown',
     'members',
     t`A running broker advertises ${address}, where Quorate cannot reach it.`,
-    t`Connect through an SSH host in its network, specify an address for each broker, or correct advertised.listeners.`,
+    t`Connect through an SSH host in the broker’s network, specify an address for each broker, or correct advertised.listeners.`,
   )
 
 /** Returns the running brokers that advertise an address. */

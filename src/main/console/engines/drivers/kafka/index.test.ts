@@ -106,7 +106,7 @@ describe('recorded clusters of one controller and two brokers', () => {
     const responses = JSON.stringify(recording.responses).replaceAll(hex(id), hex('redpanda.'.padEnd(id.length, '0')))
     const { first, edit, after, advance } = await watch({ ...recording, responses: JSON.parse(responses) })
     expect(first).toMatchObject({ state: 'quorate', writes: 'accepted', margin: { canLose: null } })
-    expect(first.text).toContain('This is Redpanda, which is untested.')
+    expect(first.text).toContain('This is Redpanda, which Quorate has not been tested with.')
     expect(first.text).not.toMatch(/can lose|cannot lose/i)
     // It has no such setting.
     for (const broker of '23')

@@ -28,7 +28,7 @@ export const controllerPortError = (endpoint: string): DriverError =>
       'wrong-engine',
       'unknown',
       'status',
-      t`${endpoint} is the listener of a controller.`,
+      t`${endpoint} is a controller listener.`,
       t`Specify a broker, as in bootstrap.servers. Its port is usually 9092. Quorate finds the controllers from there.`,
     ),
   )
@@ -54,8 +54,8 @@ async function negotiate(channel: RequestChannel, endpoint: string): Promise<Req
         'too-old',
         'unknown',
         'status',
-        t`${endpoint} runs a Kafka older than 2.4.`,
-        t`Upgrade it to 3.9 or later.`,
+        t`${endpoint} runs a Kafka version older than 2.4.`,
+        t`Upgrade Kafka to 3.9 or later.`,
       ),
     )
   channel.versions = versions
@@ -83,7 +83,7 @@ export async function logIn(
     if (mechanism === 'PLAIN' && given === undefined && isForScram)
       throw new DriverError(
         reworded(authFailedError(endpoint, auth), {
-          hint: t`Check both. If the user logs in with PLAIN, add ?sasl-mechanism=PLAIN to the address.`,
+          hint: t`Check the user name and password. If the user logs in with PLAIN, add ?sasl-mechanism=PLAIN to the address.`,
         }),
       )
     const channel = await negotiate(open(), endpoint)

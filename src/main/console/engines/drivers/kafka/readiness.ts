@@ -64,8 +64,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'durability',
     fact: 'internal topics with one replica',
     finds: ({ isInternal, replicas }) => isInternal && replicas === 1,
-    title: t`Internal topics have one replica: {value}`,
-    harm: t`Consumer groups or transactions stop with one broker`,
+    title: t`Internal topics have only one replica: {value}`,
+    harm: t`A single broker failure stops consumer groups or transactions`,
     fix: ADD_REPLICAS,
   },
   {
@@ -73,8 +73,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'durability',
     fact: 'topics with one replica',
     finds: ({ isInternal, replicas }) => !isInternal && replicas === 1,
-    title: t`Topics have one replica: {value}`,
-    harm: t`They are offline without their broker, and lost with its disk`,
+    title: t`Topics have only one replica: {value}`,
+    harm: t`These topics go offline when their broker is down, and are lost if its disk fails`,
     fix: ADD_REPLICAS,
   },
   {
@@ -82,8 +82,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'restart',
     fact: 'topics without a spare replica',
     finds: ({ replicas, minimum }) => replicas > 1 && minimum >= replicas,
-    title: t`${MINIMUM} needs every replica of {value}`,
-    harm: t`Writes with acks=all stop whenever one of their brokers does`,
+    title: t`${MINIMUM} requires every replica of {value} to be in sync`,
+    harm: t`Writes with acks=all stop whenever a broker that hosts these topics stops`,
     fix: ADD_REPLICAS,
   },
   {
@@ -95,7 +95,7 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     harm: t`A write with acks=all can be acknowledged with a single copy`,
     isFixable: ({ inSync }) => inSync > 2,
     fix: [
-      t`A topic first needs three replicas in sync, or its writes stop with one broker. Others get no command.`,
+      t`A topic first needs three in-sync replicas, or a single broker failure would stop its writes. No command is shown for topics with fewer.`,
       `${CONFIGS} --topic TOPIC --add-config ${MINIMUM}=2`,
     ],
   },
@@ -105,7 +105,7 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     fact: 'topics with unclean elections',
     finds: ({ replicas, isUnclean }) => replicas > 1 && isUnclean,
     title: t`Unclean leader election is enabled for {value}`,
-    harm: t`A replica that is out of sync can lead, which loses acknowledged writes`,
+    harm: t`An out-of-sync replica can become leader, which loses acknowledged writes`,
     fix: [`${CONFIGS} --topic TOPIC --add-config ${UNCLEAN}=false`],
   },
   {
@@ -114,8 +114,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     fact: 'topics that need one rack',
     finds: ({ replicas, withoutRack, minimum }) => replicas > minimum && withoutRack < minimum,
     title: t`Too many replicas of {value} share a rack`,
-    harm: t`The loss of that rack takes them below ${MINIMUM}`,
-    fix: [t`Spread the replicas over three racks in FILE.`, REASSIGN],
+    harm: t`Losing that rack takes these topics below ${MINIMUM}`,
+    fix: [t`In FILE, spread the replicas across three racks.`, REASSIGN],
   },
   {
     code: 'leftover-throttle',
@@ -149,7 +149,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['controlled.shutdown.enable'],
     when: 'false',
-    harm: t`At each stop, writes hang until the broker is fenced`,
+    harm: t`Whenever the broker stops, writes hang until it is fenced`,
     fix: 'true',
     source: '#brokerconfigs',
   },
@@ -159,7 +159,7 @@ const CHECKS: readonly Check[] = [
     of: ['broker.rack'],
     when: ({ cluster }, rack) => rack === '' && cluster.some((each) => each.get('broker.rack')),
     harm: t`Replicas may be placed in the same rack`,
-    fix: t`Set broker.rack to the rack of its host, and restart it.`,
+    fix: t`Set broker.rack to the host’s rack, and restart the broker.`,
     source: '#basic_ops_racks',
   },
   {
@@ -168,7 +168,7 @@ const CHECKS: readonly Check[] = [
     of: [DISK_USED],
     when: (_, used) => Number(used) >= DISK_USED_MAX,
     title: t`A log directory is {value} % full on {members}`,
-    harm: t`A full one stays offline until the broker restarts`,
+    harm: t`A log directory that fills up stays offline until the broker restarts`,
     fix: t`Enlarge the volume, lower retention.ms or retention.bytes, or move partitions away.`,
     source: '#topicconfigs',
   },
@@ -179,8 +179,8 @@ function assign(name: string, value: string, { id, sheet }: Member): Fix {
   const origin = sheet.setting(name)?.origin
   if (origin === 'dynamic') return `${CONFIGS} ${commandLine(['--broker', id, '--add-config', `${name}=${value}`])}`
   if (origin === 'cluster default')
-    return t`It has the default of the cluster, which the others override. Change that default, or their own values.`
-  return [t`in server.properties, or in what generates that file`, `${name}=${value}`, RESTART]
+    return t`This broker uses the cluster default, which the other brokers override. Change either the default or the overrides.`
+  return [t`in server.properties, or in whatever generates that file`, `${name}=${value}`, RESTART]
 }
 
 /** `stored` are the topics in this broker's log directories, which ACLs do not hide. */
@@ -241,7 +241,7 @@ export const READINESS: EngineReadiness<Control> = {
     [
       named('log.retention.* log.cleanup.policy offsets.retention.minutes'),
       'durability',
-      t`The records that consumers can read depend on the leader`,
+      t`Which records consumers can read depends on which broker is the leader`,
     ],
     [named('message.max.bytes socket.request.max.bytes max.connection*'), 'capacity', HARMS.capacity],
     [named('sasl.* ssl.* listener.* authorizer.*'), 'logins', HARMS.logins],
@@ -253,7 +253,7 @@ export const READINESS: EngineReadiness<Control> = {
     [named('*.class *.class.name *.classes metric.reporters'), NEEDS.library],
     [
       named('log.retention.* log.cleanup.policy offsets.retention.minutes'),
-      t`Keeping less deletes records for good, and keeping more needs room.`,
+      t`Lowering retention deletes records permanently, and raising it needs disk space.`,
     ],
   ],
   assign,

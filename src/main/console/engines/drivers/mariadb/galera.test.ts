@@ -19,7 +19,7 @@ const allWith = (told: Readonly<Record<string, string>>, more: Partial<PollConte
 test('three members in one view', () => {
   expect(deriveFrom(member(1), member(2), member(3))).toMatchObject({
     codes: [],
-    text: 'Writes go on. Any member of view 3 accepts them. 3 of 3 voters agree; can lose 1.',
+    text: 'Writes go on. Any member of view 3 accepts writes. 3 of 3 voters agree; can lose 1.',
   })
   expect(member(1)).toMatchObject({
     label: 'MariaDB 10.11.19 with Galera',
@@ -31,7 +31,7 @@ test('three members in one view', () => {
 test('members that announce no address are looked for at the hosts that they join by', () => {
   const first = member(1, {}, pollContextAt(1, idOf, 0))
   expect(first.hints).toEqual(['db1:3306', 'db2:3306', 'db3:3306'])
-  expect(deriveFrom(first).told).toEqual(['The address of 2 of the members is unknown.'])
+  expect(deriveFrom(first).told).toEqual(['No address is known for 2 of the members.'])
 })
 
 test('announced addresses name the members, an arbitrator is none, and a member keeps its id when it is disconnected', () => {
@@ -59,7 +59,7 @@ test('announced addresses name the members, an arbitrator is none, and a member 
 
 test('a member that wakes up still claims Primary and Synced in view 3, and does not count', () => {
   expect(deriveFrom(member(1, OF_TWO), member(2, OF_TWO), member(3)).text).toBe(
-    'Writes go on. Any member of view 4 accepts them. db3 is not in that view; losing one more stops writes.',
+    'Writes go on. Any member of view 4 accepts writes. db3 is not in that view; losing one more stops writes.',
   )
 })
 
@@ -76,7 +76,7 @@ test('2^64 - 1 is no view', () => {
   expect(cut).toMatchObject({ state: 'at-risk', fence: { value: { value: 4n } } })
   expect(cut.told).toContain('db3 is outside the primary component (non-Primary), and rejects reads and writes.')
   expect(deriveFrom(member(1, NON_PRIMARY), idOf(2), idOf(3)).text).toMatch(
-    /^Writes have stopped\. No responding member has a majority of the last view\./,
+    /^Writes have stopped\. No responding member is in contact with a majority of the last membership view\./,
   )
 })
 
@@ -91,7 +91,7 @@ test('the receive queue is the lag, and flow control is one issue for all', () =
   )
   expect(lag[2]).toMatchObject({ entries: 40n, flow: 'Synced, flow control' })
   expect(positions[2]?.committed).toMatchObject({ value: 9_007_199_254_740_993n })
-  expect(told).toEqual(['Flow control pauses writes 60 % of the time; the limit is 10 %.'])
+  expect(told).toEqual(['Flow control is pausing writes 60 % of the time; the limit is 10 %.'])
 })
 
 test('donors and joiners count in the view, and a member that was desynced on purpose is no issue', () => {

@@ -133,7 +133,7 @@ class MariadbSession implements Session {
       throw new DriverError(
         missingPrivilegeError(
           baseContext.endpoint,
-          t`the privilege SLAVE MONITOR`,
+          t`the SLAVE MONITOR privilege`,
           `GRANT SLAVE MONITOR ON *.* TO '${this.#connection.access.auth?.user ?? ''}';`,
         ),
       )
@@ -288,8 +288,8 @@ class MariadbSession implements Session {
           'bad-answer',
           'unknown',
           'status',
-          t`${endpoint} has wsrep_on=OFF: its writes reach no other node, and it reports no state of Galera.`,
-          t`Keep clients away from it. If it has accepted writes, it needs a full state transfer; else run SET GLOBAL wsrep_on = ON.`,
+          t`${endpoint} has wsrep_on=OFF: its writes are not replicated, and it does not report its Galera state.`,
+          t`Keep clients away from this node. If it has accepted writes, it needs a full state transfer; otherwise run SET GLOBAL wsrep_on = ON.`,
         ),
       )
     }

@@ -89,7 +89,7 @@ const FIRST: Played = [{ ...WRITABLE, gtid_slave_pos: '' }]
 test('a primary names its replicas, and a replica its source', () => {
   expect(deriveFrom(primary(), replica(2), replica(3))).toMatchObject({
     codes: [],
-    text: 'Writes go on. db1 leads (last writer 1). 2 standbys follow; can lose 2. Quorate sees no automatic failover.',
+    text: 'Writes go on. db1 leads (last writer 1). 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
   })
   expect(primary().members?.map(({ id, addresses }) => [id, ...addresses])).toEqual([
     ['1'],
@@ -136,7 +136,7 @@ test('Seconds_Behind_Master of 0 says nothing while the IO thread is behind, and
   expect(lag).toMatchObject([{ entries: 500n, seconds: UNKNOWN }, { seconds: 3_610 }])
   expect(codes).toEqual([])
   expect(deriveFrom(primary(), replica(2, { Seconds_Behind_Master: '45' })).told).toEqual([
-    'db2 applies writes 45 s late; the limit is 30 s.',
+    'db2 is applying writes 45 s late; the limit is 30 s.',
   ])
 })
 
@@ -144,7 +144,7 @@ test('a stopped SQL thread tells its error without the data, and what it has rec
   const stopped = replica(2, SQL_FAILED)
   expect(deriveFrom(primary(), stopped)).toMatchObject({
     lag: [{ seconds: UNKNOWN }, { name: 'db3' }],
-    told: ["The SQL thread of db2 has stopped: Error 'Duplicate entry '…' for key 'PRIMARY'' on query."],
+    told: ["The SQL thread on db2 has stopped: Error 'Duplicate entry '…' for key 'PRIMARY'' on query."],
   })
   expect(stopped.report.groups[0]?.log).toMatchObject({
     last: { value: 9_007_199_254_741_001n, streams: { label: '0-1-8,7-1-9007199254740993' } },
@@ -198,7 +198,7 @@ test('who is a primary', () => {
 
 test('without the right to list replicas, those that are missing are counted', () => {
   const { text } = deriveFrom(answer(PRIMARY, [], null, pollContextAt(1, String, 1)))
-  expect(text).toContain('The user may not list the replicas of db1, so 2 of them cannot be polled.')
+  expect(text).toContain('The user is not allowed to list the replicas of db1, so 2 of them cannot be polled.')
   expect(text).not.toContain('no standby')
   expect(deriveFrom(answer(PRIMARY, [], null), replica(2), replica(3)).codes).toEqual([])
 })
@@ -249,7 +249,7 @@ test('a lone replica that gets nothing names its source, and says how to attach 
       }),
   })
   expect(text).toContain(
-    'No attached member is primary. db2 receives nothing from its source db1:3306, which is not attached: add the address',
+    'No attached member is primary. db2 is receiving nothing from its source db1:3306, which is not attached: add the address',
   )
 })
 
@@ -362,7 +362,7 @@ test('two primaries that follow each other are healthy, with lag in each directi
     ]),
   )
   expect([text, codes, margin.canLose]).toEqual([
-    expect.stringContaining('db1, db2 accept writes and follow each other.'),
+    expect.stringContaining('db1, db2 accept writes and replicate from each other.'),
     [],
     1,
   ])

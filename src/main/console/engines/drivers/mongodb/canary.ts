@@ -45,7 +45,9 @@ export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }
         if (WRITE_REJECTION_CODES.includes(error.serverCode)) return error.message
         if (error.serverCode !== CODES.unauthorized) throw error
         const target = `${CANARY.database}.${CANARY.collection}`
-        throw new TextError(t`It needs a login with the actions insert and update on ${target}.`, { cause: error })
+        throw new TextError(t`The canary needs a login with the insert and update actions on ${target}.`, {
+          cause: error,
+        })
       }
     },
     close: () => connection.close(),

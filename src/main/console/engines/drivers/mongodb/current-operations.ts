@@ -103,7 +103,7 @@ function labelOf({ desc, opid, appName, client, micros, transactionMicros, waiti
   const who = `(${facts.filter(Boolean).join(', ')})`
   return transactionMicros === undefined
     ? waitingForLock
-      ? t`opid ${opid ?? '?'} ${who} waits for an exclusive lock`
+      ? t`opid ${opid ?? '?'} ${who} is waiting for an exclusive lock`
       : t`opid ${opid ?? '?'} ${who} holds an exclusive lock`
     : t`oldest open transaction ${who}`
 }

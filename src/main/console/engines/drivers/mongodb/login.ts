@@ -79,7 +79,7 @@ async function authenticate(client: Client): Promise<void> {
     if (hasCode(error, MECHANISM_UNAVAILABLE))
       throw loginError(
         t`${endpoint} does not offer this authentication mechanism to the user.`,
-        t`Leave authMechanism out, or check authenticationMechanisms of the server.`,
+        t`Omit authMechanism, or check the server’s authenticationMechanisms.`,
       )
     if (!hasCode(error, AUTHENTICATION_FAILED)) throw error
     if (given === X509)
@@ -89,7 +89,7 @@ async function authenticate(client: Client): Promise<void> {
       )
     throw new DriverError(
       reworded(authFailedError(endpoint, auth), {
-        hint: t`Check both. If the user is not defined in the database ${database}, name its database with ?authSource=NAME.`,
+        hint: t`Check the user name and password. If the user is not defined in the database ${database}, specify the user’s database with ?authSource=NAME.`,
       }),
     )
   }

@@ -40,7 +40,7 @@ const OPLOG_MB_MIN = 990
 
 function waitForMajority(it: Member): Fix {
   if (it.number('prompt voters') <= it.number('majority'))
-    return t`First add a voting member with data. Until then, writes that wait for a majority stop when one member fails.`
+    return t`First add a data-bearing voting member. Until then, writes that wait for a majority stop when one member fails.`
   const timeoutMs = it.number('defaultWriteConcern.wtimeout')
   const concern = `{ w: "majority"${timeoutMs > 0 ? `, wtimeout: ${timeoutMs}` : ''} }`
   return `db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: ${concern} }) // on the primary`
@@ -79,7 +79,7 @@ const CHECKS: readonly Check[] = [
     of: ['defaultWriteConcern.w'],
     when: (it, value) => Number(value) > 1 && Number(value) >= it.number('data members'),
     title: t`The default write concern is w: {value}`,
-    harm: t`Once a member has failed, no write is acknowledged`,
+    harm: t`If one member fails, writes are no longer acknowledged`,
     fix: waitForMajority,
     isFixAddressed: true,
     source: CONCERN,
@@ -90,9 +90,9 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['prompt voters', 'majority'],
     when: (it, value) => it.number('voters') > 2 && Number(value) <= it.number('majority'),
-    title: t`An arbiter or a delayed member votes, and only {value} voters acknowledge writes`,
-    harm: t`After a failover, writes with w: "majority" wait`,
-    fix: t`Add a member with data, then take the vote from the arbiter or the delayed member.`,
+    title: t`An arbiter or a delayed member has a vote, and only {value} voters can acknowledge writes`,
+    harm: t`After a failover, writes with w: "majority" are blocked`,
+    fix: t`Add a data-bearing member, then remove the vote from the arbiter or the delayed member.`,
     source: '../../tutorial/mitigate-psa-performance-issues/',
     onPromotion: 'any',
   },
@@ -101,13 +101,13 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['rs.writeConcernMajorityJournalDefault'],
     when: 'false',
-    harm: t`A crash of most members loses writes that a majority acknowledged`,
+    harm: t`If most members crash, majority-acknowledged writes are lost`,
     fix: (it) =>
       it.group.some(
         (each) =>
           each.get('options.storage.engine') === 'inMemory' || each.get('options.storage.journal.enabled') === 'false',
       )
-        ? t`Every voting member first needs a journal.`
+        ? t`First enable journaling on every voting member.`
         : assign('rs.writeConcernMajorityJournalDefault', 'true', it),
     isFixAddressed: true,
     source: CONFIG,
@@ -127,7 +127,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['rs.settings.electionTimeoutMillis'],
     when: (_, value) => Number(value) > 30_000,
-    harm: t`Writes stop for that long before an election starts`,
+    harm: t`Writes stop for the whole timeout before an election starts`,
     fix: '10000',
     isFixAddressed: true,
     source: CONFIG,
@@ -137,7 +137,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['rs.settings.electionTimeoutMillis', 'rs.settings.heartbeatIntervalMillis'],
     when: (it, value) => Number(value) < it.number('rs.settings.heartbeatIntervalMillis'),
-    harm: t`A short delay can depose a healthy primary`,
+    harm: t`A short delay can force a healthy primary to step down`,
     fix: (it) =>
       assign(
         'rs.settings.electionTimeoutMillis',
@@ -152,7 +152,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['createRollbackDataFiles'],
     when: 'false',
-    harm: t`Writes that it rolls back are not saved`,
+    harm: t`Writes that the member rolls back are not saved`,
     fix: 'true',
     source: '../../core/replica-set-rollbacks/',
   },
@@ -161,7 +161,7 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: ['oplogSizeMB'],
     when: (it, value) => Number(value) < 0.75 * (it.leader?.number('oplogSizeMB') ?? 0),
-    harm: t`After its promotion, members and change streams fall off the oplog sooner`,
+    harm: t`If this member is promoted, other members and change streams fall off the oplog sooner`,
     needs: NEEDS.disk,
     fix: (it) =>
       `db.adminCommand({ replSetResizeOplog: 1, size: ${Math.max(OPLOG_MB_MIN, it.leader?.number('oplogSizeMB') ?? 0)} })`,
@@ -199,11 +199,11 @@ export const READINESS: EngineReadiness<MongoControl> = {
     [named('options.*.cacheSizeGB internalQueryMax*Bytes maxSessions'), NEEDS.memory],
     [
       named('options.security.*'),
-      t`Access control first needs users, and the same key file or authority on all members.`,
+      t`Before enabling access control, create users, and use the same key file or CA on all members.`,
     ],
     [
       named('options.storage.(engine|directory*|*.directoryForIndexes)'),
-      t`The data directory depends on it, so a change needs a new initial sync.`,
+      t`The data directory depends on this setting, so changing it requires a new initial sync.`,
     ],
   ],
   assign,
@@ -262,7 +262,7 @@ export const READINESS: EngineReadiness<MongoControl> = {
       for (const [name, value] of Object.entries(parsed.setParameter))
         if (Math.abs(numeric(value) - numeric(sheet.setting(name)?.value)) > 0) sheet.setSaved(name, String(value))
     }
-    const oplog = await ask({ code: 'oplog', title: t`The size of the oplog` }, { collStats: 'oplog.rs', $db: 'local' })
+    const oplog = await ask({ code: 'oplog', title: t`Oplog size` }, { collStats: 'oplog.rs', $db: 'local' })
     if (oplog?.['maxSize']) sheet.set('oplogSizeMB', String(Math.round(Number(oplog['maxSize']) / 2 ** 20)))
   },
 }

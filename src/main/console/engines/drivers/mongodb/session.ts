@@ -49,8 +49,8 @@ function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pic
   if (setName === undefined || me === undefined)
     throw hello.isreplicaset === true || setName !== undefined
       ? notAMember(
-          t`${endpoint} has no replica set configuration that lists it.`,
-          t`It may still be starting. Otherwise run rs.add() on the primary. If the set exists, rs.initiate() would start a second one.`,
+          t`${endpoint} has no replica set configuration, or is not listed in it.`,
+          t`The server may still be starting. Otherwise run rs.add() on the primary. If the set exists, rs.initiate() would start a second one.`,
         )
       : notAMember(
           t`${endpoint} is a standalone MongoDB server, not a member of a replica set.`,
@@ -112,8 +112,8 @@ export class MemberSession implements Session {
         'bad-answer',
         'unknown',
         'status',
-        t`${this.#client.connection.endpoint} closes new connections without a response.`,
-        t`It may be at its connection limit. Check maxIncomingConnections and its limit of open files (ulimit -n).`,
+        t`${this.#client.connection.endpoint} is closing new connections without a response.`,
+        t`The server may be at its connection limit. Check maxIncomingConnections and the open file limit (ulimit -n).`,
       )
       throw new DriverError({ ...failure, rejectsClients: 'if-followed' })
     }
@@ -177,7 +177,7 @@ export class MemberSession implements Session {
       throw new DriverError(
         /requires authentication/.test((error as Error).message)
           ? authFailedError(endpoint, access.auth)
-          : missingPrivilegeError(endpoint, t`the action ${action}`, grant),
+          : missingPrivilegeError(endpoint, t`the ${action} action`, grant),
       )
     }
   }

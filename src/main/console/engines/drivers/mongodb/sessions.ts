@@ -178,7 +178,7 @@ export const SESSIONS: EngineSessions<MongoControl> = {
   async read({ control }, id) {
     const reply = await control.read(LIST).catch((error: unknown) => {
       if (!hasCode(error, CODES.unauthorized)) throw error
-      throw new TextError(t`The monitoring login needs the action inprog to see other sessions.`)
+      throw new TextError(t`The monitoring login needs the inprog action to see other sessions.`)
     })
     const sessions = sessionsOf(v.parse(listSchema, reply).cursor.firstBatch)
     return {
@@ -198,8 +198,8 @@ export const SESSIONS: EngineSessions<MongoControl> = {
     if (await control.mayPerform(action)) return null
     const grant = `db.grantPrivilegesToRole("ROLE", [{ resource: { cluster: true }, actions: ["${action}"] }])`
     return {
-      message: t`The login for changes lacks the action ${action}.`,
-      advice: t`Run on the primary, for its role: ${grant}`,
+      message: t`The login for changes lacks the ${action} action.`,
+      advice: t`Run on the primary, for the login’s role: ${grant}`,
     }
   },
   end: ({ control }, verb, session) =>

@@ -33,7 +33,7 @@ export async function lookUpSeeds(name: string): Promise<string[]> {
   return records.map(({ name: target, port }) => {
     const host = target.toLowerCase().replace(/\.$/, '')
     if (!host.endsWith(`.${domain}`) || !isDialable(`${host}:${port}`))
-      throw dnsError(t`An SRV record of ${name} names a host outside ${domain}.`)
+      throw dnsError(t`An SRV record of ${name} points to a host outside ${domain}.`)
     return `${host}:${port}`
   })
 }

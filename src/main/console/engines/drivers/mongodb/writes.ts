@@ -154,7 +154,9 @@ function admissionWait(baseline: Sample, now: Sample): WaitingWrites | null {
   const tickets = server?.queues?.execution.write ?? server?.wiredTiger?.concurrentTransactions?.write
   if ((tickets?.available ?? 1) <= 0)
     return wait(
-      isOnTable ? t`no write ticket is free: their holders wait for a collection lock` : t`no write ticket is free`,
+      isOnTable
+        ? t`no write ticket is free: the ticket holders are waiting for a collection lock`
+        : t`no write ticket is free`,
       count,
     )
   if (server?.flowControl?.isLagged) return wait(t`flow control`, count)
@@ -223,8 +225,8 @@ export class WriteSampler {
   #confirmationWait(now: Sample, majorityMs: number): WaitingWrites | null {
     const waiters = ({ server }: Sample): number => server?.metrics?.repl.waiters?.replication ?? 0
     const waits: [number, Text][] = [
-      [this.#heldMs(now, 'journal'), t`the journal is not flushed`],
-      [majorityMs, t`the majority commit point stands still`],
+      [this.#heldMs(now, 'journal'), t`the journal is not being flushed`],
+      [majorityMs, t`the majority commit point is not advancing`],
       [this.#spanMs(now, (each) => waiters(each) > 0 && rise(awaited, each, now) === 0), t`their write concern`],
     ]
     const found = waits.find(([oldestMs]) => oldestMs >= BATCH_MS)

@@ -76,23 +76,26 @@ function classifyServerError(
       )
     case 1130:
       return authError(
-        t`${endpoint} has no user that may connect from this host.`,
+        t`${endpoint} has no user that is allowed to connect from this host.`,
         t`Create the monitoring user for this host.`,
       )
     case 3955:
     case 4150:
       return authError(
         t`${endpoint} has blocked the user after too many wrong passwords.`,
-        t`Run FLUSH PRIVILEGES there, and check the password.`,
+        t`Run FLUSH PRIVILEGES on that server, and check the password.`,
       )
     case 3118:
     case 4151:
-      return authError(t`The user is locked at ${endpoint}.`, t`Run ALTER USER … ACCOUNT UNLOCK there.`)
+      return authError(
+        t`The user account is locked on ${endpoint}.`,
+        t`Run ALTER USER … ACCOUNT UNLOCK on that server.`,
+      )
     case 1820:
     case 1862:
       return authError(
-        t`The password of the user has expired at ${endpoint}.`,
-        t`Set a new one, then authenticate again.`,
+        t`The user’s password has expired at ${endpoint}.`,
+        t`Set a new password, then authenticate again.`,
       )
     case 1040:
       return {
@@ -101,8 +104,8 @@ function classifyServerError(
           'unreachable',
           'unknown',
           'auth',
-          t`${endpoint} runs, and has no free connection.`,
-          t`Log in as an administrator, and end idle sessions or raise max_connections.`,
+          t`${endpoint} is running, but has no free connections.`,
+          t`Log in as an administrator, and terminate idle sessions or raise max_connections.`,
         ),
       }
     case 3032:
@@ -110,8 +113,8 @@ function classifyServerError(
         'unreachable',
         'unknown',
         'auth',
-        t`${endpoint} runs with offline_mode, and accepts only administrators.`,
-        t`Read its error log. To end that, run SET GLOBAL offline_mode = OFF there.`,
+        t`${endpoint} has offline_mode enabled, and accepts only administrators.`,
+        t`Read the server’s error log. To leave offline mode, run SET GLOBAL offline_mode = OFF there.`,
       )
     case 1203:
     case 1226:
@@ -121,8 +124,8 @@ function classifyServerError(
           'unreachable',
           'unknown',
           'auth',
-          t`${endpoint} accepts no more connections or queries of this user.`,
-          t`Raise the limits of the user, or max_user_connections.`,
+          t`${endpoint} accepts no more connections or queries from this user.`,
+          t`Raise the user’s resource limits, or max_user_connections.`,
         ),
       }
     case undefined:

@@ -10,21 +10,21 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     unit: 'rate',
     whole: 'sum',
     title: t`Queries`,
-    help: t`Statements that clients send, without those of this console (Questions).`,
+    help: t`Statements sent by clients, excluding this console’s own (Questions).`,
   },
   {
     name: 'mariadb.writes',
     unit: 'rate',
     whole: 'sum',
     title: t`Client writes`,
-    help: t`Transactions in the binary log, or else changed rows, without the canary’s.`,
+    help: t`Transactions written to the binary log (or rows changed, if that count is unavailable), excluding canary writes.`,
   },
   {
     name: 'mariadb.rows-changed',
     unit: 'rate',
     whole: 'highest',
     title: t`Rows changed`,
-    help: t`Rows inserted, updated or deleted, also by replication (Handler_write, Handler_update, Handler_delete).`,
+    help: t`Rows inserted, updated or deleted, including by replication (Handler_write, Handler_update, Handler_delete).`,
   },
   {
     name: 'mariadb.connections',
@@ -55,7 +55,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     unit: 'count',
     whole: 'sum',
     title: t`Row lock waits`,
-    help: t`Transactions that wait for a row lock now (Innodb_row_lock_current_waits).`,
+    help: t`Transactions currently waiting for a row lock (Innodb_row_lock_current_waits).`,
   },
   {
     name: 'mariadb.binlog-rate',
@@ -70,7 +70,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     whole: 'highest',
     rule: 'mariadb.time-lag',
     title: t`Replica lag`,
-    help: t`The age of the write that a replica applies, beyond its ${terms.delay} (${terms.lag}).`,
+    help: t`Age of the write that a replica is applying, minus its ${terms.delay} (${terms.lag}).`,
   },
   {
     name: 'mariadb.flow-control',
@@ -93,6 +93,6 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     unit: 'rate',
     whole: 'sum',
     title: t`Write conflicts`,
-    help: t`Transactions that Galera aborts for a write at another node (wsrep_local_cert_failures, wsrep_local_bf_aborts).`,
+    help: t`Transactions that Galera aborts because they conflict with a write on another node (wsrep_local_cert_failures, wsrep_local_bf_aborts).`,
   },
 ]

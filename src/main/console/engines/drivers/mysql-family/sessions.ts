@@ -138,7 +138,7 @@ async function read(dialect: SessionDialect, control: SqlControl, only?: string)
       state === 'waiting' && !awaitsReplica && (isInferred ?? !blockedBy),
   )
   const grant = `GRANT SELECT ON performance_schema.* TO ${account}`
-  const note = t`The server does not name every blocker. That needs performance_schema with the instrument wait/lock/metadata/sql/mdl, and ${grant}.`
+  const note = t`The server does not report every blocking session. That requires performance_schema with the wait/lock/metadata/sql/mdl instrument, and ${grant}.`
   return {
     sessions,
     connectionsMax: Number(server['allowed']) || null,

@@ -30,8 +30,8 @@ function trustedKeysOf({ endpoint, access }: MemberConnection): readonly string[
   throw new DriverError(
     authError(
       given === '' || given === 'false'
-        ? t`${endpoint} needs the password itself after each restart, and without TLS nothing proves who receives it.`
-        : t`${PUBLIC_KEY} is neither "any" nor a list of SHA-256 hashes, so ${endpoint} did not get the password.`,
+        ? t`${endpoint} needs the full password after each restart, and without TLS the server’s identity cannot be verified.`
+        : t`${PUBLIC_KEY} is neither "any" nor a list of SHA-256 hashes, so the password was not sent to ${endpoint}.`,
       t`Use TLS (?sslMode=verify-ca with its CA, or ?sslMode=required), or add ?${PUBLIC_KEY}=HASH with the sha256sum of each server's public_key.pem. ?${PUBLIC_KEY}=any trusts whoever responds.`,
     ),
   )
@@ -46,8 +46,8 @@ const guarded =
       if (trusted === null || trusted.some((each) => hashes.some((hash) => hash.startsWith(each)))) return
       throw new DriverError(
         authError(
-          t`${connection.endpoint} has a public key that is not listed (${hashes[0] ?? ''}), so it did not get the password.`,
-          t`If that is the sha256sum of its public_key.pem, add it to ?${PUBLIC_KEY}=, after a comma.`,
+          t`${connection.endpoint} has a public key that is not listed (${hashes[0] ?? ''}), so the password was not sent.`,
+          t`If that hash is the sha256sum of the server’s public_key.pem, append it to ?${PUBLIC_KEY}=, after a comma.`,
         ),
       )
     }

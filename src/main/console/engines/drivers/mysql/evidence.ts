@@ -168,7 +168,7 @@ export class EvidenceReader {
       async ({ on }) =>
         (on === 'row-lock' ? null : await tableHolder(this.#reads)) ??
         (await this.#processes.oldestTransaction(on === 'row-lock')) ??
-        (this.#processes.isDenied ? { detail: t`GRANT PROCESS shows the oldest transaction` } : null),
+        (this.#processes.isDenied ? { detail: t`grant PROCESS to see the oldest transaction` } : null),
     )
   }
 

@@ -47,7 +47,7 @@ test('an expelled member stays visible, and two of two can lose none', async () 
 
 test('a cut-off primary calls itself primary, and never counts', async () => {
   const observe = await healthyGroup()
-  const cutOff = 'db1 still calls itself PRIMARY, but has no majority of its group and cannot commit.'
+  const cutOff = 'db1 still reports itself as PRIMARY, but cannot reach a majority of its group and cannot commit.'
   const before = await observe(member(1, 'Puu'), member(2, 'Uss'), member(3, 'Uss'))
   expect(before.writes).toBe('refused')
   expect(before.told).toContain(cutOff)

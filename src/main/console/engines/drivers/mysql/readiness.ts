@@ -28,7 +28,7 @@ const GTID_STEPS = [
     name: 'enforce_gtid_consistency',
     value: 'ON',
     waits: [
-      t`Wait under the normal load, until no error log has new warnings about GTID consistency. Such statements fail after the next step.`,
+      t`Run under normal load until no error log shows new GTID consistency warnings. Statements that cause those warnings will fail after the next step.`,
     ],
   },
   { name: 'gtid_mode', value: 'OFF_PERMISSIVE', waits: [] },
@@ -38,7 +38,7 @@ const GTID_STEPS = [
     value: 'ON',
     waits: [
       t`Wait until Ongoing_anonymous_transaction_count has been 0 on every member.`,
-      t`Then wait until every replica, also a delayed one, has applied all transactions without a GTID. One that lags stops at the next step.`,
+      t`Then wait until every replica, including delayed ones, has applied all transactions without a GTID. A lagging replica will stop at the next step.`,
       t`Take a new backup: binary logs without GTIDs cannot be applied afterwards.`,
     ],
   },
@@ -56,14 +56,14 @@ function gtidStepOf(it: Member): number {
 function enableGtids({ group }: Member): Fix {
   const at = Math.min(...group.map(gtidStepOf))
   const next = GTID_STEPS[at]
-  if (next === undefined) return t`Enabling GTIDs takes all members, and the settings of one are unknown.`
+  if (next === undefined) return t`Enabling GTIDs involves all members, and one member’s settings are unknown.`
   const later = GTID_STEPS.slice(at + 1).flatMap(({ name, value, waits }) => [
     ...waits,
     t`then on all members: ${name} = ${value}`,
   ])
   const due = group.filter((each) => gtidStepOf(each) === at)
   return linesOf(
-    t`Finish each step on all members before the next. Check again for its commands.`,
+    t`Finish each step on all members before starting the next. Run the check again to get the next step’s commands.`,
     next.waits,
     onEach(due, (each) => assign(next.name, next.value, each)),
     later,
@@ -76,7 +76,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['gtid_mode'],
     when: (it, value) => value !== 'ON' && it.group.length > 1,
-    harm: t`Replicas cannot find their place in the log of a new primary`,
+    harm: t`Replicas cannot find their position in a new primary’s binary log`,
     fix: enableGtids,
     isFixAddressed: true,
     source: 'replication-mode-change-online-enable-gtids.html',
@@ -88,7 +88,7 @@ const CHECKS: readonly Check[] = [
     of: ['not persisted'],
     when: isSet,
     title: t`Set at run time and not persisted on {members}: {value}`,
-    harm: t`A restart returns to the value of the option file, or the default`,
+    harm: t`A restart reverts to the value in the option file, or to the default`,
     fix: saveAll,
     source: 'persisted-system-variables.html',
   },
@@ -111,7 +111,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['group_replication_bootstrap_group'],
     when: inGroup('ON'),
-    harm: t`When it next joins, it founds a second group`,
+    harm: t`The next time the member joins, it bootstraps a second group`,
     fix: 'OFF',
     source: GROUP,
   },
@@ -120,8 +120,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['group_replication_start_on_boot'],
     when: inGroup('OFF'),
-    harm: t`It does not rejoin the group after a restart`,
-    needs: t`Its channel group_replication_recovery needs a stored login. Keep it off if a manager starts the group.`,
+    harm: t`The member does not rejoin the group after a restart`,
+    needs: t`The member’s group_replication_recovery channel needs stored credentials. Leave this setting off if a cluster manager starts the group.`,
     fix: 'ON',
     source: GROUP,
   },
@@ -130,7 +130,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['group_replication_autorejoin_tries'],
     when: inGroup('0'),
-    harm: t`Once expelled, it stays out`,
+    harm: t`Once expelled, the member does not rejoin automatically`,
     fix: '3',
     source: GROUP,
   },

@@ -27,7 +27,7 @@ test('replicas that cannot be found are counted, and a primary that cannot see t
 })
 
 test.each<[Answers, RegExp]>([
-  [{ channels: null }, /lacks the privilege REPLICATION CLIENT/],
+  [{ channels: null }, /lacks the REPLICATION CLIENT privilege/],
   [{ variables: { version: '5.7.44-log' } }, /5\.7\.44.*8\.0\.29/],
   [{ variables: { version: '10.11.19-MariaDB' } }, /runs MariaDB 10\.11\.19, not MySQL\. Attach it as mariadb:/],
 ])('a server that cannot be observed says why: %j', async (answers, reason) => {
@@ -130,7 +130,7 @@ test('the dump threads that a switchover leaves on the former primary are no unk
 
 test.each([
   [{ wsrep_provider: '/usr/lib64/galera4/libgalera_smm.so' }, 'Percona XtraDB Cluster'],
-  [{ aurora_version: '3.05.2', innodb_read_only: 'ON' }, 'a reader of Amazon Aurora'],
+  [{ aurora_version: '3.05.2', innodb_read_only: 'ON' }, 'an Amazon Aurora reader'],
 ])('a server with %j is refused as %s', async (variables, name) => {
   expect((await attachAt(1)({ variables })).moment.observations[0]?.reason).toContain(name)
 })
@@ -162,8 +162,8 @@ test('the error of a worker is one short sentence, without the row', async () =>
   const message = `Worker 1 failed executing transaction '${uuid(1)}:858' at source log b.000001, end_log_pos 239435; Could not execute Write_rows event on table shop.t; Duplicate entry '99999' for key 't.PRIMARY', Error_code: 1062; handler error HA_ERR_FOUND_DUPP_KEY`
   const told = async (workers: Answers['workers'] = null) =>
     (await attachAt(2)({}, { channels: [channelFrom(1, stopped)], workers })).told
-  expect(await told()).toContain('The SQL thread of db2 has stopped: error 1062.')
+  expect(await told()).toContain('The SQL thread on db2 has stopped: error 1062.')
   expect(await told([{ channel: '', message }])).toContain(
-    "The SQL thread of db2 has stopped: error 1062 on table shop.t (Duplicate entry '…' for key 't.PRIMARY').",
+    "The SQL thread on db2 has stopped: error 1062 on table shop.t (Duplicate entry '…' for key 't.PRIMARY').",
   )
 })

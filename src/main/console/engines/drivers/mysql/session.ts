@@ -71,7 +71,7 @@ export class MysqlSession implements Session {
       this.#reads.read('performance_schema.replication_connection_status', heartbeatsSchema, QUERIES.heartbeats)
     const channels = await this.#evidence.withWorkerErrors(
       (await readChannels(query, readHeartbeats)) ??
-        this.#lacks(t`the privilege REPLICATION CLIENT`, 'REPLICATION CLIENT ON *.*'),
+        this.#lacks(t`the REPLICATION CLIENT privilege`, 'REPLICATION CLIENT ON *.*'),
     )
     const status: Status = { server, executed, channels }
     const group = server.group_replication_group_name === '' ? null : await this.#readGroup(query)
@@ -152,11 +152,11 @@ export class MysqlSession implements Session {
     // Each of these would pass for a primary of its own.
     if (!/^(none)?$/i.test(server.wsrep_provider))
       this.#unsupported(
-        t`a Galera node of MySQL, as in Percona XtraDB Cluster`,
-        t`Quorate reads Galera only on MariaDB.`,
+        t`a MySQL Galera node, as in Percona XtraDB Cluster`,
+        t`Quorate supports Galera only on MariaDB.`,
       )
     if (server.aurora_version !== undefined && server.innodb_read_only === true)
-      this.#unsupported(t`a reader of Amazon Aurora`, t`Attach only the cluster endpoint, which leads to the writer.`)
+      this.#unsupported(t`an Amazon Aurora reader`, t`Attach only the cluster endpoint, which points to the writer.`)
     return server
   }
 
@@ -169,7 +169,7 @@ export class MysqlSession implements Session {
     return (
       (await readOptional(query, groupSchema, QUERIES.group)) ??
       this.#lacks(
-        t`SELECT on the tables of Group Replication`,
+        t`SELECT on the Group Replication tables`,
         'SELECT ON performance_schema.replication_group_members',
         'SELECT ON performance_schema.replication_group_member_stats',
       )

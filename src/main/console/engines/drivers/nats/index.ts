@@ -90,7 +90,7 @@ const jetStreamDisabledError = (endpoint: string) =>
     'unknown',
     'status',
     t`${endpoint} runs NATS without JetStream.`,
-    t`Specify a server that has JetStream. If this one had it, its log shows why it was disabled.`,
+    t`Specify a server with JetStream enabled. If JetStream used to run on this one, its log shows why it was disabled.`,
   )
 
 /** State that outlives the sessions with one server. */

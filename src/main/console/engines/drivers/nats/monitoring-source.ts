@@ -127,7 +127,7 @@ function systemAccountError(
       'no-rights',
       'auth-failed',
       'auth',
-      t`The user may not query the system account at ${endpoint}.`,
+      t`The user is not allowed to query the system account at ${endpoint}.`,
       hint,
     )
   return connectionError(
@@ -145,7 +145,7 @@ const firstOfServer = (sources: readonly MonitoringSource[], serverId: string): 
     Promise.any(
       sources.map(async (source) => {
         if (v.parse(infoSchema, await source.request('VARZ')).server_id !== serverId)
-          throw new TextError(t`another server responds`)
+          throw new TextError(t`a different server is responding`)
         return source
       }),
     ).catch(() => null),

@@ -96,7 +96,9 @@ export class OptionalPages {
         (await this.#requestAt(this.#source, page, query)) ??
         (await this.#requestAt(await this.#otherSource(), page, query))
       if (body === undefined)
-        throw new TextError(t`the login may not publish to $SYS.REQ.SERVER.*.${page}, or the server lacks it`)
+        throw new TextError(
+          t`the login is not allowed to publish to $SYS.REQ.SERVER.*.${page}, or the server lacks that endpoint`,
+        )
       return parseWithSchema(schema, body)
     }
     return this.#connection.requests.optional(page, read, { timeoutMs: TIMEOUT_MS[page], slowMs: Infinity })

@@ -30,8 +30,8 @@ const connectionLimitError = (endpoint: string, isOfAccount: boolean): DriverErr
       'bad-answer',
       'unknown',
       'status',
-      t`${endpoint} rejects new connections: max_connections is reached.`,
-      t`Specify its monitoring port, where /connz lists the clients, or raise max_connections.`,
+      t`${endpoint} is rejecting new connections: max_connections has been reached.`,
+      t`Specify the server’s monitoring port, where /connz lists the clients, or raise max_connections.`,
     ),
     // Either it is the system account's limit, or VARZ shows it.
     isOwnLimit: true,

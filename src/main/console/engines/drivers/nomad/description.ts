@@ -19,7 +19,7 @@ export const NOMAD: EngineSpec = {
     maxMs: 10_000,
     stepMs: 1_000,
     settings: (timeoutMs) => [`# in its server block, at least: raft_multiplier = ${timeoutMs / 1_000}`],
-    text: t`Nomad's multiplier scales Raft's timing. It is 1 by default and at most 10; a higher one detects a failed leader later.`,
+    text: t`Nomad's multiplier scales Raft's timing. It is 1 by default and at most 10; with a higher value, a failed leader takes longer to detect.`,
     source: 'https://developer.hashicorp.com/nomad/docs/configuration/server',
   },
   loadLogs: () => import('../hashicorp/logs'),

@@ -7,7 +7,7 @@ import { PRODUCT } from './product'
 import { AGENT_GRANT, selfSchema } from './self'
 
 const readSelf = async ({ monitor }: Control) =>
-  parseBody(selfSchema, monitor.expectOk(await monitor.get('agent/self'), t`the privilege agent:read`, AGENT_GRANT))
+  parseBody(selfSchema, monitor.expectOk(await monitor.get('agent/self'), t`the agent:read privilege`, AGENT_GRANT))
 
 const SWITCHOVER = switchoverVerb({
   namesSuccessor: true,

@@ -35,7 +35,7 @@ export const hiddenStateError = (endpoint: string): ConnectionError =>
     'unknown',
     'status',
     t`${endpoint} does not serve the cluster state.`,
-    t`A serverless service has no nodes to observe. A proxy must pass /_cluster and /_nodes.`,
+    t`A serverless service has no nodes to monitor. If there is a proxy, it must forward /_cluster and /_nodes.`,
   )
 
 const transportPortError = (endpoint: string): ConnectionError =>
@@ -112,7 +112,7 @@ export class Api {
       return access.auth?.user === TOKEN_USER
         ? denied(
             t`${endpoint} does not accept the API key.`,
-            t`Check that it has not expired. A password needs its user.`,
+            t`Check that the API key has not expired. If you meant to use a password, specify the user too.`,
           )
         : new DriverError(authFailedError(endpoint, access.auth))
     if (status === 403 && !text.includes('cluster_block_exception')) {

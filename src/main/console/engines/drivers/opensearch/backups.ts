@@ -91,7 +91,7 @@ function failedSnapshots(listings: readonly Listing[]): ReadinessFinding[] {
         code: 'snapshot-failed',
         severity: 'warning',
         title: t`The last snapshot is ${state}`,
-        consequence: t`Some shards cannot be restored from it`,
+        consequence: t`Some shards cannot be restored from this snapshot`,
         fix: failed.map(({ detail }) => `GET /_snapshot/${detail}`).join('\n'),
       }),
     )
@@ -104,8 +104,8 @@ function missingIndices(names: readonly string[]): ReadinessFinding {
     {
       code: 'indices-without-snapshot',
       severity: 'warning',
-      title: t`No recent snapshot holds ${indices}`,
-      consequence: t`Their current data cannot be restored`,
+      title: t`No recent snapshot includes ${indices}`,
+      consequence: t`The current data in these indices cannot be restored`,
       fix: '# add them to a snapshot policy, and run it',
     },
     { indices },

@@ -29,7 +29,7 @@ const OF_CLUSTER: readonly Check[] = [
     of: ['indices without replicas'],
     when: isSet,
     title: t`No replica is configured for {value}`,
-    harm: t`A restart stops their writes, and a lost disk loses their data`,
+    harm: t`A restart stops writes to these indices, and a disk failure loses their data`,
     needs: t`Another data node must have room for the copies.`,
     fix: putOnIndices({ 'index.number_of_replicas': 1 }),
     source: INDEX,
@@ -39,8 +39,8 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'failover',
     of: ['indices that wait for all copies'],
     when: isSet,
-    title: t`Writes to {value} need every copy`,
-    harm: t`The loss of one node stops their writes`,
+    title: t`Writes to {value} need every shard copy`,
+    harm: t`Losing one node stops writes to these indices`,
     fix: putOnIndices({ 'index.write.wait_for_active_shards': 1 }),
     source: INDEX,
   },
@@ -72,7 +72,7 @@ const OF_CLUSTER: readonly Check[] = [
     when: isSet,
     title: t`Excluded from voting: {value}`,
     harm: t`The quorum tolerates fewer failures than it could`,
-    needs: t`First stop the excluded nodes that are to leave: all others can vote again.`,
+    needs: t`First stop any excluded nodes that you are removing, because all remaining nodes will be able to vote again.`,
     fix: () => 'DELETE /_cluster/voting_config_exclusions?wait_for_removal=false',
     source: 'discovery-gateway-settings/',
   },
@@ -95,9 +95,9 @@ const OF_CLUSTER: readonly Check[] = [
       const zones = cluster.flatMap((each) => each.get('zone') ?? [])
       return value === '' && new Set(zones).size > 1 && new Set(zones).size < zones.length
     },
-    title: t`Shard allocation ignores the zones`,
+    title: t`Shard allocation is not zone-aware`,
     harm: t`All copies of a shard can end up in one zone`,
-    needs: t`Every data node first needs node.attr.zone, or it gets no shards.`,
+    needs: t`First set node.attr.zone on every data node: a node without it gets no shards.`,
     fix: () => put(AWARENESS, 'zone'),
     source: CLUSTER,
   },
@@ -106,8 +106,8 @@ const OF_CLUSTER: readonly Check[] = [
     area: 'capacity',
     of: ['shards per data node', SHARD_LIMIT],
     when: (it, value) => Number(value) >= SHARD_LIMIT_SHARE * it.number(SHARD_LIMIT),
-    title: t`With {value} shards per data node, the limit is near or reached`,
-    harm: t`At the limit no index can be created or rolled over`,
+    title: t`The cluster is at or near its shard limit, with {value} shards per data node`,
+    harm: t`At the shard limit, no index can be created or rolled over`,
     fix: t`Delete old indices, or add nodes. Raise ${SHARD_LIMIT} only if the heaps have room for more shards.`,
     source: CLUSTER,
   },
@@ -139,14 +139,14 @@ export const READINESS: EngineReadiness<Api> = {
     [
       named('cluster.routing.* cluster.fault_detection.* cluster.max_shards_per_node'),
       'failover',
-      t`The cluster manager's value applies, so an election changes it`,
+      t`Only the cluster manager's value applies, so an election changes the setting in effect`,
     ],
     [named('path.repo'), 'backups', t`Snapshots fail for the shards on that node`],
   ],
-  needs: [[named('path.repo'), t`The repository must first be mounted at that path on its host.`]],
+  needs: [[named('path.repo'), t`The repository must first be mounted at that path on the node’s host.`]],
   assign: (name, value) =>
     value === ''
-      ? t`Remove ${name} from its configuration file.`
+      ? t`Remove ${name} from the node’s configuration file.`
       : [t`in its configuration file`, `${name}: ${JSON.stringify(value)}`],
   async read({ control, observation }, sheet) {
     const [settings, head] = await Promise.all([control.get(SETTINGS), control.get(HEAD)])

@@ -202,6 +202,6 @@ const departed = (name: string): PollResult => ({
     'refused',
     'status',
     t`${name} has left the cluster.`,
-    t`If it was replaced, remove it from the members.`,
+    t`If the node was replaced, remove it from the member list.`,
   ),
 })

@@ -95,7 +95,7 @@ export class ApiSession implements Session {
           t`let the proxy in front of Patroni pass GET /patroni, /cluster, /config and /history`,
         ),
       )
-    if (status !== 200) throw new TextError(t`/patroni has the status ${status}`)
+    if (status !== 200) throw new TextError(t`/patroni returned status ${status}`)
     const own = parseMemberStatus(text)
     if (TOO_OLD.test(own.patroni.version))
       throw new DriverError(versionTooOldError(endpoint, PATRONI, own.patroni.version, '2.0'))

@@ -34,7 +34,10 @@ export async function databaseAccess(
     new DriverError(connectionError('bad-certificate', 'auth-failed', 'tls', message, hint))
   const verify = new Map(Object.entries(SSL_MODES)).get(sslmode)
   if (verify === undefined)
-    throw tlsError(t`PostgreSQL has no sslmode ${sslmode}.`, t`Specify one of ${Object.keys(SSL_MODES).join(', ')}.`)
+    throw tlsError(
+      t`${sslmode} is not a valid PostgreSQL sslmode.`,
+      t`Specify one of ${Object.keys(SSL_MODES).join(', ')}.`,
+    )
   const ca = sslrootcert ?? (verify === 'none' ? null : apiTls?.ca)
   const tls = await loadTls(targetOfDraft({ security: verify ?? 'plain', ...(ca && { ca }) }).tls, Date.now())
   if (!tls.ok) throw tlsError(textOf(tls.error, 'message'), textOf(tls.error, 'hint'))
@@ -116,7 +119,7 @@ export const openCanary: NonNullable<Driver['openCanary']> = async (
   { endpoint, clientAddress },
   access,
 ): Promise<CanaryConnection> => {
-  if (clientAddress === undefined) throw new TextError(t`${endpoint} reports no address for its PostgreSQL.`)
+  if (clientAddress === undefined) throw new TextError(t`${endpoint} does not report a PostgreSQL address.`)
   const [postgres, login] = await Promise.all([driver(), databaseAccess(access, access.auth)])
   const tunnel = access.tunnels?.open(splitEndpoint(clientAddress)) ?? null
   const canary = await postgres

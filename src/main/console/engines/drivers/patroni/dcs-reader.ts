@@ -103,7 +103,7 @@ export class DcsReader {
   }
 
   async #getInTurn(path: string, seen: Sighting): Promise<string> {
-    if (this.#missesDcs(seen)) throw new TextError(t`${this.#endpoint} does not reach the store`)
+    if (this.#missesDcs(seen)) throw new TextError(t`${this.#endpoint} cannot reach the store`)
     // A member that keeps timing out must not hold up the others.
     if (this.#backoffOf(path, seen).hasTimedOut) return this.#get(path, seen)
     const shared = sharedStateOf(seen)
@@ -119,12 +119,12 @@ export class DcsReader {
   async #get(path: string, seen: Sighting): Promise<string> {
     const [shared, backoff] = [sharedStateOf(seen), this.#backoffOf(path, seen)]
     if (backoff.isWaiting || reachedDcsAtMs(seen) < shared.timedOutAtMs)
-      throw new TextError(t`a read of the store has timed out, so ${this.#endpoint} is not asked yet`)
+      throw new TextError(t`a read from the store timed out, so ${this.#endpoint} is not being queried yet`)
     const isRetry = backoff.hasTimedOut
     try {
       return await backoff.track(async () => {
         const { status, text } = await this.#http.get(path, DCS_TIMEOUT_MS)
-        if (status !== 200) throw new TextError(t`${this.#endpoint} answers GET ${path} with the status ${status}`)
+        if (status !== 200) throw new TextError(t`${this.#endpoint} responded to GET ${path} with status ${status}`)
         return text
       })
     } finally {

@@ -40,7 +40,7 @@ export const PATRONI: EngineSpec = {
   recovery: {
     loadPosition: () => import('../postgres/stored-position'),
     compare: t`Before starting any member, compare their timelines and WAL positions with pg_controldata.`,
-    restart: t`Then, with the DCS running, start Patroni on the most advanced member, and on the others once that one leads.`,
+    restart: t`Then, with the DCS running, start Patroni on the most advanced member, and on the others once that member is the leader.`,
   },
   testedUpTo: { Patroni: '4.1' },
   greeting: { path: '/patroni', pattern: /"patroni"\s*:\s*\{/ },

@@ -68,7 +68,8 @@ function dcsConfigOf(file: Document) {
 /** The parser's own messages quote the text, which may hold a password. */
 function describeError(text: string, { code, pos }: YAMLError): Text {
   const tab = text.search(/^ *\t\s*?[^\s#]/m)
-  if (tab >= 0) return t`YAML allows no tabs for indentation, line ${lineAt(text, tab)}. Replace them with spaces.`
+  if (tab >= 0)
+    return t`YAML does not allow tabs for indentation (line ${lineAt(text, tab)}). Replace them with spaces.`
   return t`The text is not valid YAML, line ${lineAt(text, pos[0])}: ${code.toLowerCase().replaceAll('_', ' ')}.`
 }
 
@@ -172,13 +173,13 @@ async function locate(
   if (dcs === null || scope === undefined)
     return fail(
       'unreachable',
-      t`The file does not name its cluster.`,
+      t`The file does not specify a cluster name.`,
       joined(t`Add a line "scope: NAME".`, MEMBER_ADDRESS_HINT),
     )
   if (!mayReadFiles && (dcs.tls?.ca ?? dcs.tls?.certificate ?? dcs.tls?.key ?? null) !== null)
     return fail(
       'bad-certificate',
-      t`A signed-in user cannot name certificate files of the server.`,
+      t`A signed-in user cannot refer to certificate files on the server.`,
       MEMBER_ADDRESS_HINT,
     )
   const tls = await loadTls(dcs.tls, Date.now())
@@ -219,14 +220,14 @@ async function locate(
         : fail(
             'unreachable',
             t`The store at ${host} has no members in ${prefix}.`,
-            joined(t`Check scope and namespace.`, MEMBER_ADDRESS_HINT),
+            joined(t`Check the scope and namespace settings.`, MEMBER_ADDRESS_HINT),
           )
     }
   }
   return fail(
     'unreachable',
-    t`The store at ${dcs.hosts.join(', ')} was not read: ${reason}.`,
-    joined(t`Check its address and credentials in the text.`, MEMBER_ADDRESS_HINT),
+    t`The store at ${dcs.hosts.join(', ')} could not be read: ${reason}.`,
+    joined(t`Check the store’s address and credentials in the configuration that you provided.`, MEMBER_ADDRESS_HINT),
   )
 }
 

@@ -149,21 +149,21 @@ export class PatroniMember implements MemberClient {
         reachability,
         failure.step,
         joined(textOf(failure, 'message'), detail),
-        t`Check the route from here to the member.`,
+        t`Check the network route from the console to the member.`,
       ),
     })
     // Only the database's own port proves that the database is down.
     if (failure.reachability === 'refused' && port === 'silent')
       return unreachableOutcome(
         isPaused ? 'unknown' : 'timeout',
-        t`Its PostgreSQL cannot be reached, and may still run.`,
+        t`PostgreSQL on this member cannot be reached, but may still be running.`,
       )
     const { ttl, loop_wait } = other?.settings ?? DEFAULT_SETTINGS
     const renewsKey =
       unresponsiveMs > 1_000 * (ttl + 2 * loop_wait) + ROLE_TTL_MS &&
       cluster?.members.some(({ name }) => name === self.name)
     return renewsKey
-      ? unreachableOutcome('unknown', t`The member still renews its key in the store.`)
+      ? unreachableOutcome('unknown', t`The member is still renewing its key in the store.`)
       : { ok: false, connectionError: failure }
   }
 

@@ -116,7 +116,7 @@ test('a primary that has no connection left is reported, although Patroni still 
     'unreachable',
     'unknown',
     'status',
-    'p2:5432 has no free connection: sorry, too many clients already.',
+    'p2:5432 has no free connections: sorry, too many clients already.',
     '',
   )
   expect(mergeResponses(patroni(primary()), { ok: false, connectionError: full }, true).report.readings).toMatchObject([

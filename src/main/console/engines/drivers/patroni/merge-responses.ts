@@ -14,7 +14,7 @@ import { noteOf } from '../postgres/identity'
 
 const DATABASE_MAPPING_HINT = bySurface(
   'Patroni reports that PostgreSQL is running. If it has another address from here, add --map ANNOUNCED=REACHABLE.',
-  t`Patroni reports that PostgreSQL is running. If it has another address from here, add that to the address map.`,
+  t`Patroni reports that PostgreSQL is running. If the console must reach it at a different address, add that address to the address map.`,
 )
 const SHARED_NOTES = ['statusIntervalMs', 'reloadedAtMs', 'replay', 'capacities'] as const
 const RULES = new Set(PATRONI.rules.map(({ code }) => code))

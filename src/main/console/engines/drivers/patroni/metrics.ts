@@ -16,7 +16,7 @@ export const METRICS = [
     whole: 'highest',
     rule: 'patroni.too-far-behind',
     title: t`Lag on failover`,
-    help: t`WAL of the leader that a standby has not received; Patroni compares it with maximum_lag_on_failover.`,
+    help: t`The leader’s WAL that a standby has not received; Patroni compares it with maximum_lag_on_failover.`,
   },
   {
     name: 'patroni.replay-backlog',
@@ -30,14 +30,14 @@ export const METRICS = [
     unit: 'count',
     whole: 'sum',
     title: t`Streaming replicas`,
-    help: t`Replication connections in the state streaming that a member serves (replication in /patroni).`,
+    help: t`A member’s replication connections that are in the streaming state (replication in /patroni).`,
   },
   {
     name: 'patroni.store-age',
     unit: 'ms',
     whole: 'highest',
     rule: 'patroni.store-unseen',
-    title: t`Time since the store was seen`,
-    help: t`Stays below loop_wait while the member reaches the store (dcs_last_seen in /patroni).`,
+    title: t`Time since last DCS contact`,
+    help: t`Stays below loop_wait while the member can reach the DCS (dcs_last_seen in /patroni).`,
   },
 ] as const satisfies readonly EngineMetric[]

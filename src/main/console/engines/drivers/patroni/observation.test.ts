@@ -38,8 +38,8 @@ const all = (more: object = {}, beside: Beside = {}): ResponsesByEndpoint => ({
   'p2:8008': member(primary(more), beside),
   'p3:8008': member(standby(more), beside),
 })
-const AT_MOST = 'That is an upper bound: its coordination store is not attached.'
-const WELL = `Writes go on. p2 leads (timeline 1). 2 standbys follow; can lose 2. ${AT_MOST}`
+const AT_MOST = 'That is an upper bound: the cluster’s coordination store is not attached.'
+const WELL = `Writes go on. p2 leads (timeline 1). 2 standbys are following; can lose 2. ${AT_MOST}`
 
 /** It has been seen well before. */
 async function known() {
@@ -97,12 +97,12 @@ test('the lock, a pause, a switchover and a pending restart are told', async () 
     'p3:8008': member(standby({ pause: true, pending_restart: true })),
   })
   expect(text).toMatch(
-    /^Writes go on\. p2 leads \(timeline 1\)\. 2 standbys follow, and no member can take over\. .*failover is paused/,
+    /^Writes go on\. p2 leads \(timeline 1\)\. 2 standbys are following, but no member can take over\. .*failover is paused/,
   )
   expect(told).toEqual([
-    'Patroni is paused: it promotes no standby and restarts nothing.',
+    'Patroni is paused: it will not promote a standby or restart anything.',
     'A switchover is scheduled: 2099-01-01T00:00:00+00:00, p2 → p1.',
-    'p3 needs a restart for changed settings.',
+    'p3 needs a restart to apply changed settings.',
   ])
   expect(moment.observations[0]?.extras).toMatchObject({
     lockHolder: 'p2',
@@ -144,13 +144,13 @@ test('synchronous mode without a standby that confirms is an issue; in strict mo
     ).codes,
   ).toEqual([])
   expect((await look(all({}, { settings }))).told).toEqual([
-    'Synchronous mode is on, but no standby confirms the commits of p2.',
+    'Synchronous mode is on, but no standby is confirming commits on p2.',
   ])
   const strict = member(primary({ replication: undefined }), {
     settings: config({ synchronous_mode: 'on', synchronous_mode_strict: true }),
   })
   expect((await look({ 'p2:8008': strict })).text).toMatch(
-    /^Writes have stopped\. Every commit of p2 waits for 1 standby, and 0 can confirm\./,
+    /^Writes have stopped\. Every commit on p2 waits for 1 standby, with 0 available to confirm\./,
   )
 })
 

@@ -54,7 +54,9 @@ const edit = (...pairs: readonly string[]): string =>
 const patronictl = (verb: string, it: Member, flag: string): string =>
   commandLine(['patronictl', verb, it.get('scope') ?? '', it.name, flag])
 const restart = (it: Member): Line[] => [
-  ...(it.isLeader ? [t`Restart the standbys first. This restart stops writes, unless you switch over before.`] : []),
+  ...(it.isLeader
+    ? [t`Restart the standbys first. This restart stops writes, unless you switch over beforehand.`]
+    : []),
   patronictl('restart', it, '--pending'),
 ]
 const locally = (it: Member, key: string, value: string): Line[] => [
@@ -65,12 +67,12 @@ const isOn = (value = ''): boolean => /^(true|on|yes|1|quorum)$/i.test(value)
 const isOff = (_: Member, value: string): boolean => !isOn(value)
 const leastTtl = (it: Member): number => it.number('patroni.loop_wait') + 2 * it.number('patroni.retry_timeout')
 
-const REMOVES_DATA = t`If a former primary cannot be rewound, Patroni deletes its data directory, with its lost writes`
+const REMOVES_DATA = t`If a former primary cannot be rewound, Patroni deletes its data directory, including its unreplicated writes`
 
 function assign(name: string, value: string, it: Member): Fix {
   if (name.startsWith('patroni.')) return edit(`${name.slice('patroni.'.length)}=${value}`)
   if (name === 'listen_addresses')
-    return t`Patroni takes it from postgresql.listen in patroni.yml. Change that, and restart it.`
+    return t`Patroni takes this value from postgresql.listen in patroni.yml. Change it there, and restart the member.`
   const key = `postgresql.parameters.${name}`
   const inStore = it.get(`patroni.${key}`)
   const { isStatic, saved, value: running } = it.sheet.setting(name) ?? {}
@@ -79,7 +81,7 @@ function assign(name: string, value: string, it: Member): Fix {
     if (isAltered(it, name)) return [`ALTER SYSTEM RESET ${name};`, RELOAD]
     if (inStore === value && running !== value) return then
     if (name === 'wal_log_hints') return [edit(`${key}=${JSON.stringify(value)}`), ...then]
-    return t`Patroni takes ${name} from the dynamic configuration. After raising it there, restart the standbys first; after lowering it, the primary.`
+    return t`Patroni takes ${name} from the dynamic configuration. After raising it there, restart the standbys first; after lowering it, restart the primary first.`
   }
   const file = fileOf(it, name)
   // Patroni rewrites postgresql.conf, and no other file.
@@ -97,7 +99,7 @@ const CHECKS: readonly Check[] = [
     of: ['patroni.ttl', 'patroni.loop_wait', 'patroni.retry_timeout'],
     when: (it, value) => Number(value) < leastTtl(it),
     title: t`ttl is below loop_wait + 2 × retry_timeout`,
-    harm: t`The leader key can expire under a running primary, unless Patroni shortens the other two`,
+    harm: t`The leader key can expire while the primary is running, unless Patroni lowers loop_wait and retry_timeout`,
     fix: (it) => edit(`ttl=${leastTtl(it)}`),
     source: DYNAMIC,
   },
@@ -108,7 +110,7 @@ const CHECKS: readonly Check[] = [
     of: ['patroni.failsafe_mode'],
     when: isOff,
     title: t`failsafe_mode is off`,
-    harm: t`An outage of the store demotes the primary`,
+    harm: t`A DCS outage demotes the primary`,
     needs: t`Each member must be able to reach the REST API of all others.`,
     fix: 'true',
     source: page('dcs_failsafe_mode'),
@@ -119,8 +121,8 @@ const CHECKS: readonly Check[] = [
     of: ['patroni.postgresql.use_pg_rewind'],
     when: isOff,
     title: t`use_pg_rewind is off in the dynamic configuration`,
-    harm: t`A former primary that has diverged stays out after a failover, or is deleted and copied`,
-    needs: t`This needs wal_log_hints or data checksums. A rewind discards the writes that only the former primary has.`,
+    harm: t`After a failover, a diverged former primary cannot rejoin, or has its data deleted and copied again`,
+    needs: t`pg_rewind needs wal_log_hints or data checksums. A rewind discards the former primary’s unreplicated writes.`,
     fix: 'true',
     source: DYNAMIC,
   },
@@ -150,7 +152,7 @@ const CHECKS: readonly Check[] = [
     of: ['patroni.postgresql.use_slots'],
     when: (it, value) => !isOn(value) && !it.group.some((each) => each.get('restore_command')),
     title: t`use_slots is off`,
-    harm: t`A standby that falls behind wal_keep_size needs a full copy`,
+    harm: t`A standby that falls behind by more than wal_keep_size needs a full copy`,
     needs: NEEDS.disk,
     fix: 'true',
     source: DYNAMIC,
@@ -162,7 +164,7 @@ const CHECKS: readonly Check[] = [
     of: ['patroni.primary_start_timeout'],
     when: (_, value) => Number(value) > 60,
     title: t`primary_start_timeout is {value} s`,
-    harm: t`If only PostgreSQL crashes, a failover can wait that long`,
+    harm: t`If only PostgreSQL crashes, a failover can be delayed for the whole timeout`,
     fix: '60',
     source: DYNAMIC,
   },
@@ -174,7 +176,7 @@ const CHECKS: readonly Check[] = [
     when: isOff,
     title: t`Replication is asynchronous`,
     harm: HARMS.asynchronous,
-    needs: t`Each commit then waits for a standby, and only that standby can be promoted.`,
+    needs: t`After this change, each commit waits for a standby, and only that standby can be promoted.`,
     fix: 'true',
     source: page('replication_modes'),
   },
@@ -196,7 +198,7 @@ const CHECKS: readonly Check[] = [
     when: (it, value) =>
       !isOn(it.get('patroni.synchronous_mode')) && (Number(value) < 8_192 || Number(value) > 2 ** 30),
     title: t`maximum_lag_on_failover is {value} bytes`,
-    harm: t`A failover may lose that much, and promotes nobody who lags more`,
+    harm: t`A failover may lose that much WAL, and standbys with more lag are not promoted`,
     fix: '1048576',
     source: DYNAMIC,
   },
@@ -206,7 +208,7 @@ const CHECKS: readonly Check[] = [
     of: ['recovery_min_apply_delay', 'tags.nofailover'],
     when: (it, value) =>
       value !== '0' && !it.isLeader && !isOn(it.get('tags.nofailover')) && it.number('tags.failover_priority') > 0,
-    harm: t`Patroni may promote it, and writes then wait for its replay`,
+    harm: t`Patroni may promote this standby, and writes then wait until it has replayed its WAL`,
     fix: (it) => locally(it, 'tags.nofailover', 'true'),
     source: page('yaml_configuration'),
     onPromotion: 'differs',
@@ -216,14 +218,14 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['pending_restart'],
     when: (it, value) => value === 'true' && ![...it.sheet.settings.values()].some(({ saved }) => saved !== undefined),
-    harm: t`The next restart changes its settings`,
-    needs: t`First check that the pending values are meant; patronictl list shows them.`,
+    harm: t`The next restart will change the member’s settings`,
+    needs: t`First check that the pending values are intended; patronictl list shows them.`,
     fix: restart,
     source: page('patroni_configuration'),
   },
   {
     ...MISSING_SLOT,
-    fix: t`Add it to slots with patronictl edit-config, with type: logical and the database and plugin that pg_replication_slots shows on the primary.`,
+    fix: t`Use patronictl edit-config to add the slot under slots, with type: logical and the database and plugin that pg_replication_slots shows on the primary.`,
     source: DYNAMIC,
   },
 ]

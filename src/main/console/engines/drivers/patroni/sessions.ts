@@ -7,7 +7,7 @@ import type { PostgresControl } from '../postgres/operations/control'
 import { SESSIONS as POSTGRES } from '../postgres/sessions'
 import type { DatabaseLogin, PatroniControl } from './operations/control'
 
-const CREATE_ROLE = t`Create a role with that privilege, and with the name and password of the login for changes.`
+const CREATE_ROLE = t`Create a role that has that privilege, and the same name and password as the login for changes.`
 
 const inDatabase = <Value>(
   { control, clientAddress }: SessionServer<PatroniControl>,

@@ -50,7 +50,7 @@ export const SETUP: EngineSetup = {
   administrator: {
     usualName: 'postgres',
     async connect({ endpoint, clientAddress }, access) {
-      if (clientAddress === undefined) throw new TextError(t`${endpoint} reports no address for its PostgreSQL.`)
+      if (clientAddress === undefined) throw new TextError(t`${endpoint} does not report a PostgreSQL address.`)
       const login = await databaseAccess(access, access.auth)
       const tunnel = access.tunnels?.open(splitEndpoint(clientAddress)) ?? null
       const connection = await orClose(connect({ endpoint: clientAddress }, { ...login, tunnel }), tunnel)

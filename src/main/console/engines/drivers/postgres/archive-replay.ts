@@ -12,7 +12,7 @@ type Prefix = 'postgres.cnpg-' | 'patroni.'
 
 /** Well above the usual values of archive_timeout. */
 const STALE_AFTER_MS = 3_600_000
-const ATTACH_SOURCE = t`Attach its source too, to see the primary.`
+const ATTACH_SOURCE = t`Attach the source cluster too, to see the primary.`
 
 export const archiveReplayRules = (prefix: Prefix): EngineRule[] => [
   {
@@ -23,10 +23,10 @@ export const archiveReplayRules = (prefix: Prefix): EngineRule[] => [
     source: 'Quorate',
     opens: 'logs',
     shows: [],
-    step: reworded(STEPS.readLog, t`Check the log of {name} for restore errors, and then the source’s WAL archiver.`),
+    step: reworded(STEPS.readLog, t`Check {name}’s log for restore errors, and then the source’s WAL archiver.`),
     title: t`Replay from the archive is stale`,
-    message: t`The last commit that {name} replayed from the archive is at least {valueMs} old. An idle source looks the same.`,
-    advice: t`Check this member’s log for restore errors, and the archiver of the source. If the source is often idle, raise the limit of this rule.`,
+    message: t`The last commit that {name} replayed from the archive is at least {valueMs} old. The source may simply be idle.`,
+    advice: t`Check this member’s log for restore errors, and check the source’s archiver. If the source is often idle, raise this rule’s limit.`,
   },
   {
     code: `${prefix}archive-age`,
@@ -40,8 +40,8 @@ export const archiveReplayRules = (prefix: Prefix): EngineRule[] => [
   {
     code: `${prefix}archive-unchecked`,
     kind: 'layout',
-    title: t`The lag behind the source is unchecked`,
-    message: t`The lag behind the source is unchecked: the age of the last replayed commit is unknown.`,
+    title: t`Lag behind the source is unknown`,
+    message: t`The lag behind the source cannot be checked: the age of the last replayed commit is unknown.`,
     cause: t`No commit has been replayed since the server started, or its time cannot be read.`,
     advice: ATTACH_SOURCE,
   },

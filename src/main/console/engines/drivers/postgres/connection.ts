@@ -135,7 +135,7 @@ const cleartextPasswordError = (transport: MemberConnection): ConnectionError =>
     'auth-failed',
     'auth',
     t`${transport.endpoint} requests the password in clear text, and has not proved its identity.`,
-    t`Use scram-sha-256 in pg_hba.conf, or ${addressOf(...attachedAt(transport), true)}. To send it anyway, add cleartext=allow.`,
+    t`Use scram-sha-256 in pg_hba.conf, or ${addressOf(...attachedAt(transport), true)}. To send the password anyway, add cleartext=allow.`,
   ),
   needsPassword: true,
 })
@@ -237,14 +237,14 @@ function authorizationError(transport: MemberConnection, serverMessage: string):
   // The server returns the same error whether it requires TLS or has no pg_hba.conf entry for this user at all.
   return access.tls === null
     ? reworded(tlsRequiredError(endpoint, ENGINE), {
-        message: t`${endpoint} expects TLS, or does not admit this user: ${serverMessage}.`,
+        message: t`${endpoint} expects TLS, or does not allow this user to connect: ${serverMessage}.`,
         hint: t`Attach it as ${addressOf(...attachedAt(transport), true)}, or add to pg_hba.conf: ${entry}`,
       })
     : connectionError(
         'no-rights',
         'auth-failed',
         'auth',
-        t`${endpoint} does not admit this user: ${serverMessage}.`,
+        t`${endpoint} does not allow this user to connect: ${serverMessage}.`,
         withStatement(t`Add to pg_hba.conf: ${entry}`, entry),
       )
 }
@@ -255,7 +255,7 @@ const unknownDatabaseError = (transport: MemberConnection): ConnectionError =>
     'auth-failed',
     'auth',
     t`${transport.endpoint} has no database ${databaseOf(transport)}.`,
-    t`Name any database that exists: ${addressOf(...attachedAt(transport), false) + (transport.access.attachedAs ? '?database=NAME' : '/NAME')}`,
+    t`Specify any existing database: ${addressOf(...attachedAt(transport), false) + (transport.access.attachedAs ? '?database=NAME' : '/NAME')}`,
   )
 
 /**
@@ -290,8 +290,8 @@ const tooManyConnectionsError = (endpoint: string, serverMessage: string, settin
     'unreachable',
     'unknown',
     'status',
-    t`${endpoint} has no free connection: ${serverMessage}.`,
-    t`End idle sessions, or raise ${setting}.`,
+    t`${endpoint} has no free connections: ${serverMessage}.`,
+    t`Terminate idle sessions, or raise ${setting}.`,
   )
 
 /** True if the server is starting up, recovering from a crash, or shutting down. */
@@ -308,7 +308,7 @@ export const auroraError = (endpoint: string): ConnectionError =>
     'unknown',
     'status',
     t`${endpoint} runs Amazon Aurora, which Quorate does not support: its replicas share storage, and stream no WAL.`,
-    t`Watch it with CloudWatch, or with aurora_replica_status().`,
+    t`Monitor Aurora with CloudWatch, or with aurora_replica_status().`,
   )
 
 /** Names the object, since pg_monitor does not help where its privilege was revoked. */
@@ -344,7 +344,7 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
       return error.routine === 'CheckMyDatabase'
         ? missingPrivilegeError(
             endpoint,
-            t`the privilege CONNECT`,
+            t`the CONNECT privilege`,
             `GRANT CONNECT ON DATABASE ${quoted(databaseOf(transport))} TO ${quoted(userOf(transport))};`,
           )
         : revokedPrivilegeError(transport, serverMessage)
@@ -360,14 +360,14 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
             'unknown',
             'status',
             t`${endpoint} is a standby that accepts no connections.`,
-            t`Set hot_standby = on to observe it.`,
+            t`Set hot_standby = on to monitor this standby.`,
           )
         : connectionError(
             'unreachable',
             'refused',
             'status',
-            t`${endpoint} accepts no connections now: ${serverMessage}.`,
-            t`Wait until it has started, and read its log.`,
+            t`${endpoint} is not accepting connections right now: ${serverMessage}.`,
+            t`Wait until the server has started, and read its log.`,
           )
     case '53300':
       return /for (role|database) "/.test(serverMessage)

@@ -96,7 +96,7 @@ export function headOf(
     const blockedBy = (head: Text): Text =>
       each === queue || !each.isTable
         ? t`blocked by ${head}`
-        : t`blocked by pid ${each.pids[0] ?? ''}, which waits for ${head}`
+        : t`blocked by pid ${each.pids[0] ?? ''}, which is waiting for ${head}`
     if (each.prepared !== null)
       return { id: each.prepared, detail: blockedBy(t`the prepared transaction '${each.prepared}'`) }
     const head = holders.find(({ pid }) => each.blockers.includes(pid) && queueOf(pid) === undefined)

@@ -9,14 +9,14 @@ export const METRICS = [
     unit: 'rate',
     whole: 'sum',
     title: t`Transactions`,
-    help: t`Commits and rollbacks per second in all databases, including the queries of monitoring (pg_stat_database).`,
+    help: t`Commits and rollbacks per second in all databases, including monitoring queries (pg_stat_database).`,
   },
   {
     name: 'postgres.writes',
     unit: 'rate',
     whole: 'sum',
     title: t`Client writes`,
-    help: t`Committed transactions that wrote, without the canary’s (txid_status).`,
+    help: t`Committed write transactions, excluding canary writes (txid_status).`,
   },
   {
     name: 'postgres.connections',
@@ -47,7 +47,7 @@ export const METRICS = [
     whole: 'highest',
     rule: 'postgres.slot-size',
     title: t`Retained WAL`,
-    help: t`WAL that the replication slot furthest behind keeps on disk (pg_replication_slots.restart_lsn).`,
+    help: t`WAL retained on disk by the replication slot that is furthest behind (pg_replication_slots.restart_lsn).`,
   },
   {
     name: 'postgres.xid-age',
@@ -64,7 +64,7 @@ export const METRICS = [
     unit: 'ms',
     whole: 'highest',
     title: t`Longest transaction`,
-    help: t`How long the oldest open transaction of a client has run (pg_stat_activity.xact_start).`,
+    help: t`Age of the oldest open client transaction (pg_stat_activity.xact_start).`,
   },
   {
     name: 'postgres.lock-waits',
@@ -72,14 +72,14 @@ export const METRICS = [
     unit: 'count',
     whole: 'sum',
     title: t`Sessions waiting for a lock`,
-    help: t`Sessions that wait for a lock that another one holds (pg_stat_activity.wait_event_type).`,
+    help: t`Sessions waiting for a lock held by another session (pg_stat_activity.wait_event_type).`,
   },
   {
     name: 'postgres.commit-waits',
     unit: 'count',
     whole: 'sum',
     title: t`Commits waiting for a standby`,
-    help: t`Sessions whose commit waits for a synchronous standby (the wait event SyncRep).`,
+    help: t`Sessions whose commit is waiting for a synchronous standby (the SyncRep wait event).`,
   },
   {
     name: 'postgres.block-reads',

@@ -20,7 +20,7 @@ import { onLoopback, NOW, deriveFrom, HEALTHY, type Servers } from './derivation
 
 test('an idle standby that has caught up has no time lag, which is not 0', () => {
   expect(deriveFrom(HEALTHY)).toMatchObject({
-    text: 'Writes go on. p1 leads (timeline 1). 2 standbys follow; can lose 1. Quorate sees no automatic failover.',
+    text: 'Writes go on. p1 leads (timeline 1). 2 standbys are following; can lose 1. Quorate sees no automatic failover.',
     codes: [],
     lag: [
       { name: 'p2', bytes: 0n, seconds: 0.005794, sync: 'sync' },
@@ -31,7 +31,9 @@ test('an idle standby that has caught up has no time lag, which is not 0', () =>
 
 test('a synchronous standby that hangs stops writes until the primary drops it; then its slot is its only trace', () => {
   const waiting = deriveFrom(HEALTHY, onLoopback(P1_WAITING, P3))
-  expect(waiting.text).toContain('Writes have stopped. Every commit of p1 waits for 1 standby, and 0 can confirm.')
+  expect(waiting.text).toContain(
+    'Writes have stopped. Every commit on p1 waits for 1 standby, with 0 available to confirm.',
+  )
   expect(waiting.lag[0]).toMatchObject({
     name: 'p2',
     behind: { sent: 0n, flushed: 178_344n },
@@ -66,7 +68,7 @@ test.each([
 
 test('replication that became asynchronous is said, whoever had the setting, until a day after the last one dropped it', () => {
   expect(deriveFrom(HEALTHY, onLoopback(P2_PROMOTED)).texts).toContain(
-    'Commits of p2 wait for no standby, although synchronous standbys were set (on p1: FIRST 1 (p2, p3)).',
+    'Commits on p2 are not waiting for any standby, although synchronous standbys were configured (on p1: FIRST 1 (p2, p3)).',
   )
   const cleared = { ...P1, syncNames: '' }
   expect(deriveFrom(onLoopback(cleared, { ...P2, syncNames: '*' }, P3)).codes).toEqual(['postgres.sync-lost'])
@@ -81,10 +83,10 @@ test('replication that became asynchronous is said, whoever had the setting, unt
 
 test('the old primary takes writes again, and later waits in vain as a standby', () => {
   expect(deriveFrom(HEALTHY, onLoopback(P1, P2_PROMOTED, P3)).text).toContain(
-    'p1, p2 each accept writes as primary. Their data is diverging.',
+    'p1, p2 are each accepting writes as primary. Their data is diverging.',
   )
   const { texts, lag, ids } = deriveFrom(HEALTHY, onLoopback(P1_DIVERGED, P2_WITH_DIVERGED))
-  expect(texts).toContain('p1 is left behind in timeline 1; p2 writes in timeline 2.')
+  expect(texts).toContain('p1 was left behind in timeline 1; p2 is writing in timeline 2.')
   expect(lag).toMatchObject([{ name: 'p1', flow: 'startup', bytes: unknown('not-reported') }, { name: 'p3' }])
   expect(ids).toEqual(deriveFrom(HEALTHY).ids)
   expect(deriveFrom(onLoopback({ ...P2_WITH_DIVERGED, nowMs: P2_WITH_DIVERGED.nowMs + 60_000 })).codes).toEqual([
@@ -153,7 +155,7 @@ test('a primary shows the standbys that nobody can ask, and sends no password to
 
 test('a standby hints at its primary, and does not say that writes have stopped while it is fed', () => {
   expect(deriveFrom({ 'db2:7021': P2 })).toMatchObject({
-    text: 'Unknown. 1 standby responds, and no primary can be polled.',
+    text: 'Unknown. 1 standby is responding, but no primary can be polled.',
     codes: ['postgres.upstream-unknown'],
     answers: [{ hints: ['db2:9769'] }],
   })

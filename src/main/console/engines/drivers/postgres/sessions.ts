@@ -207,7 +207,7 @@ export const SESSIONS: EngineSessions<PostgresControl> = {
       /0x[\da-f]{2}\b/.test(error.message) ? read('null') : Promise.reject(error),
     )
     if (reply.backends.some(({ type }) => type === null))
-      throw new TextError(t`The monitoring login needs the role pg_monitor to see other sessions.`)
+      throw new TextError(t`The monitoring login needs the pg_monitor role to see other sessions.`)
     await nameRelations(control, reply.queues)
     return {
       sessions: sessionsOf(reply).filter((each) => each.id === (id ?? each.id)),
@@ -227,7 +227,7 @@ export const SESSIONS: EngineSessions<PostgresControl> = {
     const grant = `GRANT pg_signal_backend TO ${role};`
     return rights.needsSuperuser
       ? {
-          message: t`Only a superuser may end this session, and ${role} is none.`,
+          message: t`Only a superuser can terminate this session, and ${role} is not a superuser.`,
           advice: t`Run the plan’s command as a superuser.`,
         }
       : { message: t`The role ${role} lacks pg_signal_backend.`, advice: t`Run on the primary: ${grant}` }

@@ -55,7 +55,7 @@ export class ManagementApi {
       const failure = connectionRefusedError(this.#connection.endpoint)
       const hint = joined(
         textOf(failure, 'hint'),
-        t`A node also closes this port in maintenance mode, and before 4.3 when pause_minority pauses it.`,
+        t`A node also closes this port in maintenance mode or, before RabbitMQ 4.3, when it is paused by pause_minority.`,
       )
       throw new DriverError(reworded(failure, { hint }))
     })
@@ -104,7 +104,7 @@ export class ManagementApi {
   #missingTagError(): ConnectionError {
     return missingPrivilegeError(
       this.#connection.endpoint,
-      t`the tag monitoring`,
+      t`the monitoring tag`,
       `rabbitmqctl set_user_tags ${this.#shellSafeUser} monitoring`,
     )
   }
@@ -121,7 +121,7 @@ export class ManagementApi {
       'auth-failed',
       'auth',
       t`${endpoint} allows this user to log in only from localhost.`,
-      t`Create a user with the tag monitoring, and use that one.`,
+      t`Create a user with the monitoring tag, and log in as that user.`,
     )
   }
 }

@@ -433,7 +433,7 @@ export class NodeSession implements Session {
     const listener =
       own.find(({ protocol }) => protocol === 'http/prometheus') ??
       own.find(({ protocol }) => protocol === 'https/prometheus')
-    if (own.length > 0 && listener === undefined) throw new TextError(t`the plugin rabbitmq_prometheus is off`)
+    if (own.length > 0 && listener === undefined) throw new TextError(t`the rabbitmq_prometheus plugin is off`)
     const options = {
       port: listener?.port ?? DEFAULT_PROMETHEUS_PORT,
       isPlain: listener?.protocol !== 'https/prometheus',
@@ -446,7 +446,7 @@ export class NodeSession implements Session {
       GAUGES_TIMEOUT_MS[this.#gauges.latest === null ? 'untried' : 'least'] +
       GAUGES_TIMEOUT_MS.forEachQueue * Math.min(QUEUES_MAX, this.#queueCount ?? 0)
     const resource = parseGauges((await this.#prometheusClient.reader.get(PATHS.gauges, timeoutMs)).text)
-    if (resource.node !== this.#self) throw new TextError(t`another node responds at the Prometheus port`)
+    if (resource.node !== this.#self) throw new TextError(t`a different node is responding on the Prometheus port`)
     return resource
   }
 }

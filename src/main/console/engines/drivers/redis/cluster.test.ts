@@ -116,10 +116,10 @@ test('one dead primary stops all slots, and the nodes that differ on that are na
     plays.set(at(port), node(port, dead.replace('fail', 'fail?'), withFields(STATE, { cluster_slots_pfail: '5461' })))
   const seen = await look()
   expect(seen.text).toBe(
-    'Writes have stopped. The cluster is down, as reported by 3 of the 5 members that respond: 127.0.0.1:27022, 127.0.0.1:27023, 127.0.0.1:27024. 127.0.0.1:27021 refuses connections.',
+    'Writes have stopped. The cluster is down, as reported by 3 of the 5 responding members: 127.0.0.1:27022, 127.0.0.1:27023, 127.0.0.1:27024. 127.0.0.1:27021 refuses connections.',
   )
   expect(seen.issues).toContain(
-    'The primary of 5461 slots is not responding to 127.0.0.1:27025, 127.0.0.1:27026. No majority has confirmed that yet.',
+    'The primary serving 5461 slots is not responding to 127.0.0.1:27025, 127.0.0.1:27026. A majority has not confirmed the failure yet.',
   )
   expect([seen.group(27_026)?.failover, seen.group(27_022)?.failover]).toEqual(['automatic', 'manual'])
 })
@@ -244,7 +244,7 @@ test('with two replicas in each shard, the votes allow only one primary to fail 
   )
   const { first } = await clusterOf(NODES + more.join(''), [...PORTS, 27_034, 27_035, 27_036])
   expect(first.text).toBe(
-    'Writes go on. Each of 3 shards can lose 2. Failovers need a majority of the 3 primaries, so 1 of them may fail at the same time.',
+    'Writes go on. Each of 3 shards can lose 2. Failovers need a majority of the 3 primaries, so the cluster tolerates 1 of them failing at the same time.',
   )
 })
 

@@ -237,7 +237,7 @@ export function buildClusterNodeResponse(
   } = context
   const listed = parseNodes(nodesText, prefersNames).sort((one, other) => (one.id < other.id ? -1 : 1))
   const myself = listed.find(({ flags }) => flags.includes('myself'))
-  if (myself === undefined) throw new TextError(t`CLUSTER NODES does not name the node itself`)
+  if (myself === undefined) throw new TextError(t`CLUSTER NODES does not list the node itself`)
   const shards = assignShards(listed, known)
   const stale = staleNodes(listed, shards)
   const nodes = listed.filter((node) => !stale.includes(node))

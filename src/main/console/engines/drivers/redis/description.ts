@@ -14,8 +14,8 @@ export const REDIS: EngineSpec = {
   defaultUser: DEFAULT_USER,
   hasLonePassword: true,
   otherSchemes: ['valkey'],
-  options: [{ name: 'master', label: t`Name of the primary at the sentinels`, usual: '' }],
-  secondPassword: t`Password of the sentinels, if it differs`,
+  options: [{ name: 'master', label: t`Sentinel master name`, usual: '' }],
+  secondPassword: t`Sentinel password, if different`,
   recovery: {
     loadPosition: () => import('./stored-position'),
     compare: t`Before starting any member, back up and compare their RDB and AOF files: a primary that starts empty erases its replicas.`,

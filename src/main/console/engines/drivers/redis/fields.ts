@@ -20,7 +20,7 @@ const COUNTER = /^\d{1,20}$/
 export const ID = /^[0-9a-f]{40}$/
 
 export function parseString(reply: unknown): string {
-  if (typeof reply !== 'string') throw new TextError(t`a text is missing`)
+  if (typeof reply !== 'string') throw new TextError(t`a string is missing`)
   return reply
 }
 
@@ -95,7 +95,7 @@ export const parseInfo = (text: string): Fields =>
 
 /** Parses a flat array of alternating names and values. */
 export function parsePairs(reply: unknown): ReadonlyMap<string, string> {
-  const texts = v.parse(v.array(v.string(saying(t`a text is missing`))), parseList(reply))
+  const texts = v.parse(v.array(v.string(saying(t`a string is missing`))), parseList(reply))
   return new Map(
     texts.flatMap((name, at) =>
       at % 2 === 0 ? [[name, texts[at + 1]?.slice(0, VALUE_CHARACTERS_MAX) ?? ''] as const] : [],

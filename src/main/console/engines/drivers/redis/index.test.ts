@@ -144,7 +144,7 @@ test.each([
   ['*zzzzzz\r\n', 'does not follow the protocol'],
   ['%30000000\r\n', 'does not follow the protocol'],
   ['HTTP/1.1 400 Bad Request\r\n\r\n', 'does not follow the protocol'],
-  ['$-1\r\n$-1\r\n', 'a text is missing'],
+  ['$-1\r\n$-1\r\n', 'a string is missing'],
 ])('a bad answer has its sentence (%#)', async (info, sentence) => {
   expect((await ask({ info })).text).toContain(sentence)
 })

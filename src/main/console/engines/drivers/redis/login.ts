@@ -65,14 +65,14 @@ export function classifyErrorReply({ endpoint, access }: MemberConnection, error
   const [{ code }, aclRule] = [errorReply, aclRuleFor(errorReply.command)]
   if (code === 'NOAUTH') return authFailedError(endpoint, access.auth)
   if (code === 'NOPERM')
-    return missingPrivilegeError(endpoint, t`the permission ${aclRule}`, aclGrantCommand(access, aclRule))
+    return missingPrivilegeError(endpoint, t`the ${aclRule} permission`, aclGrantCommand(access, aclRule))
   if (code === 'DENIED') {
     return connectionError(
       'auth-failed',
       'auth-failed',
       'auth',
       t`${endpoint} is in protected mode, and accepts only local clients.`,
-      t`Set a password there, or reach it through its own host.`,
+      t`Set a password on the server, or connect through the server’s own host.`,
     )
   }
   const isFull = MAX_CLIENTS_ERROR.test(errorReply.message)
@@ -80,8 +80,10 @@ export function classifyErrorReply({ endpoint, access }: MemberConnection, error
     'bad-answer',
     'unknown',
     'status',
-    t`${endpoint} responds with an error: ${redactedMessage(access, errorReply)}.`,
-    isFull ? t`Close idle connections, or raise maxclients.` : t`Wait if it is loading or busy; else read its log.`,
+    t`${endpoint} responded with an error: ${redactedMessage(access, errorReply)}.`,
+    isFull
+      ? t`Close idle connections, or raise maxclients.`
+      : t`Wait if the server is loading or busy; otherwise read its log.`,
   )
   return isFull ? { ...error, rejectsClients: true } : error
 }

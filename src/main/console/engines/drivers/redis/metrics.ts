@@ -9,7 +9,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     unit: 'rate',
     whole: 'sum',
     title: t`Client writes`,
-    help: t`Changes to keys, without the canary’s (rdb_changes_since_last_save).`,
+    help: t`Changes to keys, excluding canary writes (rdb_changes_since_last_save).`,
   },
   {
     name: 'redis.errors',
@@ -26,7 +26,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     whole: 'highest',
     rule: 'redis.system-memory',
     title: t`Used memory`,
-    help: t`What the server has allocated for data and buffers (used_memory).`,
+    help: t`Memory that the server has allocated for data and buffers (used_memory).`,
   },
   {
     name: 'redis.maxmemory-used',
@@ -39,7 +39,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       rule: 'redis.out-of-memory',
       unless: { extra: 'maxmemory_policy', prefix: 'allkeys' },
     },
-    title: t`Memory against maxmemory`,
+    title: t`Memory vs. maxmemory`,
     help: t`The share of maxmemory in use, if it is set (used_memory less mem_not_counted_for_evict).`,
   },
   {
@@ -55,7 +55,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     unit: 'count',
     whole: 'sum',
     title: t.context('redis')`Keys`,
-    help: t`The keys in all databases of a primary (INFO keyspace).`,
+    help: t`Number of keys across all databases on a primary (INFO keyspace).`,
   },
   {
     name: 'redis.hit-ratio',
@@ -70,15 +70,15 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     unit: 'share',
     whole: 'highest',
     rule: 'redis.clients',
-    title: t`Connections against maxclients`,
-    help: t`The share of maxclients that clients, replicas and the cluster bus take (INFO clients).`,
+    title: t`Connections vs. maxclients`,
+    help: t`The share of maxclients used by clients, replicas and the cluster bus (INFO clients).`,
   },
   {
     name: 'redis.blocked-clients',
     unit: 'count',
     whole: 'sum',
     title: t`Blocked clients`,
-    help: t`Clients that wait in a command such as BLPOP or WAIT, or for a pause to end (blocked_clients).`,
+    help: t`Clients blocked in a command such as BLPOP or WAIT, or waiting for a pause to end (blocked_clients).`,
   },
   {
     name: 'redis.replication-rate',

@@ -51,7 +51,7 @@ export class ReplyParser {
     const end = chunk.indexOf(LINE_FEED, at) + 1 || chunk.length
     const line = (this.#line += chunk.toString('latin1', at, end))
     if (line.length > LINE_BYTES_MAX || !HEADER.test(line))
-      throw new TextError(t`it does not follow the protocol of Redis`)
+      throw new TextError(t`it does not follow the Redis protocol`)
     if (line.endsWith(CRLF)) {
       this.#line = ''
       this.#begin(line.charAt(0), line.slice(1, -CRLF.length))
@@ -69,7 +69,8 @@ export class ReplyParser {
     else if (number < 0) this.#add(null)
     else if (type === '$') this.#missingBytes = number + CRLF.length
     else if (number === 0) this.#add([])
-    else if ((this.#pendingItems += number) > PENDING_ITEMS_MAX) throw new TextError(t`it announces too long a list`)
+    else if ((this.#pendingItems += number) > PENDING_ITEMS_MAX)
+      throw new TextError(t`it declares a list that is too long`)
     else if (this.#arrays.push({ items: [], size: number }) > DEPTH_MAX)
       throw new TextError(t`it nests lists too deeply`)
   }

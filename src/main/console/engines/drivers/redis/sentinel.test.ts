@@ -54,7 +54,7 @@ describe('plain replication', () => {
     expect(await attached(at(27_002), replication())()).toMatchObject({
       label: 'Redis 7.0.15',
       codes: [],
-      text: 'Writes go on. 127.0.0.1:27001 leads. 2 standbys follow; can lose 2. Quorate sees no automatic failover.',
+      text: 'Writes go on. 127.0.0.1:27001 leads. 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
     })
   })
 
@@ -168,7 +168,7 @@ describe('Sentinel', () => {
       label: 'Redis 7.0.15 with Sentinel',
       codes: [],
       names: { length: 6 },
-      text: 'Writes go on. 127.0.0.1:27001 leads (epoch 0). 2 standbys follow; can lose 2. 3 of 3 sentinels agree; they can lose 1.',
+      text: 'Writes go on. 127.0.0.1:27001 leads (epoch 0). 2 standbys are following; can lose 2. 3 of 3 sentinels agree; they can lose 1.',
     })
   })
 
@@ -217,7 +217,7 @@ describe('Sentinel', () => {
       derivation: { state: 'at-risk', margin: { canLose: 1 } },
       issues: [
         '2 of 3 sentinels agree; losing one more stops failovers.',
-        `SENTINEL CKQUORUM fails at 127.0.0.1:27011: ${NO_QUORUM}.`,
+        `SENTINEL CKQUORUM is failing on 127.0.0.1:27011: ${NO_QUORUM}.`,
       ],
     })
   })
@@ -236,7 +236,9 @@ describe('Sentinel', () => {
         server(withFields(REPLICA, { run_id: info.get('run_id') ?? '', master_port: '27002' }), HELLOS),
       )
     const seen = await attached(at(27_011), plays)()
-    expect(seen.text).toContain('127.0.0.1:27002 leads. Sentinels send clients to 127.0.0.1:27001, which is a replica.')
+    expect(seen.text).toContain(
+      '127.0.0.1:27002 leads. Sentinels are sending clients to 127.0.0.1:27001, which is a replica.',
+    )
     expect(seen.derivation.need).toBe('needs-you')
   })
 

@@ -231,7 +231,7 @@ export function selectPrimary(
     chosen !== undefined ? t`several primaries` : name === undefined ? t`no primary` : t`no primary called ${name}`
   const hint =
     primaries.length === 0
-      ? t`Add one with SENTINEL MONITOR.`
+      ? t`Add a primary with SENTINEL MONITOR.`
       : t`Add ?master=NAME to the address, with one of these: ${names}.`
   throw new DriverError(
     connectionError('different-clusters', 'unknown', 'status', t`The sentinel ${endpoint} monitors ${what}.`, hint),

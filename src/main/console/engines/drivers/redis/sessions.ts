@@ -46,7 +46,7 @@ export const SESSIONS: EngineSessions<RedisControl> = {
     const info = await control.info()
     const list = await control.read('client', 'list').catch((error: unknown) => {
       if (!(error instanceof ErrorReply) || error.code !== 'NOPERM') throw error
-      throw new TextError(t`The monitoring login needs the permission +client|list to see other sessions.`)
+      throw new TextError(t`The monitoring login needs the +client|list permission to see other sessions.`)
     })
     return {
       sessions: parseString(list)

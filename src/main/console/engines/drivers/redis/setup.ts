@@ -91,7 +91,7 @@ export const SETUP: EngineSetup = {
           if (rules.length === 0) return
           if (/^config_file:$/m.test(info) && (await errorReplyOf(connection.call('acl', 'save'))) !== null)
             throw new TextError(
-              t`The server has no configuration file or ACL file, so a restart would forget a new user. Give it an aclfile, or use an existing login for operations and the canary.`,
+              t`The server has no configuration file or ACL file, so a new user would be lost on restart. Configure an aclfile, or use an existing login for operations and the canary.`,
             )
           if ((await connection.call('acl', 'getuser', user)) === null)
             await connection.call('acl', 'setuser', user, 'on', `>${password}`)
@@ -104,7 +104,7 @@ export const SETUP: EngineSetup = {
             ? await errorReplyOf(connection.call(...rewriteOf(mode)))
             : withoutFile
           if (unsaved !== null)
-            throw new TextError(t`The user was created, but a restart would forget it: ${unsaved.message}`)
+            throw new TextError(t`The user was created, but would be lost on restart: ${unsaved.message}`)
         },
         close: () => transport.close(),
       }

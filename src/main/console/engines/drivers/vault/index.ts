@@ -233,16 +233,19 @@ class VaultSession implements Session {
   #expectMember({ initialized, sealed, cluster_id: clusterId }: Health, known: readonly KnownMember[]): void {
     const expected = known.find(({ notes }) => notes?.[CLUSTER_ID])?.notes?.[CLUSTER_ID]
     if (!initialized)
-      throw unusableError(t`${this.#endpoint} is not initialized.`, t`Initialize it, or let it join the cluster.`)
+      throw unusableError(
+        t`${this.#endpoint} is not initialized.`,
+        t`Initialize the server, or join it to the cluster.`,
+      )
     if (sealed && known.length === 0)
       throw unusableError(
         t`${this.#endpoint} is sealed, and cannot list the members.`,
-        t`Unseal it with vault operator unseal, or specify the address of an unsealed member too.`,
+        t`Unseal the server with vault operator unseal, or specify the address of an unsealed member too.`,
       )
     if (!sealed && expected !== undefined && clusterId !== expected)
       throw unusableError(
         t`${this.#endpoint} belongs to another cluster, so it was not sent the token.`,
-        t`Detach the cluster and attach it again if that is intended.`,
+        t`If this change is intended, detach the cluster and attach it again.`,
         { isOtherCluster: true },
       )
   }
@@ -259,7 +262,7 @@ class VaultSession implements Session {
     if (leader.raft_applied_index !== undefined || known.length > 0) return leader
     throw unusableError(
       t`${this.#endpoint} does not use integrated storage.`,
-      t`Attach the cluster that holds its storage instead.`,
+      t`Attach the cluster that provides Vault’s storage instead.`,
     )
   }
 
@@ -285,7 +288,7 @@ class VaultSession implements Session {
     const response = hasLeader(health, leader) ? await this.#api.get(STATE_PATH) : null
     if (response === null || response.status === 307)
       throw unusableError(
-        t`${this.#endpoint} reaches no active node, and only that lists the members.`,
+        t`${this.#endpoint} cannot reach an active node, and only the active node can list the members.`,
         t`Unseal or start a majority of the members, then try again.`,
       )
     return response
@@ -321,7 +324,7 @@ class VaultSession implements Session {
   #guessAddresses(members: readonly KnownMember[]): KnownMember[] {
     if (membersAtHost(members, this.#endpoint).length > 1)
       throw unusableError(
-        t`Several members share the host of ${this.#endpoint}, and a standby does not report which one it is.`,
+        t`Several members run on the same host as ${this.#endpoint}, and a standby does not report which member it is.`,
         t`Grant the token read on sys/ha-status, and use the api_addr of each member.`,
       )
     return members.map((each) => ({ ...each, addresses: this.#addressesOf(each, members, null) }))

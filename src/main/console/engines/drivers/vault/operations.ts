@@ -14,7 +14,7 @@ const capabilitiesSchema = v.object({ capabilities: v.array(v.string()) })
 const SWITCHOVER = switchoverVerb({
   namesSuccessor: false,
   expectedPauseMs: 2_000,
-  privilege: t`a token with update and sudo on ${STEP_DOWN}, and the policy default`,
+  privilege: t`a token with update and sudo on ${STEP_DOWN}, and the default policy`,
   path: () => STEP_DOWN,
   async isPermitted({ operator }) {
     const response = await operator.send('PUT', 'sys/capabilities-self', { paths: [STEP_DOWN] })
@@ -31,14 +31,14 @@ const restartHook: RestartHook<Control> = (_cluster, memberId) => ({
   conditions: [
     {
       code: 'auto-unseal',
-      text: t`The member unseals itself`,
+      text: t`The member uses auto-unseal`,
       canWaive: true,
       async check(context) {
         const response = await context.control(memberId).monitor.getWithoutToken('sys/seal-status')
         if (parseBody(v.object({ recovery_seal: v.optional(v.boolean()) }), response).recovery_seal) return null
         throw new OperationError({
           message: t`Without auto-unseal, a restarted member stays sealed.`,
-          advice: t`If you will unseal it by hand: ${remedy.waive('auto-unseal')}`,
+          advice: t`If you will unseal the member by hand: ${remedy.waive('auto-unseal')}`,
         })
       },
     },

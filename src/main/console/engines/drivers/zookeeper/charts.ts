@@ -19,7 +19,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     rule: 'zookeeper.latency',
     of: metricValue('Latency'),
     title: t`Average latency`,
-    help: t`The time of a request since the server began to serve, from srvr.`,
+    help: t`Average request latency since the server started serving, from srvr.`,
   },
   {
     name: 'zookeeper.outstanding',
@@ -29,7 +29,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     rule: 'zookeeper.backlog',
     of: metricValue('Outstanding'),
     title: t`Outstanding requests`,
-    help: t`Requests that are received and not yet processed, from srvr.`,
+    help: t`Requests received but not yet processed, from srvr.`,
   },
   {
     name: 'zookeeper.fsync',
@@ -38,7 +38,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'highest',
     of: ({ rates }) => (rates.get('sum_fsynctime') ?? NaN) / (rates.get('cnt_fsynctime') ?? NaN),
     title: t`Fsync time`,
-    help: t`The average flush of the transaction log since the last reading, from zk_sum_fsynctime of mntr.`,
+    help: t`Average transaction log flush time since the last sample, from zk_sum_fsynctime in mntr.`,
   },
   {
     name: 'zookeeper.synced-followers',
@@ -46,7 +46,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'highest',
     of: metricValue('synced_followers'),
     title: t`Synced followers`,
-    help: t`Followers that are in sync with the leader, from zk_synced_followers of mntr.`,
+    help: t`Followers that are in sync with the leader, from zk_synced_followers in mntr.`,
   },
   {
     name: 'zookeeper.connections',
@@ -55,7 +55,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     rule: 'zookeeper.connections',
     of: metricValue('Connections'),
     title: t`Connections`,
-    help: t`Open client connections, those of Quorate included, from srvr.`,
+    help: t`Open client connections, including Quorate’s, from srvr.`,
   },
   {
     name: 'zookeeper.sessions',
@@ -63,7 +63,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'highest',
     of: metricValue('global_sessions'),
     title: t`Sessions`,
-    help: t`Sessions of the whole ensemble, from zk_global_sessions of mntr.`,
+    help: t`Sessions across the whole ensemble, from zk_global_sessions in mntr.`,
   },
   {
     name: 'zookeeper.znodes',
@@ -81,7 +81,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     rule: 'zookeeper.watches',
     of: metricValue('watch_count'),
     title: t`Watches`,
-    help: t`Watches that clients have set, from zk_watch_count of mntr.`,
+    help: t`Watches that clients have set, from zk_watch_count in mntr.`,
   },
 ]
 

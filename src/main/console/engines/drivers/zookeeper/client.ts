@@ -52,7 +52,7 @@ async function* readFrames(socket: Socket): AsyncGenerator<Buffer, undefined> {
     buffered = Buffer.concat([buffered, chunk])
     while (buffered.length >= 4) {
       const end = 4 + buffered.readUInt32BE()
-      if (end > FRAME_BYTES_MAX) throw new TextError(t`a frame of its session is too long`)
+      if (end > FRAME_BYTES_MAX) throw new TextError(t`a session frame is too long`)
       if (buffered.length < end) break
       yield buffered.subarray(4, end)
       buffered = buffered.subarray(end)
@@ -83,11 +83,11 @@ export class Client {
       throw new DriverError(
         missingPrivilegeError(
           this.#endpoint,
-          t`the command conf, and permission to read ${CONFIGURATION_PATH}`,
+          t`the conf command, and permission to read ${CONFIGURATION_PATH}`,
           '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg',
         ),
       )
-    if (error !== 0) throw new TextError(t`reading ${CONFIGURATION_PATH} gave the error ${error}`)
+    if (error !== 0) throw new TextError(t`reading ${CONFIGURATION_PATH} returned error ${error}`)
     const ensemble = parseEnsemble(
       reply.toString('latin1', REPLY_OFFSETS.data, REPLY_OFFSETS.data + reply.readInt32BE(REPLY_OFFSETS.dataLength)),
     )
@@ -104,7 +104,7 @@ export class Client {
     this.#socket.write(CONNECT)
     const connected = await this.#nextFrame()
     const timeoutMs = Math.min(SESSION_TIMEOUT_MS, connected.readInt32BE(CONNECT_RESPONSE_OFFSETS.timeout))
-    if (timeoutMs <= 0) throw new TextError(t`it grants no session`)
+    if (timeoutMs <= 0) throw new TextError(t`it did not grant a session`)
     const pings = setInterval(
       () => {
         if (this.#socket.writable) this.#socket.write(PING)

@@ -60,14 +60,14 @@ export function parseSrvr(response: string): SrvrStatus {
   if (version === undefined)
     throw new TextError(
       response === ''
-        ? t`it is empty, as when this address has more than maxClientCnxns connections`
-        : t`it names no version of ZooKeeper`,
+        ? t`it is empty, as happens when this address has more than maxClientCnxns connections`
+        : t`it does not include a ZooKeeper version`,
     )
   // Older versions of ClickHouse Keeper print it in decimal.
   const zxid = /^Zxid: (0x[0-9a-f]{1,16}|\d{1,19})\r?\n/m.exec(response)?.[1]
   const mode = MODES.find((each) => each === /^Mode: (\S+)\r?\n/m.exec(response)?.[1])
   if (zxid === undefined || mode === undefined || !/^Node count: \d+\r?\n/m.test(response))
-    throw new TextError(t`it lacks the zxid, the mode or the count of znodes`)
+    throw new TextError(t`it lacks the zxid, the mode or the znode count`)
   const metrics = parseNumbers(
     response.replace(/^Latency min\/avg\/max: [^/]*\/([^/]*)\/.*/m, 'Latency: $1'),
     /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/my,
@@ -88,7 +88,7 @@ const ANY_ADDRESS = /^(0\.0\.0\.0|\[[0:]+\])$/
 
 function parseServerLine(line: string, weights: ReadonlyMap<string, number>): Server {
   const [, id, host = '', quorumPort = '', type, clientHost = host, clientPort] = SERVER.exec(line) ?? []
-  if (id === undefined) throw new TextError(t`a line of its configuration names no server`)
+  if (id === undefined) throw new TextError(t`a line in its configuration does not specify a server`)
   return {
     id,
     host,
@@ -105,7 +105,7 @@ export function parseEnsemble(text: string): Ensemble {
   const lines = text.split(/\r?\n/).filter((line) => line.startsWith('server.'))
   const version = /^version=([0-9a-f]{1,16})\r?$/m.exec(text)?.[1]
   if (version === undefined || lines.length === 0) throw new TextError(t`its configuration is not complete`)
-  if (lines.length > MEMBERS_MAX) throw new TextError(t`it names more than ${MEMBERS_MAX} servers`)
+  if (lines.length > MEMBERS_MAX) throw new TextError(t`it lists more than ${MEMBERS_MAX} servers`)
   const weights = parseNumbers(text, /^weight\.(\d{1,19})=(\d{1,15})\r?$/gm)
   const servers = lines
     .map((line) => parseServerLine(line, weights))

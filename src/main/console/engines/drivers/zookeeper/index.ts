@@ -81,7 +81,7 @@ class ServerSession implements Session {
     if (isNotServing(srvr)) return buildResponseWithoutConfiguration(context, null)
     if (isNotWhitelisted(srvr))
       throw new DriverError(
-        missingPrivilegeError(endpoint, t`the command srvr`, '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'),
+        missingPrivilegeError(endpoint, t`the srvr command`, '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'),
       )
     const status = parseSrvr(srvr)
     if (TOO_OLD.test(status.version))

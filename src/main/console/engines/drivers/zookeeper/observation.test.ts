@@ -116,7 +116,7 @@ test('a server without a quorum answers, and knows no leader', async () => {
     codes: ['members-disagree'],
   })
   expect((await look({ 'zk1:2181': looking })).text).toBe(
-    'Writes have stopped. 1 of 3 voters responds. server.2, server.3 refuse connections.',
+    'Writes have stopped. 1 of 3 voters is responding. server.2, server.3 refuse connections.',
   )
 })
 
@@ -162,7 +162,7 @@ test('published limits hold', async () => {
     ...ensemble(),
     'zk3:2181': server(3, 'leader', undefined, { monitor: mntr(2).replace('\t182', '\t2147483648') }),
   })
-  expect(seen.told).toEqual(['The znodes of server.3 hold 2 GiB; the limit is 1 GiB.'])
+  expect(seen.told).toEqual(['The znodes on server.3 hold 2 GiB; the limit is 1 GiB.'])
 })
 
 test('no part of an answer passes for the whole', () => {

@@ -128,8 +128,11 @@ export class Mesh {
       ? ok(`${callAs} to ${service}`)
       : fail(
           'not-found',
-          t`No route serves as ${service}.`,
-          bySurface(`Add one first, with --serve-as ${service}.`, t`First add a route that serves as ${service}.`),
+          t`No route provides the service ${service}.`,
+          bySurface(
+            `Add one first, with --serve-as ${service}.`,
+            t`First add a route that provides the service ${service}.`,
+          ),
         )
   }
 
@@ -170,7 +173,11 @@ export class Mesh {
     // The reload resets HAProxy's counters.
     await this.#readAll()
     if (authority() === 'watch')
-      return fail('standby', t`Only the active server changes rules, and this one is not.`, t`Use the active server.`)
+      return fail(
+        'standby',
+        t`Only the active server can change rules, and this server is not active.`,
+        t`Use the active server.`,
+      )
     const saved = edit(rules)
     if (!saved.ok) return saved
     const affected = this.#inbound(pair.to)

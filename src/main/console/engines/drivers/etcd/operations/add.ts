@@ -84,14 +84,14 @@ async function findMember(
   if (found !== undefined) return found
   throw new OperationError({
     message: t`The learner has been removed.`,
-    advice: t`Add it again, with an empty data directory.`,
+    advice: t`Add the member again, with an empty data directory.`,
   })
 }
 
 const votersReady = (voters: readonly Member[]) =>
   ({
     code: 'voters-ready',
-    text: t`All voters respond, and are caught up`,
+    text: t`All voters are responding and caught up`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyTooFew(context, voters, voters.length),
   }) satisfies EtcdCondition
@@ -103,7 +103,7 @@ export function promotion(
   matches: (member: EtcdMember) => boolean,
 ): Required<Pick<Procedure<EtcdControl>, 'steps' | 'guard' | 'tolerates' | 'warnings'>> {
   const [memberId, count] = [learner?.id ?? null, voters.length + 1]
-  const even = t`${count} voters tolerate no more failures than ${voters.length}. Add or remove one more afterwards.`
+  const even = t`${count} voters tolerate no more failures than ${voters.length}. Add or remove a voter afterwards to get an odd number.`
   return {
     tolerates: { during: toleratedBy(voters.length), after: toleratedBy(count) },
     warnings: count % 2 === 0 ? [even] : [],
@@ -114,7 +114,7 @@ export function promotion(
         title: t`Wait until the learner has caught up`,
         command: '',
         timeoutMs: CATCH_UP_TIMEOUT_MS,
-        advice: t`Check its log, its disk, and that Quorate can reach its client URL.`,
+        advice: t`Check the learner’s log and disk, and that Quorate can reach its client URL.`,
         isDone: async (context) => hasCaughtUp(context, voters, (await findMember(context, voters, matches)).ID),
       },
       {
@@ -145,8 +145,8 @@ async function whyLearnerBehind(
 ): Promise<Explanation | null> {
   if (await hasCaughtUp(context, voters, id)) return null
   return {
-    message: t`The learner does not run, or has not caught up.`,
-    advice: t`Check its log, and try again once it has caught up.`,
+    message: t`The learner is not running, or has not caught up.`,
+    advice: t`Check the learner’s log, and try again once it has caught up.`,
   }
 }
 
@@ -171,8 +171,8 @@ function joiningSteps(
         if (added === undefined) return
         if (!added.isLearner)
           throw new OperationError({
-            message: t`${labelOf(added)} already votes.`,
-            advice: t`Keep it, or plan its removal.`,
+            message: t`${labelOf(added)} is already a voter.`,
+            advice: t`Keep the member, or plan its removal.`,
           })
         await changeMembership(context, voters, 'memberRemove', { ID: decimalId(added.ID) })
       },
@@ -180,10 +180,10 @@ function joiningSteps(
     {
       id: 'start',
       memberId: null,
-      title: t`Wait until you have started the new member`,
+      title: t`Wait for you to start the new member`,
       command,
       timeoutMs: START_TIMEOUT_MINUTES * 60_000,
-      advice: t`Check its log and its peer URL, empty its data directory, and add it again.`,
+      advice: t`Check the new member’s log and peer URL, empty its data directory, and add it again.`,
       send: async (context) => context.report(howToStart),
       isDone: async (context) => !isUnstarted(await findMember(context, voters, matches)),
     },
@@ -202,7 +202,7 @@ export function whyNoRoom(members: readonly EtcdMember[], peerUrl: string): Expl
   if (own !== undefined || learner === undefined) return null
   return {
     message: t`${labelOf(learner)} is a learner, and etcd allows only one by default.`,
-    advice: t`Promote or remove it first.`,
+    advice: t`Promote or remove that learner first.`,
   }
 }
 
@@ -218,20 +218,20 @@ export const ADD: Verb<EtcdControl, readonly EtcdMember[]> = {
     if (!PEER_URL.test(peerUrl) || !URL.canParse(peerUrl))
       return {
         code: 'bad-argument',
-        message: t`A peer URL is http:// or https://, a host and a port.`,
+        message: t`A peer URL must consist of http:// or https://, a host and a port.`,
         advice: bySurface(t`For example: --peer-url https://10.0.0.4:2380`, t`For example: https://10.0.0.4:2380`),
       }
     if (leader === undefined) return LEADERLESS
     const command = startCommand(members, peerUrl)
-    const howToStart = t`Start the new member within ${START_TIMEOUT_MINUTES} minutes, with the TLS and quota settings of the others: ${command}`
+    const howToStart = t`Start the new member within ${START_TIMEOUT_MINUTES} minutes, with the same TLS and quota settings as the other members: ${command}`
     const scheme = peerUrl.slice(0, peerUrl.indexOf('/')).toLowerCase()
     const otherScheme = t`No other peer URL begins with ${scheme}.`
     const isUsual = members.some(({ peerURLs }) => peerURLs.some((url) => url.startsWith(scheme)))
     const { steps, warnings, ...procedure } = promotion(voters, null, hasPeerUrl(peerUrl))
     return {
       ...procedure,
-      summary: t`${peerUrl} joins as a learner, and votes once you have started it and it has caught up.`,
-      undo: t`Until the promotion, cancelling removes the learner. Afterwards, remove the member.`,
+      summary: t`${peerUrl} joins as a learner, and becomes a voter once you have started it and it has caught up.`,
+      undo: t`Until the promotion, cancelling removes the learner. After the promotion, you must remove the member yourself.`,
       warnings: [...warnings, ...(isUsual ? [] : [otherScheme])],
       conditions: [
         votersReady(voters),
@@ -250,14 +250,14 @@ export const ADD: Verb<EtcdControl, readonly EtcdMember[]> = {
 export const PROMOTE: Verb<EtcdControl> = {
   id: 'promote',
   title: t`Promote learner`,
-  description: t`Makes a learner that has caught up a voter.`,
+  description: t`Promotes a caught-up learner to a voter.`,
   risk: 'none',
   inputs: { member: 'required' },
   whyNot: ({ moment }) => (moment.expected.some(({ voter }) => !voter) ? null : { message: t`There is no learner.` }),
   plan(cluster, request): Procedure<EtcdControl> | Refusal {
     const [learner, leader, voters] = [memberOf(cluster, request.member), leaderOf(cluster), votersOf(cluster)]
     const { name } = learner
-    if (learner.voter) return noCandidate(t`${name} already votes.`, t`Name a learner.`)
+    if (learner.voter) return noCandidate(t`${name} is already a voter.`, t`Specify a learner.`)
     if (leader === undefined) return LEADERLESS
     return {
       ...promotion(voters, learner, ({ ID }) => ID === learner.id),
@@ -266,7 +266,7 @@ export const PROMOTE: Verb<EtcdControl> = {
       conditions: [
         {
           code: 'learner-ready',
-          text: t`${name} runs, and has caught up`,
+          text: t`${name} is running and has caught up`,
           timeoutMs: CHECK_TIMEOUT_MS,
           check: (context) => whyLearnerBehind(context, voters, learner.id),
         },

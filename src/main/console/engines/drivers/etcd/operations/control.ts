@@ -135,15 +135,15 @@ export class EtcdControl {
     const [{ endpoint }, user] = [this.#channel, this.#auth?.user]
     if (details.includes('authentication failed'))
       return new Rejection(details, {
-        message: t`${endpoint} rejects the login of ${String(user)}.`,
-        advice: t`Correct it ${remedy.with('cluster operator')}`,
+        message: t`${endpoint} rejected the login for ${String(user)}.`,
+        advice: t`Correct the login ${remedy.with('cluster operator')}`,
       })
     if (DENIED.test(details)) return new Rejection(details, lacksRoot(user))
     if (!DECLINED.includes(code) && !DECLINED_CHANGE.test(details) && !details.includes('corrupt cluster'))
       return new Error(`${endpoint}: ${details}`)
     return new Rejection(details, {
-      message: t`${endpoint} rejects the request: ${details}.`,
-      advice: t`Check the members and its log, and make a new plan.`,
+      message: t`${endpoint} rejected the request: ${details}.`,
+      advice: t`Check the cluster’s members and this member’s log, and make a new plan.`,
     })
   }
 }
@@ -155,7 +155,7 @@ export const rootGrantFor = (user: string | undefined): string =>
 function lacksRoot(user: string | undefined): Explanation {
   const grant = rootGrantFor(user)
   return {
-    message: user === undefined ? t`Changes need a user with the role root.` : t`The user ${user} lacks the role root.`,
+    message: user === undefined ? t`Changes need a user with the root role.` : t`The user ${user} lacks the root role.`,
     advice: t`Run: ${grant}. Or set another login for changes ${remedy.with('cluster operator')}`,
   }
 }

@@ -1,6 +1,6 @@
 /** The verb `defragment`. A member serves no request while it rewrites its database, so they take turns. */
 import type { Refusal } from '#contract/operations'
-import { t } from '#core/base'
+import { listedNames, t } from '#core/base'
 import { formatBytes } from '#core/observe'
 import type { ClusterSnapshot, Procedure, Verb, VerbRequest } from '#console/operations/verb'
 import type { EtcdContext, EtcdControl } from './control'
@@ -97,17 +97,17 @@ export function defragmentation(
     ...(relief && { candidate: relief.candidate, pause: relief.pause }),
     ...(pausesWrites && { pause: { expectedMs: EXPECTED_PAUSE_MS } }),
     summary: successor
-      ? t`Defragments ${names}. ${leader.name} hands over to ${successor.name} before its turn.`
-      : t`Defragments ${names}.`,
+      ? t`Defragments ${listedNames(names)}. ${leader.name} hands over to ${successor.name} before being defragmented.`
+      : t`Defragments ${listedNames(names)}.`,
     risk: relief || pausesWrites ? 'pauses-writes' : 'none',
     tolerates: { during: after - 1, after },
     warnings: [
       pausesWrites
-        ? t`With fewer than three voters, writes wait for each defragmentation. That pause cannot be ended early.`
-        : t`A member serves no client while it is defragmented.`,
-      t`It needs free disk space for a copy of its data, and must not be stopped meanwhile.`,
+        ? t`With fewer than three voters, writes pause during each defragmentation. The pause cannot be cut short.`
+        : t`A member cannot serve clients while it is being defragmented.`,
+      t`The member needs free disk space for a copy of its data, and must not be stopped during defragmentation.`,
       ...(relief?.warnings ?? []),
-      ...(leftOut === '' ? [] : [t`Left out, as a learner or for not being caught up: ${leftOut}.`]),
+      ...(leftOut === '' ? [] : [t`Skipped (learner, or not caught up): ${leftOut}.`]),
     ],
     conditions: [
       {
@@ -118,7 +118,7 @@ export function defragmentation(
       },
       {
         code: 'member-can-be-spared',
-        text: t`No other failure makes the member indispensable`,
+        text: t`No other failure has made this member essential to the quorum`,
         timeoutMs: CHECK_TIMEOUT_MS,
         check: forAll(whyNeeded),
       },
@@ -142,7 +142,7 @@ export function defragmentation(
 export const DEFRAGMENT: Verb<EtcdControl, Ranking> = {
   id: 'defragment',
   title: t`Defragment`,
-  description: t`Returns the free pages of the database to the disk, on one member or on all in turn.`,
+  description: t`Reclaims unused database space, on one member or on each in turn.`,
   risk: 'pauses-writes',
   inputs: { member: 'optional', all: 'optional' },
   inspect: rankVoters,

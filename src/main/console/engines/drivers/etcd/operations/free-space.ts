@@ -37,7 +37,7 @@ const compact = (members: readonly Member[]): EtcdStep => ({
         .catch((error: unknown) => {
           if (!isRejection(error, /has been compacted/)) throw error
         })
-    context.report(t`The history before revision ${revision} is compacted.`)
+    context.report(t`The history before revision ${revision} has been compacted.`)
   },
 })
 
@@ -53,7 +53,7 @@ const checkSizes = ({ moment }: ClusterSnapshot, members: readonly Member[]): Et
       const quota = dbSizeQuota || knownOr(observed ?? 0n, 0n)
       if (quota > 0n && dbSize >= quota)
         throw new OperationError({
-          message: t`The database of ${name} still has ${size(dbSize)}, and its quota is ${size(quota)}.`,
+          message: t`The database on ${name} is still ${size(dbSize)}, and its quota is ${size(quota)}.`,
           advice: t`Delete keys, or raise --quota-backend-bytes. Then make a new plan.`,
         })
     }
@@ -67,7 +67,7 @@ function disarm(members: readonly Member[]): EtcdStep {
   return {
     id: 'disarm',
     memberId: null,
-    title: t`Disarm the alarm NOSPACE, if it is raised`,
+    title: t`Disarm the NOSPACE alarm, if it is raised`,
     command: 'etcdctl alarm disarm',
     async send(context) {
       const leader = await findLeader(context, members)
@@ -82,7 +82,7 @@ function disarm(members: readonly Member[]): EtcdStep {
 export const FREE_SPACE: Verb<EtcdControl, Ranking> = {
   id: 'free-space',
   title: t`Free space`,
-  description: t`Compacts the history, defragments each member, and disarms the alarm NOSPACE.`,
+  description: t`Compacts the history, defragments each member, and disarms the NOSPACE alarm.`,
   risk: 'can-lose-data',
   inputs: {},
   inspect: rankVoters,
@@ -99,10 +99,10 @@ export const FREE_SPACE: Verb<EtcdControl, Ranking> = {
     })
     return {
       ...procedure,
-      summary: t`Compacts the history. ${summary} Then disarms the alarm NOSPACE.`,
+      summary: t`Compacts the history. ${summary} Then disarms the NOSPACE alarm.`,
       risk: 'can-lose-data',
-      loss: t`Past revisions. Each key keeps its current value, and a watcher that is behind must read again.`,
-      undo: t`It cannot be undone. To keep the history, make a backup first.`,
+      loss: t`Past revisions. Each key keeps its current value, but a watcher that is behind must re-read its keys.`,
+      undo: t`Compaction cannot be undone. To keep the history, make a backup first.`,
       // Nothing rolls a compaction back, so there is no safe point to end at.
       steps: [
         compact(members),

@@ -1,7 +1,7 @@
 /** The members as a plan sees them, the questions that all verbs ask them, and the conditions that they share. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { present, t, TextError } from '#core/base'
+import { listedNames, present, t, TextError } from '#core/base'
 import { isUnknown, type ExpectedMember } from '#core/observation'
 import { bystandersCondition, mayBystandersHang, noResponse } from '#console/operations/members'
 import { stalledLast } from '#console/operations/stalled-members'
@@ -43,12 +43,15 @@ export const noCandidate = (message: Explanation['message'], advice: Explanation
 })
 
 export const LEADERLESS = noCandidate(
-  t`No leader responds.`,
+  t`No leader is responding.`,
   t`Wait for the election, or bring a majority of the members back.`,
 )
 
 export const learnerRefusal = ({ name }: Member): Refusal =>
-  noCandidate(t`${name} is a learner, and etcd rejects this request there.`, t`Name a voter, or promote it first.`)
+  noCandidate(
+    t`${name} is a learner, and etcd rejects this request on learners.`,
+    t`Specify a voter, or promote the learner first.`,
+  )
 
 /** Of the members that claim to lead, returns the one with the latest term. */
 export function leaderOf({ moment }: ClusterSnapshot): Member | undefined {
@@ -82,11 +85,11 @@ export async function whyBehind(context: EtcdContext, { id, name }: Member): Pro
   })
   if (status.header.member_id !== id)
     return {
-      message: t`Another member responds at the address of ${name}.`,
+      message: t`A different member is responding at ${name}’s address.`,
       advice: t`Attach the cluster with the addresses of its members, not of a load balancer.`,
     }
   if (alarmsOf(status).some(({ code, memberId }) => code === 'CORRUPT' && memberId === id))
-    return { message: t`${name} has the alarm CORRUPT.`, advice: t`Remove it, and add a new member.` }
+    return { message: t`${name} has the CORRUPT alarm.`, advice: t`Remove the corrupt member, and add a new one.` }
   const catchUp = () =>
     context
       .control(id)
@@ -97,8 +100,8 @@ export async function whyBehind(context: EtcdContext, { id, name }: Member): Pro
       )
   if (status.leader !== NO_LEADER && (await catchUp())) return null
   return {
-    message: t`${name} does not catch up: it lags, or is cut off from the majority.`,
-    advice: t`Check its disk and its links to the other members.`,
+    message: t`${name} is not catching up: it is lagging, or is cut off from the majority.`,
+    advice: t`Check the member’s disk and its links to the other members.`,
   }
 }
 
@@ -137,8 +140,8 @@ export async function whyTooFew(
   if (ready.length >= needed) return null
   const missing = namesOf(without(voters, ...ready))
   return {
-    message: t`It needs ${needed} of ${namesOf(voters)}. Not responding, or behind: ${missing}.`,
-    advice: t`Bring them back, or remove them first.`,
+    message: t`This operation needs ${needed} of ${listedNames(namesOf(voters))}. Not responding, or behind: ${listedNames(missing)}.`,
+    advice: t`Bring those members back, or remove them first.`,
   }
 }
 
@@ -177,14 +180,14 @@ export const catchUp = (member: Member, id = 'catch-up'): EtcdStep => ({
   memberId: member.id,
   title: t`Wait until ${member.name} has caught up`,
   command: '',
-  advice: t`Check the disk and the links of ${member.name}.`,
+  advice: t`Check ${member.name}’s disk and network links.`,
   isDone: (context) => isCaughtUp(context, member),
 })
 
 /** Listing the roles needs root in every version, and changes nothing. */
 export const permitted = (leader: Member): EtcdCondition => ({
   code: 'privileges',
-  text: t`The login for changes has the role root, if one is needed`,
+  text: t`The login for changes has the root role, if one is needed`,
   check: (context) =>
     context
       .control(leader.id)
@@ -200,7 +203,7 @@ export const permitted = (leader: Member): EtcdCondition => ({
 
 export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition =>
   bystandersCondition(async (context) => without(bystanders, ...(await caughtUp(context, bystanders))), {
-    text: t`The other voters respond, and are caught up`,
+    text: t`The other voters are responding and caught up`,
     timeoutMs: CHECK_TIMEOUT_MS,
     describe: (names) => t`Not responding, or behind: ${names}.`,
   })
@@ -208,5 +211,8 @@ export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition 
 /** For a step that must not hit the leader. */
 export async function whyLeading(context: EtcdContext, { id, name }: Member): Promise<Explanation | null> {
   if ((await context.control(id).status()).leader !== id) return null
-  return { message: t`${name} has become the leader meanwhile.`, advice: t`Check the cluster, and make a new plan.` }
+  return {
+    message: t`${name} has become the leader in the meantime.`,
+    advice: t`Check the cluster, and make a new plan.`,
+  }
 }

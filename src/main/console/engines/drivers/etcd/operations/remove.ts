@@ -57,7 +57,7 @@ function removalSteps(member: Member, rest: readonly Member[], witnesses: readon
 export const REMOVE: Verb<EtcdControl, Ranking> = {
   id: 'remove',
   title: t`Remove member`,
-  description: t`Removes a member from the cluster. A leader hands over first.`,
+  description: t`Removes a member from the cluster. If it is the leader, leadership is transferred first.`,
   risk: 'pauses-writes',
   inputs: { member: 'required' },
   inspect: rankVoters,
@@ -65,7 +65,7 @@ export const REMOVE: Verb<EtcdControl, Ranking> = {
     const [member, leader] = [memberOf(cluster, request.member), leaderOf(cluster)]
     const [{ name }, rest] = [member, without(votersOf(cluster), member)]
     const successor = bestOf(rest, ranking)
-    if (successor === undefined) return noCandidate(t`${name} is the only voter.`, t`Add another first.`)
+    if (successor === undefined) return noCandidate(t`${name} is the only voter.`, t`Add another voter first.`)
     if (leader === undefined) return LEADERLESS
     const relief = member.id === leader.id ? handOver(cluster, request, leader, successor) : null
     const bystanders = without(rest, relief === null ? leader : successor)
@@ -76,14 +76,14 @@ export const REMOVE: Verb<EtcdControl, Ranking> = {
       check: (context) => whyTooFew(context, rest, majorityOf(rest.length)),
     } satisfies EtcdCondition
     const after = toleratedBy(rest.length, rest.filter(({ id }) => ranking.includes(id)).length)
-    const fragile = t`Afterwards the cluster tolerates no failure.`
-    const exits = t`The process of ${name} exits, and cannot rejoin with its data. Disable its service, and take its address out of the clients.`
+    const fragile = t`Afterwards, the cluster cannot tolerate any failure.`
+    const exits = t`${name} will exit, and cannot rejoin with its existing data. Disable its service, and remove its address from your clients.`
     return {
       ...(relief && { candidate: relief.candidate, pause: relief.pause }),
       summary: relief ? t`Switch over to ${successor.name}, and remove ${name}.` : t`Remove ${name}.`,
       risk: relief ? 'pauses-writes' : 'none',
       tolerates: { during: after, after },
-      undo: t`It cannot be undone. To bring the host back, empty its data directory, and add it as a new member.`,
+      undo: t`The removal cannot be undone. To bring the host back, empty its data directory, and add it as a new member.`,
       warnings: [...(relief?.warnings ?? []), exits, ...(member.voter && after === 0 ? [fragile] : [])],
       conditions: [
         ...(relief ? [relief.condition] : []),

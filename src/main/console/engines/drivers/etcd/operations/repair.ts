@@ -109,7 +109,7 @@ function membership(own: EtcdMember, rest: readonly Member[]) {
   async function renew(context: EtcdContext): Promise<string> {
     const learner = await find(context)
     if (learner?.isLearner === false)
-      throw new OperationError({ message: t`${own.name} already votes.`, advice: BY_HAND })
+      throw new OperationError({ message: t`${own.name} is already a voter.`, advice: BY_HAND })
     if (learner !== undefined && context.recall(LAUNCHED) === learner.ID) await remove(context, learner.ID)
     if ((await find(context)) === undefined) await add(context)
     context.remember(LAUNCHED, (await find(context))?.ID ?? '')
@@ -127,7 +127,7 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
   const promote = promoting.steps.map((step) => (step.id === 'catch-up' ? { ...step, id: 'learn' } : step))
   if (files === null || (files.hasData && !request.rebuild))
     return {
-      summary: t`${name} has its data, and follows ${leader.name}.`,
+      summary: t`${name} still has its data, and will follow ${leader.name}.`,
       steps: files === null ? [] : [startStep(repair)],
     }
   if (repair.service.deployment)
@@ -167,7 +167,7 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
   )
   const canJoin: EtcdCondition = {
     code: 'can-join',
-    text: t`The host of ${name} has etcd and its certificates, and reaches ${leader.name}`,
+    text: t`${name}’s host has etcd and its certificates, and can reach ${leader.name}`,
     command,
     timeoutMs: HOST_TIMEOUT_MS,
     check: (context) => readHost(context, target, command).then(() => null),
@@ -177,8 +177,8 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
     (await readHost(context, target, 'users')).trim() !== ''
   return {
     summary: joined(
-      t`${name} is removed, is added again as a learner, and is promoted.`,
-      files.hasData ? t`A rebuild was requested.` : t`Its data is missing or incomplete.`,
+      t`${name} is removed, re-added as a learner, and then promoted.`,
+      files.hasData ? t`A rebuild was requested.` : t`The member’s data is missing or incomplete.`,
       copy.space,
     ),
     ...(copy.loss && { loss: copy.loss }),

@@ -48,19 +48,19 @@ const backupSteps = (source: Member, partial: string, file: string): EtcdStep[] 
   {
     id: 'verify',
     memberId: null,
-    title: t`Read it back, and verify its checksum`,
+    title: t`Read the snapshot back, and verify its checksum`,
     command: '',
     timeoutMs: FILE_TIMEOUT_MS,
     async send(context) {
       const { bytes, sha256 } = await verify(partial)
       const size = formatBytes(bytes)
-      context.report(t`The snapshot has ${size}, and the SHA-256 ${sha256}.`)
+      context.report(t`The snapshot is ${size}, with SHA-256 ${sha256}.`)
     },
   },
   {
     id: 'publish',
     memberId: null,
-    title: t`Name it ${file}`,
+    title: t`Rename the snapshot to ${file}`,
     command: '',
     isPointOfNoReturn: true,
     timeoutMs: FILE_TIMEOUT_MS,
@@ -103,7 +103,7 @@ export const BACKUP: Verb<EtcdControl, Facts> = {
       conditions: [
         {
           code: 'member-ready',
-          text: t`${source.name} has applied all that is committed`,
+          text: t`${source.name} has applied all committed entries`,
           timeoutMs: CHECK_TIMEOUT_MS,
           check: (context) => whyBehind(context, source),
         },

@@ -17,7 +17,7 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 const isFileError = (error: unknown): boolean => error instanceof Error && 'syscall' in error
 
 const taken = (file: string): Explanation => ({
-  message: t`${file} exists, and a backup replaces no file.`,
+  message: t`${file} exists, and a backup never overwrites a file.`,
   advice: bySurface(t`Choose another name with --file.`, t`Choose another name.`),
 })
 const unwritable = (file: string, error: unknown): Explanation => ({
@@ -80,7 +80,7 @@ export async function verify(file: string): Promise<{ readonly bytes: number; re
   if (bytes > HASH_BYTES && hash.copy().digest().equals(tail)) return { bytes, sha256: hash.update(tail).digest('hex') }
   throw new OperationError({
     message: t`The snapshot does not match its checksum.`,
-    advice: t`Check the disk that it was written to, and try again.`,
+    advice: t`Check the disk that the snapshot was written to, and try again.`,
   })
 }
 

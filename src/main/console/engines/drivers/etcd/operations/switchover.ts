@@ -62,8 +62,8 @@ const transfer = (leader: Member, candidate: Member): EtcdStep => ({
       if (error instanceof OperationError) throw error
       await control.catchUp()
       if ((await control.status()).leader !== leader.id) throw error
-      const message = t`${candidate.name} did not take over, and ${leader.name} still leads.`
-      const advice = t`Check its log, or choose another member.`
+      const message = t`${candidate.name} did not take over, and ${leader.name} is still the leader.`
+      const advice = t`Check the candidate’s log, or choose another member.`
       throw new OperationError({ message, advice }, { hadNoEffect: true })
     }
   },
@@ -76,21 +76,21 @@ const transfer = (leader: Member, candidate: Member): EtcdStep => ({
 
 export function handOver(cluster: ClusterSnapshot, request: VerbRequest, leader: Member, candidate: Member): HandOver {
   const followers = [leader, ...awaited(without(votersOf(cluster), leader, candidate), request)]
-  const why = t`Of the voters that follow, ${candidate.name} was the first to confirm that it is caught up.`
+  const why = t`${candidate.name} was the first voting follower to confirm that it is caught up.`
   return {
     candidate: { memberId: candidate.id, why: request.to === undefined ? why : null },
     pause: { expectedMs: EXPECTED_PAUSE_MS },
     warnings: [t`A write that arrives during the transfer fails or times out, and its client must retry it.`],
     condition: {
       code: 'candidate-ready',
-      text: t`${candidate.name} votes, and has applied all that is committed`,
+      text: t`${candidate.name} is a voter, and has applied all committed entries`,
       timeoutMs: CHECK_TIMEOUT_MS,
       check: (context) =>
         candidate.voter
           ? whyBehind(context, candidate)
           : {
               message: t`${candidate.name} is a learner, and cannot lead.`,
-              advice: t`Promote it first, or choose a voter with ${remedy.flag('--to')}.`,
+              advice: t`Promote the learner first, or choose a voter with ${remedy.flag('--to')}.`,
             },
     },
     steps: [
@@ -117,7 +117,7 @@ export function handOver(cluster: ClusterSnapshot, request: VerbRequest, leader:
   }
 }
 
-const FIXED_BUDGET = t`etcd cannot end the pause early: if the transfer fails, writes pause for one election timeout, whatever ${remedy.flag('--max-pause')} says.`
+const FIXED_BUDGET = t`etcd cannot end the pause early: if the transfer fails, writes pause for one election timeout, regardless of ${remedy.flag('--max-pause')}.`
 
 export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
   id: 'switchover',
@@ -128,7 +128,7 @@ export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
   whyNot: (cluster) =>
     votersOf(cluster).length > 1
       ? null
-      : { message: t`There is only one voter.`, advice: t.context('etcd')`Add one first.` },
+      : { message: t`There is only one voter.`, advice: t.context('etcd')`Add another voter first.` },
   inspect: async (context, cluster, { to }) => (to === undefined ? rankVoters(context, cluster) : []),
   plan(cluster, request, ranking): Procedure<EtcdControl> | Refusal {
     const leader = leaderOf(cluster)
@@ -137,8 +137,8 @@ export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
       return noCandidate(
         t`${leader.name} is already the leader.`,
         bySurface(
-          t`Choose a follower with ${remedy.flag('--to')}, or leave it out.`,
-          t`Choose a follower under “Hand over to”, or “Best candidate”.`,
+          t`Choose a follower with ${remedy.flag('--to')}, or omit that option.`,
+          t`Under “Hand over to”, choose a follower or “Best candidate”.`,
         ),
       )
     const followers = without(votersOf(cluster), leader)
@@ -150,7 +150,7 @@ export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
       ...procedure,
       summary: t`${candidate.name} becomes the leader, and ${leader.name} follows it.`,
       tolerates: { during: canLose, after: canLose },
-      undo: t`Switch over to ${leader.name} again.`,
+      undo: t`Switch back to ${leader.name}.`,
       warnings: request.maxPauseMs === undefined ? warnings : [...warnings, FIXED_BUDGET],
       conditions: [condition, permitted(leader), bystandersRespond(without(followers, candidate))],
     }

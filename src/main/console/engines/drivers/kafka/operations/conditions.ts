@@ -1,6 +1,6 @@
 /** What must hold before a node stops. They are asked for the plan, and again before each stop. */
 import type { Explanation } from '#contract/plans'
-import { joined, listFirstNames, remedy, t } from '#core/base'
+import { joined, listedNames, listFirstNames, remedy, t } from '#core/base'
 import { mergeConditions } from '#console/operations/restart/hand-over'
 import { noSpareReason, SPARE_REPLICAS } from '#console/operations/spare-replicas'
 import {
@@ -27,13 +27,13 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
     listFirstNames([...new Set(some)].map((id) => memberName(cluster, id)))
   /** The restart of a node that is not ready may be what lets the others stop. */
   const judged = (state: State): readonly string[] => (isReady(state, ids[0] ?? '') ? ids : ids.slice(0, 1))
-  const missing = (some: readonly string[]) => t`Down or behind: ${namesOf(some)}.`
+  const missing = (some: readonly string[]) => t`Down or behind: ${listedNames(namesOf(some))}.`
   const allRun: Rule = {
     code: 'members-respond',
-    text: t`All members respond`,
+    text: t`All members are responding`,
     whyNot({ running }) {
       const names = namesOf(ids.filter((id) => !running.has(id)))
-      return names ? { message: t`No response from ${names}.`, advice: BRING_BACK } : null
+      return names ? { message: t`No response from ${listedNames(names)}.`, advice: BRING_BACK } : null
     },
   }
   return [
@@ -44,7 +44,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
       whyNot(state) {
         const name = namesOf(judged(state).filter((id) => quorumNeeds(state, id)))
         if (name === '') return null
-        const effect = t`The controller quorum needs ${name}.`
+        const effect = t`The controllers would have no quorum without ${listedNames(name)}.`
         const others = state.voters.filter((id) => !state.current.has(id))
         return { message: joined(effect, missing(others)), advice: BRING_BACK }
       },
@@ -61,7 +61,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
           const others = needing.flatMap(({ replicas, inSync }) =>
             replicas.filter((each) => !inSync.includes(each) || !state.serving.has(each)),
           )
-          const effect = t`Without ${name}, too few replicas of ${list} would be in sync.`
+          const effect = t`Without ${listedNames(name)}, too few replicas of ${list} would be in sync.`
           return { message: joined(effect, missing(others)), advice: BRING_BACK }
         }
         const added = listFirstNames(
@@ -69,7 +69,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         )
         if (added !== '')
           return {
-            message: t`The plan did not know that ${added} has no spare replica.`,
+            message: t`There is no spare replica for ${added}, which was not known when the plan was made.`,
             advice: t`Check the cluster, and make a new plan.`,
           }
         const held = state.partitions.filter(
@@ -78,8 +78,8 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         const stuck = listFirstNames((await reader.uncommitted(held)).map(idOf))
         if (stuck === '') return null
         return {
-          message: t`Writes to ${stuck} wait for a replica that is listed as in sync.`,
-          advice: t`Check the disks of the brokers, and the network between them.`,
+          message: t`Writes to ${stuck} are waiting for a replica that is listed as in sync.`,
+          advice: t`Check the brokers’ disks, and the network between the brokers.`,
         }
       },
     },
@@ -90,20 +90,20 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
       canWaive: true,
       async whyNot(state, reader) {
         const count = (await reader.hiddenTopics(state, ids)).length
-        const message = t`ACLs hide ${count} of the topics, or their settings. Their writes may stop.`
+        const message = t`ACLs hide ${count} of the topics, or their settings. Writes to those topics may stop.`
         return count === 0 ? null : { message, advice: GRANT_ADVICE }
       },
     },
     {
       code: 'not-recovering',
-      text: t`No log recovery is interrupted`,
+      text: t`No log recovery will be interrupted`,
       canWaive: true,
       whyNot(state) {
         const name = namesOf(ids.filter((id) => mayBeRecovering(state, id)))
         if (name === '') return null
         return {
-          message: t`${name} runs but is fenced, as during log recovery.`,
-          advice: t`A stop makes the recovery start over. If its log shows none: ${remedy.waive('not-recovering')}`,
+          message: t`${listedNames(name)} is running but fenced, as happens during log recovery.`,
+          advice: t`Stopping the broker makes the recovery start over. If its log shows no recovery in progress: ${remedy.waive('not-recovering')}`,
         }
       },
     },

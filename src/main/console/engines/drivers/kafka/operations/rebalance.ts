@@ -26,7 +26,7 @@ export function electStep(cluster: ClusterSnapshot, id: string, prefix: string):
   const name = memberName(cluster, id)
   async function read(context: Context<Control>) {
     const state = await new Reader(context, cluster).state()
-    if (!state.serving.has(id)) throw new TextError(t`${name} does not respond.`)
+    if (!state.serving.has(id)) throw new TextError(t`${name} is not responding.`)
     return { source: state.source, partitions: electable(state, id) }
   }
   return {
@@ -51,7 +51,7 @@ export function electStep(cluster: ClusterSnapshot, id: string, prefix: string):
         if (code) throw new OperationError({ message: t`An election failed: ${code}.` })
       }
       const list = listFirstNames(partitions.map(idOf))
-      if (list) context.report(t`${name} leads ${list} again.`)
+      if (list) context.report(t`${name} is leading ${list} again.`)
     },
   }
 }
@@ -66,7 +66,7 @@ interface Facts {
 export const REBALANCE: Verb<Control, Facts> = {
   id: 'rebalance',
   title: t`Rebalance leaders`,
-  description: t`Returns each partition to its preferred leader, if that is in sync. No data moves.`,
+  description: t`Returns each partition to its preferred leader, if that replica is in sync. No data moves.`,
   risk: 'pauses-writes',
   inputs: {},
   inspectTimeoutMs: READ_TIMEOUT_MS,
@@ -84,23 +84,23 @@ export const REBALANCE: Verb<Control, Facts> = {
   plan(cluster, _request, { source, moves, staying }) {
     const { canLose } = cluster.derivation.margin
     const shares = moves.map(({ id, count }) => `${memberName(cluster, id)} (${count})`).join(', ')
-    const left = t`The preferred leader of ${staying} is down, out of sync or in maintenance, and is not elected.`
-    const denied = { message: t`It lacks Alter on the cluster.`, advice: GRANT_ADVICE }
+    const left = t`The preferred leader of ${staying} is down, out of sync or in maintenance, and will not be elected.`
+    const denied = { message: t`The login lacks Alter on the cluster.`, advice: GRANT_ADVICE }
     return {
       summary: shares
         ? t`Partitions return to their preferred leaders: ${shares}.`
         : staying
-          ? t`No leader can move now.`
-          : t`Every partition has its preferred leader already.`,
+          ? t`No leaders can be moved right now.`
+          : t`Every partition already has its preferred leader.`,
       ...(shares ? { pause: LEADER_MOVE } : { risk: 'none' }),
       tolerates: { during: canLose, after: canLose },
-      undo: t`None: leaders stay where they have moved.`,
+      undo: t`None: partitions keep their new leaders.`,
       isPersistent: true,
       warnings: staying ? [left] : [],
       conditions: [
         {
           code: 'may-elect',
-          text: t`The login may elect leaders`,
+          text: t`The login is allowed to elect leaders`,
           check: async (context) => ((await mayElect(context.control(source))) ? null : denied),
         },
       ],

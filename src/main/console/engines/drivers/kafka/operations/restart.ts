@@ -2,7 +2,7 @@
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { asTranslations, errorText, t } from '#core/base'
+import { asTranslations, errorText, listedNames, t } from '#core/base'
 import { startVerb } from '#console/operations/repair/start'
 import { stopVerb, undoOfStop } from '#console/operations/repair/stop'
 import { lacksCommands, restartVerb } from '#console/operations/restart'
@@ -66,7 +66,7 @@ function hostSteps(
 
 function inSyncStep(cluster: ClusterSnapshot, id: string, prefix: string): Step<Control> {
   const name = memberName(cluster, id)
-  const advice = t`Check its log. No further node was stopped.`
+  const advice = t`Check the node’s log. No further node was stopped.`
   let seenAtMs: number | undefined
   return {
     ...catchUp(cluster, id, prefix),
@@ -77,7 +77,7 @@ function inSyncStep(cluster: ClusterSnapshot, id: string, prefix: string): Step<
       const state = await new Reader(context, cluster).state().catch(unlessDenied)
       if (seenAtMs === undefined || state?.running.has(id)) seenAtMs = performance.now()
       if (performance.now() - seenAtMs > GONE_MS) {
-        const message = t`${name} has ended, or reaches no controller.`
+        const message = t`${name} has exited, or cannot reach a controller.`
         throw new OperationError({ message, advice })
       }
       return state !== null && isReady(state, id)
@@ -116,7 +116,7 @@ function planStops(
 
 export const RESTART: Verb<Control, Facts> = {
   ...restartVerb(),
-  description: t`Restarts one node, or all in turn: standby controllers, the active one, then brokers, each in sync before the next.`,
+  description: t`Restarts one node, or all in turn: standby controllers, the active controller, then brokers. Waits for each to be in sync.`,
   inputs: { member: 'optional', all: 'optional' },
   inspectTimeoutMs: READ_TIMEOUT_MS,
   inspect,
@@ -129,10 +129,11 @@ export const RESTART: Verb<Control, Facts> = {
     ])
     if ('code' in stops) return stops
     const names = order.map((id) => memberName(cluster, id)).join(', ')
-    const unbalanced = t`The login lacks Alter on the cluster, so leaders return only by auto.leader.rebalance.enable.`
+    const unbalanced = t`The login lacks Alter on the cluster, so preferred leaders are restored only if auto.leader.rebalance.enable is on.`
     return {
       ...stops,
-      summary: order.length === 1 ? t`Restart ${names}.` : t`Restart ${names}, in this order.`,
+      summary:
+        order.length === 1 ? t`Restart ${listedNames(names)}.` : t`Restart ${listedNames(names)}, in this order.`,
       undo: t`A rollback starts the member that is stopped, and leaves the rest as they are.`,
       warnings: preferred === null ? [unbalanced] : [],
     }
@@ -141,7 +142,7 @@ export const RESTART: Verb<Control, Facts> = {
 
 export const STOP: Verb<Control, Facts> = {
   ...stopVerb(),
-  description: t`Stops a node if the controller quorum and every partition can do without it.`,
+  description: t`Stops a node, provided that the controller quorum and every partition can tolerate losing it.`,
   inputs: { member: 'required', forMs: 'optional' },
   inspectTimeoutMs: READ_TIMEOUT_MS,
   inspect,
@@ -184,7 +185,7 @@ export const START: Verb<Control, { readonly isRunning: boolean; readonly hasCon
       },
     }
     return {
-      summary: isRunning ? t`${name} runs already.` : t`Start ${name}.`,
+      summary: isRunning ? t`${name} is already running.` : t`Start ${name}.`,
       tolerates: { during: canLose, after: isRunning ? canLose : null },
       undo: t`Stop ${name}.`,
       warnings: hasController ? [] : [unverified],

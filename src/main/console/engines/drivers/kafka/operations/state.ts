@@ -20,9 +20,9 @@ const MINIMUM = 'min.insync.replicas'
 const SET_ON_TOPIC = 1
 
 const NO_CONTROLLER = {
-  message: t`No active controller answers through the brokers.`,
+  message: t`No active controller can be reached through the brokers.`,
   advice: joined(
-    t`Without one, no leader can move.`,
+    t`Without an active controller, partition leaders cannot change.`,
     t`Start the nodes that are down, or repair the network.`,
     t`Brokers can take 30 s to find a new controller.`,
   ),

@@ -77,7 +77,7 @@ function starting(target: Target, member: Member) {
       if (!isSent || (await readHost(context, target, 'users')).trim() !== '') return false
       throw new OperationError({
         message: t`${name} has exited.`,
-        advice: t`Read its log. The first node needs pc.recovery, which is on by default.`,
+        advice: t`Read the node’s log. The first node needs pc.recovery, which is on by default.`,
       })
     },
   }
@@ -86,7 +86,7 @@ function starting(target: Target, member: Member) {
 export const BOOTSTRAP = bootstrapOf<Installation>({
   isGroup: wasGalera,
   inside: primaryComponent,
-  wayBack: t`Copy its data directory to keep its lost writes. Then remove its grastate.dat, so that it starts with a full state transfer.`,
+  wayBack: t`Copy the node’s data directory to preserve its unreplicated writes. Then remove its grastate.dat, so that it starts with a full state transfer.`,
   includes(position, other) {
     const [[uuid, seqno = ''], [otherUuid, otherSeqno = '']] = [position.split(':'), other.split(':')]
     return uuid === otherUuid && BigInt(seqno) >= BigInt(otherSeqno)
@@ -107,19 +107,19 @@ export const BOOTSTRAP = bootstrapOf<Installation>({
         provenCondition(target),
         {
           code: 'nodes-join',
-          text: t`No node starts a cluster of its own`,
+          text: t`No node will bootstrap a separate cluster`,
           check: () => whyStartsAlone(target, installation.options),
         },
         {
           code: 'nodes-seen',
-          text: t`No node runs out of sight`,
+          text: t`No unreachable node is still running`,
           timeoutMs: 20_000,
           async check(context) {
             const reachability = observationOf(await context.observe(), member)?.reachability
             if (reachability === 'ok' || isDown(reachability) || !(await survey(context, target)).isInUse) return null
             return {
-              message: t`${name} runs but does not respond, and may be in a primary component.`,
-              advice: t`Restore the connection to it, or stop it on its host.`,
+              message: t`${name} is running but not responding, and may be in a primary component.`,
+              advice: t`Restore the connection to the node, or stop it on its host.`,
             }
           },
         },

@@ -124,8 +124,8 @@ async function whyDiverged(context: SqlContext, member: Member, source: Member):
   const errant = formatGtids(errantGtids(await readState(context, member), await readState(context, source)))
   if (errant === '') return null
   return {
-    message: t`${member.name} has writes of its own that ${source.name} lacks, up to GTID ${errant}.`,
-    advice: t`Read them with mariadb-binlog and repeat on ${source.name} what is needed. Then rebuild ${member.name} from a backup of ${source.name}.`,
+    message: t`${member.name} has local writes that ${source.name} lacks, up to GTID ${errant}.`,
+    advice: t`Inspect those writes with mariadb-binlog, and reapply any that you need on ${source.name}. Then rebuild ${member.name} from a backup of ${source.name}.`,
   }
 }
 
@@ -143,7 +143,7 @@ function whyNoPromotion(cluster: ClusterSnapshot): Explanation | null {
     }
   return expected.length > 1
     ? null
-    : { message: t`No replica is known.`, advice: t`Add one, or attach its address too.` }
+    : { message: t`No replicas were found.`, advice: t`Add a replica, or attach an existing replica’s address too.` }
 }
 
 /** Also ends the writes that wait for the lock, and then releases it. */

@@ -36,8 +36,8 @@ export const seedsOf = (options: StoredOptions): string[] | undefined =>
 export const whyStartsAlone = ({ member: { name }, service }: Repair, options: StoredOptions): Explanation | null =>
   seedsOf(options)?.length === 0 || BOOTSTRAP_COMMAND.test(launchOf(service))
     ? {
-        message: t`${name} would start a cluster of its own.`,
-        advice: t`List the other nodes in its wsrep_cluster_address, and start it without --wsrep-new-cluster.`,
+        message: t`${name} would bootstrap a separate cluster.`,
+        advice: t`List the other nodes in this node’s wsrep_cluster_address, and start it without --wsrep-new-cluster.`,
       }
     : null
 
@@ -91,8 +91,8 @@ export const MARIADB_REPAIR: RepairDialect = {
   whyNoRejoin: (cluster) =>
     isGalera(cluster)
       ? {
-          message: t`A Galera node fetches what it lacks by itself.`,
-          advice: t`Start it. If all nodes are down, bootstrap the cluster.`,
+          message: t`A Galera node fetches missing data automatically.`,
+          advice: t`Start the node. If all nodes are down, bootstrap the cluster.`,
         }
       : null,
   whyNoGroupStart(repair, options) {

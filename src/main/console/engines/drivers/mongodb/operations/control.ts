@@ -77,7 +77,7 @@ export class MongoControl {
       if (!isLogin && !(error instanceof CommandError)) throw error
       const name = Object.keys(command)[0] ?? ''
       const reason = mapText(errorText(error), (each) => truncate(each, 300).replace(/[.。]$/, ''))
-      const message = t`${this.#endpoint} rejects ${name}: ${reason}.`
+      const message = t`${this.#endpoint} rejected ${name}: ${reason}.`
       throw new OperationError({ message, ...(isLogin && { advice: SET_LOGIN }) }, { hadNoEffect: true, cause: error })
     }
   }
@@ -94,7 +94,7 @@ export class MongoControl {
     try {
       const sent = login.then(() => client.command(command))
       const reply = await withTimeoutOr(sent, RESPONSE_TIMEOUT_MS + waitsMs, null)
-      if (reply === null) throw new TextError(t`There was no response in time.`)
+      if (reply === null) throw new TextError(t`The request timed out.`)
       return reply
     } catch (error) {
       client.connection.close()

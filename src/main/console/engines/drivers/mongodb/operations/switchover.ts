@@ -2,7 +2,7 @@
  * The verb `switchover`: the primary steps down once a majority holds all its writes, and a chosen secondary is
  * elected.
  */
-import { remedy, t, type Translations } from '#core/base'
+import { listedNames, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { knownOr } from '#core/observation'
@@ -41,10 +41,7 @@ function chooseRoles(cluster: ClusterSnapshot, to: string | undefined): Roles | 
   const members = electableMembers(cluster)
   const primary = members.find(({ id }) => id === leaderOf(cluster.derivation))
   if (primary === undefined)
-    return noCandidate(
-      t`There is no primary that responds.`,
-      t`Wait for the election, or bring a majority of the voters back.`,
-    )
+    return noCandidate(t`No primary is responding.`, t`Wait for the election, or bring a majority of the voters back.`)
   const candidate = stalledLast(cluster.moment, members).find(({ id }) => id !== primary.id && id === (to ?? id))
   if (candidate !== undefined)
     return { primary, candidate, rivals: members.filter((each) => each !== primary && each !== candidate) }
@@ -55,7 +52,7 @@ function chooseRoles(cluster: ClusterSnapshot, to: string | undefined): Roles | 
       : to === primary.id
         ? t`${name} is already the primary.`
         : t`${name} cannot become primary.`,
-    t`It takes a responding secondary with a priority above 0. Arbiters, hidden and delayed members have none.`,
+    t`The candidate must be a responding secondary with a priority above 0. That rules out arbiters, hidden members and delayed members.`,
   )
 }
 
@@ -70,25 +67,25 @@ async function whyNotReady(context: MongoContext, { primary, candidate }: Roles)
   const lagMs = seen?.state === STATE.secondary ? lagMsOf(status, seen) : undefined
   if (own.myState === STATE.secondary && own.term === status.term && (lagMs ?? Infinity) <= LAG_MS_MAX) return null
   return {
-    message: t`${candidate.name} does not follow ${primary.name}, or is too far behind.`,
-    advice: t`Wait until it has caught up, or choose another with ${remedy.flag('--to')}.`,
+    message: t`${candidate.name} is not following ${primary.name}, or is too far behind.`,
+    advice: t`Wait until the secondary has caught up, or choose another with ${remedy.flag('--to')}.`,
   }
 }
 
 const conditionsOf = (roles: Roles): Condition<MongoControl>[] => [
   {
     code: 'candidate-ready',
-    text: t`${roles.candidate.name} is a secondary, and keeps up`,
+    text: t`${roles.candidate.name} is a secondary, and is keeping up`,
     check: (context) => whyNotReady(context, roles),
   },
   {
     code: 'permitted',
-    text: t`The login for changes has the action ${ACTION}`,
+    text: t`The login for changes has the ${ACTION} action`,
     async check(context) {
       const members = [roles.primary, roles.candidate, ...roles.rivals]
       const answers = await Promise.all(members.map(({ id }) => context.control(id).mayPerform(ACTION)))
       if (answers.every(Boolean)) return null
-      return { message: t`The user lacks the action ${ACTION}.`, advice: SET_LOGIN }
+      return { message: t`The user lacks the ${ACTION} action.`, advice: SET_LOGIN }
     },
   },
 ]
@@ -97,11 +94,11 @@ function warningsOf({ primary, candidate, rivals }: Roles): Translations[] {
   const preferred = [primary, ...rivals].filter(({ priority }) => priority > candidate.priority)
   const names = preferred.map(({ name }) => name).join(', ')
   return [
-    t`Writes in progress fail, and clients must retry them. Once the primary has stepped down, the pause lasts until the election ends, whatever ${remedy.flag('--max-pause')} says.`,
+    t`Writes in progress fail, and clients must retry them. Once the primary has stepped down, the pause lasts until the election ends, regardless of ${remedy.flag('--max-pause')}.`,
     ...(preferred.length === 0
       ? []
       : [
-          t`The priority of ${names} is higher, so ${candidate.name} is replaced after about ${FROZEN_SECONDS} s. To keep it, raise its priority with rs.reconfig().`,
+          t`The priority of ${listedNames(names)} is higher, so ${candidate.name} will be replaced after about ${FROZEN_SECONDS} s. To keep it as primary, raise its priority with rs.reconfig().`,
         ]),
   ]
 }
@@ -121,13 +118,13 @@ export const SWITCHOVER: Verb<MongoControl, OpenTransactions | undefined> = {
     const roles = chooseRoles(cluster, to)
     if ('code' in roles) return roles
     const [{ primary, candidate }, { canLose }] = [roles, cluster.derivation.margin]
-    const why = t`Of the secondaries with the highest priority, ${candidate.name} lags least.`
+    const why = t`Of the secondaries with the highest priority, ${candidate.name} has the least lag.`
     return {
       summary: t`${candidate.name} becomes the primary, and ${primary.name} a secondary.`,
       candidate: { memberId: candidate.id, why: to === undefined ? why : null },
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: t`Switch over to ${primary.name} again.`,
+      undo: t`Switch back to ${primary.name}.`,
       warnings: [transactionWarning(primary.name, open) ?? [], warningsOf(roles)].flat(),
       conditions: conditionsOf(roles),
       steps: stepsOf(roles),

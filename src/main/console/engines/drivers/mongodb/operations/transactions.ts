@@ -45,11 +45,10 @@ export const readTransactions = (control: MongoControl): Promise<OpenTransaction
     .catch(() => null)
 
 export function transactionWarning(primary: string, open: OpenTransactions): Translations | null {
-  if (open === null)
-    return t`The open transactions on ${primary} could not be read. Any that there are will be aborted.`
+  if (open === null) return t`The open transactions on ${primary} could not be read. Any that exist will be aborted.`
   if (open === 0) return null
   if (typeof open === 'number')
-    return t`Open transactions on ${primary} will be aborted: ${open} now. To see their age, grant the login for changes the action inprog.`
+    return t`Open transactions on ${primary} will be aborted (currently ${open}). To see their age, grant the inprog action to the login for changes.`
   const list = open.map(({ client, micros }) => `${client} (${formatDuration(micros / 1_000)})`).join(', ')
   return list === '' ? null : t`Open transactions on ${primary} will be aborted. The oldest are from ${list}.`
 }

@@ -84,7 +84,7 @@ export async function whyDenied(
 
 export const permitted = (needs: readonly (readonly [Member, readonly string[]])[]): Condition<SqlControl> => ({
   code: 'privileges',
-  text: t`The login for changes may run the statements`,
+  text: t`The login for changes is allowed to run the statements`,
   async check(context) {
     const denials = await Promise.all(
       needs.map(([server, needed]) =>
@@ -133,7 +133,7 @@ export const replicationLogin = (
   demoted?: Member,
 ): Condition<SqlControl> => ({
   code: 'replication-login',
-  text: t`The others can log in to ${candidate.name} to replicate`,
+  text: t`The other members can log in to ${candidate.name} to replicate`,
   async check(context) {
     const control = context.control(candidate.id)
     const login = demoted && control.replication
@@ -141,8 +141,8 @@ export const replicationLogin = (
       'cluster operator',
       `CLUSTER --replication-user ${login?.user ?? candidate.channel.Master_User} --replication-password-file FILE`,
     )
-    const advice = t`Set it ${withCommand}`
-    if (demoted && !login) return { message: t`${demoted.name} needs a login to replicate with.`, advice }
+    const advice = t`Set the replication login ${withCommand}`
+    if (demoted && !login) return { message: t`${demoted.name} needs a replication login.`, advice }
     for (const user of new Set([
       ...(login ? [login.user] : []),
       ...replicas.map(({ channel }) => channel.Master_User),
@@ -152,13 +152,13 @@ export const replicationLogin = (
       if (hashes.length === 0)
         return {
           message: t`${candidate.name} has no user ${user} with REPLICATION SLAVE.`,
-          advice: t`Create the user there, and run: ${grant}`,
+          advice: t`Create the user on that server, and run: ${grant}`,
         }
       if (
         user === login?.user &&
         !hashes.some((hash) => hash === null || hash.toUpperCase() === nativeHash(login.password))
       )
-        return { message: t`The replication password is not that of ${user} on ${candidate.name}.`, advice }
+        return { message: t`The replication password is incorrect for ${user} on ${candidate.name}.`, advice }
     }
     return null
   },
@@ -259,11 +259,11 @@ export function readOnlyBinds(primary: Server): Condition<SqlControl>[] {
         if (connected.length === 0) return null
         const others = connected.filter(({ user }) => user !== control.user && !ADMINISTRATORS.includes(user))
         return {
-          message: t`${listOf(connected)} is connected to ${primary.name} and bypasses read_only, so its writes could be lost.`,
+          message: t`Sessions of ${listOf(connected)} are connected to ${primary.name} and bypass read_only, so their writes could be lost.`,
           advice:
             others.length === 0
-              ? t`End its sessions, and give the application an account without READ_ONLY ADMIN and SUPER.`
-              : t`End its sessions. For an application, first run this, also for its roles: ${revoke(others)}`,
+              ? t`Terminate those sessions, and give the application an account without READ_ONLY ADMIN and SUPER.`
+              : t`Terminate those sessions. For an application’s account, first run this for the account and its roles: ${revoke(others)}`,
         }
       },
     },
@@ -282,7 +282,7 @@ export function readOnlyBinds(primary: Server): Condition<SqlControl>[] {
         const list = [...(logins.length > 0 ? [listOf(logins)] : []), ...routines].join(', ')
         if (list === '') return null
         throw new OperationError({
-          message: t`These can write despite read_only, and Quorate cannot tell whether an application uses them: ${list}.`,
+          message: t`The following can write despite read_only, and Quorate cannot tell whether an application uses them: ${list}.`,
           advice: t`Revoke READ_ONLY ADMIN and SUPER, or change the definer. If no application uses them: ${remedy.waive(UNUSED)}`,
         })
       },

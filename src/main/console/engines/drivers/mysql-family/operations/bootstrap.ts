@@ -2,7 +2,7 @@
  * The verb `bootstrap`, as Galera and Group Replication share it. A crashed member shows its position only after a
  * recovery, which a plan may not run. So the run chooses the first member.
  */
-import { asTranslations, errorText, joined, present, remedy, t, type Translations } from '#core/base'
+import { asTranslations, errorText, joined, listedNames, present, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { namesOf } from '#console/operations/members'
@@ -72,7 +72,7 @@ export function repairFor(cluster: ClusterSnapshot, { id }: Member): Repair {
 export function needsBootstrap({ info }: ClusterSnapshot): Explanation {
   const cluster = argumentFor(info)
   return {
-    message: t`No group runs that it could join.`,
+    message: t`There is no running group for the member to join.`,
     advice: t`Restart the group from its most advanced member${remedy.by('plan', cluster, 'bootstrap')}`,
   }
 }
@@ -99,7 +99,7 @@ export function choose(
   throw new OperationError(
     {
       message: t`A bootstrap could lose transactions. The positions are: ${list}.`,
-      advice: t`Read the log of each member without a position. To go on without what others may have, plan again with ${remedy.flag('--accept-loss')}, and choose with ${remedy.flag('--to')}.`,
+      advice: t`Read the log of each member whose position is unknown. To continue and risk losing other members’ transactions, plan again with ${remedy.flag('--accept-loss')}, and choose the first member with ${remedy.flag('--to')}.`,
     },
     { hadNoEffect: true },
   )
@@ -109,7 +109,7 @@ function whyNotDown(cluster: ClusterSnapshot, [id]: readonly string[]): Explanat
   if (id === undefined) return null
   const name = memberName(cluster, id)
   return {
-    message: t`${name} is in a group, so a bootstrap would form a second one.`,
+    message: t`${name} is already in a group, so a bootstrap would form a second one.`,
     advice: t`Start the other members. If that group is stuck, stop its members first.`,
   }
 }
@@ -154,7 +154,7 @@ function stepsOf(
         if (left !== '')
           context.report(
             joined(
-              t`Left out, with writes that may be lost: ${left}. Such a member must not join as it is, also at a reboot.`,
+              t`Left out, with writes that may be lost: ${listedNames(left)}. Such a member must not rejoin with its current data, even after a reboot.`,
               wayBack,
             ),
           )
@@ -163,7 +163,7 @@ function stepsOf(
     {
       id: 'bootstrap',
       memberId: null,
-      title: t`Form the group on that member`,
+      title: t`Bootstrap the group on the chosen member`,
       command: [...new Set(members.map(({ lead }) => lead.command))].join('\n'),
       timeoutMs: FORM_TIMEOUT_MS,
       isPointOfNoReturn: true,
@@ -189,7 +189,7 @@ function stepsOf(
       ...join,
       id: `${i + 1}.join`,
       memberId: id,
-      title: t`Let ${name} join, unless it is the first or could lose writes`,
+      title: t`Join ${name} to the group, unless it is the first member or could lose writes`,
       timeoutMs: JOIN_TIMEOUT_MS,
       isSafePoint: true,
       isDone: async (context) => !chosenIn(context).includes(id) || join.isDone(context),
@@ -200,7 +200,7 @@ function stepsOf(
 export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, readonly Finding<Facts>[]> => ({
   id: 'bootstrap',
   title: t`Bootstrap`,
-  description: t`Restarts a group that is wholly down, from its most advanced member.`,
+  description: t`Restarts a group that is completely down, from its most advanced member.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'optional' },
   worksWhenDown: true,
@@ -219,7 +219,7 @@ export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, rea
           (facts) => ({ member, facts }),
           (error: Error) => ({ member, why: reasonOf(error) }),
         )
-        return withTimeoutOr(finding, INSPECT_TIMEOUT_MS, { member, why: t`Its host does not answer.` })
+        return withTimeoutOr(finding, INSPECT_TIMEOUT_MS, { member, why: t`The member’s host is not responding.` })
       }),
     ),
   plan(cluster, request, findings) {
@@ -232,21 +232,23 @@ export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, rea
     if (!members.some(({ id }) => (request.to ?? id) === id))
       return { code: 'no-candidate', message: joined(...doubts) } satisfies Refusal
     if (members.some(({ seeds }) => seeds > findings.length))
-      doubts.push(t`The configuration names more members than Quorate knows.`)
+      doubts.push(t`The configuration lists more members than Quorate knows about.`)
     const [canLose, names] = [doubts.length > 0 || request.acceptLoss === true, namesOf(members)]
     const to = request.to && memberName(cluster, request.to)
-    const risk = t`A member that is left out may have later transactions, which are lost. Make sure that it is stopped, or there may be two groups.`
+    const risk = t`A member that is left out may have later transactions, which will be lost. Make sure that it is stopped, or there may be two groups.`
     const check = async (context: SqlContext): Promise<Explanation | null> =>
       whyNotDown(cluster, kind.inside(await context.observe()))
     return {
-      summary: to ? t`The group restarts from ${to}.` : t`The group restarts from the most advanced of ${names}.`,
+      summary: to
+        ? t`The group restarts from ${to}.`
+        : t`The group restarts from the most advanced of ${listedNames(names)}.`,
       risk: canLose ? 'can-lose-data' : 'none',
       ...(canLose && { loss: joined(...doubts, risk) }),
       tolerates: { during: 0, after: canLose ? null : Math.floor((members.length - 1) / 2) },
-      undo: t`None, once the group takes writes.`,
+      undo: t`Not possible once the group accepts writes.`,
       isPersistent: true,
       conditions: [
-        { code: 'group-down', text: t`No member is in a group`, timeoutMs: INSPECT_TIMEOUT_MS, check },
+        { code: 'group-down', text: t`No member is already in a group`, timeoutMs: INSPECT_TIMEOUT_MS, check },
         ...mergeConditions(members.flatMap(({ conditions }) => conditions)),
       ],
       steps: stepsOf(members, cluster.moment.expected, kind, request),

@@ -74,12 +74,12 @@ function setScheduler(
 }
 
 export const stopEvents = ({ dialect, primary }: Roles): SqlStep => ({
-  ...setScheduler(dialect, 'stop-events', primary, 'OFF', t`Stop the events of ${primary.name}`),
+  ...setScheduler(dialect, 'stop-events', primary, 'OFF', t`Stop scheduled events on ${primary.name}`),
   undo: (context) => context.control(primary.id).change(context, ...setGlobal({ event_scheduler: 'ON' })),
 })
 
 export const startEvents = ({ dialect, candidate }: Roles): SqlStep => ({
-  ...setScheduler(dialect, 'start-events', candidate, 'ON', t`Start the event scheduler of ${candidate.name}`),
+  ...setScheduler(dialect, 'start-events', candidate, 'ON', t`Start the event scheduler on ${candidate.name}`),
   isOptional: true,
 })
 
@@ -104,10 +104,10 @@ export function carryOverWarnings({ primary, candidate }: Roles, { events, binlo
     ...eventWarnings(candidate, running && running.filter((each) => !events.candidate?.includes(each))),
     ...weaker.map(
       (name) =>
-        t`${candidate.name} is less durable: ${name} is ${String(candidate.server[name])} there, and 1 on ${primary.name}.`,
+        t`${candidate.name} has weaker durability: its ${name} is ${String(candidate.server[name])}, compared with 1 on ${primary.name}.`,
     ),
     Boolean(binlogFilter) &&
-      t`${primary.name} runs with ${String(binlogFilter)}. What it does not log is missing on ${candidate.name}.`,
+      t`${primary.name} runs with ${String(binlogFilter)}. Changes excluded from its binary log are missing on ${candidate.name}.`,
     files !== '' && t`To replicate over TLS as ${candidate.name} did, ${primary.name} needs these files: ${files}.`,
   ]
   return warnings.filter((each) => each !== false)

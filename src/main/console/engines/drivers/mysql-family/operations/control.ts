@@ -240,7 +240,7 @@ export class SqlControl {
   async #takeOver(context: SqlContext, session: OpenSession): Promise<void> {
     const { client, id, lockName } = session
     if ((await queryValue(client, `GET_LOCK('${lockName}', 0)`)) !== '1')
-      throw new TextError(t`A named lock was refused`)
+      throw new TextError(t`A named lock could not be acquired`)
     const key = `session ${this.endpoint}`
     const holder = await queryValue(client, `IS_USED_LOCK('${OPERATION_LOCK}')`)
     const isOwn = holder !== null && holder === context.recall(key)
@@ -253,7 +253,7 @@ export class SqlControl {
     throw new OperationError(
       {
         message: t`Another console is changing ${this.endpoint}.`,
-        advice: t`Wait until it has finished. SELECT IS_USED_LOCK('${OPERATION_LOCK}') shows its session.`,
+        advice: t`Wait until the other console has finished. SELECT IS_USED_LOCK('${OPERATION_LOCK}') shows its session.`,
       },
       { hadNoEffect: true },
     )
@@ -262,13 +262,13 @@ export class SqlControl {
   #rethrow(error: unknown, hadNoEffect = true): never {
     const { endpoint, user } = this
     if (error instanceof DriverError && error.connectionError.reachability === 'auth-failed') {
-      const message = t`${endpoint} rejects the login of ${user}.`
-      const advice = t`Create the user there, or correct the login ${remedy.with('cluster operator')}`
+      const message = t`${endpoint} rejected the login for ${user}.`
+      const advice = t`Create the user on that server, or correct the login ${remedy.with('cluster operator')}`
       throw new OperationError({ message, advice }, { hadNoEffect, cause: error })
     }
     const { errno = 0, sqlState, message: reply } = error as MysqlError
     if (sqlState === undefined || INTERRUPTED.includes(errno)) throw error
-    const message = t`${endpoint} rejects a statement: ${reply}.`
+    const message = t`${endpoint} rejected a statement: ${reply}.`
     throw new OperationError({ message, advice: adviceFor(errno, user) }, { hadNoEffect, cause: new Error(reply) })
   }
 }
@@ -278,8 +278,8 @@ const killSession = (client: Client, id: string): Promise<unknown> =>
 
 function adviceFor(errno: number, user: string): Translations {
   if (errno === ERRNO.lockTimeout)
-    return t`A long write or LOCK TABLES is in the way. Find it in SHOW PROCESSLIST, and plan again once it has ended.`
+    return t`A long-running write or LOCK TABLES is blocking the statement. Find it in SHOW PROCESSLIST, and plan again once it has ended.`
   return errno === ERRNO.denied || errno === ERRNO.tableDenied
-    ? t`Grant ${user} what the condition "privileges" names.`
-    : t`Check its error log.`
+    ? t`Grant ${user} the privileges listed under the plan’s "privileges" condition.`
+    : t`Check the server’s error log.`
 }

@@ -1,6 +1,6 @@
 /** The steps of a switchover on the old primary: stopping its writes, and making it a replica. */
 import type { Explanation } from '#contract/plans'
-import { t, TextError } from '#core/base'
+import { listedNames, t, TextError } from '#core/base'
 import { isDown } from '#core/observation'
 import { namesOf } from '#console/operations/members'
 import { OperationError } from '#console/operations/verb'
@@ -48,7 +48,7 @@ async function survey(
     if (hasLeft(each, now)) return [otherSource(each)]
     const hasWritten =
       !now.sources.some(isIoRunning) && dialect.gtids.hasErrant(now, own) && !dialect.gtids.hasErrant(each, own)
-    return hasWritten ? [{ message: t`${each.name} has accepted writes of its own.`, advice: REPLAN }] : []
+    return hasWritten ? [{ message: t`${each.name} has accepted local writes.`, advice: REPLAN }] : []
   })
   const demoted = { message: t`${primary.name} has become a replica.`, advice: REPLAN }
   return {
@@ -80,10 +80,10 @@ async function assertMayResume(context: SqlContext, roles: Roles): Promise<void>
   // The error of an unattended try is not shown.
   if (context.recall(AWAITED) === undefined)
     context.report(
-      t`The rollback had to wait for ${names}, which may have been promoted. If it still waits and none was, run SET GLOBAL read_only = 0 on ${name}.`,
+      t`The rollback had to wait for ${listedNames(names)}, which may have been promoted. If the rollback is still waiting and no member was promoted, run SET GLOBAL read_only = 0 on ${name}.`,
     )
   context.remember(AWAITED, names)
-  throw new TextError(t`No response from ${names}`)
+  throw new TextError(t`No response from ${listedNames(names)}`)
 }
 
 export function setReadOnly(roles: Roles): SqlStep {

@@ -1,6 +1,6 @@
 /** The verb `failover`: promotes the replica that has received the most of a primary that has failed. */
 import { utcSecond } from '#console/platform/time/text'
-import { joined, remedy, t, type Translations } from '#core/base'
+import { joined, listedNames, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { isUnknown, type NodeObservation } from '#core/observation'
@@ -84,8 +84,8 @@ function whyUnfit(dialect: ReplicationDialect, replica: Member, state: State): E
     !hasAppliedAll(dialect, state) && state.sources.some(({ Slave_SQL_Running }) => Slave_SQL_Running === 'No')
   if (!isStuck) return whyIneligible(dialect, replica, state)
   return {
-    message: t`${replica.name} has received more than it has applied, and its SQL thread is stopped.`,
-    advice: t`Run START ${dialect.keywords.replica} SQL_THREAD there, without stopping the IO thread: that can discard the relay log.`,
+    message: t`${replica.name} has received transactions that it has not applied, and its SQL thread is stopped.`,
+    advice: t`Run START ${dialect.keywords.replica} SQL_THREAD on that replica. Do not stop the IO thread, because that can discard the relay log.`,
   }
 }
 
@@ -103,11 +103,11 @@ function select(
     .map((old) => ({ old, replicas: replicasOf(old, servers, members) }))
     .filter(({ replicas }) => replicas.some(({ id }) => to === undefined || id === to))
   if (found === undefined && primaries.length > 0 && !silent.some(({ id }) => id === to))
-    return noCandidate(t`${namesOf(primaries)} responds as a primary.`, SWITCH_OVER)
+    return noCandidate(t`A primary is still responding: ${listedNames(namesOf(primaries))}.`, SWITCH_OVER)
   if (another !== undefined)
     return noCandidate(
-      t`The replicas have different sources.`,
-      t`Name a replica of the failed primary with ${remedy.flag('--to')}.`,
+      t`The replicas have different replication sources.`,
+      t`Specify a replica of the failed primary with ${remedy.flag('--to')}.`,
     )
   const replicas = bestFirst(dialect, found?.replicas ?? [])
   const candidate =
@@ -122,8 +122,10 @@ function select(
     }
   const name = to && memberName(cluster, to)
   return noCandidate(
-    name ? t`${name} does not respond as a replica of the failed primary.` : t`No replica of a known primary responds.`,
-    t`Start the primary or a replica. The primary must be a member, so attach the cluster while it runs.`,
+    name
+      ? t`${name} is not responding, or is not a replica of the failed primary.`
+      : t`No replica of a known primary is responding.`,
+    t`Start the primary or a replica. The primary must be a known member, so attach the cluster while the primary is running.`,
   )
 }
 
@@ -149,8 +151,8 @@ async function whyNotFailed(
   const replicas = [candidate, ...siblings]
   const [own, ...states] = await Promise.all([old, ...replicas].map((each) => stateOrNull(context, dialect, each)))
   const hearing = replicas.find((each, i) => hears(cluster, old, each, states[i] ?? null))
-  if (hearing) return { message: t`${hearing.name} still hears ${old.name}.`, advice: SWITCH_OVER }
-  if (own) return { message: t`${old.name} still responds.`, advice: SWITCH_OVER }
+  if (hearing) return { message: t`${hearing.name} is still in contact with ${old.name}.`, advice: SWITCH_OVER }
+  if (own) return { message: t`${old.name} is still responding.`, advice: SWITCH_OVER }
   const promoted = siblings.find((each, i) => {
     const state = states[i + 1]
     return state && isPromoted(each, state)
@@ -189,7 +191,7 @@ function staysFenced(old: Member, service: ClusterSnapshot['services'][string] |
       await fenced.check(context)
       const reason = service && (await whyReactivated((script) => context.shell(old.id, script), service))
       if (!reason) return null
-      const waiver = t`Or stop both yourself, and confirm that with ${remedy.flag('--waive', FENCED)}.`
+      const waiver = t`Or stop both systemd units yourself, and confirm that with ${remedy.flag('--waive', FENCED)}.`
       throw new OperationError({ message: reason.message, advice: joined(reason.advice, waiver) })
     },
   }
@@ -203,7 +205,7 @@ const stop = (old: Member, service: ClusterSnapshot['services'][string]): SqlSte
 const applyRelayLog = ({ dialect, candidate }: Roles): SqlStep => ({
   id: 'apply-relay-log',
   memberId: candidate.id,
-  title: t`Wait until ${candidate.name} has applied what it received`,
+  title: t`Wait until ${candidate.name} has applied its relay log`,
   command: '',
   timeoutMs: RELAY_LOG_TIMEOUT_MS,
   async isDone(context) {
@@ -231,7 +233,7 @@ function lossOf({ dialect, old, candidate, siblings }: Roles, response: NodeObse
   return joined(
     t`Every write after GTID ${end}, the last that ${candidate.name} received, is lost.`,
     seen === undefined
-      ? t`How far ${old.name} got is unknown.`
+      ? t`${old.name}’s last position is unknown.`
       : t`${old.name} was at ${seen} when it last responded (${String(at)}); what it wrote later is unknown.`,
     t`Transactions known to be lost: ${known}.`,
   )
@@ -259,8 +261,8 @@ function semiSyncWarnings({ dialect, candidate }: Roles, isSemiSync: boolean): T
   if (!isSemiSync && (isSource || !isReplica)) return []
   return [
     isSemiSync
-      ? t`${name} will be semi-synchronous with its own timeout, ${timeoutMs} ms.`
-      : t`${name} will not wait for a replica. For semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once one follows it.`,
+      ? t`${name} will use semi-synchronous replication with its own timeout of ${timeoutMs} ms.`
+      : t`${name} will not wait for a replica. For semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once a replica is following it.`,
   ]
 }
 
@@ -268,7 +270,7 @@ function semiSyncWarnings({ dialect, candidate }: Roles, isSemiSync: boolean): T
 export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts | readonly Server[]> => ({
   id: 'failover',
   title: t`Fail over`,
-  description: t`Promotes a replica of a failed primary. Writes that it has not received are lost.`,
+  description: t`Promotes a replica of a failed primary. Writes that the replica has not received are lost.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'required' },
   whyNot: (cluster) => dialect.whyNoPromotion(cluster),
@@ -293,7 +295,7 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts 
       response?.extras?.[semiSyncName(dialect, 'source', 'status')] !== undefined &&
       isSource !== undefined &&
       siblings.filter((each) => dialect.semiSync(each).isReplica && !isStopped(each)).length >= replicaCount
-    const why = t`Of the replicas that may be promoted, it has received the most.`
+    const why = t`This replica has received the most transactions of those eligible for promotion.`
     return {
       summary: t`${candidate.name} replaces the failed primary ${old.name}.`,
       candidate: { memberId: candidate.id, why: request.to === undefined ? why : null },
@@ -309,13 +311,13 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts 
       conditions: [
         {
           code: 'primary-failed',
-          text: t`No replica hears ${old.name}`,
+          text: t`No replica is in contact with ${old.name}`,
           check: (context) => whyNotFailed(context, cluster, roles),
         },
         staysFenced(old, service),
         {
           code: 'candidate-ready',
-          text: t`${candidate.name} has received the most, and may be promoted`,
+          text: t`${candidate.name} has received the most transactions, and is eligible for promotion`,
           check: (context) => whyNotBest(context, roles),
         },
         permitted([

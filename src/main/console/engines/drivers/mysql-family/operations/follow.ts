@@ -52,8 +52,8 @@ export async function readSource(
   const own = servers.find(({ id }) => id === member.id)?.sources ?? []
   if (own.length > 1)
     throw new OperationError({
-      message: t`${member.name} has several sources.`,
-      advice: t`Repair each of its channels by hand.`,
+      message: t`${member.name} has several replication sources.`,
+      advice: t`Repair each replication channel by hand.`,
     })
   const model = [...own, ...servers.flatMap(({ sources }) => sources)].find((each) => follows(each, leader))
   const [hasTls] = await readColumn(context.control(leader.id), HAS_TLS)
@@ -98,9 +98,11 @@ export const hasReplicationLogin = ({ cluster, member: { name } }: Rejoin): Cond
   )
   return {
     code: 'replication-login',
-    text: t`${name} has a login to replicate with`,
+    text: t`${name} has a replication login`,
     check: () =>
-      cluster.replicationUser === null ? { message: t`None is set.`, advice: t`Set it ${withCommand}` } : null,
+      cluster.replicationUser === null
+        ? { message: t`No replication login is set.`, advice: t`Set the replication login ${withCommand}` }
+        : null,
   }
 }
 
@@ -154,7 +156,7 @@ export async function whyNotReplicating(
   if (failed.Slave_IO_Running !== 'No') throw new TextError(failed.Last_IO_Error)
   return {
     message: t`${member.name} cannot replicate: ${failed.Last_IO_Error}`,
-    advice: t`Remove the cause, or rejoin it with ${remedy.flag('--rebuild')}.`,
+    advice: t`Fix the cause, or rejoin the member with ${remedy.flag('--rebuild')}.`,
   }
 }
 

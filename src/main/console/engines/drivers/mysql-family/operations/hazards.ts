@@ -71,7 +71,7 @@ export async function volatileTableWarnings(context: SqlContext, member: Member)
       t`A restart empties MEMORY tables, which could not be listed. The check timed out, or needs GRANT SHOW VIEW ON *.*.`,
     list !== '' && t`The restart empties these MEMORY tables on ${name}, which can break its replication: ${list}.`,
     temporary > 0 &&
-      t`Replication on ${name} has open temporary tables (${temporary}). After the restart, it stops at a statement that uses one.`,
+      t`Replication on ${name} has open temporary tables (${temporary}). After the restart, replication will stop at any statement that uses one.`,
   ]
   return warnings.filter((each) => each !== false)
 }

@@ -114,8 +114,8 @@ function missingOptions(
 }
 
 const startsWritable = ({ member: { name } }: Repair, line: string): Explanation => ({
-  message: t`${name} would start without ${line}, and could take writes.`,
-  advice: t`Add --${line} to its start command, and make a new plan.`,
+  message: t`${name} would start without ${line}, and could accept writes.`,
+  advice: t`Add --${line} to the member’s start command, and make a new plan.`,
 })
 
 /** Makes a stopped server start read-only. The last step reads its options again. */

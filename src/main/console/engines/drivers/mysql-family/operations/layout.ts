@@ -73,7 +73,7 @@ export function whyIneligible(
   const filter = REPLICATION_FILTERS.find((column) => sources.some((source) => source[column]))
   const because = (why: Translations): Explanation => ({
     message: t`${name} ${why}.`,
-    advice: t`Change that, or choose another replica with ${remedy.flag('--to')}.`,
+    advice: t`Reconfigure this replica, or choose another replica with ${remedy.flag('--to')}.`,
   })
   if (delay !== undefined) return because(t`is delayed on purpose (${keywords.source}_DELAY=${delay})`)
   if (filter !== undefined) return because(t`has only part of the data (${filter})`)

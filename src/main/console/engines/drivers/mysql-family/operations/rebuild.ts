@@ -101,7 +101,7 @@ export function planRebuild(
   const rehearsesStopped = method.connect !== undefined || groupsLedBy(target.cluster.moment, member.id).length > 0
   const setLogsAside = setAsideStep<SqlControl>(target, {
     id: 'set-logs-aside',
-    title: t`Set the old binary logs of ${member.name} aside`,
+    title: t`Move ${member.name}’s old binary logs aside`,
     script: SET_LOGS_ASIDE,
   })
   return {
@@ -111,16 +111,16 @@ export function planRebuild(
     conditions: [
       {
         code: 'copy-complete',
-        text: t`A copy holds all the data, exactly`,
+        text: t`All the data can be copied exactly`,
         timeoutMs: HOST_TIMEOUT_MS,
         check: (context) =>
           outside === undefined
             ? method.whyInexact(context)
-            : { message: t`${member.name} keeps data outside ${datadir} (${outside}).`, advice: FROM_BACKUP },
+            : { message: t`${member.name} stores data outside ${datadir} (${outside}).`, advice: FROM_BACKUP },
       },
       {
         code: 'leader-reachable',
-        text: t`The login for changes reaches ${leader.name} from ${service.host}`,
+        text: t`The login for changes can connect to ${leader.name} from ${service.host}`,
         command: reaches,
         timeoutMs: HOST_TIMEOUT_MS,
         check: (context) => readHost(context, target, `${secretsOf(context, rebuild)}\n${reaches}`).then(() => null),
@@ -131,7 +131,7 @@ export function planRebuild(
     steps: [
       hostStep(target, {
         id: 'keep-own-files',
-        title: t`Keep the settings and certificates of ${member.name}`,
+        title: t`Preserve ${member.name}’s settings and certificates`,
         script: [...(hasLogsElsewhere ? [LIST_LOGS] : []), keepOwnFiles(options)].join('\n'),
       }),
       ...(rehearsesStopped ? rehearsal : []),

@@ -53,7 +53,7 @@ import { readCommits } from '#console/operations/repair/lost-commits'
 /** A plan cannot wait for a long scan. The run that saves the writes does. */
 const SCAN_TIMEOUT_MS = 8_000
 
-const INCOMPLETE = t`Its data is missing or incomplete.`
+const INCOMPLETE = t`The member’s data is missing or incomplete.`
 
 interface RejoinFacts {
   readonly source: Source
@@ -112,10 +112,11 @@ function whyCopy(
 ): Translations | null {
   const amount = amountOf(writes)
   if (found.isEmpty || found.isIncomplete) return INCOMPLETE
-  if (writes.listed !== undefined) return t`It has diverged: ${name} lacks ${amount}, which will be saved first.`
+  if (writes.listed !== undefined)
+    return t`The member has diverged: ${name} lacks ${amount}, which will be saved first.`
   if (writes.state !== 'none')
-    return t`It may have diverged: its binary logs are incomplete, or could not be decoded in time. They will be saved first.`
-  if (lacksLogs) return t`${name} has purged binary logs that it needs.`
+    return t`The member may have diverged: its binary logs are incomplete, or could not be decoded in time. They will be saved first.`
+  if (lacksLogs) return t`${name} has purged binary logs that the member needs.`
   return request.rebuild ? t`A rebuild was requested.` : null
 }
 
@@ -155,7 +156,7 @@ async function inspect(
   if (why === null) return { ...facts, copy: null }
   if (repair.service.deployment)
     throw new OperationError({
-      message: joined(t`${member.name} needs a new copy, which Quorate cannot make in a container.`, why),
+      message: joined(t`${member.name} needs a fresh copy of the data, which Quorate cannot make in a container.`, why),
       advice: MANUAL_STEPS,
     })
   const rebuild = { dialect, target, installation, leader, source }
@@ -180,7 +181,7 @@ function plan(
   const delaySeconds = copy?.own?.delaySeconds ?? 0
   const follow = join ?? followStep(dialect, repair, source, copy && { delaySeconds })
   const shared = {
-    summary: t`${name} has not diverged, and follows ${leader.name} as it is.`,
+    summary: t`${name} has not diverged, and will follow ${leader.name} with its existing data.`,
     warnings,
     conditions: [
       // The member has the leader's accounts.
@@ -241,7 +242,7 @@ function plan(
     warnings: [
       ...(cluster.operatorUser === null ? [] : [sendsPassword(repair, cluster.operatorUser)]),
       ...rebuild.warnings,
-      ...(delaySeconds > 0 ? [t`${name} keeps ${delayed}, but begins with the present data of ${leader.name}.`] : []),
+      ...(delaySeconds > 0 ? [t`${name} keeps ${delayed}, but starts from ${leader.name}’s current data.`] : []),
     ],
     conditions: [...conditions, ...rebuild.conditions],
     steps: [...rebuild.beforeStop, ...around(save, ...rebuild.steps)],

@@ -75,14 +75,14 @@ export function startReadOnly(follower: Follower): Required<Pick<RestartPart, 'c
   const statements = (canPersist && dialect.persistence?.statements(settings)) || []
   const condition: Condition<SqlControl> = {
     code: STARTS_READ_ONLY,
-    text: t`No second member starts writable`,
+    text: t`No second member will start as writable`,
     command: 'cat "$pid_file" /proc/$pid/cmdline /proc/$pid/environ $option_files',
     canWaive: true,
     timeoutMs: CHECK_TIMEOUT_MS,
     async check(context) {
       const mode = await dialect.readStartMode(context, cluster, member)
       if (mode.isReadOnly === true || (mode.loadsPersisted && statements.length > 0)) return null
-      const grant = t`Or grant ${PERSIST_PRIVILEGE} to the login for changes, so that Quorate persists it.`
+      const grant = t`Or grant ${PERSIST_PRIVILEGE} to the login for changes, so that Quorate can persist the setting.`
       const message = whyStartsWritable(dialect, member, mode)
       const advice = joined(
         setReadOnlyAdvice(dialect, mode),
@@ -90,7 +90,7 @@ export function startReadOnly(follower: Follower): Required<Pick<RestartPart, 'c
       )
       // A replica that is writable already may be so on purpose.
       if (mode.isReadOnly === false && (!isUp || 'read_only' in settings)) return { message, advice }
-      const waiver = t`If it starts read-only, or no client would write to it: ${remedy.waive(STARTS_READ_ONLY)}`
+      const waiver = t`If the member starts read-only, or no client would write to it: ${remedy.waive(STARTS_READ_ONLY)}`
       throw new OperationError({ message, advice: joined(advice, waiver) })
     },
   }
@@ -102,7 +102,10 @@ export function startReadOnly(follower: Follower): Required<Pick<RestartPart, 'c
     async send(context) {
       // It would stop the writes of a member that has been promoted meanwhile.
       if (!(await dialect.readState(context, member)).server.read_only)
-        throw new OperationError({ message: t`${name} accepts writes now.`, advice: REPLAN }, { hadNoEffect: true })
+        throw new OperationError(
+          { message: t`${name} is now accepting writes.`, advice: REPLAN },
+          { hadNoEffect: true },
+        )
       await context.control(id).change(context, ...statements)
     },
   }

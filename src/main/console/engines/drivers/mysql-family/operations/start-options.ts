@@ -152,7 +152,7 @@ export async function readLaunch(
   // The units of the packages pass no options.
   if (/\b(systemctl start (\S+\.socket )*(mariadb|mysqld?)(\.service)?|service (mariadb|mysqld?) start)$/.test(start))
     return { program: '', args: [], environment }
-  throw new TextError(t`The command line of the server is unknown`)
+  throw new TextError(t`The server’s command line is unknown`)
 }
 
 function filesOf(given: Options, { environment }: Launch): string[] {

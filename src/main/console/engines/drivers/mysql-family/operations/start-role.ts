@@ -22,7 +22,7 @@ async function tryToPersist(context: SqlContext, { id, name }: Member, statement
   } catch (error) {
     if (!(error instanceof OperationError)) throw error
     const command = statements.join('; ')
-    const advice = t`A restart may change the role of ${name}. Run there: ${command}`
+    const advice = t`A restart may change the role of ${name}. Run on that server: ${command}`
     context.report(joined(error.explanation.message, advice))
   }
 }
@@ -67,14 +67,16 @@ export function whyStartsWritable(
     isReadOnly === null
       ? t`${name} may start writable: its start options could not be read on its host.`
       : setting
-        ? t`${name} would start writable: its start options have ${setting}.`
-        : t`${name} would start writable: its start options have no ${readOnly}.`,
+        ? t`${name} would start writable: its start options include ${setting}.`
+        : t`${name} would start writable: its start options do not include ${readOnly}.`,
     ignores ? t`SET PERSIST does not help with --no-defaults or persisted_globals_load=OFF.` : undefined,
   )
 }
 
 export const setReadOnlyAdvice = ({ readOnly }: ReplicationDialect, { setting }: StartMode): Translations =>
-  setting === '' ? t`Put ${readOnly}=ON in its option file before a restart.` : t`Change that to ON before a restart.`
+  setting === ''
+    ? t`Put ${readOnly}=ON in the member’s option file before a restart.`
+    : t`Change that option to ON before a restart.`
 
 /** For a member that is no longer the primary. */
 export const demotedWarnings = (dialect: ReplicationDialect, member: Member, mode: StartMode): Translations[] =>
@@ -82,7 +84,7 @@ export const demotedWarnings = (dialect: ReplicationDialect, member: Member, mod
 
 /** Starting every server read-only is a safeguard, which the persisted role of a primary overrides. */
 export const overridesSafeguard = ({ name }: Member): Translations =>
-  t`Unlike the current primary, ${name} will start writable, also after a failover away from it. To prevent that, run there afterwards: ${RESET}`
+  t`Unlike the current primary, ${name} will start writable, even after a failover has replaced it. To prevent that, run this on it afterwards: ${RESET}`
 
 /** For a member that is, or becomes, the primary. */
 export function primaryWarnings(
@@ -93,7 +95,7 @@ export function primaryWarnings(
   if (isReadOnly === false) return []
   return [
     isReadOnly
-      ? t`After a restart, ${name} is read-only and writes stop: its start options have ${setting}. Remove that, or run SET GLOBAL read_only = 0 then.`
-      : t`The start options of ${name} could not be read on its host${bySurface(t` (quorate cluster service)`, '')}. If they have ${readOnly}, writes stop after a restart.`,
+      ? t`After a restart, ${name} will be read-only and writes will stop: its start options include ${setting}. Remove that option, or run SET GLOBAL read_only = 0 after the restart.`
+      : t`The start options of ${name} could not be read on its host${bySurface(t` (quorate cluster service)`, '')}. If they include ${readOnly}, writes will stop after a restart.`,
   ]
 }

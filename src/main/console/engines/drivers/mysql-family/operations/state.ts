@@ -53,7 +53,7 @@ interface Reader {
 
 export function wrongServerError(member: Member, id: string): OperationError {
   return new OperationError({
-    message: t`${member.endpoint} leads to server ${id}, not to ${member.name}.`,
+    message: t`${member.endpoint} connects to server ${id}, not to ${member.name}.`,
     advice: t`Attach each server by its own address, not through a proxy.`,
   })
 }

@@ -2,7 +2,7 @@
  * The verb `switchover`. A read-only setting stops applications and outlives the console. Where privileged users bypass
  * it, a global read lock stops them while the candidate applies the last write.
  */
-import { bySurface, remedy, t, type Translations } from '#core/base'
+import { bySurface, listedNames, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { namesOf } from '#console/operations/members'
@@ -65,15 +65,18 @@ function selectPrimary(
   const primary = servers.find(({ id }) => id === primaries[0]?.id)
   if (primaries.length > 1)
     return noCandidate(
-      t`There are several primaries: ${namesOf(primaries)}.`,
-      t`A switchover needs exactly one. In a ring, move the clients; otherwise decide whose data to keep.`,
+      t`There are several primaries: ${listedNames(namesOf(primaries))}.`,
+      t`A switchover needs exactly one primary. With circular replication, move the clients instead; otherwise decide whose data to keep.`,
     )
   if (primary === undefined)
-    return noCandidate(t`No primary responds, and a switchover needs one.`, t`Start the primary, or plan a failover.`)
+    return noCandidate(
+      t`No primary is responding, and a switchover needs one.`,
+      t`Start the primary, or plan a failover.`,
+    )
   if (primary.sources.length === 0) return primary
   return noCandidate(
-    t`${primary.name} has a source of its own, which would not carry over.`,
-    t`If it is a leftover, remove it with STOP ${replica} and RESET ${replica} ALL.`,
+    t`${primary.name} has its own replication source, which would not carry over.`,
+    t`If that source is no longer used, remove it with STOP ${replica} and RESET ${replica} ALL.`,
   )
 }
 
@@ -87,8 +90,8 @@ function select(
   const primary = selectPrimary(dialect, cluster, servers)
   if ('code' in primary) return primary
   const chooseAnother = bySurface(
-    t`Choose a replica of it with ${remedy.flag('--to')}, or leave that out.`,
-    t`Choose a replica of it under “Hand over to”, or “Best candidate”.`,
+    t`Choose one of the primary’s replicas with ${remedy.flag('--to')}, or omit that option.`,
+    t`Under “Hand over to”, choose one of the primary’s replicas or “Best candidate”.`,
   )
   if (to === primary.id) return noCandidate(t`${primary.name} is already the primary.`, chooseAnother)
   const direct = replicasOf(primary, servers, membersOf(cluster))
@@ -110,7 +113,7 @@ function select(
       siblings: replicas.filter((each) => each !== candidate),
     }
   if (to === undefined)
-    return noCandidate(t`No replica of ${primary.name} responds.`, t`Start one, or check the network.`)
+    return noCandidate(t`No replica of ${primary.name} is responding.`, t`Start a replica, or check the network.`)
   if (!servers.some(({ id }) => id === to)) return null
   const name = memberName(cluster, to)
   return noCandidate(t`${name} does not replicate directly from ${primary.name}.`, chooseAnother)
@@ -130,8 +133,8 @@ async function countBehind(context: SqlContext, { dialect, candidate }: Roles, p
 }
 
 const readyText = ({ name }: Pick<Member, 'name'>): Condition<SqlControl>['text'] =>
-  t`${name} replicates, has caught up, and may be promoted`
-export const LAGS = t`Wait until it has caught up, or choose another replica with ${remedy.flag('--to')}.`
+  t`${name} is replicating, has caught up, and is eligible for promotion`
+export const LAGS = t`Wait until the replica has caught up, or choose another replica with ${remedy.flag('--to')}.`
 
 const candidateReady = (roles: Roles): Condition<SqlControl> => ({
   code: 'candidate-ready',
@@ -151,8 +154,8 @@ const candidateReady = (roles: Roles): Condition<SqlControl> => ({
         channel?.Last_SQL_Error ||
         `IO_Running=${channel?.Slave_IO_Running}, SQL_Running=${channel?.Slave_SQL_Running}`
       return {
-        message: t`${name} does not replicate from ${primary.name}: ${detail}.`,
-        advice: t`Repair its replication, or choose another replica with ${remedy.flag('--to')}.`,
+        message: t`${name} is not replicating from ${primary.name}: ${detail}.`,
+        advice: t`Repair replication on this replica, or choose another replica with ${remedy.flag('--to')}.`,
       }
     }
     const position = await readPosition(context, roles)
@@ -162,19 +165,19 @@ const candidateReady = (roles: Roles): Condition<SqlControl> => ({
       CATCH_UP,
     )
     if (behind === 0) return null
-    return { message: t`${name} lags: it lacks ${behind} of the transactions.`, advice: LAGS }
+    return { message: t`${name} is lagging: it is missing ${behind} of the primary’s transactions.`, advice: LAGS }
   },
 })
 
 const primaryReady = ({ dialect, primary }: Roles): Condition<SqlControl> => ({
   code: 'primary-ready',
-  text: t`${primary.name} is writable, and runs no long write`,
+  text: t`${primary.name} is writable, and has no long-running write`,
   async check(context) {
     const { name } = primary
     if ((await stateOrFail(context, dialect, primary)).server.read_only)
       return {
         message: t`${name} is read-only.`,
-        advice: t`Find out why. If no other server has replaced it, run SET GLOBAL read_only = 0.`,
+        advice: t`Find out why the server is read-only. If no other server has replaced it, run SET GLOBAL read_only = 0.`,
       }
     const ids = await queryColumn(
       context.control(primary.id),
@@ -182,8 +185,8 @@ const primaryReady = ({ dialect, primary }: Roles): Condition<SqlControl> => ({
     )
     if (ids.length === 0) return null
     return {
-      message: t`read_only would wait for a long write on ${name}, and hold up all others: session ${ids.join(', ')}.`,
-      advice: t`Wait until it has ended, or KILL it.`,
+      message: t`Setting read_only would wait for a long write on ${name}, and block all other writes: session ${ids.join(', ')}.`,
+      advice: t`Wait until the write has finished, or KILL it.`,
     }
   },
 })
@@ -317,8 +320,8 @@ const silentCandidate = (name: string): Condition<SqlControl> => ({
   text: readyText({ name }),
   check() {
     throw new OperationError({
-      message: t`${name} does not respond.`,
-      advice: t`Bring it back and plan again, or choose another replica with ${remedy.flag('--to')}.`,
+      message: t`${name} is not responding.`,
+      advice: t`Bring the member back and plan again, or choose another replica with ${remedy.flag('--to')}.`,
     })
   },
 })
@@ -357,14 +360,14 @@ export const switchoverOf = (dialect: ReplicationDialect): Switchover & Required
     if (roles !== null && 'code' in roles) return roles
     const memberId = roles?.candidate.id ?? request.to ?? ''
     const [name, old] = [memberName(cluster, memberId), namesOf(primariesOf(cluster))]
-    const why = t`Of the replicas that may be promoted, it is the furthest ahead.`
+    const why = t`This replica is the furthest ahead of those eligible for promotion.`
     return {
       summary: t`${name} becomes the primary, and ${old} its replica.`,
       candidate: { memberId, why: request.to === undefined ? why : null },
       // The candidate cannot be spared while it takes over.
       tolerates: { during: 0, after: cluster.derivation.margin.canLose },
       pause: { expectedMs: PAUSE_EXPECTED_MS },
-      undo: t`Switch over to ${old} again.`,
+      undo: t`Switch back to ${old}.`,
       ...(roles === null || extras === null
         ? { conditions: [silentCandidate(name)], steps: [] }
         : procedureOf(cluster, roles, facts, extras)),

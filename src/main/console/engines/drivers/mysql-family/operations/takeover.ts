@@ -1,5 +1,5 @@
 /** What switchover and failover share: promoting a replica, and making the others follow it. */
-import { t, TextError, type Translations } from '#core/base'
+import { listedNames, t, TextError, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { bystandersCondition, namesOf, silentAmong } from '#console/operations/members'
 import { OperationError, type Condition } from '#console/operations/verb'
@@ -16,7 +16,7 @@ const FOLLOW_TIMEOUT_MS = 20_000
 
 /** Remembered once replication on the candidate may have been stopped. */
 export const DETACHED = 'detached'
-const CHOOSE_PRIMARY = t`Decide which one stays the primary, and make the other its replica.`
+const CHOOSE_PRIMARY = t`Decide which server stays the primary, and make the other its replica.`
 export const REPLAN = t`Check the cluster, and make a new plan.`
 
 /** The IO thread runs before its source has accepted the position; the log file is known only afterwards. */
@@ -41,9 +41,9 @@ export function whyNotApplying(
   return {
     message:
       error === ''
-        ? t`The SQL thread of ${member.name} has stopped.`
-        : t`The SQL thread of ${member.name} has stopped: ${error}.`,
-    advice: t`Remove the cause, and run there: ${onReplica(dialect, 'START', stopped)}`,
+        ? t`The SQL thread on ${member.name} has stopped.`
+        : t`The SQL thread on ${member.name} has stopped: ${error}.`,
+    advice: t`Fix the cause, and run on that server: ${onReplica(dialect, 'START', stopped)}`,
   }
 }
 
@@ -112,7 +112,7 @@ export function hasLeft(replica: Replica, now: State): boolean {
 }
 
 export const otherSource = ({ name }: Member): Explanation => ({
-  message: t`The source of ${name} has changed, so another server may have been promoted.`,
+  message: t`${name}’s replication source has changed, so another server may have been promoted.`,
   advice: CHOOSE_PRIMARY,
 })
 
@@ -138,7 +138,7 @@ export function protect({ dialect, candidate }: Takeover): SqlStep[] {
 }
 
 export const secondPrimary = ({ name }: Member): Explanation => ({
-  message: t`${name} accepts writes now, so there would be two primaries.`,
+  message: t`${name} is now accepting writes, so there would be two primaries.`,
   advice: CHOOSE_PRIMARY,
 })
 
@@ -150,7 +150,7 @@ export function promote({ dialect, candidate }: Takeover): [promote: SqlStep, fo
     {
       id: 'promote',
       memberId: id,
-      title: t`Let ${name} accept writes`,
+      title: t`Make ${name} writable`,
       command: open,
       isPointOfNoReturn: true,
       promotes: true,
@@ -160,7 +160,7 @@ export function promote({ dialect, candidate }: Takeover): [promote: SqlStep, fo
     {
       id: 'forget-source',
       memberId: id,
-      title: t`Remove the source of ${name}`,
+      title: t`Remove ${name}’s replication source`,
       command: [...persistStatements(dialect, false), reset].join('\n'),
       async send(context) {
         // A run may be continued long after somebody has made it read-only.
@@ -173,7 +173,7 @@ export function promote({ dialect, candidate }: Takeover): [promote: SqlStep, fo
 }
 
 export const followAdvice = ({ keywords }: ReplicationDialect, { name }: Member): Translations =>
-  t`Read SHOW ${keywords.replica} STATUS on ${name}, remove the cause, and continue the operation.`
+  t`Read SHOW ${keywords.replica} STATUS on ${name}, fix the cause, and continue the operation.`
 
 const repointStatements = ({ dialect, address }: Takeover, channel: Channel): string[] => [
   onReplica(dialect, 'STOP', channel),
@@ -230,12 +230,14 @@ export function takeoverWarnings(
   return [
     ...(writable
       ? [
-          t`${writable} is a replica without read_only. Clients that look for a writable server may write there, and those writes reach no other.`,
+          t`read_only is off on ${listedNames(writable)}. Clients that look for a writable server may write to such a replica, and those writes reach no other member.`,
         ]
       : []),
-    ...(silent ? [t`${silent} will not be repointed. Run there later: ${change}`] : []),
+    ...(silent ? [t`${listedNames(silent)} will not be repointed. Run this there later: ${change}`] : []),
     ...(stopped
-      ? [t`Replication on ${stopped} stays stopped. Run START ${dialect.keywords.replica} there when it may resume.`]
+      ? [
+          t`Replication on ${listedNames(stopped)} stays stopped. Run START ${dialect.keywords.replica} there when you are ready to resume it.`,
+        ]
       : []),
   ]
 }

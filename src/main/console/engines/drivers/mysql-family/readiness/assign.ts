@@ -76,7 +76,7 @@ export function saveAll(it: Member, list: string): Fix {
   const isSafe = (name: string): boolean => isLasting(name) && isShared(it, name) && !it.sheet.setting(name)?.digest
   const names = listOf(list)
   const others = names.filter((name) => !isSafe(name)).join(', ')
-  const undecided = t`Decide whether these are meant to stay: ${others}`
+  const undecided = t`Decide whether these settings should be permanent: ${others}`
   return [
     ...names.filter(isSafe).flatMap((name) => assign(name, it.get(name) ?? '', it)),
     ...(others ? [undecided] : []),

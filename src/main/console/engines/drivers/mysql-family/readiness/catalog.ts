@@ -51,7 +51,7 @@ async function readGrants(read: Read, sheet: Sheet, account: string, isMariadb: 
       const rows = await read(`SELECT * FROM mysql.${table} ORDER BY 1, 2, 3, 4 LIMIT ${CATALOG_LIMITS.objects + 1}`)
       sheet.catalog.set(table, listingOf('access', rows.map(GRANT_TABLES[table])))
     }
-    if (hidden.length > 0) throw new TextError(t`The login may not read ${hidden.join(', ')}.`)
+    if (hidden.length > 0) throw new TextError(t`The login is not allowed to read ${hidden.join(', ')}.`)
   })
 }
 
@@ -88,6 +88,6 @@ export async function readCatalog(control: SqlControl, sheet: Sheet, isLeader: b
   await readGrants(read, sheet, accountOf(user), version.includes('MariaDB'))
   const seesAll = (await read('SHOW GRANTS')).some((row) => SEES_ALL_TABLES.test(Object.values(row).join()))
   await sheet.attempt({ ...SCHEMA, grant: seesAll ? null : `GRANT REFERENCES ON *.* TO ${accountOf(user)};` }, () =>
-    seesAll ? readTables(read, sheet) : Promise.reject(new TextError(t`The login does not see all tables.`)),
+    seesAll ? readTables(read, sheet) : Promise.reject(new TextError(t`The login cannot see all tables.`)),
   )
 }

@@ -20,7 +20,7 @@ const GALERA = '../galera-cluster-system-variables/'
 /** The default of both engines. */
 const SEMI_SYNC_TIMEOUT_MS = 10_000
 const TABLE = /`(?:[^`]|``)+`\.`(?:[^`]|``)+`(?=, |$)/g
-const SAME_DATA: Translations = t`First compare its data with the primary: where they differ, replication then stops.`
+const SAME_DATA: Translations = t`First compare the replica’s data with the primary’s: after this change, replication stops where they differ.`
 
 const isGalera = (member: Member): boolean => member.get('wsrep_on') === 'ON'
 /** It replicates by the binary log alone. */
@@ -32,24 +32,25 @@ const waits = (it: Member | undefined): boolean => it?.get(semiSync(it, 'source'
 
 function enableSemiSync(it: Member, side: string, former: string): Fix {
   const name = semiSync(it, side, former)
-  if (name === undefined) return t`First load the plug-in semisync_${side} on it, then enable it.`
-  if (side === 'replica') return linesOf(assign(name, 'ON', it), t`It takes effect when its replication next connects.`)
+  if (name === undefined) return t`First load the semisync_${side} plug-in on the member, then enable it.`
+  if (side === 'replica')
+    return linesOf(assign(name, 'ON', it), t`The change takes effect when replication next connects.`)
   const prefix = name.replace(/enabled$/, '')
   const waitsAlone = !['slave', 'replica'].some((term) => it.get(`${prefix}wait_no_${term}`) === 'OFF')
   return waitsAlone && it.number(`${prefix}timeout`) > SEMI_SYNC_TIMEOUT_MS
-    ? t`Enable ${name} when you promote it. Until then, it would stall its replication for ${prefix}timeout.`
+    ? t`Enable ${name} when you promote this replica. Enabling it earlier would stall its replication until ${prefix}timeout expires.`
     : assign(name, 'ON', it)
 }
 
 function followByGtid(it: Member): Fix {
   if (it.get('has GTIDs') !== 'true' || (canPersist(it) && it.leader?.get('gtid_mode') !== 'ON'))
-    return t`It first needs GTIDs: gtid_mode = ON on all members of MySQL, or a gtid_slave_pos on MariaDB.`
-  if (it.get('named channels') === 'true') return t`Switch each of its named channels to GTIDs separately.`
+    return t`GTIDs are required first: gtid_mode = ON on all members for MySQL, or a gtid_slave_pos for MariaDB.`
+  if (it.get('named channels') === 'true') return t`Switch each named replication channel to GTIDs separately.`
   const change = canPersist(it)
     ? 'REPLICATION SOURCE TO SOURCE_AUTO_POSITION = 1'
     : 'MASTER TO MASTER_USE_GTID = slave_pos'
   return [
-    t`Its GTID position must cover all the data that it has, or it applies old transactions again.`,
+    t`The replica’s GTID position must cover all of its data, or it will reapply old transactions.`,
     'STOP REPLICA;',
     `CHANGE ${change};`,
     'START REPLICA;',
@@ -73,7 +74,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['sync_binlog'],
     when: (it, value) => value !== '1' && it.get('log_bin') === 'ON' && !isGalera(it),
-    harm: t`A crash of the host loses transactions from its binary log that replicas may have`,
+    harm: t`A host crash loses binary log transactions that replicas may already have`,
     fix: '1',
     source: REPLICATION,
     onPromotion: 'differs',
@@ -93,8 +94,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['log_bin'],
     when: (it, value) => value === 'OFF' && isClassic(it),
-    harm: t`No replica could follow it`,
-    needs: t`Its volume must have room for the binary log. Remove skip_log_bin, if it has that.`,
+    harm: t`No replica would be able to replicate from this member`,
+    needs: t`The member’s volume must have room for the binary log. Remove skip_log_bin if it is set.`,
     fix: 'ON',
     source: REPLICATION,
     onPromotion: 'fails',
@@ -105,7 +106,7 @@ const CHECKS: readonly Check[] = [
       area: 'failover',
       of: [`log_${term}_updates`],
       when: (it, value) => value === 'OFF' && isClassic(it),
-      harm: t`After its promotion, a replica that lags cannot get what it missed`,
+      harm: t`If this member is promoted, a lagging replica cannot fetch the transactions that it missed`,
       needs: NEEDS.disk,
       fix: 'ON',
       source: REPLICATION,
@@ -116,7 +117,7 @@ const CHECKS: readonly Check[] = [
       area: 'durability',
       of: [`${term}_skip_errors`],
       when: (_, value) => !['OFF', ''].includes(value),
-      harm: t`Its data can diverge without any error`,
+      harm: t`The member’s data can diverge without any error`,
       needs: SAME_DATA,
       fix: 'OFF',
       source: REPLICATION,
@@ -127,7 +128,7 @@ const CHECKS: readonly Check[] = [
       area: 'durability',
       of: [`${term}_exec_mode`],
       when: 'IDEMPOTENT',
-      harm: t`Its data can diverge without any error`,
+      harm: t`The member’s data can diverge without any error`,
       needs: SAME_DATA,
       fix: 'STRICT',
       source: REPLICATION,
@@ -139,8 +140,8 @@ const CHECKS: readonly Check[] = [
       area: 'restart',
       of: [`skip_${term}_start`],
       when: (it, value) => value === 'ON' && isClassic(it) && !it.isLeader,
-      harm: t`It does not replicate after a restart`,
-      needs: t`Keep it if a manager or a script starts its replication.`,
+      harm: t`The member does not resume replication after a restart`,
+      needs: t`Keep this setting if a cluster manager or a script starts replication.`,
       fix: 'OFF',
       source: REPLICATION,
     },
@@ -150,8 +151,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: [`binlog_${kind}_db`],
     when: isSet,
-    harm: t`While it is the primary, some databases are not replicated`,
-    fix: t`The replicas first need a copy of the databases that it leaves out. Then remove binlog_${kind}_db from its options, and restart it.`,
+    harm: t`While this member is the primary, some databases are not replicated`,
+    fix: t`The replicas first need a copy of the excluded databases. Then remove binlog_${kind}_db from this member’s options, and restart it.`,
     source: REPLICATION,
     onPromotion: 'differs',
   })),
@@ -160,8 +161,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['binlog_format'],
     when: 'STATEMENT',
-    harm: t`Statements that are not deterministic make its replicas diverge`,
-    needs: t`Change the replicas before the primary: one with STATEMENT may reject row events.`,
+    harm: t`Non-deterministic statements make this member’s replicas diverge`,
+    needs: t`Change the replicas before the primary: a replica that uses STATEMENT may reject row events.`,
     fix: 'ROW',
     source: REPLICATION,
     onPromotion: 'differs',
@@ -173,7 +174,7 @@ const CHECKS: readonly Check[] = [
     of: ['server_id'],
     when: (it, value) => !isGalera(it) && it.group.some((each) => each !== it && each.get('server_id') === value),
     harm: t`These members cannot replicate from each other`,
-    fix: t`Give all but one of them a server_id that no server has had. Leave that of the primary.`,
+    fix: t`Assign a previously unused server_id to all but one of these members. Leave the primary’s unchanged.`,
     source: REPLICATION,
     onPromotion: 'fails',
   },
@@ -182,8 +183,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['read_only'],
     when: (it, value) => value === 'OFF' && isClassic(it) && it.leader !== undefined,
-    harm: t`It accepts writes that the primary may never get`,
-    needs: t`First move any client that writes there to the primary.`,
+    harm: t`The replica accepts writes that may never reach the primary`,
+    needs: t`First redirect any clients that write to this replica to the primary.`,
     fix: 'ON',
     source: '',
   },
@@ -192,7 +193,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['saved read_only'],
     when: (it, value) => value === 'OFF' && isClassic(it) && it.leader !== undefined,
-    harm: t`It accepts writes after a restart, beside the primary`,
+    harm: t`After a restart, this member accepts writes alongside the primary`,
     fix: (it) => atStart('read_only', 'ON', it),
     source: '',
   },
@@ -202,8 +203,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['saved read_only'],
     when: (it, value) => value === 'OFF' && isClassic(it) && it.isLeader,
-    harm: t`After a failover it comes back as a second primary`,
-    needs: t`After each restart, writes then stop until you or a manager turn read_only off.`,
+    harm: t`After a failover, this member comes back as a second primary`,
+    needs: t`With this change, writes stop after each restart until you or a cluster manager turn read_only off.`,
     fix: (it) => atStart('read_only', 'ON', it),
     source: '',
   },
@@ -214,8 +215,8 @@ const CHECKS: readonly Check[] = [
     of: ['replication filters'],
     when: (it, value) => value !== '' && !it.isLeader,
     title: t`Replication is filtered on {members}: {value}`,
-    harm: t`Its promotion loses the data that it leaves out`,
-    fix: t`Remove the filters from its options, and rebuild it. Removing them alone hides that data is missing, and can stop its replication.`,
+    harm: t`Promoting this replica loses the data that it filters out`,
+    fix: t`Remove the filters from the replica’s options, and rebuild it. Removing them without a rebuild conceals the missing data, and can stop replication.`,
     source: REPLICATION,
     onPromotion: 'destroys',
   },
@@ -225,8 +226,8 @@ const CHECKS: readonly Check[] = [
     of: ['errant transactions'],
     when: isSet,
     title: t`Errant transactions exist on {members}`,
-    harm: t`After its promotion, the others apply them or stop replicating`,
-    fix: t`Save what you need of these transactions, and rebuild it from the primary.`,
+    harm: t`If this member is promoted, the others apply its errant transactions or stop replicating`,
+    fix: t`Save what you need from these transactions, and rebuild the member from the primary.`,
     source: REPLICATION,
     onPromotion: 'differs',
   },
@@ -235,8 +236,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['by position'],
     when: 'true',
-    title: t`Replication goes by file position, not by GTID, on {members}`,
-    harm: t`It cannot find its place in the log of a new primary`,
+    title: t`Replication uses file positions instead of GTIDs on {members}`,
+    harm: t`The replica cannot find its position in a new primary’s binary log`,
     fix: followByGtid,
     source: REPLICATION,
   },
@@ -246,8 +247,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['gtid_strict_mode'],
     when: (it, value) => value === 'OFF' && isClassic(it),
-    harm: t`Replication goes on after the binary logs have diverged`,
-    needs: t`First check that only the primary writes: a GTID out of order then stops replication.`,
+    harm: t`Replication continues after the binary logs have diverged`,
+    needs: t`First check that only the primary receives writes: after this change, an out-of-order GTID stops replication.`,
     fix: 'ON',
     source: '../gtid/',
   },
@@ -256,8 +257,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['binlog_expire_logs_seconds'],
     when: (it, value) => Number(value) > 0 && Number(value) < 3_600 && !isGalera(it),
-    harm: t`A replica that is away for longer needs a full copy`,
-    needs: t`Its volume must have room for a week of binary logs.`,
+    harm: t`A replica that is offline for longer than the retention period needs a full copy`,
+    needs: t`The member’s volume must have room for a week of binary logs.`,
     fix: '604800',
     source: REPLICATION,
   },
@@ -291,7 +292,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: [`rpl_semi_sync_${term}_wait_point`],
     when: (it, value) => value === 'AFTER_COMMIT' && waits(it),
-    harm: t`Clients can read a commit that a failover then loses`,
+    harm: t`Clients can read a commit that is later lost in a failover`,
     fix: 'AFTER_SYNC',
     source: SEMI_SYNC,
   })),
@@ -301,8 +302,8 @@ const CHECKS: readonly Check[] = [
     of: ['unsafe tables'],
     when: isSet,
     title: t`Tables use MyISAM or MEMORY: {value}`,
-    harm: t`They can lose rows in a crash, a restart or a copy`,
-    needs: t`Run each once, on a member that takes writes. It copies the table, and blocks writes to it meanwhile.`,
+    harm: t`These tables can lose rows in a crash, a restart or a copy`,
+    needs: t`Run each statement once, on a member that accepts writes. Each one copies its table, and blocks writes to the table while it runs.`,
     fix: (_, value) => (value.match(TABLE) ?? []).map((table) => `ALTER TABLE ${table} ENGINE = InnoDB;`),
     source: '../innodb-system-variables/',
   },
@@ -312,8 +313,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['set at run time'],
     when: isSet,
-    title: t`Set at run time on {members}: {value}`,
-    harm: t`A restart undoes it, unless the file was edited too`,
+    title: t`Settings changed at run time on {members}: {value}`,
+    harm: t`A restart undoes the change, unless the configuration file was edited too`,
     fix: saveAll,
     source: '',
   },
@@ -323,8 +324,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['wsrep_cluster_address'],
     when: 'gcomm://',
-    harm: t`After a restart it does not rejoin, and may found a second cluster`,
-    fix: t`In its options, list all nodes in wsrep_cluster_address. Do not change the running value.`,
+    harm: t`After a restart, the node does not rejoin, and may bootstrap a second cluster`,
+    fix: t`In the node’s startup options, list all nodes in wsrep_cluster_address. Do not change the running value.`,
     source: GALERA,
   },
   ...['ignore_sb', 'ignore_quorum'].map((name): Check => ({
@@ -385,15 +386,18 @@ export const RULES: ReadinessRules = {
     [named('*ssl* tls_* require_secure_transport'), NEEDS.certificate],
     [named('plugins'), NEEDS.library],
     [named('*_buffer_size innodb_buffer_pool_size *_table_size max_connections'), NEEDS.memory],
-    [named('sql_mode time_zone'), t`Save it only if the server accepts the statement, or it does not start again.`],
+    [
+      named('sql_mode time_zone'),
+      t`Save the setting only if the server accepts the statement; otherwise the server will fail to start.`,
+    ],
     [
       named('lower_case_table_names innodb_page_size'),
-      t`The data directory depends on it, so a change needs a new copy of the data.`,
+      t`The data directory depends on this setting, so changing it requires a new copy of the data.`,
     ],
-    [named('system_time_zone'), t`It is the time zone of its host.`],
+    [named('system_time_zone'), t`This value comes from the host’s time zone.`],
     [
       named('user.*'),
-      t`SHOW CREATE USER and SHOW GRANTS print an account. Run their output with sql_log_bin = 0 where it should exist.`,
+      t`SHOW CREATE USER and SHOW GRANTS print an account’s definition. Run their output with sql_log_bin = 0 on the members that should have the account.`,
     ],
   ],
   assign,

@@ -95,7 +95,7 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
     })
   const logging = {
     code: 'binlog-filters',
-    title: t`Filters of the binary log`,
+    title: t`Binary log filters`,
     grant: grant('REPLICATION CLIENT ON *.*'),
   } as const
   await sheet.attempt(logging, async () => {
@@ -128,9 +128,9 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
     // Another account's grants are hidden.
     if (source.operatorUser === null)
       sheet.note(MISSING_TO_TERMINATE, missingPrivileges(valueOf('version'), grants, [toTerminate]).join())
-    const tables = { code: 'tables', title: t`Storage engines of tables`, grant: grant('REFERENCES ON *.*') } as const
+    const tables = { code: 'tables', title: t`Table storage engines`, grant: grant('REFERENCES ON *.*') } as const
     await sheet.attempt(tables, async () => {
-      if (!SEES_ALL_TABLES.test(grants.join('\n'))) throw new TextError(t`The login does not see all tables.`)
+      if (!SEES_ALL_TABLES.test(grants.join('\n'))) throw new TextError(t`The login cannot see all tables.`)
       const name = "CONCAT('`', REPLACE(TABLE_SCHEMA, '`', '``'), '`.`', REPLACE(TABLE_NAME, '`', '``'), '`')"
       const unsafe = `TABLE_SCHEMA ${USER_SCHEMAS} AND ENGINE IN ('MyISAM', 'MEMORY')`
       sheet.note('unsafe tables', await list(`SELECT ${name} FROM information_schema.TABLES WHERE ${unsafe}`))

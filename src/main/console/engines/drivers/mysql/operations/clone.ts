@@ -53,7 +53,7 @@ const UNCOPIED_FILES = `SELECT CONCAT(NAME, ' (ENCRYPTION)') FROM information_sc
 
 async function whyInexact(context: SqlContext, rebuild: Rebuild): Promise<Explanation | null> {
   const differs = await whyOtherFormat(context, rebuild)
-  if (differs !== null) return { message: differs, advice: t`Give it the leader’s value first.` }
+  if (differs !== null) return { message: differs, advice: t`First change the member’s setting to match the leader’s.` }
   const control = context.control(rebuild.leader.id)
   const tables = (await queryColumn(control, UNCOPIED_TABLES)).join(', ')
   const files = (await queryColumn(control, UNCOPIED_FILES)).join(', ')
@@ -61,7 +61,7 @@ async function whyInexact(context: SqlContext, rebuild: Rebuild): Promise<Explan
   const message =
     tables === ''
       ? t`Encrypted and external tablespaces cannot be cloned beside the old data: ${files}.`
-      : t`Only plain InnoDB tables are copied whole, unlike MyISAM and others: ${tables}.`
+      : t`Only plain InnoDB tables are copied in full; MyISAM and other tables are not: ${tables}.`
   return { message, advice: FROM_BACKUP }
 }
 
@@ -88,7 +88,7 @@ function installPlugin({ id, name }: Member): SqlStep {
   return {
     id: 'install-clone',
     memberId: id,
-    title: t`Load the clone plugin on ${name}, if it lacks it`,
+    title: t`Load the clone plugin on ${name}, if needed`,
     command,
     isDone: async (context) => (await readColumn(context.control(id), LIBRARIES)).includes(PLUGIN),
     send: (context) =>
@@ -159,10 +159,10 @@ export const MYSQL_COPIER: Copier<MysqlDonor> = {
   methodOf(rebuild, donor) {
     const { leader } = rebuild
     return {
-      summary: t`It is copied by a clone.`,
+      summary: t`The data is copied with the clone plugin.`,
       warnings: [
-        t`Schema changes on ${leader.name} may wait for the clone. It ends itself once other clients queue behind them.`,
-        t`Events that are enabled on ${leader.name} arrive enabled. Only super_read_only keeps them from running.`,
+        t`Schema changes on ${leader.name} may wait for the clone. The clone aborts if other clients queue behind them.`,
+        t`Events that are enabled on ${leader.name} are also enabled in the copy. Only super_read_only keeps them from running.`,
       ],
       whyInexact: (context) => whyInexact(context, rebuild),
       prepare: installPlugin(leader),

@@ -1,5 +1,5 @@
 /** The conditions of a change of the primary that only MySQL has. */
-import { remedy, t } from '#core/base'
+import { listedNames, remedy, t } from '#core/base'
 import { namesOf } from '#console/operations/members'
 import { OperationError, type Condition } from '#console/operations/verb'
 import { DriverError } from '#console/engines/connection/errors'
@@ -10,7 +10,7 @@ import type { MysqlState } from './state'
 
 const SOURCE_PASSWORD_BYTES_MAX = 32
 const LOGIN_WORKS = 'replication-login-works'
-const AUTO_POSITION = { code: 'auto-position', text: t`All replicas find their position by GTID` }
+const AUTO_POSITION = { code: 'auto-position', text: t`All replicas use GTID auto-positioning` }
 
 export const usesGtids = ({ Auto_Position }: Channel): boolean => Auto_Position === '1'
 
@@ -23,7 +23,10 @@ const autoPosition = ({ primary, candidate, siblings }: Roles<MysqlState>): Cond
       ...[candidate, ...siblings].filter(({ channel }) => !usesGtids(channel)),
     ])
     if (names === '') return null
-    return { message: t`GTIDs are not used by ${names}.`, advice: t`Set gtid_mode=ON and SOURCE_AUTO_POSITION = 1.` }
+    return {
+      message: t`GTIDs are not used by ${listedNames(names)}.`,
+      advice: t`Set gtid_mode=ON and SOURCE_AUTO_POSITION = 1.`,
+    }
   },
 })
 
@@ -38,8 +41,8 @@ const semiSyncCarriesOver = ({ primary, candidate }: Roles<MysqlState>): Conditi
         : [primary.server.rpl_semi_sync_replica_enabled === undefined ? primary : null, 'rpl_semi_sync_replica']
     if (lacking === null) return null
     return {
-      message: t`${lacking.name} lacks the plugin ${plugin}.`,
-      advice: t`Install it there, without enabling it.`,
+      message: t`${lacking.name} lacks the ${plugin} plugin.`,
+      advice: t`Install the plugin on that member, without enabling it.`,
     }
   },
 })
@@ -53,13 +56,13 @@ function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<
   return [
     {
       code: 'replication-login',
-      text: t`${primary.name} has a login to replicate with`,
+      text: t`${primary.name} has a replication login`,
       check(context) {
         const login = context.control(primary.id).replication
         if (login !== null && Buffer.byteLength(login.password) <= SOURCE_PASSWORD_BYTES_MAX) return null
         return {
-          message: t`${primary.name} needs a login to replicate with, whose password has at most ${SOURCE_PASSWORD_BYTES_MAX} bytes.`,
-          advice: t`Set it ${withCommand}`,
+          message: t`${primary.name} needs a replication login with a password of at most ${SOURCE_PASSWORD_BYTES_MAX} bytes.`,
+          advice: t`Set the replication login ${withCommand}`,
         }
       },
     },
@@ -74,7 +77,7 @@ function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<
           if (!(error instanceof DriverError)) throw error
           throw new OperationError({
             message: t`${candidate.name} rejects the replication login from the console's host.`,
-            advice: t`Correct it ${withCommand} If the account is limited to the servers' hosts: ${remedy.waive(LOGIN_WORKS)}`,
+            advice: t`Correct the login ${withCommand} If the account is limited to the servers' hosts: ${remedy.waive(LOGIN_WORKS)}`,
           })
         })
         return null
@@ -97,8 +100,8 @@ export const failoverConditions = ({ candidate, siblings }: Takeover<MysqlState>
       const names = namesOf([candidate, ...siblings].filter(({ channel }) => !usesGtids(channel)))
       if (names === '') return null
       throw new OperationError({
-        message: t`GTIDs are not used by ${names}. Such replicas are not repointed, and which has received the most may be unknown.`,
-        advice: t`Compare their positions in SHOW REPLICA STATUS, name the best with ${remedy.flag('--to')}, and add ${remedy.flag('--waive', AUTO_POSITION.code)}`,
+        message: t`GTIDs are not used by ${listedNames(names)}. Such replicas are not repointed, and Quorate may be unable to tell which replica is furthest ahead.`,
+        advice: t`Compare the replicas’ positions in SHOW REPLICA STATUS, specify the most advanced with ${remedy.flag('--to')}, and add ${remedy.flag('--waive', AUTO_POSITION.code)}`,
       })
     },
   },

@@ -1,6 +1,6 @@
 /** MySQL's side of the shared procedures. */
 import * as v from 'valibot'
-import { t, type Translations } from '#core/base'
+import { listedNames, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { namesOf } from '#console/operations/members'
 import type { ClusterSnapshot } from '#console/operations/verb'
@@ -36,7 +36,7 @@ async function whyDiverged(context: SqlContext, member: Member, source: Member):
   if (errant.size === 0) return null
   return {
     message: t`${member.name} has errant transactions, which ${source.name} lacks: ${describeSet(errant)}.`,
-    advice: t`Read them with mysqlbinlog. If they changed no data, commit empty transactions with their GTIDs on ${source.name}; otherwise rebuild ${member.name}.`,
+    advice: t`Inspect the transactions with mysqlbinlog. If they changed no data, commit empty transactions with their GTIDs on ${source.name}; otherwise rebuild ${member.name}.`,
   }
 }
 
@@ -48,12 +48,15 @@ function whyNoPromotion({ moment: { observations, expected } }: ClusterSnapshot)
     }
   if (observations.some(({ readings = [] }) => readings.some(({ rule }) => rule === 'mysql.group-member')))
     return {
-      message: t`A member belongs to a group, which chooses its own primary.`,
-      advice: t`Attach the group, and switch over there.`,
+      message: t`A member belongs to a replication group, which elects its own primary.`,
+      advice: t`Attach the group as a cluster, and run the switchover on that cluster.`,
     }
   return expected.length > 1
     ? null
-    : { message: t`No other member is known.`, advice: t.context('mysql')`Add one, or attach its address too.` }
+    : {
+        message: t`No other members were found.`,
+        advice: t.context('mysql')`Add a member, or attach an existing member’s address too.`,
+      }
 }
 
 async function disconnect(context: SqlContext, { id }: Member): Promise<void> {
@@ -81,7 +84,9 @@ function warnings({ candidate, siblings }: Takeover<MysqlState>, demoted?: Membe
   )
   return lacksKey === ''
     ? []
-    : [t`${lacksKey} will replicate without TLS. With caching_sha2_password, that takes the public key of ${name}.`]
+    : [
+        t`${listedNames(lacksKey)} will replicate without TLS. With caching_sha2_password, that requires the public key of ${name}.`,
+      ]
 }
 
 export const MYSQL_REPLICATION: ReplicationDialect<MysqlState> = {

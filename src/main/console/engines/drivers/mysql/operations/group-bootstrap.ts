@@ -99,7 +99,7 @@ function starting(
 export const BOOTSTRAP = bootstrapOf<Facts>({
   isGroup: wasGroup,
   inside: insideGroup,
-  wayBack: t`Rejoin it with ${remedy.flag('--rebuild')}. Its lost writes may then be only in the old data, so do not let that be deleted.`,
+  wayBack: t`Rejoin the member with ${remedy.flag('--rebuild')}. Its unreplicated writes may then exist only in the old data, so make sure that the old data is not deleted.`,
   includes: (position, other) => subtract(parseGtidSet(other), parseGtidSet(position)).size === 0,
   async inspect(context, cluster, member) {
     if (respondsIn(cluster, member)) {
@@ -135,8 +135,8 @@ export const BOOTSTRAP = bootstrapOf<Facts>({
           if (!(await isUp(context))) return
           if (!acceptLoss && (await countSeeds(context, member)) > cluster.moment.expected.length)
             throw new OperationError({
-              message: t`${name} has more seeds than Quorate knows members.`,
-              advice: t`Attach the others too, or plan again with ${remedy.flag('--accept-loss')}.`,
+              message: t`The number of group seeds on ${name} exceeds the number of members that Quorate knows about.`,
+              advice: t`Attach the other members too, or plan again with ${remedy.flag('--accept-loss')}.`,
             })
           await leaveGroup(context, member)
         },

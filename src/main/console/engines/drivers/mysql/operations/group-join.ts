@@ -50,7 +50,7 @@ export function joinGroup(member: Member): SqlStep & Required<Pick<SqlStep, 'sen
   return {
     id: 'join',
     memberId: id,
-    title: t`Let ${name} join its group`,
+    title: t`Join ${name} to its group`,
     command,
     timeoutMs: LEAVE_TIMEOUT_MS,
     async send(context) {
@@ -62,7 +62,7 @@ export function joinGroup(member: Member): SqlStep & Required<Pick<SqlStep, 'sen
       if (!isSent || state !== 'ERROR') return state === 'ONLINE'
       throw new OperationError({
         message: t`${name} could not catch up with its group.`,
-        advice: t`Read its error log, or rejoin it with ${remedy.flag('--rebuild')}.`,
+        advice: t`Read the member’s error log, or rejoin it with ${remedy.flag('--rebuild')}.`,
       })
     },
   }

@@ -37,7 +37,7 @@ async function whyNotReady(context: SqlContext, primary: Member, candidate: Memb
     const what = `${unready.MEMBER_HOST}:${unready.MEMBER_PORT}`
     return {
       message: t`${what} is ${unready.MEMBER_STATE}, and a group changes its primary only while all members are ONLINE.`,
-      advice: t`Wait until it is ONLINE or expelled.`,
+      advice: t`Wait until the member is ONLINE or has been expelled.`,
     }
   }
   if (rows.find(isOnlinePrimary)?.MEMBER_ID !== primary.id)
@@ -46,7 +46,10 @@ async function whyNotReady(context: SqlContext, primary: Member, candidate: Memb
   const countBehind = async () => countOf(subtract(target, await executedBy(context, candidate)))
   const behind = await retry(countBehind, (count) => count > 0n, CATCH_UP)
   if (behind === 0n) return null
-  return { message: t`${candidate.name} lags: it lacks ${behind} of the transactions.`, advice: LAGS }
+  return {
+    message: t`${candidate.name} is lagging: it is missing ${behind} of the primary’s transactions.`,
+    advice: LAGS,
+  }
 }
 
 export function planGroupSwitchover(
@@ -59,10 +62,7 @@ export function planGroupSwitchover(
   const online = membersOf(cluster).filter(({ id }) => observationOf(id)?.extras['member_state'] === 'ONLINE')
   const primary = online.find(({ id }) => id === leaderOf(cluster.derivation))
   if (primary === undefined)
-    return noCandidate(
-      t`There is no primary that responds.`,
-      t`Wait for the election, or bring a majority of the members back.`,
-    )
+    return noCandidate(t`No primary is responding.`, t`Wait for the election, or bring a majority of the members back.`)
   const candidate = stalledLast(
     cluster.moment,
     online.toSorted((a, b) => queueOf(a) - queueOf(b)),
@@ -75,7 +75,7 @@ export function planGroupSwitchover(
         : to === primary.id
           ? t`${name} is already the primary.`
           : t`${name} is not ONLINE.`,
-      t`It takes a responding secondary that is ONLINE.`,
+      t`The candidate must be a responding secondary that is ONLINE.`,
     )
   }
   const [{ id, name }, { canLose }] = [candidate, cluster.derivation.margin]
@@ -85,13 +85,13 @@ export function planGroupSwitchover(
   }
   return {
     summary: t`${name} becomes the primary, and ${primary.name} a secondary.`,
-    candidate: { memberId: id, why: to === undefined ? t`It has the fewest transactions to apply.` : null },
+    candidate: { memberId: id, why: to === undefined ? t`This secondary has the fewest transactions to apply.` : null },
     tolerates: { during: canLose, after: canLose },
     pause: { expectedMs: PAUSE_EXPECTED_MS },
-    undo: t`Switch over to ${primary.name} again.`,
+    undo: t`Switch back to ${primary.name}.`,
     warnings: [
       ...warnings,
-      t`Once started, the change cannot be stopped, whatever ${remedy.flag('--max-pause')} says.`,
+      t`Once started, the change cannot be stopped, regardless of ${remedy.flag('--max-pause')}.`,
     ],
     conditions: [
       {

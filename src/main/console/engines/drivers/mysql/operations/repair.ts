@@ -52,8 +52,8 @@ else ${addressProof(repair, options)}; fi`,
   whyNoGroupStart({ cluster, member: { name } }, options) {
     if (isSet(options, 'group_replication_bootstrap_group'))
       return {
-        message: t`${name} would start a group of its own.`,
-        advice: t`Remove group_replication_bootstrap_group from its options.`,
+        message: t`${name} would bootstrap a separate group.`,
+        advice: t`Remove group_replication_bootstrap_group from the member’s options.`,
       }
     if (!wasGroup(cluster)) return undefined
     return insideGroup(cluster).length === 0 ? needsBootstrap(cluster) : null

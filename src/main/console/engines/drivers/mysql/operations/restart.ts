@@ -19,10 +19,10 @@ function rejoin(member: Member): SqlStep {
   return {
     id: 'rejoin',
     memberId: id,
-    title: t`Let ${name} join its group, unless it does so itself`,
+    title: t`Join ${name} to its group, unless it joins automatically`,
     command,
     timeoutMs: JOIN_TIMEOUT_MS,
-    advice: t`Read the error log of ${name}.`,
+    advice: t`Read ${name}’s error log.`,
     async send(context) {
       if (!(await readState(context, member)).server.group_replication_start_on_boot)
         await context.control(id).change(context, command)

@@ -56,7 +56,7 @@ export const FAILOVER: ReturnType<typeof failoverOf> = {
   whyNot: (cluster) =>
     isGroup(cluster)
       ? {
-          message: t`A group replaces a failed primary by itself.`,
+          message: t`Group Replication replaces a failed primary automatically.`,
           advice: t`Wait for the election, or bring a majority of the members back.`,
         }
       : MYSQL_REPLICATION.whyNoPromotion(cluster),

@@ -1,6 +1,6 @@
 /** What must hold before a leader steps down. NATS may elect any replica in its reach, so all of them must be fit. */
 import type { Explanation } from '#contract/plans'
-import { remedy, t } from '#core/base'
+import { listedNames, remedy, t } from '#core/base'
 import { bystandersCondition } from '#console/operations/members'
 import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
@@ -47,7 +47,7 @@ async function survey(context: NatsContext, group: Group): Promise<Record<State,
     const view = await viewOf(context, leader, group)
     if (view?.leader === leader) return view
     throw new OperationError({
-      message: t`${leader} no longer leads ${group.id}.`,
+      message: t`${leader} is no longer the leader of ${group.id}.`,
       advice: t`Check the cluster, and make a new plan.`,
     })
   }
@@ -79,22 +79,22 @@ export async function whyNotReady(context: NatsContext, group: Group): Promise<E
   if (group.unfit.length > 0)
     return {
       message: t`NATS may choose a replica that cannot lead: ${group.unfit.join(', ')}.`,
-      advice: t`Repair or stop it first.`,
+      advice: t`Repair or stop that replica first.`,
     }
   const { current, behind, silent, away } = await survey(context, group)
   const doubtful = [...behind, ...silent].join(', ')
   if (doubtful !== '')
     return {
-      message: t`NATS may choose a replica that is behind or does not respond: ${doubtful}.`,
-      advice: t`Check its links and its disk, and try again once it has caught up.`,
+      message: t`NATS may choose a replica that is behind or is not responding: ${listedNames(doubtful)}.`,
+      advice: t`Check the replica’s network links and disk, and try again once it has caught up.`,
     }
   if (group.preferred !== undefined && away.includes(group.preferred))
     return {
-      message: t`${group.leader} does not hear ${group.preferred}.`,
-      advice: t`Bring it back first, or choose another with ${remedy.flag('--to')}.`,
+      message: t`${group.leader} is not in contact with ${group.preferred}.`,
+      advice: t`Bring that replica back first, or choose another with ${remedy.flag('--to')}.`,
     }
   if (current.length + 1 > away.length) return null
-  return { message: t`There is no majority without ${away.join(', ')}.`, advice: t`Bring them back first.` }
+  return { message: t`There is no majority without ${away.join(', ')}.`, advice: t`Bring those servers back first.` }
 }
 
 export function explainRejection(
@@ -105,13 +105,13 @@ export function explainRejection(
   const [who, reason] = [user ?? 'anonymous', reply?.error?.description]
   if (reason !== undefined && !/not found|not enabled/.test(reason))
     return {
-      message: t`NATS rejects the request: ${reason}.`,
+      message: t`NATS rejected the request: ${reason}.`,
       advice: t`Check the servers and their logs, and make a new plan.`,
     }
   const grant = `permissions: { publish: ["${subject}"], subscribe: ["_INBOX.>"] }`
   return {
-    message: t`The user ${who} may not make the leader of ${id} step down.`,
-    advice: t`It needs a user of ${account === null ? t`the system account` : t`the account ${account}`} with ${grant}. Set it ${remedy.with('cluster operator')}`,
+    message: t`The user ${who} is not allowed to make the leader of ${id} step down.`,
+    advice: t`The operation needs a user of ${account === null ? t`the system account` : t`the account ${account}`} with ${grant}. Set that login ${remedy.with('cluster operator')}`,
   }
 }
 
@@ -127,8 +127,8 @@ async function whyDenied(context: NatsContext, group: Group): Promise<Explanatio
   }
   if (!group.hasNamesake) return null
   throw new OperationError({
-    message: t`Several accounts have a group of this name, and the account of the login for changes is unknown.`,
-    advice: t`Let it publish to ${ACCOUNT_SUBJECT}.`,
+    message: t`Several accounts have a group with this name, and Quorate cannot tell which account the login for changes belongs to.`,
+    advice: t`Allow the login to publish to ${ACCOUNT_SUBJECT}.`,
   })
 }
 
@@ -141,12 +141,12 @@ export const conditionsOf = (group: Group): Condition<NatsControl>[] => [
   },
   {
     code: 'privileges',
-    text: t`The login for changes lacks no permission that can be read`,
+    text: t`The login for changes has the required permissions, as far as can be checked`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyDenied(context, group),
   },
   bystandersCondition(async (context) => (await survey(context, group)).away.map((name) => ({ name })), {
-    text: t`The leader hears all replicas`,
+    text: t`The leader is in contact with all replicas`,
     timeoutMs: CHECK_TIMEOUT_MS,
   }),
 ]

@@ -24,7 +24,7 @@ async function inTime<Value>(work: Promise<Value>): Promise<Value> {
     RESPONSE_TIMEOUT_MS,
     null,
   )
-  if (response === null) throw new TextError(t`There was no response in time.`)
+  if (response === null) throw new TextError(t`The request timed out.`)
   return response.value
 }
 
@@ -104,7 +104,7 @@ export class NatsControl {
       await inTime(client.info.then((info) => client.upgradeToTls(info)).then(() => client.logIn()))
       return client
     } catch (error) {
-      const message = t`The login for changes fails. ${errorText(error)}`
+      const message = t`The login for changes failed. ${errorText(error)}`
       const advice = t`Check that the client port can be reached, and set the login ${remedy.with('cluster operator')}`
       throw new OperationError({ message, advice }, { hadNoEffect: true, cause: error })
     }

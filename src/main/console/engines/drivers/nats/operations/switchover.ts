@@ -37,8 +37,8 @@ function selectGroup(cluster: ClusterSnapshot, given: string): Group | Refusal {
     const choices = listFirstNames(matches.length > 1 ? matches : ids)
     return {
       code: 'bad-argument',
-      message: matches.length > 1 ? t`Several groups are called ${given}.` : t`There is no group ${given}.`,
-      advice: t`Name one with ${remedy.flag('--group')}: ${choices}.`,
+      message: matches.length > 1 ? t`Several groups are called ${given}.` : t`There is no group named ${given}.`,
+      advice: t`Specify a group with ${remedy.flag('--group')}: ${choices}.`,
     }
   }
   const own = reports.filter(({ groupId }) => groupId === name.id)
@@ -47,15 +47,11 @@ function selectGroup(cluster: ClusterSnapshot, given: string): Group | Refusal {
   if (led === undefined || leaderId === null)
     return {
       code: 'no-candidate',
-      message: t`${name.id} has no single leader that responds.`,
-      advice: t`Wait for the election, or bring a majority of its servers back.`,
+      message: t`${name.id} does not have exactly one responding leader.`,
+      advice: t`Wait for the election, or bring a majority of the group’s servers back.`,
     }
   if (led.peers.length === 0)
-    return {
-      code: 'no-candidate',
-      message: t`${name.id} has only one replica.`,
-      advice: t`Give it more replicas first.`,
-    }
+    return { code: 'no-candidate', message: t`${name.id} has only one replica.`, advice: t`Add more replicas first.` }
   return {
     ...name,
     leader: memberName(cluster, leaderId),
@@ -77,13 +73,14 @@ function withPreferred(cluster: ClusterSnapshot, group: Group, memberId: string)
   if (!isVersionAtLeast(knownOr(version, ''), PREFERRED_MIN_VERSION))
     return {
       code: 'bad-argument',
-      message: t`Before ${PREFERRED_MIN_VERSION}, NATS chooses the successor itself.`,
-      advice: bySurface(t`Leave out --to.`, t`Choose “Best candidate”.`),
+      message: t`Before version ${PREFERRED_MIN_VERSION}, NATS chooses the successor itself.`,
+      advice: bySurface(t`Omit --to.`, t`Choose “Best candidate”.`),
     }
   if (group.followers.includes(preferred)) return { ...group, preferred }
   return {
     code: 'no-candidate',
-    message: preferred === leader ? t`${leader} already leads ${id}.` : t`${preferred} has no replica of ${id}.`,
+    message:
+      preferred === leader ? t`${leader} is already the leader of ${id}.` : t`${preferred} has no replica of ${id}.`,
     advice: t`Choose one of ${followers} with ${remedy.flag('--to')}.`,
   }
 }
@@ -131,18 +128,18 @@ const stepsOf = (group: Group): Step<NatsControl>[] => [
       if (successor !== null && successor !== (group.preferred ?? successor))
         throw new OperationError({
           message: t`NATS elected ${successor}, not ${String(group.preferred)}.`,
-          advice: t`The group has a leader. To move it, make a new plan.`,
+          advice: t`The group has a leader. To change the leader, make a new plan.`,
         })
-      if (successor !== null) context.report(t`${successor} leads ${group.id}.`)
+      if (successor !== null) context.report(t`${successor} is now the leader of ${group.id}.`)
       return successor !== null
     },
   },
 ]
 
 const WARNINGS = {
-  meta: t`Meanwhile no stream or consumer can be created or changed. Messages keep flowing.`,
+  meta: t`During the election, no stream or consumer can be created or changed. Messages keep flowing.`,
   other: t`Requests during the election fail, and clients must retry them. A message that is published without waiting for its acknowledgement may not be stored.`,
-  budget: t`NATS cannot end the pause early: it lasts until a leader is elected, whatever ${remedy.flag('--max-pause')} says.`,
+  budget: t`NATS cannot end the pause early: it lasts until a leader is elected, regardless of ${remedy.flag('--max-pause')}.`,
 }
 
 export const SWITCHOVER: Verb<NatsControl> = {
@@ -162,11 +159,11 @@ export const SWITCHOVER: Verb<NatsControl> = {
       ...(request.to !== undefined && { candidate: { memberId: request.to, why: null } }),
       summary:
         group.preferred !== undefined
-          ? t`${leader} hands ${id} over to ${group.preferred}.`
+          ? t`${leader} transfers leadership of ${id} to ${group.preferred}.`
           : t`${leader} steps down as the leader of ${id}, and NATS elects one of ${followers}.`,
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: t`None is needed. A further switchover may elect any replica.`,
+      undo: t`None is needed. Another switchover may elect any replica.`,
       warnings: [
         id === META ? WARNINGS.meta : WARNINGS.other,
         ...(request.maxPauseMs === undefined ? [] : [WARNINGS.budget]),

@@ -35,7 +35,7 @@ export const allocationEnabled = (cluster: ClusterSnapshot): Condition<Api> => (
     if (limit === undefined) return null
     return {
       message: t`${ALLOCATION} is ${limit}, so replicas do not recover.`,
-      advice: t`Set it to null with PUT /_cluster/settings.`,
+      advice: t`Reset the setting to null with PUT /_cluster/settings.`,
     }
   },
 })

@@ -31,11 +31,11 @@ export async function currentNode(
     .flatMap((each) => (each.status === 'fulfilled' && each.value.head.managerId !== null ? each.value : []))
     .sort((a, b) => b.head.version - a.head.version)
   const denial = results.filter((each) => each.status === 'rejected').find((each) => each.reason instanceof DriverError)
-  return newest ?? rethrow(denial?.reason ?? new TextError(t`No node has a cluster manager.`))
+  return newest ?? rethrow(denial?.reason ?? new TextError(t`No node has discovered a cluster manager.`))
 }
 
 export async function currentState(context: Context<Api>, cluster: ClusterSnapshot): Promise<ClusterState> {
   const { api, head } = await currentNode(context, cluster)
-  if (head.blocks?.global[BLOCK_IDS.notRecovered]) throw new TextError(t`The cluster state is not recovered yet.`)
+  if (head.blocks?.global[BLOCK_IDS.notRecovered]) throw new TextError(t`The cluster state has not been recovered yet.`)
   return readClusterState(api, head.state_uuid)
 }

@@ -47,7 +47,7 @@ const copiesInSync = (cluster: ClusterSnapshot, memberId: string): Condition<Api
     const [name, shards] = [memberName(cluster, memberId), listFirstNames(now.map(({ groupId }) => groupId))]
     return {
       message: t`Writes to ${shards} would stop without ${name}.`,
-      advice: t`Wait until their replicas have recovered.`,
+      advice: t`Wait until the replicas of those shards have recovered.`,
     }
   },
 })
@@ -85,7 +85,7 @@ function waits(cluster: ClusterSnapshot, memberId: string): Record<'join' | 'rec
       title: t`Wait until ${name} has joined`,
       command: '',
       timeoutMs: TIMEOUT_MS.join,
-      advice: t`Check its log, and its transport port.`,
+      advice: t`Check the node’s log and its transport port.`,
       isDone: async (context) =>
         (await context.control(memberId).get(HEAD)).managerId !== null &&
         memberId in (await currentState(context, cluster)).nodes,
@@ -93,10 +93,10 @@ function waits(cluster: ClusterSnapshot, memberId: string): Record<'join' | 'rec
     recover: {
       id: 'recover',
       memberId,
-      title: t`Wait until the shards of ${name} have recovered`,
+      title: t`Wait until the shards on ${name} have recovered`,
       command: '',
       timeoutMs: TIMEOUT_MS.recovery,
-      advice: t`See why with GET /_cluster/allocation/explain.`,
+      advice: t`Find the cause with GET /_cluster/allocation/explain.`,
       async isDone(context) {
         const copies = (await currentState(context, cluster)).shards.flatMap(({ inactive }) => inactive)
         if (!copies.some((copy) => copy.node === memberId || formerNodeOf(copy) === memberId)) return true
@@ -152,13 +152,13 @@ function restoringOnFailure(step: Step<Api>, index: number, steps: readonly Step
 
 export const RESTART: typeof GENERIC = {
   ...GENERIC,
-  description: t`Restarts one node, or all in turn: the cluster manager last, and each with its shards recovered before the next.`,
+  description: t`Restarts one node, or all in turn with the cluster manager last. Waits for each node’s shards to recover.`,
   plan(cluster, request, facts) {
     const procedure = GENERIC.plan(cluster, request, facts)
     if ('code' in procedure) return procedure
     return {
       ...procedure,
-      undo: t`A rollback restores shard allocation, and starts the node that is stopped. After a crash, the next console does that by itself.`,
+      undo: t`A rollback restores shard allocation, and starts the stopped node. If the console crashes, the next console to start does this automatically.`,
       conditions: [...procedure.conditions, spareReplicas(cluster, request.member)],
       steps: procedure.steps.map(restoringOnFailure),
       async guard(context, step) {

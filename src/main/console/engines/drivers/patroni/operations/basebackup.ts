@@ -103,11 +103,11 @@ mv "$run/postgresql.auto.conf" "$new"; rm -f "$new/postmaster.opts"`
 export const restoreOwnStep = (target: Target): Step<PatroniControl> =>
   hostStep(target, {
     id: 'restore-own-files',
-    title: t`Put the own files of ${target.member.name} back`,
+    title: t`Restore ${target.member.name}’s own files`,
     script: `unused\n${RESTORE_OWN}\nsync -f "$dir"; unmark; rm -rf "$home/own"`,
   })
 
-export const GETS_CONFIGURATION = t`Patroni’s rewind or copy brings the configuration files of the leader’s data directory, including postgresql.base.conf, pg_hba.conf and pg_ident.conf. Only what Patroni’s own configuration defines is written again.`
+export const GETS_CONFIGURATION = t`Patroni’s rewind or copy brings over the configuration files in the leader’s data directory, including postgresql.base.conf, pg_hba.conf and pg_ident.conf. Only the settings in Patroni’s own configuration are reapplied.`
 
 /** Patroni writes these itself, or `GETS_CONFIGURATION` names them. */
 const MANAGED =
@@ -118,8 +118,8 @@ export const replacedByPatroni = (own: OwnFiles | undefined, links: readonly str
   GETS_CONFIGURATION,
   ...naming(
     [...new Set([...(own?.names ?? []), ...(own?.extra ?? []), ...links])].filter((name) => !MANAGED.test(name)),
-    (list) => t`Patroni replaces these by the leader’s, or removes them: ${list}.`,
+    (list) => t`Patroni replaces these files with the leader’s, or removes them: ${list}.`,
   ),
 ]
 
-export const NOT_REHEARSED = t`Patroni makes the copy, and Quorate cannot try it first. For that, it needs the member’s host commands, and its patroni.yml${remedy.by('cluster service', '… --config-file PATH')}`
+export const NOT_REHEARSED = t`Patroni makes the copy, and Quorate cannot test it first. To do so, Quorate needs the member’s host commands and its patroni.yml${remedy.by('cluster service', '… --config-file PATH')}`

@@ -32,24 +32,31 @@ export function whyNotPromotable(
   const { name } = candidate
   const setting = failoverTagBlocker(own, own.tags)?.setting ?? (own.watchdog_failed ? 'watchdog_failed' : null)
   if (setting !== null)
-    return refusal(t`${name} may not be promoted (${setting}).`, t`Change that in its configuration`)
+    return refusal(
+      t`${name} is not eligible for promotion (${setting}).`,
+      t`Change that setting in the member’s configuration`,
+    )
   if (!own.xlog || leads(own))
-    return refusal(t`PostgreSQL on ${name} does not run as a standby (${own.role}, ${own.state}).`, t`Read its log`)
+    return refusal(
+      t`PostgreSQL on ${name} is not running as a standby (${own.role}, ${own.state}).`,
+      t`Read the member’s log`,
+    )
   if (!streamsFrom(leading, candidate))
     return refusal(
       t`${name} is not streaming from ${leader.name}. Promoting it would erase the writes that it lacks.`,
-      t`Repair its replication`,
+      t`Repair the member’s replication`,
     )
-  if (own.xlog.paused) return refusal(t`Replay is paused on ${name}.`, t`Run SELECT pg_wal_replay_resume() there`)
+  if (own.xlog.paused)
+    return refusal(t`Replay is paused on ${name}.`, t`Run SELECT pg_wal_replay_resume() on that member`)
   if (lockHolderOf(cluster)?.name !== leader.name || cluster.members.every((each) => each.name !== name))
     return refusal(
-      t`The store, as ${name} reads it, does not list both it and the leader ${leader.name}.`,
-      t`Check its connection to the store`,
+      t`According to ${name}, the store does not list both ${name} and the leader ${leader.name}.`,
+      t`Check the member’s connection to the store`,
     )
   if (synchronousMode !== 'off' && !isSynchronousIn(cluster, candidate))
     return refusal(
-      t`${name} is not a synchronous standby, and in synchronous mode Patroni promotes no other.`,
-      t`Wait until it is one`,
+      t`${name} is not a synchronous standby, and in synchronous mode Patroni promotes only synchronous standbys.`,
+      t`Wait until the member is a synchronous standby`,
     )
   return null
 }
@@ -71,8 +78,8 @@ export async function whyNotReady(
   return lag <= 0n
     ? null
     : refusal(
-        t`${candidate.name} lags, is delayed or is cut off: after ${seconds} s it has still not replayed ${lag} bytes.`,
-        t`Wait until it has caught up`,
+        t`${candidate.name} is lagging, delayed or cut off: after ${seconds} s it has still not replayed ${lag} bytes.`,
+        t`Wait until the member has caught up`,
       )
 }
 
@@ -81,7 +88,7 @@ export function whyDelayed({ moment }: ClusterSnapshot, { id, name }: Member): E
   const isDelayed = moment.observations
     .flatMap(({ groups }) => groups.flatMap(({ ineligible = [] }) => ineligible))
     .some(({ memberId, setting }) => memberId === id && setting === 'recovery_min_apply_delay')
-  return isDelayed ? refusal(t`${name} is delayed on purpose.`, t`Remove its recovery_min_apply_delay`) : null
+  return isDelayed ? refusal(t`${name} is delayed on purpose.`, t`Remove the member’s recovery_min_apply_delay`) : null
 }
 
 export interface Choice {
@@ -115,7 +122,7 @@ export async function chooseCandidate(
   const [best] = ranked.sort((a, b) => a.rank.map((each, i) => (b.rank[i] ?? 0) - each).find(Boolean) ?? 0)
   if (best === undefined) return null
   const why = best.isReady
-    ? t`Of the standbys that stream, keep up and may be promoted, it has the highest failover_priority, and then the latest position.`
+    ? t`Among the eligible standbys that are streaming and keeping up, this one has the highest failover_priority, with ties broken by WAL position.`
     : t`No standby can be promoted now.`
   return { candidate: best.candidate, why }
 }

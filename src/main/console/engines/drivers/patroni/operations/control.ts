@@ -1,6 +1,6 @@
 /** The connection of an operation to one member's REST API. Only changes carry the operator login. */
 import type { Explanation } from '#contract/plans'
-import { bySurface, errorText, remedy, t, TextError, truncate } from '#core/base'
+import { bySurface, errorText, listedNames, remedy, t, TextError, truncate } from '#core/base'
 import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import type { HttpClient } from '#console/engines/connection/http-client'
 import { MemberConnection } from '#console/engines/connection/member-connection'
@@ -66,11 +66,11 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
   const get: HttpClient['get'] = (path, timeoutMs) =>
     clients.reads.get(path, timeoutMs).catch((cause: NodeJS.ErrnoException) => {
       const why = cause.code === 'ABORT_ERR' ? 'timeout' : errorText(cause)
-      throw new TextError(t`${endpoint} does not answer GET ${path} (${why})`, { cause })
+      throw new TextError(t`${endpoint} is not responding to GET ${path} (${why})`, { cause })
     })
   const look = async (): Promise<Sighting> => {
     const { status, text: body, dateMs } = await get('/patroni', READ_TIMEOUT_MS)
-    if (status !== 200) throw new TextError(t`${endpoint} answers GET /patroni with the status ${status}`)
+    if (status !== 200) throw new TextError(t`${endpoint} responded to GET /patroni with status ${status}`)
     return { own: parseMemberStatus(body), dateMs, atMs: performance.now() }
   }
   const dcs = new DcsReader(endpoint, { get })
@@ -78,8 +78,8 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
   const inDatabase: PatroniControl['inDatabase'] = async (address, work, login = 'dbAuth') => {
     const { dbAuth, tunnels, mayChange = false } = access
     if (dbAuth === undefined)
-      throw new TextError(t`This needs a database login: add one to the connection of the cluster.`)
-    if (address === undefined) throw new TextError(t`The member reports no address of its database.`)
+      throw new TextError(t`This needs a database login: add one to the cluster’s connection settings.`)
+    if (address === undefined) throw new TextError(t`The member does not report its database address.`)
     const [postgres, own] = await Promise.all([
       import('../../postgres/operations/control'),
       databaseAccess(access, access[login] ?? dbAuth),
@@ -127,12 +127,12 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
 
 export const formatChange = ({ method, path, body }: Change): string => `${method} ${path} ${JSON.stringify(body)}`
 
-export const readLog = ({ name }: Member) => t`Read the log of Patroni on ${name}, and make a new plan.`
+export const readLog = ({ name }: Member) => t`Read the Patroni log on ${name}, and make a new plan.`
 
 function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | null {
   if (status === 401)
     return {
-      message: t`${name} accepts changes only with the login of restapi.authentication (${reason || status}).`,
+      message: t`${name} accepts changes only with the login set in restapi.authentication (${reason || status}).`,
       advice: bySurface(
         t`Enter that login in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`,
         t`Enter that login ${remedy.with('cluster operator')}`,
@@ -140,7 +140,7 @@ function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | 
     }
   if (status !== 403 && status !== 405) return null
   return {
-    message: t`${name} accepts no changes from here (${reason || status}).`,
+    message: t`${name} does not accept changes from this machine (${reason || status}).`,
     advice: t`Add this machine to restapi.allowlist. With restapi.verify_client, attach with a client certificate. A proxy must pass POST and PATCH.`,
   }
 }
@@ -149,7 +149,7 @@ function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | 
 export function rejection(member: Member, answer: Answer, hadNoEffect = true): OperationError {
   const quoted = `${answer.status} ${answer.reason}`.trim()
   const explanation = whyDenied(member, answer) ?? {
-    message: t`Patroni on ${member.name} answered: ${quoted}.`,
+    message: t`Patroni on ${member.name} responded: ${quoted}.`,
     advice: readLog(member),
   }
   return new OperationError(explanation, { hadNoEffect })
@@ -173,7 +173,7 @@ export const namesOf = (members: readonly Member[]): string => members.map(({ na
 /** Patroni checks access only for changes, so the first one finds out. Its rejection changes nothing. */
 export const mayChange = (members: readonly Member[]): Condition<PatroniControl> => ({
   code: 'privileges',
-  text: t`The REST API of ${namesOf(members)} responds; only the first request shows whether it accepts changes`,
+  text: t`The REST API on ${listedNames(namesOf(members))} is responding; whether it accepts changes is unknown until the first request`,
   async check(context) {
     await Promise.all(members.map((member) => ask(member, () => context.control(member.id).status())))
     return null

@@ -1,5 +1,5 @@
 /** What `restart` and `reinitialize` share: whether a standby can be spared, and the wait until it is back. */
-import { t, type Translations } from '#core/base'
+import { listedNames, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import type { Condition, Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
@@ -22,8 +22,8 @@ export async function workingMembers(context: PatroniContext, topology: Topology
 }
 
 export const notWorking = (members: readonly Member[]): Explanation => ({
-  message: t`Not responding, not streaming or lagging: ${namesOf(members)}.`,
-  advice: t`Repair, restart or reinitialize that first.`,
+  message: t`Not responding, not streaming or lagging: ${listedNames(namesOf(members))}.`,
+  advice: t`Repair, restart or reinitialize those members first.`,
 })
 
 /** A member can be spared if it does not work anyway, or if a majority works without it. Of two members, one must. */
@@ -38,14 +38,14 @@ export async function whyNotSpare(
   if (broken.length === 0 || (left > 0 && left === working.length) || 2 * left > members.length) return null
   const { message, advice } = notWorking(broken)
   return {
-    message: t`Without ${member.name}, no majority of the members would work. ${message}`,
+    message: t`Without ${member.name}, a majority of the members would no longer be working. ${message}`,
     ...(advice && { advice }),
   }
 }
 
 export const canBeSpared = (topology: Topology, member: Member): Condition<PatroniControl> => ({
   code: 'majority-remains',
-  text: t`The cluster can spare ${member.name}`,
+  text: t`The cluster can tolerate losing ${member.name}`,
   timeoutMs: CHECK_TIMEOUT_MS,
   check: (context) => whyNotSpare(context, topology, topology.leader, member),
 })
@@ -94,11 +94,11 @@ export const rejoinStep = (
 ): Step<PatroniControl> => ({
   id: `rejoin-${turnOf(member)}`,
   memberId: member.id,
-  title: t`Wait until ${member.name} replicates and has caught up`,
+  title: t`Wait until ${member.name} is replicating and has caught up`,
   command: '',
   isSafePoint: true,
   timeoutMs,
-  advice: t`Read the logs of Patroni and PostgreSQL on ${member.name}. If it only needs more time, continue the operation.`,
+  advice: t`Read the Patroni and PostgreSQL logs on ${member.name}. If the member only needs more time, continue the operation.`,
   isDone: async (context) =>
     (await hasRestarted(context, member)) && haveCaughtUp(context, topology, leaderOf(context), [member]),
 })

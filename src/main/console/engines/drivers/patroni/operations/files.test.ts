@@ -9,7 +9,7 @@ test('unreadable files of a former primary need a waiver, unless the plan states
   expect(planRescue(repair, unreadable).conditions).toMatchObject([{ code: 'lost-writes-saved', canWaive: true }])
   expect(planRescue(repair, unreadable, true)).toMatchObject({
     conditions: [],
-    warnings: [{ en: 'Patroni may erase writes that only pg1 has. Permission denied.' }],
+    warnings: [{ en: 'Patroni may erase writes that exist only on pg1. Permission denied.' }],
   })
 })
 

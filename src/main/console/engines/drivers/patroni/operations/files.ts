@@ -58,7 +58,7 @@ export async function locate(context: PatroniContext, repair: Rejoin): Promise<L
     const lines = await retry(() => control.history(), isPartial, { ...NEXT_CYCLE, signal: context.signal })
     const switches = lines.map(([each, at]) => ({ timeline: Number(each), at: String(at) }))
     if (!status.database_system_identifier || isPartial(lines))
-      throw new TextError(t`it has not published the history of its timeline`)
+      throw new TextError(t`it has not published its timeline history`)
     const major = Math.floor((status.server_version ?? 0) / 10_000)
     return {
       identity: {
@@ -120,7 +120,7 @@ export function planRescue(repair: Repair, rescue: Rescue, isLossStated = false)
     }
   }
   if (!mayHaveLostWrites(repair)) return nothing
-  const risk = t`Patroni may erase writes that only ${name} has.`
+  const risk = t`Patroni may erase writes that exist only on ${name}.`
   if (rescue === null) return { ...nothing, warnings: [joined(t`Another member may be promoted.`, risk)] }
   // The planner leaves warnings as they are, since they hold commands to run.
   if (isLossStated)
@@ -134,9 +134,12 @@ export function planRescue(repair: Repair, rescue: Rescue, isLossStated = false)
         ),
       ],
     }
-  const waiver = t`Or copy its pg_wal yourself, and confirm that with ${remedy.flag('--waive', SAVED)}.`
+  const waiver = t`Or copy the member’s pg_wal yourself, and confirm that with ${remedy.flag('--waive', SAVED)}.`
   const check = (): never => {
     throw new OperationError({ message: joined(risk, rescue.message), advice: joined(rescue.advice, waiver) })
   }
-  return { ...nothing, conditions: [{ code: SAVED, text: t`Its lost writes are saved`, canWaive: true, check }] }
+  return {
+    ...nothing,
+    conditions: [{ code: SAVED, text: t`The member’s unreplicated writes are saved`, canWaive: true, check }],
+  }
 }

@@ -50,13 +50,13 @@ export function handOverConditions(
     text: t`The expected write pause is within its budget`,
     check: () => ({
       message: t`Patroni pauses writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
-      advice: t`Plan it with a larger ${remedy.flag('--max-pause')}.`,
+      advice: t`Plan again with a larger ${remedy.flag('--max-pause')}.`,
     }),
   }
   return [
     {
       code: 'candidate-ready',
-      text: t`${candidate.name} streams from ${leader.name}, keeps up, and may be promoted`,
+      text: t`${candidate.name} is streaming from ${leader.name}, keeping up, and eligible for promotion`,
       timeoutMs: CHECK_TIMEOUT_MS,
       check: (context) => whyDelayed(snapshot, candidate) ?? whyNotReady(context, topology, candidate),
     },
@@ -68,8 +68,8 @@ export function handOverConditions(
 async function whyPaused(context: PatroniContext, leader: Member): Promise<Explanation | null> {
   if (!(await ask(leader, () => context.control(leader.id).status())).pause) return null
   return {
-    message: t`Patroni is paused: if the hand-over failed, it would not bring back a primary.`,
-    advice: t`Resume it first${remedy.by('plan', 'CLUSTER resume')}`,
+    message: t`Patroni is paused: if the switchover failed, Patroni would not bring back a primary.`,
+    advice: t`Resume Patroni first${remedy.by('plan', 'CLUSTER resume')}`,
   }
 }
 
@@ -78,11 +78,11 @@ export function handOverWarnings({ topology, candidates }: HandOver, casualties 
   return [
     ...casualtyWarnings(casualties, candidates.map(({ name }) => name).join(' / ')),
     t`Clients of ${leader.name} are disconnected. Patroni cannot be interrupted once it has begun.`,
-    t`Settings outside the dynamic configuration, and slots that are not in its section 'slots', do not carry over.`,
+    t`Settings outside the dynamic configuration, and slots that are not in its 'slots' section, do not carry over.`,
     synchronousMode === 'off' &&
-      t`Replication is asynchronous. If the candidate is cut off in the moment after the last check, Patroni still promotes it; synchronous_mode prevents that.`,
+      t`Replication is asynchronous. If the candidate is cut off just after the last check, Patroni still promotes it; synchronous_mode prevents that.`,
     synchronousMode === 'on' &&
-      t`Without synchronous_mode_strict, the new primary commits alone until Patroni has chosen its synchronous standby.`,
+      t`Without synchronous_mode_strict, the new primary commits asynchronously until Patroni has chosen its synchronous standby.`,
     synchronousMode === 'strict' &&
       t`With synchronous_mode_strict, commits also wait until a standby follows the new primary.`,
     hasScheduledSwitchover && t`This cancels the scheduled switchover.`,
@@ -120,7 +120,7 @@ async function hasHandedOver(context: PatroniContext, handOver: HandOver): Promi
   if (status && asked === successor) {
     if (canCommit(handOver.topology, status, cluster)) return true
     await sleep(POLL_INTERVAL_MS, context.signal)
-    throw new TextError(t`${successor.name} is the primary, but its commits wait for a synchronous standby`)
+    throw new TextError(t`${successor.name} is the primary, but its commits are waiting for a synchronous standby`)
   }
   if (status && isOnTimeline(leader, status)) return false
   throw new OperationError({
@@ -163,7 +163,7 @@ async function hasForkedLateEnough(context: PatroniContext, handOver: HandOver):
   if (fork === undefined || fork >= BigInt(position)) return fork !== undefined
   const missing = BigInt(position) - fork
   throw new OperationError({
-    message: t`${successor.name} was promoted without at least ${missing} bytes of the WAL of ${leader.name}. Writes may be lost.`,
+    message: t`${successor.name} was promoted while missing at least ${missing} bytes of ${leader.name}’s WAL. Writes may be lost.`,
     advice: t`Stop Patroni on ${leader.name} and copy its data directory at once: Patroni will rewind it.`,
   })
 }
@@ -193,7 +193,7 @@ export function handOverSteps(handOver: HandOver): Step<PatroniControl>[] {
       resumesWrites: true,
       isPointOfNoReturn: true,
       timeoutMs: TIMEOUT_MS,
-      advice: t`Patroni may still be at work. Read its log on ${leader.name} before you send anything else.`,
+      advice: t`Patroni may still be working on the request. Read its log on ${leader.name} before you send another.`,
       isDone: (context) => hasHandedOver(context, handOver),
       send: (context) => requestHandOver(context, handOver),
     },
@@ -213,7 +213,7 @@ export function handOverSteps(handOver: HandOver): Step<PatroniControl>[] {
       command: '',
       isSafePoint: true,
       timeoutMs: TIMEOUT_MS,
-      advice: t`The new primary takes writes. Read the log of the member that does not stream, and reinitialize it if it cannot follow.`,
+      advice: t`The new primary is accepting writes. Read the log of the member that is not streaming, and reinitialize it if it cannot follow.`,
       isDone(context) {
         const successor = successorOf(context, handOver)
         return haveCaughtUp(context, topology, successor, without(followers, successor))

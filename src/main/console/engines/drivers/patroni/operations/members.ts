@@ -98,7 +98,7 @@ export async function inspectTopology(
   const status = leader && statuses.get(leader.id)
   if (cluster === null || leader === undefined || status === undefined || !leads(status))
     throw new OperationError({
-      message: t`No member that responds holds the lock and runs as the primary.`,
+      message: t`No responding member both holds the leader lock and is running as the primary.`,
       advice: t`Check the store and the leader, and wait until Patroni has a leader again.`,
     })
   const settings = await ask(leader, () => context.control(leader.id).settings())
@@ -131,14 +131,14 @@ export async function whyChanged(
   const control = context.control(leader.id)
   const [status, cluster] = await ask(leader, () => Promise.all([control.status(), control.cluster()]))
   if (!leads(status) || lockHolderOf(cluster)?.name !== leader.name || !isOnTimeline(leader, status))
-    return { message: t`${leader.name} no longer leads, or is on another timeline.`, advice: PLAN_AGAIN }
+    return { message: t`${leader.name} is no longer the leader, or is on another timeline.`, advice: PLAN_AGAIN }
   const joined = cluster.members.find(({ name }) => allOf(topology).every((each) => each.name !== name))?.name
   return joined === undefined ? null : { message: t`${joined} has joined the cluster.`, advice: PLAN_AGAIN }
 }
 
 export const leaderUnchanged = (topology: Topology): Condition<PatroniControl> => ({
   code: 'leader-unchanged',
-  text: t`${topology.leader.name} is the primary, and holds the lock`,
+  text: t`${topology.leader.name} is the primary, and holds the leader lock`,
   check: (context) => whyChanged(context, topology),
 })
 
@@ -198,7 +198,7 @@ export async function haveCaughtUp(
   ]
   const statuses = await readStatuses(context, [...new Map(asked.map((each) => [each.id, each])).values()])
   const leading = statuses.get(leader.id)
-  if (leading === undefined || !leads(leading)) throw new TextError(t`${leader.name} does not respond as the leader`)
+  if (leading === undefined || !leads(leading)) throw new TextError(t`${leader.name} is not responding as the leader`)
   if ((await Promise.all(standbys.map((each) => keepsUp(context, statuses, leading, each)))).includes(false))
     return false
   const mayConfirm = standbys.some((each) => {

@@ -1,6 +1,6 @@
 /** `pause` and `resume`: Patroni's maintenance mode. Both work without a leader. */
 import type { Explanation } from '#contract/plans'
-import { t, TextError } from '#core/base'
+import { listedNames, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Step, Verb } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
@@ -54,14 +54,14 @@ async function whyNotResumable(context: PatroniContext, members: readonly Member
   const primaries = members.filter(({ id }) => [statuses.get(id)].some((status) => status && leads(status)))
   if (primaries.length > 1 || primaries.some(({ name }) => holder !== undefined && name !== holder))
     return {
-      message: t`A primary runs without the lock (primaries: ${namesOf(primaries)}). Patroni would rewind it, and erase its writes.`,
-      advice: t`Save its writes and stop its PostgreSQL first.`,
+      message: t`A primary is running without the leader lock (primaries: ${listedNames(namesOf(primaries))}). Patroni would rewind it, and erase its writes.`,
+      advice: t`First save that primary’s writes, and stop PostgreSQL on it.`,
     }
   const silent = namesOf(members.filter(({ id }) => !statuses.has(id)))
   if (silent === '' || primaries.some(({ name }) => name === holder)) return null
   throw new OperationError({
-    message: t`No primary is seen with the lock, and Patroni on ${silent} does not respond. A primary may still run there, and Patroni would promote a second one.`,
-    advice: t`Start Patroni on ${silent} first. If you are sure that no PostgreSQL runs there, use patronictl resume.`,
+    message: t`No primary is known to hold the leader lock, and Patroni on ${listedNames(silent)} is not responding. A primary may still be running there, and Patroni would promote a second one.`,
+    advice: t`Start Patroni on ${listedNames(silent)} first. If you are sure that PostgreSQL is not running there, use patronictl resume.`,
   })
 }
 
@@ -72,7 +72,7 @@ function stepsFor(isPaused: boolean, members: readonly Member[], facts: Facts): 
   const patch = async (context: PatroniContext, wanted: boolean): Promise<void> => {
     const answer = await context.control(recipient.id).send(patchFor(wanted))
     if (answer.status >= 400 && answer.status < 500) throw rejection(recipient, answer)
-    if (answer.status !== 200) throw new TextError(t`${recipient.name} answers with the status ${answer.status}`)
+    if (answer.status !== 200) throw new TextError(t`${recipient.name} responded with status ${answer.status}`)
   }
   return [
     {
@@ -101,10 +101,10 @@ function stepsFor(isPaused: boolean, members: readonly Member[], facts: Facts): 
     {
       id: 'confirm',
       memberId: null,
-      title: t`Wait until it is in effect on ${namesOf(responding)}`,
+      title: t`Wait until the change is in effect on ${listedNames(namesOf(responding))}`,
       command: '',
       timeoutMs: NOTICE.timeoutMs,
-      advice: t`Check that every member reaches the store.`,
+      advice: t`Check that every member can reach the store.`,
       isDone: async (context) =>
         (await Promise.all(responding.map((each) => reports(context, each, isPaused)))).every(Boolean),
     },
@@ -119,7 +119,7 @@ const conditionsFor = (members: readonly Member[], { recipient }: Facts): Condit
 export const PAUSE: Verb<PatroniControl, Facts> = {
   id: 'pause',
   title: t`Pause Patroni`,
-  description: t`Turns automatic failover off for maintenance. Writes go on.`,
+  description: t`Turns automatic failover off for maintenance. Writes continue.`,
   risk: 'none',
   inputs: {},
   whyNot: (snapshot) => (allReport(snapshot, true) ? { message: t`Patroni is already paused.` } : null),
@@ -128,7 +128,7 @@ export const PAUSE: Verb<PatroniControl, Facts> = {
     summary: t`Patroni stops promoting standbys and restarting PostgreSQL.`,
     tolerates: { during: 0, after: 0 },
     undo: t`Resume Patroni.`,
-    warnings: [t`The pause never ends by itself. Until you resume, nothing replaces a primary that fails.`],
+    warnings: [t`The pause does not expire. Until you resume Patroni, a failed primary will not be replaced.`],
     conditions: conditionsFor(membersOf(snapshot), facts),
     steps: stepsFor(true, membersOf(snapshot), facts),
   }),
@@ -146,15 +146,15 @@ export const RESUME: Verb<PatroniControl, Facts> = {
     const members = membersOf(snapshot)
     const onePrimary: Condition<PatroniControl> = {
       code: 'no-unmanaged-primary',
-      text: t`No primary runs outside the control of Patroni`,
+      text: t`No primary is running outside Patroni’s control`,
       timeoutMs: CHECK_TIMEOUT_MS,
       check: (context) => whyNotResumable(context, members),
     }
     return {
-      summary: t`Patroni manages the cluster again.`,
+      summary: t`Patroni resumes managing the cluster.`,
       tolerates: { during: snapshot.derivation.margin.canLose, after: null },
       undo: t`Pause Patroni.`,
-      warnings: [t`Patroni starts every PostgreSQL that is stopped, and promotes a standby if there is no primary.`],
+      warnings: [t`Patroni starts every stopped PostgreSQL instance, and promotes a standby if there is no primary.`],
       conditions: [...conditionsFor(members, facts), onePrimary],
       steps: stepsFor(false, members, facts),
       guard: async (context, { id }) => (id === 'configure' ? whyNotResumable(context, members) : null),

@@ -1,5 +1,5 @@
 /** What a restart must know, wait for and check so that pending settings take effect. */
-import { listed, remedy, t, type Translations } from '#core/base'
+import { listed, listedNames, remedy, t, type Translations } from '#core/base'
 import { OperationError, type Condition, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { pendingSettings } from '../pending-restart'
@@ -35,7 +35,7 @@ export function describePending({ settings }: Pending, members: readonly Member[
 /** Can be waived, since a standby may need its restart for another reason. */
 export const leaderHasLowered = ({ leader }: Topology): Condition<PatroniControl> => ({
   code: ORDER_CONDITION,
-  text: t`No setting must be lowered on ${leader.name} first`,
+  text: t`No setting needs to be lowered on ${leader.name} first`,
   canWaive: true,
   async check(context) {
     const lowered = pendingSettings(await ask(leader, () => context.control(leader.id).status()), 'lowered').join(', ')
@@ -49,14 +49,14 @@ export const leaderHasLowered = ({ leader }: Topology): Condition<PatroniControl
 
 export const standbysHaveRaised = ({ leader, standbys }: Topology): Condition<PatroniControl> => ({
   code: ORDER_CONDITION,
-  text: t`No setting must be raised on a standby first`,
+  text: t`No setting needs to be raised on a standby first`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     const statuses = await readStatuses(context, standbys)
     const names = namesOf(standbys.filter(({ id }) => pendingSettings(statuses.get(id), 'raised').length > 0))
     if (names === '') return null
     return {
-      message: t`Replay on ${names} would stop, because ${leader.name} would run with higher settings.`,
+      message: t`Replay on ${listedNames(names)} would stop, because ${leader.name} would run with higher settings.`,
       advice: RESTART_ALL,
     }
   },
@@ -92,7 +92,7 @@ export const verifyStep = (members: readonly Member[]): Step<PatroniControl> => 
     if (names === '') return true
     const settings = [...new Set(statuses.flatMap((each) => pendingSettings(each)))].join(', ') || 'pending_restart'
     throw new OperationError({
-      message: t`A restart is still pending on ${names} (${settings}).`,
+      message: t`A restart is still pending on ${listedNames(names)} (${settings}).`,
       advice: t`To lower a setting such as max_connections, restart the primary first, in place (patronictl restart), then the standbys. In a standby cluster, lower it at the source first.`,
     })
   },

@@ -32,7 +32,7 @@ const REQUEST: Change = { method: 'POST', path: '/reinitialize', body: {} }
 const wipeStep = (member: Member): Step<PatroniControl> => ({
   id: 'reinitialize',
   memberId: member.id,
-  title: t`Delete the data of ${member.name}, and start a new copy`,
+  title: t`Delete ${member.name}’s data, and start a new copy`,
   command: formatChange(REQUEST),
   isPointOfNoReturn: true,
   isDone: async (context) => context.recall(ACCEPTED) !== undefined || hasRestarted(context, member),
@@ -71,7 +71,7 @@ async function inspectHost(context: PatroniContext, { leader, ...repair }: Repai
 /** Its waiver leaves the step out, for a Patroni that restores from a backup and not from the leader. */
 const rehearsedCondition: Condition<PatroniControl> = {
   code: REHEARSED,
-  text: t`A base backup is tried before the data is deleted`,
+  text: t`A base backup is tested before the data is deleted`,
   canWaive: true,
   check: () => null,
 }
@@ -84,7 +84,7 @@ interface Facts extends Topology {
 export const REINITIALIZE: Verb<PatroniControl, Facts> = {
   id: 'reinitialize',
   title: t`Reinitialize`,
-  description: t`Deletes the data of a standby through Patroni, and copies it again.`,
+  description: t`Deletes a standby’s data through Patroni, and copies it again.`,
   risk: 'can-lose-data',
   inputs: { member: 'required', saveTo: 'optional' },
   inspectTimeoutMs: 2 * HOST_TIMEOUT_MS,
@@ -111,7 +111,7 @@ export const REINITIALIZE: Verb<PatroniControl, Facts> = {
     if (isStreaming && blocksCommits(topology, standby))
       return {
         code: 'conditions-not-met',
-        message: t`With synchronous_mode_strict and no other standby, commits would wait until ${name} is copied.`,
+        message: t`With synchronous_mode_strict and no other standby, commits would wait until ${name} has been reinitialized.`,
         advice: t`Add a standby first, or turn that setting off.`,
       }
     const { during, after } = toleranceWithoutOne(snapshot)
@@ -131,8 +131,8 @@ export const REINITIALIZE: Verb<PatroniControl, Facts> = {
     return {
       summary: t`The data directory of ${name} is deleted, and copied again from the cluster.`,
       tolerates: { during: isStreaming ? during : after, after },
-      loss: t`Whatever only ${name} holds, such as writes from its time as a primary that never reached ${leader.name}.`,
-      undo: t`None. To keep the old data until the new is complete, use rejoin with ${remedy.flag('--rebuild')} instead.`,
+      loss: t`Any data that exists only on ${name}, such as writes from its time as a primary that never reached ${leader.name}.`,
+      undo: t`None. To keep the old data until the new copy is complete, use rejoin with ${remedy.flag('--rebuild')} instead.`,
       warnings: [
         ...new Set([
           ...downtimeWarnings(topology, standby),

@@ -74,24 +74,24 @@ interface Facts extends Files, Evidence {
   readonly removesData?: boolean
 }
 
-const NO_REWIND = t`use_pg_rewind is not on in the dynamic configuration.`
-const HAS_OWN_LINKS = t`Patroni’s rewind would fail on its links, or remove them.`
-const REMOVES_DATA = t`If its rewind fails, Patroni is set to delete the data directory. With ${remedy.flag('--rebuild')}, the old data is kept.`
-const REINITIALIZE = t`Use start, and then reinitialize. Both save the lost writes, and Patroni then deletes the old data.`
+const NO_REWIND = t`use_pg_rewind is not enabled in the dynamic configuration.`
+const HAS_OWN_LINKS = t`Patroni’s rewind would fail on the member’s symbolic links, or remove them.`
+const REMOVES_DATA = t`Patroni is configured to delete the data directory if the rewind fails. With ${remedy.flag('--rebuild')}, the old data is kept.`
+const REINITIALIZE = t`Use the start operation, and then reinitialize. Both save the unreplicated writes, and Patroni then deletes the old data.`
 const PAUSED: Refusal = {
   code: 'conditions-not-met',
   message: t`Patroni is paused, so it would not start PostgreSQL.`,
-  advice: t`Resume it first.`,
+  advice: t`Resume Patroni first.`,
 }
 const ORPHANED: Refusal = {
   code: 'conditions-not-met',
-  message: t`Patroni does not respond, but its data directory is in use. Stopping Patroni may not stop that PostgreSQL.`,
-  advice: t`Use start first: Patroni then manages it again. If Patroni hangs, stop the member.`,
+  message: t`Patroni is not responding, but its data directory is in use. Stopping Patroni may not stop that PostgreSQL instance.`,
+  advice: t`Use the start operation first, so that Patroni manages PostgreSQL again. If Patroni hangs, stop the member.`,
 }
 const NO_RATE: Refusal = {
   code: 'bad-argument',
-  message: t`Patroni makes the copy, and takes no rate from Quorate.`,
-  advice: t`Set max-rate under postgresql.basebackup in its configuration.`,
+  message: t`Patroni makes the copy, so Quorate cannot limit its rate.`,
+  advice: t`Set max-rate under postgresql.basebackup in the Patroni configuration.`,
 }
 
 /** False for a primary without the lock: it may still take writes, which a starting Patroni would erase. */
@@ -226,7 +226,7 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
     )
     if (state === 'creating replica') reportCopied(context, Number(output) * 1_024, found.bytes)
     else if (replayed === before && !output.includes('pg_rewind') && !(await rewindsInContainer(context, repair)))
-      throw new TextError(t`${member.name} does not replicate. Patroni says: ${state}.`)
+      throw new TextError(t`${member.name} is not replicating. Patroni reports: ${state}.`)
     return false
   }
   if (isStreaming && !request.rebuild) return { summary: summaryOf(repair, facts, null), steps: [], hasCaughtUp }

@@ -1,5 +1,5 @@
 /** Restarts PostgreSQL through Patroni: the standbys one at a time, and the primary after a hand-over or in place. */
-import { joined, present, t, TextError } from '#core/base'
+import { joined, listedNames, present, t, TextError } from '#core/base'
 import { stopAfter } from '#console/operations/restart/hand-over'
 import { inPlaceWarning, inTurn, RESTART_VERB, type MemberRestart } from '#console/operations/restart/rolling'
 import type { ClusterSnapshot, Condition, Procedure, Step, Verb, VerbRequest } from '#console/operations/verb'
@@ -23,7 +23,7 @@ import { SLOW_BYSTANDER } from './switchover'
 /** Patroni's default primary_start_timeout. */
 const TIMEOUT_MS = 300_000
 const DEMOTION = { timeoutMs: 30_000, intervalMs: 500 }
-const NO_UNDO = t`A restart needs no undo.`
+const NO_UNDO = t`A restart does not need to be undone.`
 /** Patroni declines it if the member has become the primary meanwhile. */
 const AS_STANDBY: Change = { method: 'POST', path: '/restart', body: { role: 'replica' } }
 
@@ -62,7 +62,7 @@ const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniContro
 
 const allWork = (topology: Topology): Condition<PatroniControl> => ({
   code: 'members-caught-up',
-  text: t`Every standby replicates and keeps up`,
+  text: t`Every standby is replicating and keeping up`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     const working = await workingMembers(context, topology, topology.leader)
@@ -104,7 +104,7 @@ function inPlaceTurn(topology: Topology): Turn {
       const control = context.control(leader.id)
       if (streaming.length === 0 || canCommit(topology, await control.status(), await control.cluster())) return true
       await sleep(CATCH_UP.intervalMs, context.signal)
-      throw new TextError(t`the commits of ${leader.name} wait for a synchronous standby`)
+      throw new TextError(t`commits on ${leader.name} are waiting for a synchronous standby`)
     },
   }
   const follow: Step<PatroniControl> = {
@@ -170,7 +170,7 @@ function planInPlace(
         standbyTurn(topology, each),
       ]),
     ]),
-    summary: t`PostgreSQL restarts on ${order}. No standby takes over, so writes pause until ${leader.name} is back.`,
+    summary: t`PostgreSQL restarts on ${listedNames(order)}. No standby takes over, so writes pause until ${leader.name} is back.`,
     tolerates: toleranceWithoutOne(snapshot),
     pause: { expectedMs: EXPECTED_PAUSE_MS },
     undo: NO_UNDO,
@@ -213,7 +213,7 @@ function planWithHandOver(
         steps: last.steps.map((step) => (step.stopsMember ? stopAfter({ candidate: successor }, step) : step)),
       },
     ]),
-    summary: t`PostgreSQL restarts on ${order}. ${leader.name} hands over first, and stays a standby.`,
+    summary: t`PostgreSQL restarts on ${listedNames(order)}. ${leader.name} hands over first, and stays a standby.`,
     ...(alternatives.length === 0 && { candidate: successor }),
     tolerates: toleranceWithoutOne(snapshot),
     pause: { expectedMs: EXPECTED_PAUSE_MS },
@@ -237,7 +237,7 @@ function verified({ steps, ...procedure }: Restart, members: readonly Member[]):
 
 export const RESTART: Verb<PatroniControl, Facts> = {
   ...RESTART_VERB,
-  description: t`Restarts PostgreSQL through Patroni on one member or on all, in the order that pending settings need.`,
+  description: t`Restarts PostgreSQL through Patroni on one or all members, in the order that the pending settings require.`,
   async inspect(context, snapshot, { member, all }) {
     const inspected = await inspectTopology(context, snapshot)
     const { topology } = inspected

@@ -8,7 +8,7 @@ import { EXPECTED_PAUSE_MS, guardHandOver, handOverConditions, handOverSteps } f
 import { handOverWarnings, PROMOTE_STEP, type HandOver } from './hand-over'
 import { inspectTopology, leaderUnchanged, othersRespond, toleranceWithoutOne, without, type Topology } from './members'
 
-export const SLOW_BYSTANDER = t`Patroni waits for a member that hangs, which prolongs the write pause by seconds, at worst by wal_sender_timeout.`
+export const SLOW_BYSTANDER = t`Patroni waits for a hung member, which prolongs the write pause by several seconds, at worst by wal_sender_timeout.`
 
 interface Facts {
   readonly topology: Topology
@@ -20,13 +20,13 @@ interface Facts {
 export const SWITCHOVER: Verb<PatroniControl, Facts> = {
   id: 'switchover',
   title: t`Switch over`,
-  description: t`Promotes a standby through Patroni. It must stream and have caught up.`,
+  description: t`Promotes a standby through Patroni. The standby must be streaming and caught up.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: ({ moment }) =>
     moment.expected.length > 1
       ? null
-      : { message: t`The cluster has no standby.`, advice: t.context('patroni')`Add one first.` },
+      : { message: t`The cluster has no standby.`, advice: t.context('patroni')`Add a standby first.` },
   async inspect(context, snapshot, { to }) {
     const inspected = await inspectTopology(context, snapshot)
     const { topology } = inspected

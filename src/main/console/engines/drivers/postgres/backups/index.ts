@@ -110,20 +110,20 @@ export const BACKUPS: EngineBackups<PostgresControl> = {
     // First, so that the repository must hold whatever the primary has archived.
     const primary = await context
       .onLeader((control) => control.read(PRIMARY, primarySchema))
-      .catch(skipping('backup-of-another-cluster', t`The archiver, and whose the backups are`))
+      .catch(skipping('backup-of-another-cluster', t`WAL archiving and backup origin`))
     const archiver = primary?.archives
       ? await context
           .onLeader((control) => control.read(ARCHIVER, archiverSchema))
-          .catch(skipping('archiver-stuck', t`WAL that waits for the archiver`))
+          .catch(skipping('archiver-stuck', t`WAL waiting to be archived`))
       : null
     const read = repository
-      ? await readRepository(repository, primary, nowMs, skipping('wal-gap', t`How far the WAL archive reaches`)).catch(
+      ? await readRepository(repository, primary, nowMs, skipping('wal-gap', t`WAL archive coverage`)).catch(
           (error: unknown) => ({ ...NOTHING, ...localize({ error: errorText(error) }) }),
         )
       : await readResources(
           context,
           skipping('backup-resources', t`Backup resources`),
-          skipping('backup-schedules', t`The expected age of backups`),
+          skipping('backup-schedules', t`Expected backup age`),
         )
     const until = read.recoverableUntil
     return {

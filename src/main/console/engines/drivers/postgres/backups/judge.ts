@@ -28,15 +28,15 @@ const source = 'https://www.postgresql.org/docs/current/continuous-archiving.htm
 const STUCK_SECONDS = 60
 const BEHIND_MS = 5 * 60_000
 const SET_COMMAND = '-- set an archive_command that you have tried on its host, and reload'
-const LATER_LOST = t`A restore ends there, without any later write`
+const LATER_LOST = t`A restore stops at that point, and loses all later writes`
 
 export function* judgeArchiver({ discards, waitingSeconds, idleSeconds }: Archiver): Generator<ReadinessFinding> {
   if (discards)
     yield backupFinding({
       code: 'archive-discarded',
       severity: 'warning',
-      title: t`archive_command reports success, and stores nothing`,
-      consequence: t`It allows no recovery to a point in time`,
+      title: t`archive_command reports success, but stores nothing`,
+      consequence: t`This archive_command does not allow point-in-time recovery`,
       fix: SET_COMMAND,
       source,
     })
@@ -44,7 +44,7 @@ export function* judgeArchiver({ discards, waitingSeconds, idleSeconds }: Archiv
     yield backupFinding({
       code: 'archiver-stuck',
       severity: 'critical',
-      title: t`WAL waits for an archiver that makes no progress`,
+      title: t`WAL is waiting for a stalled archiver`,
       consequence: t`New writes cannot be recovered, and pg_wal fills its disk`,
       fix: `SHOW archive_command;\n${SET_COMMAND}`,
       source,
@@ -73,14 +73,14 @@ export function judgeRepository(
   if (primary && latest.systemId !== '' && latest.systemId !== primary.systemId) {
     add(
       'backup-of-another-cluster',
-      t`The backups are of another cluster, or from before an upgrade`,
+      t`The backups belong to another cluster, or are from before an upgrade`,
       t`A restore would not bring back this cluster’s data`,
       { system_identifier: primary.systemId, backup: latest.systemId },
     )
     return nothing
   }
   if (damaged)
-    add('backup-damaged', t`The backup ${damaged} has checksum errors`, t`Some of its pages cannot be read`, {
+    add('backup-damaged', t`The backup ${damaged} has checksum errors`, t`Some pages in the backup cannot be read`, {
       backup: damaged,
     })
   if (archive === null) return { ...nothing, newest: { atMs: latest.atMs, detail: latest.label } }
@@ -92,8 +92,8 @@ export function judgeRepository(
   if (best?.backup !== latest)
     add(
       'backup-unusable',
-      t`The backup ${latest.label} lacks its own WAL, or is on an abandoned timeline`,
-      t`The current data cannot be restored from it`,
+      t`The backup ${latest.label} is missing the WAL that it needs, or is on an abandoned timeline`,
+      t`The current data cannot be restored from this backup`,
       { backup: latest.label },
     )
   if (best === undefined) return nothing
@@ -120,13 +120,13 @@ export function judgeRepository(
     nowMs - atMs > BEHIND_MS &&
     !primary?.archives
   )
-    add('wal-not-stored', t`No WAL reaches the repository from ${absent} on`, LATER_LOST, { file: absent })
+    add('wal-not-stored', t`No WAL has reached the repository from ${absent} onwards`, LATER_LOST, { file: absent })
   const earlier = reaches.find((each) => each.missing !== missing)?.missing
   if (earlier !== undefined)
     add(
       'wal-gap-earlier',
-      t`Before the newest backup, the WAL archive lacks ${earlier}`,
-      t`The time from there to the next backup cannot be recovered`,
+      t`The WAL archive is missing ${earlier}, which predates the newest backup`,
+      t`Recovery to a point between that gap and the next backup is not possible`,
       { segment: earlier },
       // Retention of WAL leaves such gaps on purpose.
       { severity: 'info', fix: '' },
@@ -135,7 +135,7 @@ export function judgeRepository(
     add(
       'wal-stray-timeline',
       t`The archive has timeline ${current + 1}, but the cluster is on ${current}`,
-      t`By default a restore follows that one, without the later writes`,
+      t`By default, a restore follows the archive’s timeline, and misses the cluster’s later writes`,
       { timeline: String(current + 1) },
       {
         severity: 'warning',

@@ -94,7 +94,8 @@ async function readPgBackRest({ stanza = '', runAs = 'postgres', config, shell }
     .exec(await shell(`${tool} --output=json info`))?.[0]
     .replace(/("system-id":)(\d+)/g, '$1"$2"')
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), infoSchema), json)
-  if (!parsed.success) throw new TextError(t`The output of pgbackrest info is not that of version 2.33 or later.`)
+  if (!parsed.success)
+    throw new TextError(t`The output of pgbackrest info is not in the format of version 2.33 or later.`)
   const [{ status, repo, db, archive, backup }] = parsed.output
   if (!repo.some((each) => isReadable(each.status)))
     throw new Error([stanza, repo[0]?.status.message ?? status.message].join(': '))

@@ -15,7 +15,7 @@ export const RESOURCE: ResourceAddress = { scheme: 'cnpg', operator: MANAGER, se
 
 export const OPTIONS: readonly EngineOption[] = [
   { name: RESOURCE.scheme, label: t`CloudNativePG cluster (optional)`, usual: '', needsPods: true },
-  { name: 'operator', label: t`Namespace of its operator`, usual: OPERATOR_NAMESPACE, needsPods: true },
+  { name: 'operator', label: t`Operator namespace`, usual: OPERATOR_NAMESPACE, needsPods: true },
 ]
 
 export const clusterNameIn = (options: ConnectionConfig['options']): string | undefined => options?.[RESOURCE.scheme]

@@ -44,7 +44,7 @@ const failureFinding = (reference: ClusterReference, { name, phase, error }: Bac
     {
       code: 'backup-resource-failed',
       severity: 'warning',
-      title: phase === INVALID ? t`The Backup ${name} is invalid` : t`The last Backup has failed`,
+      title: phase === INVALID ? t`The Backup ${name} is invalid` : t`The last Backup failed`,
       consequence: asTranslations(oneLine(redactMessage(error || phase))),
       fix: describeCommand(reference, 'backups', name),
     },
@@ -56,8 +56,8 @@ const stuckFinding = (reference: ClusterReference, { name, phase, atMs }: Backup
     {
       code: 'backup-resource-stuck',
       severity: 'warning',
-      title: t`The Backup ${name} is unfinished after ${formatDuration(nowMs - atMs)}`,
-      consequence: t`Later Backups can wait behind it indefinitely`,
+      title: t`The Backup ${name} has not finished after ${formatDuration(nowMs - atMs)}`,
+      consequence: t`Later Backups can be queued behind this one indefinitely`,
       fix: describeCommand(reference, 'backups', name),
     },
     { backup: name, phase: phase || '-' },
@@ -74,7 +74,7 @@ const idleScheduleFinding = (
       title: suspend
         ? t`The ScheduledBackup ${name} is suspended`
         : t`The ScheduledBackup ${name} has no known next run`,
-      consequence: t`No further backup is expected from it`,
+      consequence: t`No further backups are expected from this schedule`,
       fix: describeCommand(reference, 'scheduledbackups', name),
     },
     { schedule },

@@ -113,7 +113,7 @@ export class OperatedCluster {
     if (failure !== null && failure.status !== 404) throw apiError(failure)
     if (resource !== undefined) return resource
     const message = t`The namespace ${namespace} has no CloudNativePG cluster ${cluster}.`
-    const hint = t`List them with \`kubectl --context ${context} get clusters.postgresql.cnpg.io -A\`.`
+    const hint = t`List the clusters with \`kubectl --context ${context} get clusters.postgresql.cnpg.io -A\`.`
     throw new DriverError(connectionError('unreachable', 'unknown', 'status', message, hint))
   }
 
@@ -144,7 +144,7 @@ function sharedCluster(scope: Scope, reference: ClusterReference, operator: stri
 function badAddressError(): DriverError {
   const message = t`This is not the address of a CloudNativePG cluster.`
   return new DriverError(
-    connectionError('bad-answer', 'unknown', 'dns', message, t`Write cnpg://CONTEXT/NAMESPACE/NAME.`),
+    connectionError('bad-answer', 'unknown', 'dns', message, t`Use the format cnpg://CONTEXT/NAMESPACE/NAME.`),
   )
 }
 

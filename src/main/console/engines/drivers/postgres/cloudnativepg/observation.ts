@@ -88,10 +88,13 @@ function durabilityReadings({ role, waitsFor, peers }: GroupObservation, view: C
 
 /** Returns what contradicts a healthy status in an instance's report. */
 function faultIn({ role, leaderId, ineligible = [] }: GroupObservation, id: string, isNamed: boolean): Text | null {
-  if (isNamed !== (role === 'primary')) return isNamed ? t`is not the primary that it names` : t`is another primary`
-  if (leaderId === null) return t`receives no WAL`
+  if (isNamed !== (role === 'primary'))
+    return isNamed
+      ? t`is not running as the primary, although the status names it as such`
+      : t`is also running as a primary`
+  if (leaderId === null) return t`is not receiving WAL`
   return ineligible.some(({ memberId, reason }) => memberId === id && reason === 'replay-stopped')
-    ? t`has paused its replay`
+    ? t`has paused WAL replay`
     : null
 }
 

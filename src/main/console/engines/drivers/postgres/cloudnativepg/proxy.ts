@@ -35,7 +35,7 @@ export function statusPortError(instance: Instance): ConnectionError {
   if (!isInService(cluster.view.pods?.get(name)))
     return instanceError(instance, 'timeout', t`The API server cannot reach port 8000 of ${name}.`).connectionError
   const message = t`The API server cannot reach port 8000 of ${name}, although the pod is ready.`
-  const hint = t`Admit the API server to ports 8000 and 9187 in the network policy or firewall. Or specify a database login with pg_monitor, which uses port-forward instead.`
+  const hint = t`Allow the API server to reach ports 8000 and 9187 in the network policy or firewall. Or specify a database login with pg_monitor, so that Quorate uses port-forward instead.`
   return { ...connectionError('unreachable', 'timeout', 'status', message, hint), intent: { isReportedReady: true } }
 }
 
@@ -44,7 +44,7 @@ class PlainPortError extends Error {}
 
 /** `reason` is the error that the instance manager got from its server. */
 function serverError(instance: Instance, reason: string): DriverError {
-  const message = t`PostgreSQL on ${instance.name} does not answer its instance manager: ${quote(reason)}.`
+  const message = t`PostgreSQL on ${instance.name} is not responding to its instance manager: ${quote(reason)}.`
   return instanceError(instance, NOT_RUNNING.test(reason) ? 'refused' : 'unknown', message)
 }
 
@@ -59,7 +59,7 @@ async function request(instance: Instance, scheme: string, port: number, path: s
   }
   const response = await cluster.client.send(what)
   // After a silence, the check of the route finds out whether the API server responds.
-  if (!response.ok && response.error.cause) throw instanceError(instance, 'timeout', t`${name} does not respond.`)
+  if (!response.ok && response.error.cause) throw instanceError(instance, 'timeout', t`${name} is not responding.`)
   if (!response.ok) throw apiError(response.error)
   const { status, text } = response.value
   if (status === 200) return response.value
@@ -78,7 +78,7 @@ async function request(instance: Instance, scheme: string, port: number, path: s
     (pods !== undefined && !isInService(pod)) || cluster.intentions.stopperOf(name, false, Date.now()) !== undefined
   if ((isRejected && isOut) || (isOfPod && pod && hasEnded(pod)))
     throw instanceError(instance, 'refused', t`The instance manager of ${name} is not running.`)
-  if (isRejected || isOfPod) throw instanceError(instance, 'timeout', t`${name} does not respond.`)
+  if (isRejected || isOfPod) throw instanceError(instance, 'timeout', t`${name} is not responding.`)
   throw apiError(cluster.client.refusal(what, status, text))
 }
 
@@ -86,7 +86,7 @@ async function request(instance: Instance, scheme: string, port: number, path: s
 async function readStatus(instance: Instance, scheme: string): Promise<InstanceStatus> {
   const { text } = await request(instance, scheme, 8000, '/pg/status')
   const status = parseWithSchema(v.pipe(v.string(), v.parseJson(), instanceStatusSchema), text)
-  if (status.isPgRewindRunning) throw instanceError(instance, 'refused', t`${instance.name} runs pg_rewind.`)
+  if (status.isPgRewindRunning) throw instanceError(instance, 'refused', t`${instance.name} is running pg_rewind.`)
   if (status.mightBeUnavailableMaskedError) throw serverError(instance, status.mightBeUnavailableMaskedError)
   if (status.systemID === '' || (status.isPrimary && status.currentLsn === null))
     throw instanceError(instance, 'unknown', t`The status of ${instance.name} is incomplete.`)

@@ -59,7 +59,7 @@ const seeStatus = ({ reference }: Facts) => t`See \`${kubectl(reference, 'cnpg',
 async function clusterOf(context: Run, memberId: string): Promise<OperatedCluster> {
   const { endpoint, access } = context.control(memberId)
   const instance = await instanceAt(endpoint, access)
-  if (instance === null) throw new TextError(t`${endpoint} is no instance of CloudNativePG.`)
+  if (instance === null) throw new TextError(t`${endpoint} is not a CloudNativePG instance.`)
   return instance.cluster
 }
 
@@ -67,7 +67,7 @@ function whyUnfit(moment: ClusterMoment, primary: Member, { id, name }: Member):
   const advice = t`Choose another standby, or repair this one first.`
   const [own, source] = [groupOf(moment, id), groupOf(moment, primary.id)]
   if (own?.leaderId !== primary.id)
-    return { message: t`${name} does not stream from ${primary.name}, so its promotion would lose writes.`, advice }
+    return { message: t`${name} is not streaming from ${primary.name}, so promoting it would lose writes.`, advice }
   // A clean shutdown sends all WAL to an asynchronous standby too.
   const obstacle = [...(own.ineligible ?? []), ...(source?.ineligible ?? [])].find(
     ({ memberId, reason }) => memberId === id && reason !== 'not-synchronous',
@@ -86,7 +86,7 @@ async function whyNotReady(
   if (isFenced(resource, candidate.name) || !isInService(pods?.get(candidate.name)))
     return { message: t`${candidate.name} is fenced, or its pod is not ready.`, advice: seeStatus(handOver) }
   const goal = positionOf((await context.observe()).moment, primary.id, 'last')
-  if (goal === null) return { message: t`${primary.name} does not respond.`, advice: seeStatus(handOver) }
+  if (goal === null) return { message: t`${primary.name} is not responding.`, advice: seeStatus(handOver) }
   onGoal?.(goal.value)
   const lags = (moment: ClusterMoment): boolean => {
     const applied = positionOf(moment, candidate.id, 'applied')
@@ -97,16 +97,19 @@ async function whyNotReady(
     (view) => lags(view.moment) && whyUnfit(view.moment, primary, candidate) === null,
     { ...CATCH_UP, signal: context.signal },
   )
-  const behind = { message: t`${candidate.name} does not catch up.`, advice: t`Try again once its lag has fallen.` }
+  const behind = {
+    message: t`${candidate.name} is not catching up.`,
+    advice: t`Try again once the standby’s lag has dropped.`,
+  }
   return whyUnfit(moment, primary, candidate) ?? (lags(moment) ? behind : null)
 }
 
 async function whyNoOperator(context: Run, handOver: HandOver): Promise<Explanation | null> {
   const state = managerStateOf((await clusterOf(context, handOver.primary.id)).view)
-  const advice = t`Without it, the primary stops, and the service never leads to its successor.`
+  const advice = t`Without the operator, the primary would stop, and the service would never route to its successor.`
   if (state === 'unknown')
-    throw new OperationError({ message: t`It is unknown whether the operator is at work.`, advice })
-  return state === 'inactive' ? { message: t`The operator is not at work on this cluster.`, advice } : null
+    throw new OperationError({ message: t`Quorate cannot tell whether the operator is active.`, advice })
+  return state === 'inactive' ? { message: t`The operator is not managing this cluster right now.`, advice } : null
 }
 
 async function whyForbidden(context: Run, { primary, reference }: HandOver): Promise<Explanation | null> {
@@ -132,8 +135,8 @@ async function whyForbidden(context: Run, { primary, reference }: HandOver): Pro
   if (!review.ok) throw apiError(review.error)
   if (review.value.status.allowed) return null
   return {
-    message: t`The user of context ${reference.context} may not patch clusters/status in namespace ${namespace}.`,
-    advice: t`Grant the Role for operating.`,
+    message: t`The user of context ${reference.context} is not allowed to patch clusters/status in namespace ${namespace}.`,
+    advice: t`Grant the Role that allows operations.`,
   }
 }
 
@@ -143,7 +146,7 @@ async function whyBusy(context: Run, handOver: HandOver): Promise<Explanation | 
   if (fingerprintOf(resource) !== handOver.fingerprint) return CHANGED
   const advice = seeStatus(handOver)
   if (currentPrimary !== handOver.primary.name || targetPrimary !== currentPrimary)
-    return { message: t`The operator is changing the primary already.`, advice }
+    return { message: t`The operator is already changing the primary.`, advice }
   if (phase === PHASES.healthy || phase === PHASES.awaitsUser) return null
   throw new OperationError({ message: t`The operator may delay a switchover in the phase “${phase}”.`, advice })
 }
@@ -155,7 +158,7 @@ function conditionsOf(handOver: HandOver, maxPauseMs: number): Condition<Postgre
     text: t`The expected write pause is within its budget`,
     check: () => ({
       message: t`The operator pauses writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
-      advice: t`Plan it with a larger ${remedy.flag('--max-pause')}.`,
+      advice: t`Plan again with a larger ${remedy.flag('--max-pause')}.`,
     }),
   }
   return [
@@ -167,19 +170,19 @@ function conditionsOf(handOver: HandOver, maxPauseMs: number): Condition<Postgre
     },
     {
       code: 'operator-runs',
-      text: t`The operator is at work`,
+      text: t`The operator is active`,
       canWaive: true,
       check: (context) => whyNoOperator(context, handOver),
     },
     {
       code: 'cluster-unchanged',
-      text: t`The Cluster is settled, and as it was planned for`,
+      text: t`The Cluster is stable, and unchanged since the plan was made`,
       canWaive: true,
       check: (context) => whyBusy(context, handOver),
     },
     {
       code: 'candidate-ready',
-      text: t`${candidate.name} streams from ${primary.name}, keeps up, and may be promoted`,
+      text: t`${candidate.name} is streaming from ${primary.name}, keeping up, and eligible for promotion`,
       timeoutMs: TIMEOUT_MS.check,
       check: (context) => whyNotReady(context, handOver),
     },
@@ -249,7 +252,7 @@ async function hasSwitched(context: Run, handOver: HandOver): Promise<boolean> {
   }
   await sleep(POLL_INTERVAL_MS / 5, context.signal)
   if (targetPrimary === primary.name) return false
-  throw new TextError(t`The service does not lead to ${candidate.name} yet`)
+  throw new TextError(t`The service is not routing to ${candidate.name} yet`)
 }
 
 /** Throws if the new timeline begins before the last position at which the former primary was seen. */
@@ -259,7 +262,7 @@ async function isWhole(context: Run, handOver: HandOver, followers: readonly Mem
   const [{ moment }, { view }] = [await context.observe(), await clusterOf(context, candidate.id)]
   const [fork, seen] = [groupOf(moment, candidate.id)?.forkedAt, BigInt(context.recall(LAST_POSITION) ?? 0)]
   if (fork && fork.value < seen) {
-    const message = t`${candidate.name} was promoted without all the WAL of ${primary.name}. Writes may be lost.`
+    const message = t`${candidate.name} was promoted while missing some of ${primary.name}’s WAL. Writes may be lost.`
     throw new OperationError({ message, advice: seeStatus(handOver) })
   }
   const isBack = ({ id, name }: Member): boolean =>
@@ -300,19 +303,19 @@ function stepsOf(handOver: HandOver, followers: readonly Member[]): Step<Postgre
 export const SWITCHOVER: Verb<PostgresControl, Facts> = {
   id: 'switchover',
   title: t`Switch over`,
-  description: t`Promotes a standby through CloudNativePG. It must stream and have caught up.`,
+  description: t`Promotes a standby through CloudNativePG. The standby must be streaming and caught up.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: ({ moment }) =>
     moment.expected.length > 1
       ? null
-      : { message: t`The Cluster has one instance.`, advice: t`Raise spec.instances first.` },
+      : { message: t`The Cluster has only one instance.`, advice: t`Raise spec.instances first.` },
   async inspect(context, snapshot) {
     const [id, other] = snapshot.moment.expected.flatMap((each) =>
       groupOf(snapshot.moment, each.id)?.role === 'primary' ? each.id : [],
     )
     if (id === undefined || other !== undefined)
-      throw new OperationError({ message: t`A switchover needs exactly one primary that responds.` })
+      throw new OperationError({ message: t`A switchover needs exactly one responding primary.` })
     const cluster = await clusterOf(context, id)
     const [resource, casualties] = await Promise.all([cluster.read(), readCasualties(context.control(id))])
     const primary = { id, name: memberName(snapshot, id) }
@@ -328,13 +331,16 @@ export const SWITCHOVER: Verb<PostgresControl, Facts> = {
     if (candidate === undefined)
       return {
         code: 'no-candidate',
-        message: t`${primary.name} is the primary already.`,
-        advice: t`Name a standby, or none.`,
+        message: t`${primary.name} is already the primary.`,
+        advice: t`Specify a standby, or let Quorate choose one.`,
       }
     const [handOver, awaited] = [{ ...facts, candidate }, groupOf(moment, primary.id)?.waitsFor?.count ?? 0]
     return {
       summary: t`${candidate.name} becomes the primary, and ${primary.name} restarts as its standby.`,
-      candidate: { memberId: candidate.id, why: to ? t`It was named.` : t`No fit standby has replayed more.` },
+      candidate: {
+        memberId: candidate.id,
+        why: to ? t`You specified this standby.` : t`No eligible standby has replayed more WAL.`,
+      },
       tolerates: { during: canLose && canLose - 1, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
       undo: t`Switch over to ${primary.name}.`,

@@ -10,11 +10,11 @@ import { SWITCHOVER } from './switchover'
 function adviceByVerb(reference: ClusterReference): Partial<Record<VerbId, Translations>> {
   const on = (...words: string[]): string => kubectl(reference, 'cnpg', ...words, reference.cluster, 'INSTANCE')
   return {
-    failover: t`It fails over by itself while it runs. To choose the primary: \`${on('promote')}\`.`,
+    failover: t`The operator fails over automatically while it is running. To choose the primary: \`${on('promote')}\`.`,
     restart: t`Run \`${kubectl(reference, 'cnpg', 'restart', reference.cluster)}\`.`,
     stop: t`Run \`${on('fencing', 'on')}\`.`,
-    start: t`It starts every instance that is not fenced. To lift a fence: \`${on('fencing', 'off')}\`.`,
-    rejoin: t`It rewinds a former primary by itself. To replace an instance, and delete its volumes: \`${on('destroy')}\`.`,
+    start: t`The operator starts every instance that is not fenced. To lift a fence: \`${on('fencing', 'off')}\`.`,
+    rejoin: t`The operator rewinds a former primary automatically. To replace an instance and delete its volumes: \`${on('destroy')}\`.`,
   }
 }
 
@@ -24,7 +24,7 @@ export function adaptVerbs(
 ): readonly Verb<PostgresControl>[] {
   const reference = referenceIn(members)
   if (reference === undefined) return verbs
-  const [message, advices] = [t`That is the job of the CloudNativePG operator.`, adviceByVerb(reference)]
+  const [message, advices] = [t`The CloudNativePG operator handles this operation.`, adviceByVerb(reference)]
   return verbs.map((verb) => {
     const advice = advices[verb.id]
     return verb.id === 'switchover' ? SWITCHOVER : advice ? { ...verb, whyNot: () => ({ message, advice }) } : verb

@@ -2,7 +2,7 @@
  * Finds out before a promotion whether the followers can be repointed. SQL does not show whether postgresql.auto.conf
  * is writable, so the plan asks the hosts that it can, and the run first rewrites the file unchanged.
  */
-import { remedy, t } from '#core/base'
+import { listedNames, remedy, t } from '#core/base'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { parseConninfo, secretsOf } from '../conninfo'
@@ -15,7 +15,7 @@ export const ALTER_SYSTEM = 'alter-system'
 const SETTING = 'primary_conninfo'
 const HOST_TIMEOUT_MS = 3_000
 const IS_READ_ONLY = asOwner('test -O postgresql.auto.conf && test ! -w postgresql.auto.conf && echo read-only')
-const ADVICE = t`Make postgresql.auto.conf writable. To go on and repoint the member by hand, plan with ${remedy.flag('--waive', ALTER_SYSTEM)}.`
+const ADVICE = t`Make postgresql.auto.conf writable. To continue anyway and repoint the member by hand, plan with ${remedy.flag('--waive', ALTER_SYSTEM)}.`
 
 async function isReadOnly(context: PgContext, { services }: ClusterSnapshot, member: Member): Promise<boolean> {
   const [service, { settings, versionNumber }] = [services[member.id], member.server]
@@ -30,14 +30,14 @@ async function isReadOnly(context: PgContext, { services }: ClusterSnapshot, mem
 
 export const alterSystemCondition = (cluster: ClusterSnapshot, followers: readonly Member[]): PgCondition => ({
   code: ALTER_SYSTEM,
-  text: t`No postgresql.auto.conf is seen to be read-only`,
+  text: t`No member is known to have a read-only postgresql.auto.conf`,
   ...(followers.some(({ id }) => id in cluster.services) && { command: IS_READ_ONLY }),
   canWaive: true,
   async check(context) {
     const found = await Promise.all(followers.map((each) => isReadOnly(context, cluster, each)))
     const names = namesOf(followers.filter((_, at) => found[at]))
     if (names === '') return null
-    const message = t`ALTER SYSTEM cannot write postgresql.auto.conf on ${names}.`
+    const message = t`ALTER SYSTEM cannot write postgresql.auto.conf on ${listedNames(names)}.`
     throw new OperationError({ message, advice: ADVICE })
   },
 })

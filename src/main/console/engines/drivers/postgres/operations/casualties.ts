@@ -85,16 +85,16 @@ function unloggedWarnings(unlogged: Casualties['unlogged'], successor: string): 
   return [
     unlogged === null && t`No database could be checked for unlogged tables, which will be empty on ${successor}.`,
     tables !== '' &&
-      t`These unlogged tables will be empty on ${successor}, and also after switching back: ${tables}. ALTER TABLE … SET LOGGED on the primary keeps their rows.`,
+      t`These unlogged tables will be empty on ${successor}, and also after switching back: ${tables}. To keep their rows, run ALTER TABLE … SET LOGGED on the primary.`,
     databases !== '' &&
       t`These databases could not be checked for unlogged tables, which will be empty on ${successor}: ${databases}. The monitoring role must be able to connect to them.`,
   ].filter((warning) => warning !== false)
 }
 
 function transactionWarnings(transactions: Casualties['transactions']): Translations[] {
-  if (transactions === null) return [t`Open write transactions could not be checked. Any that exist are aborted.`]
+  if (transactions === null) return [t`Open write transactions could not be checked. Any that exist will be aborted.`]
   const all = listed(transactions.map(({ pid, login, seconds }) => `pid ${pid} (${login}, ${seconds} s)`))
-  return all === '' ? [] : [t`These long-running write transactions are aborted unless they end first: ${all}.`]
+  return all === '' ? [] : [t`These long-running write transactions will be aborted unless they end first: ${all}.`]
 }
 
 export const casualtyWarnings = ({ unlogged, transactions }: Casualties, successorName: string): Translations[] => [

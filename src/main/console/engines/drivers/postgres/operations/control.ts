@@ -41,7 +41,7 @@ class Session {
   /** Null: no timeout. */
   async run<Value>(work: (client: PgConnection) => Promise<Value> | Value, timeoutMs: number | null): Promise<Value> {
     const expire = (): void => {
-      this.#timeout = new TimeoutError(t`${this.transport.endpoint} does not respond.`)
+      this.#timeout = new TimeoutError(t`${this.transport.endpoint} is not responding.`)
       this.transport.close()
     }
     const timer = timeoutMs === null ? undefined : setTimeout(expire, timeoutMs)
@@ -183,7 +183,7 @@ export class PostgresControl {
 
   #rejection(reason: Text, hadNoEffect: boolean): OperationError {
     const message = t`${this.endpoint} did not run the command: ${reason}`
-    const advice = t`Remove the cause, and try again.`
+    const advice = t`Fix the cause, and try again.`
     return new OperationError({ message, advice }, { hadNoEffect })
   }
 

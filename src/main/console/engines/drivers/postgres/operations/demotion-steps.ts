@@ -1,7 +1,7 @@
 /** The steps that turn the primary into a standby. SQL cannot do that, so they run on its host. */
 import { commandFailure } from '#console/operations/command-failure'
 import { runStart } from '#console/operations/restart/transition'
-import { joined, remedy, t, TextError } from '#core/base'
+import { joined, listedNames, remedy, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import { retry, sleep, waitUntil } from '#console/platform/time/wait'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
@@ -94,7 +94,7 @@ async function assertNoOtherPrimary(context: PgContext, { old, successor, others
   if (states.includes('standby') || Date.now() - Number(context.recall(WITHDRAWN_AT)) < BLIND_ROLLBACK_MS) return
   if ((await context.control(old.id).state(ROLE_TIMEOUT_MS)) !== 'primary')
     throw new TextError(
-      t`No response from ${namesOf(others)}. If none has been promoted, start ${old.name} without standby.signal.`,
+      t`No response from ${listedNames(namesOf(others))}. If no standby has been promoted, start ${old.name} without standby.signal.`,
     )
 }
 
@@ -159,7 +159,7 @@ export function stopStep(demotion: Demotion): PgStep {
     // Somebody may start the server while no console is running.
     lapses: true,
     timeoutMs: SERVICE_TIMEOUT_MS,
-    advice: t`Check that the stop command of ${old.name} stops it and returns, or allow a longer pause with ${remedy.flag('--max-pause')}.`,
+    advice: t`Check that ${old.name}’s stop command stops the server and then exits, or allow a longer pause with ${remedy.flag('--max-pause')}.`,
     isDone: isDown,
     async send(context) {
       const { signal } = context
@@ -200,14 +200,14 @@ export function fenceStep(demotion: Demotion): PgStep {
         return context.remember(CHECKPOINT, String(checkpoint))
       throw new OperationError({
         message: t`${old.name} did not shut down cleanly, or was started again, so the candidate may lack some of its WAL.`,
-        advice: t`Use a stop command that makes a fast shutdown, through the service manager if there is one.`,
+        advice: t`Use a stop command that performs a fast shutdown, through the service manager if there is one.`,
       })
     },
     undo: (context) => unfence(context, demotion),
   }
 }
 
-export const KEEP_DOWN = t`The old primary accepts writes if it is started as it is. Keep it from starting, also after a reboot, until it is rewound.`
+export const KEEP_DOWN = t`The old primary will accept writes if it is started in its current state. Keep it from starting, even after a reboot, until it is rewound.`
 
 /** For a failover. The primary may have been lost to its disk, so a failure to write there is only reported. */
 export function fenceLostPrimaryStep(reversal: Reversal): PgStep {
@@ -235,9 +235,9 @@ export function fenceLostPrimaryStep(reversal: Reversal): PgStep {
 export const drainStep = ({ old, successor }: Demotion): PgStep => ({
   id: 'await-shutdown-checkpoint',
   memberId: successor.id,
-  title: t`Wait until ${successor.name} has replayed all WAL of ${old.name}`,
+  title: t`Wait until ${successor.name} has replayed all WAL from ${old.name}`,
   command: '',
-  advice: t`Check that ${successor.name} streams and replays, or choose another standby.`,
+  advice: t`Check that ${successor.name} is streaming and replaying WAL, or choose another standby.`,
   async isDone(context) {
     const checkpoint = context.recall(CHECKPOINT)
     return checkpoint !== undefined && hasReplayed(context, successor, BigInt(checkpoint))
@@ -255,9 +255,9 @@ export const startStandbyStep = ({ old, host, successor }: Demotion): PgStep => 
   async isDone(context) {
     const state = await context.control(old.id).state()
     if (state === 'standby' || state === 'down') return state === 'standby'
-    if (state !== 'primary') throw new TextError(t`${old.name} accepts no connections.`)
+    if (state !== 'primary') throw new TextError(t`${old.name} is not accepting connections.`)
     throw new OperationError({
-      message: t`${old.name} runs as a primary beside ${successor.name}.`,
+      message: t`${old.name} is running as a primary alongside ${successor.name}.`,
       advice: t`Stop ${old.name} immediately, keep a copy of its data, and rejoin it with pg_rewind.`,
     })
   },

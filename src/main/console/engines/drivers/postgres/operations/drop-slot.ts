@@ -1,5 +1,5 @@
 /** Drops a replication slot that nothing is connected to, which releases the WAL that it retains. */
-import { t } from '#core/base'
+import { listedNames, t } from '#core/base'
 import type { ClusterSnapshot, Verb } from '#console/operations/verb'
 import type { PostgresControl } from './control'
 import { privilegesCondition, REPLICATION } from './privileges'
@@ -13,13 +13,13 @@ const slotsByMember = ({ moment }: ClusterSnapshot) =>
 
 const inactiveCondition = (member: Named, slot: string): PgCondition => ({
   code: 'slot-inactive',
-  text: t`Nothing uses the slot ${slot}`,
+  text: t`The slot ${slot} is not in use`,
   async check(context) {
     const status = await asking(member, readStatus(context.control(member.id)))
     if (!status.slots.some((each) => each.name === slot && toSlotObservation(status, each).isActive)) return null
     return {
       message: t`A consumer is connected to ${slot} on ${member.name}.`,
-      advice: t`Stop that standby or archiver, or drop the subscription, first.`,
+      advice: t`First stop that standby or archiver, or drop the subscription.`,
     }
   },
 })
@@ -27,7 +27,7 @@ const inactiveCondition = (member: Named, slot: string): PgCondition => ({
 export const DROP_SLOT: Verb<PostgresControl> = {
   id: 'drop-slot',
   title: t`Drop a slot`,
-  description: t`Drops an inactive replication slot, so that the WAL which it retains can be removed.`,
+  description: t`Drops an inactive replication slot, so that its retained WAL can be removed.`,
   risk: 'can-lose-data',
   inputs: { slot: 'required', member: 'optional' },
   plan(cluster, { slot = '', member: memberId }) {
@@ -41,15 +41,15 @@ export const DROP_SLOT: Verb<PostgresControl> = {
         code: 'no-candidate',
         message: place
           ? t`No slot ${slot} was found on ${place}.`
-          : t`No slot ${slot} was found on the members that respond.`,
-        ...(names !== '' && { advice: t`Name one of: ${names}.` }),
+          : t`No slot ${slot} was found on the responding members.`,
+        ...(names !== '' && { advice: t`Specify one of: ${listedNames(names)}.` }),
       }
     }
     if (owners.length > 1)
       return {
         code: 'bad-argument',
-        message: t`${namesOf(owners)} each have a slot ${slot}.`,
-        advice: t`Name the member too.`,
+        message: t`${listedNames(namesOf(owners))} each have a slot named ${slot}.`,
+        advice: t`Specify the member too.`,
       }
     const { canLose } = cluster.derivation.margin
     return {

@@ -1,6 +1,6 @@
 /** Replaces a primary that is lost. The writes that no standby has received are lost with it. */
 import { utcSecond } from '#console/platform/time/text'
-import { errorText, bySurface, joined, remedy, t, type Translations } from '#core/base'
+import { bySurface, errorText, joined, listedNames, remedy, t, type Translations } from '#core/base'
 import { mountedDirectoryOf } from '#contract/deployment'
 import type { Explanation } from '#contract/plans'
 import { isUnknown } from '#core/observation'
@@ -155,7 +155,7 @@ async function whyPrimaryLives(context: PgContext, { old, standbys, missing }: F
     ({ id }, at) => states[at] === 'primary' || (id === old?.id && states[at] !== 'down' && states[at] !== 'silent'),
   )
   if (living === undefined) return null
-  return { message: t`${living.name} still responds.`, advice: USE_SWITCHOVER }
+  return { message: t`${living.name} is still responding.`, advice: USE_SWITCHOVER }
 }
 
 async function whyPrimaryIsHeard(context: PgContext, { direct }: Failover): Promise<Explanation | null> {
@@ -163,8 +163,8 @@ async function whyPrimaryIsHeard(context: PgContext, { direct }: Failover): Prom
   const hearing = namesOf(fresh.filter(({ server }) => hearsUpstream(server)))
   if (hearing === '') return null
   return {
-    message: t`The primary is still heard by ${hearing}.`,
-    advice: t`Restore the console’s access to it, and use switchover. If it hangs, stop it, or wait for wal_receiver_timeout.`,
+    message: t`The primary is still in contact with ${listedNames(hearing)}.`,
+    advice: t`Restore the console’s access to the primary, and use switchover. If the primary is hung, stop it, or wait for wal_receiver_timeout.`,
   }
 }
 
@@ -179,7 +179,7 @@ async function whyNotFurthest(context: PgContext, { successor, standbys }: Failo
   }
 }
 
-const CONFIRM_FENCED = t`Make sure that it is stopped or cut off from all clients, and stays so. Then confirm that with ${remedy.flag('--waive', FENCED)}.`
+const CONFIRM_FENCED = t`Make sure that the old primary is stopped or cut off from all clients, and stays that way. Then confirm that with ${remedy.flag('--waive', FENCED)}.`
 
 /** Without `host`, only the user can know. */
 const fencedCondition = (host: Host | null): PgCondition => ({
@@ -199,13 +199,13 @@ const fencedCondition = (host: Host | null): PgCondition => ({
 const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
   {
     code: 'primary-down',
-    text: t`No primary responds`,
+    text: t`No primary is responding`,
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyPrimaryLives(context, failover),
   },
   {
     code: 'primary-unheard',
-    text: t`No standby hears the primary`,
+    text: t`No standby is in contact with the primary`,
     check: (context) => whyPrimaryIsHeard(context, failover),
   },
   fencedCondition(host),
@@ -221,13 +221,13 @@ const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
   },
   {
     code: 'standbys-respond',
-    text: t`All standbys respond`,
+    text: t`All standbys are responding`,
     canWaive: true,
     check() {
       const names = namesOf(failover.missing)
       if (names === '') return null
       throw new OperationError({
-        message: t`${names} did not respond, and may still hear the primary or have more WAL.`,
+        message: t`${listedNames(names)} did not respond, and may still be in contact with the primary or have more WAL.`,
         advice: t`Restore access and plan again, or waive this condition.`,
       })
     },
@@ -251,7 +251,10 @@ function stopStep(host: Host): PgStep {
       const result = await context.shell(id, service.stop)
       const { output } = canCheck ? await runWithPreamble(context, host, IS_RUNNING) : { output: '' }
       if (/^running$/m.test(output))
-        throw new OperationError({ message: t`${name} still runs after its stop command.`, advice: CONFIRM_FENCED })
+        throw new OperationError({
+          message: t`${name} is still running after its stop command.`,
+          advice: CONFIRM_FENCED,
+        })
       if (result.exitCode === 0) return
       const hasCrashed = /^stopped$/m.test(output) || NOT_RUNNING.test(result.output)
       if (!hasCrashed || (await context.control(id).state()) !== 'down')
@@ -267,7 +270,7 @@ function lossOf(cluster: ClusterSnapshot, { old, successor: { name, server } }: 
   const end = formatLsn(server.walEnd)
   const response = lastResponseOf(cluster, old)
   const last = response?.groups[0]?.log.last
-  const all = t`Every write after ${end}, where the WAL of ${name} ends, is lost.`
+  const all = t`Every write after ${end}, where ${name}’s WAL ends, is lost.`
   if (response === undefined || last === undefined || isUnknown(last))
     return t`${all} How much the old primary wrote after that is unknown.`
   const [seen, at] = [formatLsn(last.value), utcSecond(response.atMs)]
@@ -281,7 +284,7 @@ function syncWarnings({ name }: Named, former: string | undefined, syncNames: st
   if (former === undefined)
     return [t`The old primary’s synchronous_standby_names is unknown. ${name} will have '${syncNames}'.`]
   return [
-    t`Too few standbys are left for synchronous_standby_names = '${former}', so ${name} will have '${syncNames}' and be less durable. Restore it once the standbys are back.`,
+    t`Too few standbys are left for synchronous_standby_names = '${former}', so ${name} will use '${syncNames}', which weakens durability. Restore the setting once the standbys are back.`,
   ]
 }
 
@@ -291,18 +294,18 @@ function slotWarnings(
 ): Translations[] {
   const slots = lastResponseOf(cluster, old)?.groups[0]?.slots
   if (slots === undefined)
-    return [t`The old primary’s slots are unknown. Those of subscribers and archivers do not carry over.`]
+    return [t`The old primary’s slots are unknown. Slots used by subscribers and archivers do not carry over.`]
   const kept = [
     ...server.slots.map((slot) => slot.name),
     ...standbys.map((each) => each.server.settings.primary_slot_name),
   ]
   const lost = namesOf(slots.filter((slot) => !kept.includes(slot.name)))
-  return lost === '' ? [] : [t`These slots will be missing on ${name}: ${lost}.`]
+  return lost === '' ? [] : [t`These slots will be missing on ${name}: ${listedNames(lost)}.`]
 }
 
 const NO_DIRECTORY = bySurface(
-  t`Quorate cannot reach its data directory to prevent that: see --host and --pgdata of quorate cluster service.`,
-  t`Quorate cannot reach its data directory to prevent that: set its SSH host and data directory under Settings > Permissions and logins.`,
+  t`Quorate cannot reach the old primary’s data directory to prevent that: see the --host and --pgdata options of quorate cluster service.`,
+  t`Quorate cannot reach the old primary’s data directory to prevent that: set its SSH host and data directory under Settings > Permissions and logins.`,
 )
 
 /** Null if the old primary's data directory is out of reach. */
@@ -345,7 +348,7 @@ function procedureOf(
   const wanted = former ?? successor.server.settings.synchronous_standby_names ?? ''
   const syncNames = withCountAtMost(wanted, listedCount(wanted, streamingNames(successor, followers)))
   const succession = { successor, followers, syncNames }
-  const leftOut = t`${namesOf(missing)} will not be pointed at ${successor.name}.`
+  const leftOut = t`${listedNames(namesOf(missing))} will not be pointed at ${successor.name}.`
   return {
     tolerates: { during: 0, after: toleranceOf(succession) },
     loss: lossOf(cluster, failover),
@@ -389,7 +392,7 @@ function procedureOf(
 export const FAILOVER: Verb<PostgresControl, Facts> = {
   id: 'failover',
   title: t`Fail over`,
-  description: t`Promotes a standby in place of a lost primary. Writes that it has not received are lost.`,
+  description: t`Promotes a standby in place of a lost primary. Writes that the standby has not received are lost.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'required' },
   whyNot: whyNoPromotion,
@@ -409,8 +412,8 @@ export const FAILOVER: Verb<PostgresControl, Facts> = {
     if (chosen === undefined || chosen.id === old?.id)
       return {
         code: 'no-candidate',
-        message: chosen ? t`${chosen.name} is the primary already.` : t`No standby that responds can be promoted.`,
-        advice: t`Choose a standby that responds, and whose replay is neither delayed nor paused.`,
+        message: chosen ? t`${chosen.name} is already the primary.` : t`No responding standby can be promoted.`,
+        advice: t`Choose a standby that is responding, and whose replay is neither delayed nor paused.`,
       }
     const successor = standbys.find(({ id }) => id === chosen.id)
     const missing = allMembers(cluster).filter(({ id }) => !(id in servers) && id !== old?.id)
@@ -418,8 +421,8 @@ export const FAILOVER: Verb<PostgresControl, Facts> = {
       summary: old
         ? t`Promote ${chosen.name} in place of ${old.name}.`
         : t`Promote ${chosen.name} in place of the lost primary.`,
-      candidate: { memberId: chosen.id, why: to === undefined ? t`It has received the most WAL.` : null },
-      undo: t`None, and a run that ends before the promotion leaves the old primary stopped. Afterwards, the verb rejoin saves its lost writes and makes it a standby.`,
+      candidate: { memberId: chosen.id, why: to === undefined ? t`This standby has received the most WAL.` : null },
+      undo: t`None. If the operation ends before the promotion, the old primary stays stopped. After the promotion, the rejoin operation saves the old primary’s unreplicated writes and makes it a standby.`,
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(chosen)], steps: [] }
         : procedureOf(cluster, { old, successor, standbys, direct, missing, ...findings }, waive)),

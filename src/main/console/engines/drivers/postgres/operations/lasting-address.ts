@@ -25,14 +25,14 @@ export function lastingAddressConditions(
   if (!isIP(host) || isLocalHost(host) || !usesServiceNames || !mayBeContainer) return []
   const check = (): never => {
     throw new OperationError({
-      message: t`The standbys follow a host name, but Quorate knows ${successor.name} only as ${host}. If that is a container’s address, it may pass to another container.`,
+      message: t`The standbys connect by host name, but Quorate knows ${successor.name} only as ${host}. If that is a container’s address, it may be reassigned to another container.`,
       advice: joined(ATTACH_PROJECT, t`If the address is permanent: ${remedy.waive(CODE)}`),
     })
   }
   return [
     {
       code: CODE,
-      text: t`${successor.name} keeps the address that the standbys get`,
+      text: t`The standbys get a stable address for ${successor.name}`,
       canWaive: true,
       ...(!isLikelyContainer && { onlyWarns: true }),
       check,

@@ -94,7 +94,7 @@ export const limitsCondition = (
   isFollower: boolean,
 ): PgCondition => ({
   code: 'limits-compatible',
-  text: t`No standby is seen to get lower limits than the primary`,
+  text: t`No standby is known to end up with lower limits than the primary`,
   command: readFiles('…'),
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
@@ -102,8 +102,8 @@ export const limitsCondition = (
     if (found === undefined) return null
     const [{ name }, low] = [found, found.low.join(', ')]
     return {
-      message: t`${name} would stop replicating, with a lower ${low} than the primary.`,
-      advice: t`Lower a limit on the primary first, and raise one on the standbys first, in separate restarts.`,
+      message: t`${name} would stop replicating, because it would have a lower ${low} than the primary.`,
+      advice: t`To lower a limit, change the primary first; to raise one, change the standbys first. Do not combine both in one restart.`,
     }
   },
 })

@@ -61,7 +61,7 @@ export function privilegesCondition(
   const query = json(`select current_user as role, array[${needed.map(({ isHeld }) => isHeld).join(', ')}] as held`)
   return {
     code: 'privileges',
-    text: t`The operator’s role has the required privileges`,
+    text: t`The login for changes has the required privileges`,
     async check(context) {
       const replies = await Promise.all(
         members.map((member) => asking(member, context.control(member.id).readAsOperator(query, heldSchema))),

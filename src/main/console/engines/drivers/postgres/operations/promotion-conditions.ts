@@ -37,12 +37,12 @@ export function whyNoPromotion({ moment }: ClusterSnapshot): Explanation | null 
   if (pooled !== undefined)
     return {
       message: t`${pooled.name} is reached through a pooler, which hides whether it has stopped.`,
-      advice: t`Attach the cluster at the servers’ own ports.`,
+      advice: t`Attach the cluster using the servers’ own ports, not the pooler’s.`,
     }
   if (moment.expected.length > 1) return null
   return {
     message: t`Only one member is known.`,
-    advice: t`Add the addresses of the others ${remedy.using('cluster add-address')}.`,
+    advice: t`Add the addresses of the other members ${remedy.using('cluster add-address')}.`,
   }
 }
 
@@ -53,14 +53,14 @@ export const unreadCandidate = ({ name }: Named): PgCondition => ({
   check() {
     throw new OperationError({
       message: t`${name} did not respond when the plan was made.`,
-      advice: t`Choose another standby, or plan again once it responds.`,
+      advice: t`Choose another standby, or plan again once this one responds.`,
     })
   },
 })
 
 export const settingProblem = ({ name, server }: Member, setting: SettingName, value: string): Explanation => ({
   message: t`${setting} is '${server.settings[setting] ?? ''}' on ${name}.`,
-  advice: t`Set it to '${value}' there first.`,
+  advice: t`First change the setting to '${value}' on that member.`,
 })
 
 function whyNotAlterable(member: Member, settings: readonly SettingName[]): Explanation | null {
@@ -71,7 +71,7 @@ function whyNotAlterable(member: Member, settings: readonly SettingName[]): Expl
   if (fixed === undefined) return null
   return {
     message: t`${name} has ${fixed} on its command line.`,
-    advice: t`Move it to postgresql.conf, and restart the server.`,
+    advice: t`Move the setting to postgresql.conf, and restart the server.`,
   }
 }
 
@@ -94,7 +94,7 @@ function whyCannotLead(successor: Member, succession: Succession): Explanation |
   if (taken !== undefined)
     return {
       message: t`The slot ${taken.name} on ${name} is in use, or cannot serve a standby.`,
-      advice: t`Drop it there with drop-slot.`,
+      advice: t`Drop the slot on that member with drop-slot.`,
     }
   const slotCount = new Set([...slots, ...server.slots.map((slot) => slot.name)]).size
   if (slotCount > Number(server.settings.max_replication_slots))
@@ -131,7 +131,7 @@ export function promotionConditions(succession: Succession, privileges: readonly
     privilegesCondition(members, needed, successor.server.versionNumber),
     {
       code: 'settings-compatible',
-      text: t`The settings let the others follow the candidate`,
+      text: t`The settings allow the other members to follow the candidate`,
       timeoutMs: CHECK_TIMEOUT_MS,
       async check(context) {
         const [server, others] = await Promise.all([readServer(context, successor), readResponding(context, followers)])
@@ -141,7 +141,7 @@ export function promotionConditions(succession: Succession, privileges: readonly
     },
     {
       code: 'replication-unchanged',
-      text: t`Replication is configured as when the plan was made`,
+      text: t`The replication settings are unchanged since the plan was made`,
       timeoutMs: CHECK_TIMEOUT_MS,
       async check(context) {
         const changed = (await readResponding(context, members)).find(({ id, server }) =>

@@ -1,7 +1,7 @@
 /** The SQL steps that a switchover and a failover share. */
 import pg from 'pg'
 import * as v from 'valibot'
-import { listed, t } from '#core/base'
+import { listed, listedNames, t } from '#core/base'
 import { OperationError, type Step } from '#console/operations/verb'
 import { formatConninfo, secretsOf, type Conninfo } from '../conninfo'
 import { IN_RECOVERY, type PostgresControl } from './control'
@@ -24,7 +24,7 @@ const createSlot = (slot: string): string => `SELECT pg_create_physical_replicat
 const dropSlot = (slot: string): string => `SELECT pg_drop_replication_slot(${literal(slot)})`
 const shown = (statements: readonly string[]): string => statements.map((each) => `${each};`).join('\n')
 
-export const readLog = ({ name }: Named) => t`Read the server log of ${name}.`
+export const readLog = ({ name }: Named) => t`Read ${name}’s server log.`
 
 async function existing(context: PgContext, { id }: Named, slots: readonly string[]): Promise<string[]> {
   const query = `select to_json(array(select slot_name from pg_replication_slots where slot_name in (${slots.map(literal).join(', ')})))::text`
@@ -179,7 +179,7 @@ export const awaitSyncStandbysStep = ({ successor: { id, name }, syncNames }: Su
   title: t`Wait until ${name} has its synchronous standbys`,
   command: '',
   timeoutMs: FOLLOW_TIMEOUT_MS,
-  advice: t`Commits on ${name} wait for a standby. Read the standbys’ logs, or reset synchronous_standby_names on ${name}.`,
+  advice: t`Commits on ${name} are waiting for a standby. Read the standbys’ logs, or reset synchronous_standby_names on ${name}.`,
   async isDone(context) {
     const control = context.control(id)
     if ((await control.read(SYNC_STANDBYS, v.number())) >= requiredCount(syncNames)) return true
@@ -195,7 +195,7 @@ export function awaitFollowersStep({ successor, followers }: Succession): PgStep
     title: t`Wait until the standbys stream from ${successor.name}`,
     command: '',
     timeoutMs: FOLLOW_TIMEOUT_MS,
-    advice: t`${successor.name} is the primary. Read the logs of ${namesOf(awaited)}: pg_hba.conf on ${successor.name} must admit them.`,
+    advice: t`${successor.name} is the primary. Read the logs of ${listedNames(namesOf(awaited))}: pg_hba.conf on ${successor.name} must allow their connections.`,
     async isDone(context) {
       const [leader, ...standbys] = await Promise.all(
         [successor, ...awaited].map(({ id }) => readStatus(context.control(id))),

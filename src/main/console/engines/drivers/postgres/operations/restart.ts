@@ -1,5 +1,5 @@
 /** Keeps a restart from starting a second primary. A server without standby.signal starts as one. */
-import { bySurface, remedy, t } from '#core/base'
+import { bySurface, listedNames, remedy, t } from '#core/base'
 import { isDown, managerOf, type NodeObservation } from '#core/observation'
 import type { RestartHook } from '#console/operations/restart/hook'
 import { wholeConditions } from '#console/operations/repair/start-role'
@@ -46,7 +46,7 @@ function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition
   const { name } = member
   const condition: PgCondition = {
     code: 'starts-as-standby',
-    text: t`No second primary is started`,
+    text: t`No second primary will be started`,
     command: DESCRIBE_DIRECTORY,
     canWaive: true,
     timeoutMs: CHECK_TIMEOUT_MS,
@@ -70,8 +70,8 @@ function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition
       const message = t`${name} would start as a primary: ${directory.path} has no standby.signal.`
       const others = suspects.map((each) => each.name).join(', ')
       const advice = isReplaced
-        ? t`Create that file. Rejoin a former primary with pg_rewind --write-recovery-conf.`
-        : t`Make sure that none of these has been promoted: ${others}.`
+        ? t`Create standby.signal. If the member is a former primary, rejoin it with pg_rewind --write-recovery-conf.`
+        : t`Make sure that none of these members has been promoted: ${listedNames(others)}.`
       // A manager's agent may create the file as it starts the server.
       if (isReplaced && managerOf(observations) === null) return { message, advice }
       throw new OperationError({ message, advice })

@@ -1,5 +1,5 @@
 /** How the members are configured once a standby has become the primary. Pure. */
-import { t, type Translations } from '#core/base'
+import { listedNames, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
@@ -115,17 +115,17 @@ export function whyNotPromotable({ name, server }: Member): Explanation | null {
   if (isDelayed(server))
     return {
       message: t`${name} is delayed on purpose.`,
-      advice: t`Choose another standby, or reset its recovery_min_apply_delay.`,
+      advice: t`Choose another standby, or reset recovery_min_apply_delay on this one.`,
     }
   if (!server.isReplayPaused) return null
   return {
-    message: t`${name} has paused its replay.`,
-    advice: t`Choose another standby, or run SELECT pg_wal_replay_resume() there.`,
+    message: t`${name} has paused WAL replay.`,
+    advice: t`Choose another standby, or run SELECT pg_wal_replay_resume() on this one.`,
   }
 }
 
 export function successionWarnings({ successor: { name }, followers }: Succession): Translations[] {
   const late = followers.filter((follower) => !followsPromptly(follower))
-  const delayed = t`Replay is delayed or paused on ${namesOf(late)}, which will connect to ${name} only after replaying the WAL received so far.`
+  const delayed = t`Replay is delayed or paused on ${listedNames(namesOf(late))}, which will connect to ${name} only after replaying the WAL received so far.`
   return late.length > 0 ? [delayed] : []
 }

@@ -2,7 +2,7 @@
 import pg from 'pg'
 import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
-import { bySurface, remedy, t } from '#core/base'
+import { bySurface, listedNames, remedy, t } from '#core/base'
 import { commandFailure } from '#console/operations/command-failure'
 import { ATTACH_PROJECT, whyOutsideVolume } from '#console/operations/repair/host'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
@@ -47,8 +47,8 @@ const DURABILITY = [
 export function whyNotCandidate(cluster: ClusterSnapshot, member: Member, primary: Named): Explanation | null {
   const { id, name, server } = member
   const streams = server.receiver?.isStreaming === true && upstreamOf(cluster, id) === primary.id
-  const message = t`${name} does not stream directly from ${primary.name}.`
-  const advice = t`Choose another standby, or point it at ${primary.name} and wait until it streams.`
+  const message = t`${name} is not streaming directly from ${primary.name}.`
+  const advice = t`Choose another standby, or point this one at ${primary.name} and wait until it is streaming.`
   return whyNotPromotable(member) ?? (streams ? null : { message, advice })
 }
 
@@ -65,7 +65,7 @@ const onePrimary = ({ old, others }: Demotion): PgCondition => ({
     const rivals = namesOf(responding.filter(({ server }) => server.isPrimary))
     if (rivals === '') return null
     return {
-      message: t`${rivals} also runs as a primary.`,
+      message: t`Also running as a primary: ${listedNames(rivals)}.`,
       advice: t`Stop the outdated primary, and rejoin it with pg_rewind.`,
     }
   },
@@ -79,14 +79,14 @@ const candidateReady = (cluster: ClusterSnapshot, { old, successor }: Demotion):
 
 const candidateCaughtUp = ({ old, successor }: Demotion): PgCondition => ({
   code: 'candidate-caught-up',
-  text: t`The candidate replays what the primary has just written`,
+  text: t`The candidate is replaying the primary’s latest writes`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     const position = await currentPosition(context, old)
     if (await asking(successor, reaches(context.control(successor.id), 'replayed', position, CATCH_UP_MS))) return null
     return {
       message: t`${successor.name} did not replay up to ${formatLsn(position)} within ${CATCH_UP_MS / 1_000} s.`,
-      advice: t`Wait until it has caught up, or choose another standby.`,
+      advice: t`Wait until the standby has caught up, or choose another standby.`,
     }
   },
 })
@@ -114,7 +114,7 @@ const asDurable = ({ old, successor }: Demotion, { followers, syncNames }: Succe
 /** `leftOut` did not stream when the plan was made, so no step involves them. */
 const standbysStreaming = ({ old }: Demotion, { followers }: Succession, leftOut: readonly Named[]): PgCondition => ({
   code: 'standbys-streaming',
-  text: t`The other standbys respond and stream`,
+  text: t`The other standbys are responding and streaming`,
   canWaive: true,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
@@ -126,8 +126,8 @@ const standbysStreaming = ({ old }: Demotion, { followers }: Succession, leftOut
     const failing = namesOf([...leftOut, ...standbys.filter((_, at) => !current[at])])
     if (failing === '') return null
     throw new OperationError({
-      message: t`No current WAL is seen to reach ${failing}.`,
-      advice: t`Restore replication there, or plan again and waive this condition to leave it out.`,
+      message: t`Current WAL does not appear to be reaching ${listedNames(failing)}.`,
+      advice: t`Restore replication there, or plan again and waive this condition to skip those standbys.`,
     })
   },
 })
@@ -191,7 +191,7 @@ function canReplicate({ old, host, successor }: Demotion): PgCondition {
       const wantsSecret = /no password supplied|password authentication|private key/.test(result.output)
       if (result.exitCode === 0 || (wantsSecret && secretKeywordsOf(old).length > 0)) return null
       if (result.exitCode !== PSQL_CONNECTION_FAILED) throw new OperationError(commandFailure(host, result))
-      const advice = t`Admit ${old.name} for replication in pg_hba.conf on ${successor.name}, or set the login ${remedy.using('cluster operator', '--replication-user')}.`
+      const advice = t`Allow replication connections from ${old.name} in pg_hba.conf on ${successor.name}, or set the login ${remedy.using('cluster operator', '--replication-user')}.`
       return { ...commandFailure(host, result), advice }
     },
   }
@@ -205,13 +205,13 @@ const replicationLogin = ({ old }: Demotion, user: string): PgCondition => ({
     const query = `select to_json(exists(select from pg_roles where rolname = ${pg.escapeLiteral(user)} and rolcanlogin and (rolreplication or rolsuper)))::text`
     if (!(await asking(old, control.read(query, v.boolean()))))
       return {
-        message: t`The role ${user} does not exist, or may not replicate.`,
+        message: t`The role ${user} does not exist, or is not allowed to replicate.`,
         advice: t`Run on the primary: ALTER ROLE ${quoted(user)} LOGIN REPLICATION;`,
       }
     if (!(await control.rejectsReplicationPassword())) return null
     return {
-      message: t`${old.name} rejects the password of ${user}.`,
-      advice: t`Enter it again ${remedy.using('cluster operator')}.`,
+      message: t`${old.name} rejected the password for ${user}.`,
+      advice: t`Enter the password again ${remedy.using('cluster operator')}.`,
     }
   },
 })

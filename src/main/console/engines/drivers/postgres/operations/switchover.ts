@@ -3,7 +3,7 @@
  * shutdown checkpoint, before anything is promoted. So at most one server accepts writes, wherever the run is cut off.
  */
 import * as v from 'valibot'
-import { joined, listed, present, remedy, t, type Translations } from '#core/base'
+import { joined, listed, listedNames, present, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import { managerOf } from '#core/observation'
 import { managedBy } from '#console/operations/managers'
@@ -123,14 +123,14 @@ function chooseCandidate(
       member,
       why:
         isSynchronous(member) && isCurrent(member)
-          ? t`It is a synchronous standby, and has caught up.`
-          : t`It streams from the primary, and has replayed the most.`,
+          ? t`This member is a synchronous standby, and has caught up.`
+          : t`This standby is streaming from the primary, and has replayed the most WAL.`,
     }
   const reasons = standbys.flatMap((standby) => whyNotCandidate(cluster, standby, primary)?.message ?? [])
   return {
     code: 'no-candidate',
     message: joined(t`No standby can be promoted.`, ...reasons),
-    advice: t`Wait until a standby responds and streams from the primary.`,
+    advice: t`Wait until a standby is responding and streaming from the primary.`,
   }
 }
 
@@ -179,7 +179,7 @@ const catchUpStep = ({ old, successor }: Demotion): PgStep => ({
   memberId: successor.id,
   title: t`Wait until ${successor.name} has caught up`,
   command: '',
-  advice: t`Check that ${successor.name} streams and replays, or choose another standby.`,
+  advice: t`Check that ${successor.name} is streaming and replaying WAL, or choose another standby.`,
   async isDone(context) {
     const position = await readPosition(context.control(old.id), 'flushed')
     return reaches(context.control(successor.id), 'replayed', position, 1_000)
@@ -224,9 +224,9 @@ function warningsOf(
   )
   const warnings = [
     leftOut.length > 0 &&
-      t`${namesOf(leftOut)} will not be pointed at ${successor.name}. A standby that follows ${old.name} goes on as a cascading standby.`,
+      t`${listedNames(namesOf(leftOut))} will not be pointed at ${successor.name}. A standby that follows ${old.name} continues as a cascading standby.`,
     staying !== '' &&
-      t`These slots are not moved, and go on retaining WAL on ${old.name}: ${staying}. Recreate the ones you need on ${successor.name}, and drop the old ones.`,
+      t`These slots are not moved, and will keep retaining WAL on ${old.name}: ${listedNames(staying)}. Recreate the ones you need on ${successor.name}, and drop the old ones.`,
     consumers.length > 0 &&
       t`These subscribers and archivers must be pointed at ${successor.name}: ${listed(consumers)}.`,
     isDelayed(old.server) && t`${old.name} has recovery_min_apply_delay set, and will be a delayed standby.`,
@@ -244,7 +244,7 @@ const guardOf =
   async (context, { id }) => {
     if (id !== PROMOTE_STEP || (await context.control(old.id).state(1_000)) !== 'primary') return null
     return {
-      message: t`${old.name} runs as a primary again, so ${successor.name} must not be promoted.`,
+      message: t`${old.name} is running as a primary again, so ${successor.name} must not be promoted.`,
       advice: PLAN_AGAIN,
     }
   }
@@ -314,7 +314,7 @@ function procedureOf(
 export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
   id: 'switchover',
   title: t`Switch over`,
-  description: t`Makes a standby the primary, and the primary its standby, without losing a write.`,
+  description: t`Promotes a standby and demotes the primary to a standby, without losing a write.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot(cluster) {
@@ -328,8 +328,8 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
       `${cluster.info.name} ${name} --host HOST --stop COMMAND --start COMMAND`,
     )
     return {
-      message: t`SQL cannot stop a primary, and ${name} has no host commands.`,
-      advice: t`Set them ${withCommand}`,
+      message: t`A primary cannot be stopped through SQL, and ${name} has no host commands.`,
+      advice: t`Set the host commands ${withCommand}`,
     }
   },
   inspect,
@@ -339,14 +339,14 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
     if (primary === undefined)
       return {
         code: 'unreachable',
-        message: t`No primary responds.`,
+        message: t`No primary is responding.`,
         advice: t`Start the primary. If it is lost, use failover.`,
       }
     if (to === primary.id)
       return {
         code: 'no-candidate',
-        message: t`${primary.name} is the primary already.`,
-        advice: t`Name a standby, or none.`,
+        message: t`${primary.name} is already the primary.`,
+        advice: t`Specify a standby, or let Quorate choose one.`,
       }
     const standbys = members.filter(({ id }) => id !== primary.id)
     const choice =
@@ -360,7 +360,7 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
       summary: t`Stop ${primary.name}, promote ${name}, and start ${primary.name} as its standby.`,
       candidate: { memberId: id, why: choice.why },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: t`Until the promotion, a rollback starts ${primary.name} again. After it there is none: switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
+      undo: t`Until the promotion, a rollback starts ${primary.name} again. After the promotion there is no rollback: switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(choice.member)], steps: [] }
         : procedureOf(cluster, facts, primary, successor, waive)),

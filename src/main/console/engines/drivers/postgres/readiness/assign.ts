@@ -37,7 +37,7 @@ function written(name: string, value: string, member: Member): Line {
 export function assign(name: string, value: string, member: Member): Fix {
   const { isStatic, origin = '', value: running } = member.sheet.setting(name) ?? {}
   if (/^(database|user|database user|global)$/.test(origin))
-    return t`ALTER DATABASE or ALTER ROLE has set ${name}. Change it there, on the primary.`
+    return t`${name} was set with ALTER DATABASE or ALTER ROLE. Change it the same way, on the primary.`
   if (value === '(disabled)') return t`The server hides ${name} while archive_mode is off.`
   const operated = referenceOf(member)
   // Where ALTER SYSTEM has been allowed, its value overrides that of the Cluster.

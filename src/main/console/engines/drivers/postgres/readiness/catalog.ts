@@ -101,7 +101,7 @@ export async function readCatalog(control: PostgresControl, sheet: Sheet, isLead
     await sheet.attempt({ code: `schema.${name}`, title: t`Schema of ${name}`, grant }, async () => {
       if (at >= CATALOG_LIMITS.databases)
         throw new TextError(t`Only the first ${CATALOG_LIMITS.databases} databases are read.`)
-      if (!mayConnect) throw new TextError(t`The login may not read ${name}.`)
+      if (!mayConnect) throw new TextError(t`The login is not allowed to read ${name}.`)
       const { schemas, tables, totals } = await (name === shared.current
         ? control.read(CONTENTS, contentsSchema)
         : control.readIn(name, CONTENTS, contentsSchema))

@@ -29,7 +29,7 @@ export const STANDBY_LIMITS =
 const TABLES_MAX = 20
 /** A name as `regclass` prints it. */
 const TABLE = /^((\w+|"([^"?]|"")+")(\.|$)){1,2}$/
-const ARCHIVING = t`Give it an archive_command that reaches the same archive. That first needs its program, paths and credentials on this host; try it there.`
+const ARCHIVING = t`Set an archive_command on this member that writes to the same archive. First set up the command’s program, paths and credentials on this host, and test it there.`
 const HBA_RULES = t`Edit pg_hba.conf by hand, and reload: the order of its rules matters, and their options are not shown.`
 
 const standbyName = (member: Member): string => member.get('standby name') || member.get('cluster_name') || ''
@@ -47,9 +47,9 @@ const quoted = (names: readonly string[]): string => names.map((each) => `"${eac
 function waitForOthers(member: Member): Fix {
   const names = othersOf(member).map(standbyName)
   const count = requiredCount(member.leader?.get(SYNC) || '*')
-  if (count > names.length) return t`List the standbys that would follow it in ${SYNC}.`
+  if (count > names.length) return t`In ${SYNC}, list the standbys that would follow this member.`
   return linesOf(
-    t`After its promotion, commits wait until ${count} of these follow it.`,
+    t`If this member is promoted, commits wait until it is streaming to ${count} of these standbys.`,
     assign(SYNC, `ANY ${count} (${names.includes('') ? '*' : quoted(names)})`, member),
   )
 }
@@ -60,7 +60,7 @@ function becomeSynchronous(primary: Member): Fix {
   const names = [...new Set(candidates)].filter((each) => listOf(primary.get('senders')).includes(each))
   return names.length > 1
     ? assign(SYNC, `ANY 1 (${quoted(names)})`, primary)
-    : t`This first needs two standbys that stream from it, each with its own application_name. Otherwise the loss of one stops writes.`
+    : t`First make sure that two standbys are streaming from this member, each with its own application_name. Otherwise losing one standby stops writes.`
 }
 
 function setLogged(tables: string): Fix {
@@ -113,8 +113,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'durability',
     of: [name],
     when: 'on',
-    harm: t`Damaged data is passed over, and can spread`,
-    needs: t`First repair any damage for which it was set: reading such a page then fails.`,
+    harm: t`Corrupt data is ignored, and the corruption can spread`,
+    needs: t`First repair any corruption that this setting was working around: after the change, reading a damaged page fails.`,
     fix: 'off',
     source: 'runtime-config-developer.html',
     onPromotion: 'differs',
@@ -126,8 +126,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: [name],
     when: ({ sheet, leader }, value) =>
       Math.min(Number(value), parseInt(sheet.setting(name)?.saved ?? '') || Infinity) < (leader?.number(name) ?? 0),
-    title: t`The running or saved ${name} of {members} is below the primary's`,
-    harm: t`With that value it replays nothing, and does not start`,
+    title: t`The running or saved ${name} on {members} is below the primary's`,
+    harm: t`With that value, the standby cannot replay WAL or start`,
     needs: NEEDS.memory,
     fix: (it) => set(name, String(Math.max(it.number(name), it.leader?.number(name) ?? 0)), it),
     source: 'hot-standby.html#HOT-STANDBY-ADMIN',
@@ -149,7 +149,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['archive_mode', 'archive_command'],
     when: (it) => isArchiving(it.leader) && !isArchiving(it),
     title: t`archive_mode or archive_command is off on {members}`,
-    harm: t`WAL archiving ends with its promotion`,
+    harm: t`WAL archiving stops if this member is promoted`,
     fix: ARCHIVING,
     source: 'continuous-archiving.html',
     onPromotion: 'differs',
@@ -160,8 +160,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['archive_mode', 'archive_command'],
     when: (it, value) => value !== 'off' && !isArchiving(it) && !isArchiving(it.leader),
     title: t`archive_mode is on without an archive_command on {members}`,
-    harm: t`As the primary it keeps all WAL, until its disk is full`,
-    fix: t`Set an archive_command that you have tried on its host, or turn archive_mode off and restart it.`,
+    harm: t`As the primary, this member retains all WAL until its disk is full`,
+    fix: t`Set an archive_command that you have tested on the member’s host, or turn archive_mode off and restart the member.`,
     source: WAL,
     onPromotion: 'differs',
   },
@@ -170,7 +170,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'backups',
     of: ['archive_command'],
     when: (it) => isArchiving(it) && isArchiving(it.leader) && !isSameAsLeader(it, 'archive_command'),
-    harm: t`After its promotion, WAL may no longer reach the archive`,
+    harm: t`If this member is promoted, WAL may no longer reach the archive`,
     fix: ARCHIVING,
     source: 'continuous-archiving.html',
     onPromotion: 'differs',
@@ -180,7 +180,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['wal_log_hints', 'data_checksums'],
     when: (it, value) => value === 'off' && it.get('data_checksums') === 'off' && it.group.length > 1,
-    harm: t`pg_rewind cannot rejoin it after a failover, so it needs a full copy`,
+    harm: t`pg_rewind cannot rejoin this member after a failover, so it needs a full copy`,
     fix: 'on',
     source: 'app-pgrewind.html',
   },
@@ -189,8 +189,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['max_standby_streaming_delay'],
     when: (it, value) => value === '-1' && !it.isExcluded,
-    harm: t`One open transaction can block its replay and its promotion`,
-    needs: t`Queries that block the replay for longer are then cancelled.`,
+    harm: t`One open transaction can block this standby’s replay and promotion`,
+    needs: t`Queries that block replay for longer than this delay will be cancelled.`,
     fix: '30s',
     source: 'hot-standby.html#HOT-STANDBY-CONFLICT',
     onPromotion: 'differs',
@@ -200,7 +200,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['recovery_target_timeline'],
     when: (it, value) => !it.isLeader && value !== 'latest',
-    harm: t`It would not follow a new primary`,
+    harm: t`This standby would not follow a new primary`,
     fix: 'latest',
     source: 'warm-standby.html',
   },
@@ -210,8 +210,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['recovery_min_apply_delay'],
     when: (it, value) => !it.isLeader && value !== '0',
-    harm: t`Its promotion must first replay what it has held back`,
-    fix: t`A delay is usually deliberate. Removing it replays at once all that was held back.`,
+    harm: t`This standby must replay its delayed WAL before it can be promoted`,
+    fix: t`A delay is usually deliberate. Removing it replays all the delayed WAL immediately.`,
     source: REPLICATION,
   },
   ...['max_wal_senders', 'max_replication_slots'].map((name): Check => ({
@@ -223,7 +223,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
       (name === 'max_wal_senders' ? ['senders'] : ['physical_slots', 'logical_slots']).flatMap((each) =>
         listOf(leader?.get(each)),
       ).length,
-    harm: t`Not all standbys and subscribers could follow it`,
+    harm: t`Some standbys and subscribers would be unable to replicate from this member`,
     fix: (it) => set(name, it.leader?.get(name) ?? '', it),
     source: REPLICATION,
     onPromotion: 'differs',
@@ -240,8 +240,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
         )
       return reach(value) < reach(leader?.get('pg_hba.replication'))
     },
-    title: t`pg_hba.conf admits no standby on {members}`,
-    harm: t`No standby could follow it`,
+    title: t`pg_hba.conf allows no standby connections on {members}`,
+    harm: t`No standby would be able to replicate from this member`,
     fix: HBA_RULES,
     source: 'auth-pg-hba-conf.html',
     onPromotion: 'differs',
@@ -255,11 +255,11 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
       return local.test(value) && !local.test(leader?.get('listen_addresses') ?? '')
     },
     harm: HARMS.logins,
-    needs: t`Its pg_hba.conf and firewall must first be fit for other hosts to connect.`,
+    needs: t`First make sure that the member’s pg_hba.conf and firewall are ready for connections from other hosts.`,
     fix: (it) =>
       it.leader?.get('listen_addresses') === '*'
         ? set('listen_addresses', '*', it)
-        : t`Add an address of its own host to listen_addresses, and restart it.`,
+        : t`Add one of the host’s own addresses to listen_addresses, and restart the member.`,
     source: 'runtime-config-connection.html',
     onPromotion: 'differs',
   },
@@ -273,7 +273,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: [name],
     when: isSet,
     title: t`${view} has errors on {members}`,
-    harm: t`It would not start again`,
+    harm: t`The server would fail to restart`,
     fix: () => `SELECT * FROM ${view} WHERE error IS NOT NULL; -- correct these lines`,
     source: `view-${view.replaceAll('_', '-')}.html`,
   })),
@@ -283,10 +283,10 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['extensions'],
     when: (it) => lacking(it, 'extensions').length > 0,
     title: t`An extension in use is not installed on {members}`,
-    harm: t`Its functions and types fail after a promotion`,
+    harm: t`The extension’s functions and types fail after a promotion`,
     fix: (it) => {
       const names = lacking(it, 'extensions').join(', ')
-      return t`Install the packages of ${names}.`
+      return t`Install the packages for ${names}.`
     },
     source: 'warm-standby.html',
     onPromotion: 'differs',
@@ -297,7 +297,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['unlogged tables'],
     when: isSet,
     title: t`Unlogged tables exist in {value}`,
-    harm: t`They are empty after a failover or a crash`,
+    harm: t`Unlogged tables are empty after a failover or a crash`,
     needs: t`Each statement locks its table, rewrites it, and sends all of it through the WAL.`,
     fix: (_, value) => setLogged(value),
     source: 'sql-createtable.html#SQL-CREATETABLE-UNLOGGED',
@@ -311,10 +311,10 @@ export const MISSING_SLOT: Check = {
   of: ['logical_slots'],
   when: (it) => !it.isExcluded && lacking(it, 'logical_slots').length > 0,
   title: t`The logical slot {missing} is missing on {members}`,
-  harm: t`Its subscriber stops after a failover, and can miss changes`,
+  harm: t`The slot’s subscriber stops after a failover, and can miss changes`,
   fix: (it) => {
     if (it.get('sync_replication_slots') === undefined)
-      return t`Slots fail over from PostgreSQL 17 on, or with the extension pg_failover_slots.`
+      return t`Slot failover needs PostgreSQL 17 or later, or the pg_failover_slots extension.`
     const needs = t`sync_replication_slots first needs wal_level = logical, a primary_slot_name, a dbname in primary_conninfo, and failover = true on the subscription.`
     return it.get('wal_level') === 'logical' && it.get('primary_slot_name')
       ? linesOf(needs, assign('hot_standby_feedback', 'on', it), assign('sync_replication_slots', 'on', it))
@@ -346,7 +346,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
       const now = it.leader?.get(SYNC)
       return !!now && !it.isExcluded && (value === '' || requiredCount(value) < requiredCount(now))
     },
-    harm: t`After its promotion, commits wait for fewer standbys, or none`,
+    harm: t`If this member is promoted, commits wait for fewer standbys, or none`,
     fix: waitForOthers,
     source: REPLICATION,
     onPromotion: 'differs',
@@ -364,7 +364,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
       const isUnnamed = listsAll && listedCount(value, [standbyName(it.leader)]) === 0
       return listedCount(value, [...names, ...unpolled]) + Number(isUnnamed) < requiredCount(value)
     },
-    harm: t`After its promotion, commits would wait for standbys that do not exist`,
+    harm: t`If this member is promoted, commits will wait for standbys that do not exist`,
     fix: (it) => (it.leader?.get(SYNC) ? waitForOthers(it) : assign(SYNC, '', it)),
     source: REPLICATION,
     onPromotion: 'fails',
@@ -374,7 +374,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['primary_slot_name', 'wal_keep_size'],
     when: (it, value) => value === '' && it.get('restore_command') === '' && it.leader?.get('wal_keep_size') === '0',
-    harm: t`The primary keeps no WAL for it, so it may need a full copy after a restart`,
+    harm: t`The primary retains no WAL for this standby, so it may need a full copy after a restart`,
     needs: NEEDS.disk,
     isFixAddressed: true,
     fix: ({ group }) =>
@@ -393,8 +393,8 @@ const REPLICATION_CHECKS: readonly Check[] = [
       it.get('max_slot_wal_keep_size') === '-1' &&
       it.group.every(({ sheet }) => sheet.settings.size > 0),
     title: t`The slot {value} has no consumer on {members}`,
-    harm: t`It keeps WAL until the disk is full`,
-    fix: t`Start its consumer, or drop the slot if that is gone for good. max_slot_wal_keep_size bounds the WAL, but invalidates every slot that lags more.`,
+    harm: t`The slot retains WAL until the disk is full`,
+    fix: t`Start the slot’s consumer, or drop the slot if the consumer is gone for good. max_slot_wal_keep_size limits retained WAL, but invalidates every slot that exceeds it.`,
     source: REPLICATION,
   },
 ]
@@ -432,11 +432,11 @@ export const RULES: ReadinessRules = {
     [
       named('*work_mem shared_buffers effective_* *_cost enable_* jit*'),
       'capacity',
-      t`Queries can get other plans and speeds after a promotion`,
+      t`Query plans and performance can change after a promotion`,
     ],
     [named('synchronous_commit wal_sync_method'), 'durability', HARMS.durability],
     [named('wal_level'), 'failover', t`Logical replication works only while the primary has wal_level = logical`],
-    [named('collation_versions'), 'versions', t`Its text indexes can give wrong results`],
+    [named('collation_versions'), 'versions', t`Text indexes on this member can return wrong results`],
   ],
   copyable: named(`(statement|lock|transaction|deadlock|idle_*)_timeout TimeZone DateStyle IntervalStyle search_path
     bytea_output extra_float_digits array_nulls transform_null_equals xml(binary|option) default_statistics_target enable_*
@@ -449,11 +449,11 @@ export const RULES: ReadinessRules = {
     [named('temp_file_limit *_wal_size wal_keep_size'), NEEDS.disk],
     [
       named(STANDBY_LIMITS),
-      t`A standby must not have less than its primary. Raise it on the standbys first, and lower it on the primary first.`,
+      t`A standby’s value must not be lower than its primary’s. Raise it on the standbys first, and lower it on the primary first.`,
     ],
-    [named('TimeZone'), t`pg_timezone_names must list this zone on that member, or it does not start again.`],
-    [named('lc_* collation_versions'), t`Its host first needs the same locales, C library and ICU.`],
-    [named('data_checksums'), t`pg_checksums changes it, while the server is stopped.`],
+    [named('TimeZone'), t`pg_timezone_names must list this zone on that member, or the member will fail to restart.`],
+    [named('lc_* collation_versions'), t`The member’s host first needs the same locales, C library and ICU.`],
+    [named('data_checksums'), t`Change this with pg_checksums while the server is stopped.`],
     [named('pg_hba.conf'), HBA_RULES],
   ],
   assign,

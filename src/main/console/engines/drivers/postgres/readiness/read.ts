@@ -90,7 +90,9 @@ export async function readServer(
   async function readView(about: Pick<Gap, 'code' | 'title'>, view: string, source: string, query: string) {
     const grant = `GRANT SELECT ON ${view} TO ${facts['user']};\nGRANT EXECUTE ON FUNCTION ${source}() TO ${facts['user']};`
     return sheet.attempt({ ...about, grant }, () =>
-      facts[view] === 'true' ? read(query) : Promise.reject(new TextError(t`The login may not read ${view}.`)),
+      facts[view] === 'true'
+        ? read(query)
+        : Promise.reject(new TextError(t`The login is not allowed to read ${view}.`)),
     )
   }
   if (facts['sees_all'] !== 'true')

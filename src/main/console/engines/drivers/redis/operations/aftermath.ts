@@ -1,5 +1,5 @@
 /** The steps that follow a promotion, with or without Sentinel. */
-import { t, type Translations } from '#core/base'
+import { listedNames, t, type Translations } from '#core/base'
 import { askOrNull } from '#console/operations/members'
 import { OperationError, type Step } from '#console/operations/verb'
 import { isMasterLinkUp, isPrimary } from '../info'
@@ -38,14 +38,14 @@ export const redirectClients = ({ primary }: Roles): Step<RedisControl> => ({
 })
 
 const forgetsRole = (names: string): Translations =>
-  t`The configuration file of ${names} is not updated. Correct replicaof in it, or a restart brings back the old role.`
+  t`The configuration file on ${listedNames(names)} will not be updated. Correct replicaof in it, or a restart brings back the old role.`
 
 export function unsavedWarnings(servers: readonly Server[]): Translations[] {
   const names = namesOf(servers.filter(({ runId, hasConfigFile }) => runId !== '' && !hasConfigFile))
   return names === ''
     ? []
     : [
-        t`There is no configuration file on ${names}. Update --replicaof in the start command, or a restart brings back the old role.`,
+        t`There is no configuration file on ${listedNames(names)}. Update --replicaof in the start command, or a restart brings back the old role.`,
       ]
 }
 
@@ -58,7 +58,7 @@ export function saveConfiguration(
   const step: Step<RedisControl> = {
     id: 'save-configuration',
     memberId: null,
-    title: t`Save the configuration of ${namesOf(saved)}`,
+    title: t`Save the configuration of ${listedNames(namesOf(saved))}`,
     command: 'CONFIG REWRITE',
     isOptional: true,
     async send(context) {

@@ -62,7 +62,7 @@ export const sharesHistory = (one: Fields, other: Fields): boolean =>
 
 export const CHOOSE_ANOTHER = t.context(
   'redis',
-)`Wait until it has caught up, or choose another replica with ${remedy.flag('--to')}.`
+)`Wait until the replica has caught up, or choose another replica with ${remedy.flag('--to')}.`
 
 function exceedsSmallerLimit(info: Fields, primary: Fields): boolean {
   const [limit = 0, primaryLimit = 0] = [info, primary].map((each) => numericField(each, 'maxmemory', 0) || Infinity)
@@ -78,22 +78,22 @@ export function whyNotPromotable({ name, address, evicts }: Server, info: Fields
   if (isPrimary(info) || !isMasterLinkUp(info) || !sharesHistory(info, primary) || !isAcknowledging)
     return {
       message: t`${name} is not replicating directly from the primary.`,
-      advice: t`Repair its replication, or choose another replica with ${remedy.flag('--to')}.`,
+      advice: t`Repair replication on this replica, or choose another replica with ${remedy.flag('--to')}.`,
     }
   if (!isClusterNode && info.get('slave_priority') === '0')
     return {
-      message: t`${name} may not be promoted: its replica-priority is 0.`,
+      message: t`${name} is not eligible for promotion: its replica-priority is 0.`,
       advice: t`Change the setting, or choose another replica with ${remedy.flag('--to')}.`,
     }
   if (!evicts && exceedsSmallerLimit(info, primary))
     return {
       message: t`${name} is above its maxmemory. As the primary, it would evict keys or reject writes.`,
-      advice: t`Raise its maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
+      advice: t`Raise the replica’s maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
     }
   if (info.get('aof_last_write_status') === 'err' || info.get('rdb_last_bgsave_status') === 'err')
     return {
       message: t`${name} cannot save to its disk.`,
-      advice: t`Repair that, or choose another replica with ${remedy.flag('--to')}.`,
+      advice: t`Fix the save error, or choose another replica with ${remedy.flag('--to')}.`,
     }
   return null
 }
@@ -136,7 +136,7 @@ async function warningsFor(
   )
   if (before?.[0] === null)
     warnings.push(
-      t`Without +config|get, the settings were not compared. Make sure that ${from.name} has replica-read-only yes, and masterauth if the servers need a password.`,
+      t`The settings were not compared, which requires the +config|get permission. Make sure that ${from.name} has replica-read-only yes, and masterauth if the servers need a password.`,
     )
   if (fromInfo && numericField(fromInfo, 'number_of_cached_scripts') > 0)
     warnings.push(t`Cached scripts may not carry over: clients must load them again after NOSCRIPT.`)
@@ -183,7 +183,7 @@ export async function inspectRoles(
   if (best === undefined) throw new TextError(t`the primary has no replica`)
   const primary = describe(leader, primaryInfo)
   const why = best.isFit
-    ? t`Of the replicas that can be promoted, it has the best replica-priority, and then the highest offset.`
+    ? t`Of the replicas that can be promoted, this one has the best replica-priority, with ties broken by the highest offset.`
     : t`No replica can be promoted now.`
   return {
     primary,
@@ -220,12 +220,12 @@ export async function whyNotReady(context: RedisContext, { primary, candidate }:
   const lag = lagOf(await retry(read, (info) => lagOf(info) > 0, CATCH_UP))
   return lag <= 0
     ? null
-    : { message: t`${candidate.name} lags: after 2 s it still lacks ${lag} bytes.`, advice: CHOOSE_ANOTHER }
+    : { message: t`${candidate.name} is lagging: after 2 s it is still ${lag} bytes behind.`, advice: CHOOSE_ANOTHER }
 }
 
 export const candidateReady = (roles: Roles): Condition<RedisControl> => ({
   code: 'candidate-ready',
-  text: t`${roles.candidate.name} replicates from ${roles.primary.name}, keeps up, and may be promoted`,
+  text: t`${roles.candidate.name} is replicating from ${roles.primary.name}, keeping up, and eligible for promotion`,
   timeoutMs: 10_000,
   check: (context) => whyNotReady(context, roles),
 })
@@ -240,21 +240,21 @@ export const primaryCanFollow = ({ primary, candidate }: Roles): Condition<Redis
     const info = await askOrFail(context, primary, (control) => control.info())
     if (!info.has('master_failover_state'))
       return {
-        message: t`${primary.name} runs ${versionOf(info)}, which cannot pause only writes.`,
+        message: t`${primary.name} runs ${versionOf(info)}, which cannot pause writes without also pausing reads.`,
         advice: t`Upgrade to Redis 6.2 or later.`,
       }
     if ((await setting(primary, 'replica-read-only')) === 'no') return writableReplica(primary)
     if ((await setting(primary, 'masterauth')) !== '' || !(await setting(candidate, 'masterauth'))) return null
     return {
-      message: t`${primary.name} has no masterauth, so it could not log in to ${candidate.name}.`,
-      advice: t`Set masterauth and masteruser there as on the replicas.`,
+      message: t`${primary.name} has no masterauth, so it would be unable to log in to ${candidate.name}.`,
+      advice: t`Set masterauth and masteruser on the primary to match the replicas.`,
     }
   },
 })
 
 export const writableReplica = ({ name }: Member): Explanation => ({
   message: t`As a replica, ${name} would accept writes, and they would be lost.`,
-  advice: t`Run there: CONFIG SET replica-read-only yes`,
+  advice: t`Run on that server: CONFIG SET replica-read-only yes`,
 })
 
 /** Shortens the pause: clients still write meanwhile. */

@@ -15,7 +15,7 @@ const EXPECTED_PAUSE_MS = 300
 
 const shardReady = ({ primary, candidate }: Roles): Condition<RedisControl> => ({
   code: 'shard-ready',
-  text: t`No slot of the shard is migrating, and its configuration allows the promotion`,
+  text: t`The shard has no migrating slots, and its configuration allows the promotion`,
   timeoutMs: 10_000,
   async check(context) {
     // The primary ignores the request of a node that it does not know as its replica.
@@ -36,11 +36,11 @@ const shardReady = ({ primary, candidate }: Roles): Condition<RedisControl> => (
     if (own?.slots.length === 0)
       return {
         message: t`${primary.name} has no slots, so Redis holds no election for it.`,
-        advice: t`Assign slots to it first.`,
+        advice: t`Assign slots to the primary first.`,
       }
     if (!replica?.flags.includes('nofailover')) return null
     return {
-      message: t`${candidate.name} may not be promoted: it has cluster-replica-no-failover yes.`,
+      message: t`${candidate.name} is not eligible for promotion: it has cluster-replica-no-failover yes.`,
       advice: t`Change the setting, or choose another replica with ${remedy.flag('--to')}.`,
     }
   },
@@ -53,7 +53,7 @@ export function clusterSwitchover(
   request: VerbRequest,
 ): Handover {
   const { primary, candidate, bystanders } = roles
-  const fixedBudget = t`Redis Cluster cannot end the pause early: if the hand-over fails, writes pause for 5 s, whatever ${remedy.flag('--max-pause')} says.`
+  const fixedBudget = t`Redis Cluster cannot end the pause early: if the hand-over fails, writes pause for 5 s, regardless of ${remedy.flag('--max-pause')}.`
   return {
     pause: { expectedMs: EXPECTED_PAUSE_MS, capMs: MANUAL_FAILOVER_MS },
     warnings: (request.maxPauseMs ?? Infinity) < MANUAL_FAILOVER_MS ? [fixedBudget] : [],

@@ -136,7 +136,7 @@ export class RedisControl {
       (error) => error instanceof ErrorReply,
     )
     const reply = await withTimeoutOr(sent, COMMAND_TIMEOUT_MS, undefined)
-    if (reply === undefined) throw new TextError(t`${this.#endpoint} does not respond`)
+    if (reply === undefined) throw new TextError(t`${this.#endpoint} is not responding`)
     return reply
   }
 
@@ -183,17 +183,17 @@ export class RedisControl {
         : error instanceof ErrorReply && error.code === 'NOAUTH'
     if (isRejected)
       return {
-        message: t`${this.#endpoint} rejects the login of ${this.#user}.`,
-        advice: t`Create the user there, or correct the login ${remedy.with('cluster operator')}`,
+        message: t`${this.#endpoint} rejected the login for ${this.#user}.`,
+        advice: t`Create the user on that server, or correct the login ${remedy.with('cluster operator')}`,
       }
     if (!(error instanceof ErrorReply)) return null
     if (error.code === 'NOPERM') return this.#explainMissing(aclRuleFor(error.command))
     const [name, reply] = [aclRuleFor(error.command).slice(1).replace('|', ' '), redactedMessage(this.#access, error)]
     return {
-      message: t`${this.#endpoint} rejects ${name.toUpperCase()}: ${reply}.`,
+      message: t`${this.#endpoint} rejected ${name.toUpperCase()}: ${reply}.`,
       advice: UNKNOWN_COMMAND.test(error.message)
-        ? t`Remove the rename-command line for it, or upgrade the server.`
-        : t`Check its log, and make a new plan.`,
+        ? t`Remove the rename-command line for this command, or upgrade the server.`
+        : t`Check the server’s log, and make a new plan.`,
     }
   }
 }

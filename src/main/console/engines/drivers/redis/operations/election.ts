@@ -18,7 +18,7 @@ export const electionAllowed = (
   { candidate, bystanders }: Roles,
 ): Condition<RedisControl> => ({
   code: 'election-allowed',
-  text: t`The last election of the shard is long enough ago`,
+  text: t`Enough time has passed since the shard’s last election`,
   async check(context) {
     const [info, setting] = await askOrFail(context, candidate, (control) =>
       Promise.all([control.info(), control.setting('cluster-node-timeout')]),

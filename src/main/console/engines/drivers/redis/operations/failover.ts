@@ -61,7 +61,9 @@ async function whyNotFailed(
     return null
   }
   return {
-    message: hearing ? t`${hearing.name} still hears ${primary.name}.` : t`${primary.name} still responds.`,
+    message: hearing
+      ? t`${hearing.name} is still in contact with ${primary.name}.`
+      : t`${primary.name} is still responding.`,
     advice: SWITCH_OVER,
   }
 }
@@ -69,12 +71,12 @@ async function whyNotFailed(
 export const FAILOVER: Verb<RedisControl, readonly Replica[] | PlainFacts> = {
   id: 'failover',
   title: t`Fail over`,
-  description: t`Promotes a replica of a failed primary. Writes that it has not received are lost.`,
+  description: t`Promotes a replica of a failed primary. Writes that the replica has not received are lost.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', group: 'optional', acceptLoss: 'required' },
   whyNot: (cluster) =>
     groupsOf(cluster)[0]?.mode === 'sentinel'
-      ? { message: t`The sentinels replace a failed primary by themselves.` }
+      ? { message: t`The sentinels replace a failed primary automatically.` }
       : null,
   async inspect(context, cluster, request) {
     const group = select(cluster, request)
@@ -87,14 +89,14 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[] | PlainFacts> = {
       return request.group === undefined &&
         request.to === undefined &&
         groupsOf(cluster).every(({ primaries }) => primaries.length > 0)
-        ? noCandidate(t`The primary of every shard responds.`, t`Plan a switchover, which loses nothing.`)
+        ? noCandidate(t`Every shard’s primary is responding.`, t`Plan a switchover, which loses nothing.`)
         : group
     if ('replicas' in facts) return plainFailover(cluster, group, request, facts)
     const candidate = facts.find(({ id }) => request.to === undefined || id === request.to)
     if (candidate === undefined) {
       const name = request.to && memberName(cluster, request.to)
       return noCandidate(
-        name ? t`${name} is not a replica that responds.` : t`No replica of ${group.id} responds.`,
+        name ? t`${name} is not a replica, or is not responding.` : t`No replica of ${group.id} is responding.`,
         t`Start the primary or a replica, or choose another with ${remedy.flag('--to')}.`,
       )
     }
@@ -109,17 +111,18 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[] | PlainFacts> = {
       summary: t`${candidate.name} replaces the failed primary ${primary.name}.`,
       candidate: {
         memberId: candidate.id,
-        why: request.to === undefined ? t`It has the highest offset of the replicas that respond.` : null,
+        why: request.to === undefined ? t`This replica has the highest offset of those that are responding.` : null,
       },
       tolerates: { during: 0, after: siblings.length === 0 ? 0 : null },
       loss:
         candidate.offset > 1
-          ? t`Every write that ${primary.name} acknowledged after offset ${candidate.offset}. How many there are is unknown.`
-          : t`Possibly all data of the shard: ${candidate.name} has replicated nothing since it started.`,
+          ? t`Every write that ${primary.name} acknowledged after offset ${candidate.offset}. The number of such writes is unknown.`
+          : t`Possibly all data in the shard: ${candidate.name} has replicated nothing since it started.`,
       undo: t`None. When ${primary.name} returns, it becomes a replica and discards the lost writes, so copy its data files first.`,
-      warnings: behind > 0 ? [t`${furthest.name} has ${behind} bytes more, which will be lost too.`] : [],
+      warnings:
+        behind > 0 ? [t`${furthest.name} is ${behind} bytes further ahead, and that data will be lost too.`] : [],
       conditions: [
-        { code: 'primary-failed', text: t`No replica hears ${primary.name}`, check },
+        { code: 'primary-failed', text: t`No replica is in contact with ${primary.name}`, check },
         fencedCondition(primary, service !== undefined),
         candidateReady(candidate),
         primariesVote(candidate, primary, group.others),

@@ -72,7 +72,7 @@ export function selectGroup(
 ): Group | Refusal {
   const groups = groupsOf(cluster)
   const list = groups.map(({ id, master, servers }) => `${master || id} (${namesOf(servers)})`).join('; ')
-  const chooseOne = t`Name one of these with ${remedy.flag('--group')}: ${list}.`
+  const chooseOne = t`Specify one of these with ${remedy.flag('--group')}: ${list}.`
   const matching = groups.filter(({ id, master }) => named === undefined || [id, master].includes(named))
   if (matching.length === 0)
     return {
@@ -80,14 +80,14 @@ export function selectGroup(
       message: t`This cluster has no group ${String(named)}.`,
       advice:
         groups[0]?.mode === 'sentinel'
-          ? t`It is attached for ${groups[0].master}. Attach each primary of the sentinels as its own cluster, with ?master=NAME in the address.`
+          ? t`This cluster is attached for ${groups[0].master}. Attach each primary that the sentinels monitor as its own cluster, with ?master=NAME in the address.`
           : chooseOne,
     }
   if (to !== undefined) {
     const name = memberName(cluster, to)
     return (
       matching.find(({ servers }) => servers.some(({ id }) => id === to)) ??
-      noCandidate(t`${name} holds no data of ${named ?? t`this cluster`}.`, t`Choose a replica: ${list}.`)
+      noCandidate(t`${name} holds no data for ${named ?? t`this cluster`}.`, t`Choose a replica: ${list}.`)
     )
   }
   const [only, another] = matching.length > 1 ? matching.filter(isLikely) : matching

@@ -92,7 +92,7 @@ async function readUnchanged(context: RedisContext, { id, name }: Member, histor
   const info = await context.control(id).info()
   if (info.get('master_replid') === history && info.get('master_sync_in_progress') !== '1') return info
   throw new OperationError({
-    message: t`${name} has restarted or resynchronized meanwhile, so its lost writes may be gone.`,
+    message: t`${name} has restarted or resynchronized in the meantime, so its unreplicated writes may be gone.`,
     advice: t`Check the cluster, and make a new plan.`,
   })
 }
@@ -139,7 +139,7 @@ export function saveRunning(
     {
       id: 'snapshot',
       memberId: id,
-      title: t`Write the data of ${name} to its disk`,
+      title: t`Save ${name}’s data to disk`,
       command: 'BGSAVE',
       effects: [takesSpace(target, bytes)],
       timeoutMs: PAUSE_MS,
@@ -149,7 +149,7 @@ export function saveRunning(
         if ((await untilIdle(context)).get('rdb_last_bgsave_status') === 'ok') return
         throw new OperationError({
           message: t`BGSAVE has failed on ${name}.`,
-          advice: t`Check its log and its free space, and continue.`,
+          advice: t`Check the server’s log and free disk space, and continue the operation.`,
         })
       },
     },

@@ -39,7 +39,7 @@ export const PROBES = {
 
 export const permitted = (needs: readonly (readonly [Member, ...Command[]])[]): Condition<RedisControl> => ({
   code: PRIVILEGES,
-  text: t`The login for changes lacks no permission that can be read`,
+  text: t`The login for changes has the required permissions, as far as can be checked`,
   async check(context): Promise<Explanation | null> {
     const denials = await Promise.all(
       needs.map(([member, ...commands]) => askOrFail(context, member, (control) => control.whyDenied(commands))),

@@ -1,7 +1,7 @@
 /** A failover with neither Sentinel nor Cluster: promotes the furthest replica, and points the others at it. */
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
-import { remedy, t } from '#core/base'
+import { listedNames, remedy, t } from '#core/base'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { FENCED, fencedCondition } from '#console/operations/fenced-condition'
 import { sourcesOf } from '#console/operations/gate/replication'
@@ -78,9 +78,9 @@ async function whyNotFailed(context: RedisContext, { servers }: Group, roles: Ro
     const info = infos[at]
     if (!info && id === candidate.id) throw noResponse(name)
     if (!info) continue
-    if (isPrimary(info) && id !== candidate.id) return { message: t`${name} still responds.`, advice: SWITCH_OVER }
+    if (isPrimary(info) && id !== candidate.id) return { message: t`${name} is still responding.`, advice: SWITCH_OVER }
     if (hasHeardSource(info) && replicas.some((each) => each.id === id && each.isDirect))
-      return { message: t`${name} still hears ${primary.name}.`, advice: SWITCH_OVER }
+      return { message: t`${name} is still in contact with ${primary.name}.`, advice: SWITCH_OVER }
   }
   return null
 }
@@ -143,13 +143,17 @@ export function plainFailover(
   request: VerbRequest,
   { replicas }: PlainFacts,
 ): Procedure<RedisControl> | Refusal {
-  if (group.primaries.length > 0) return noCandidate(t`${namesOf(group.primaries)} still responds.`, SWITCH_OVER)
+  if (group.primaries.length > 0)
+    return noCandidate(t`A primary is still responding: ${listedNames(namesOf(group.primaries))}.`, SWITCH_OVER)
   const primary = lostPrimaryOf(cluster, group)
   if (primary === undefined)
     return noCandidate(t`Quorate cannot tell which member was the primary.`, t`Bring the missing replicas back first.`)
   const candidate = replicas.find(({ id }) => request.to === undefined || id === request.to)
   if (candidate === undefined)
-    return noCandidate(t`No such replica responds.`, t`Start a replica, or choose another with ${remedy.flag('--to')}.`)
+    return noCandidate(
+      t`No matching replica is responding.`,
+      t`Start a replica, or choose another with ${remedy.flag('--to')}.`,
+    )
   const roles = { primary, candidate, replicas }
   const followers = replicas.filter((each) => each !== candidate && each.isDirect)
   const bystanders = group.servers.filter(({ id }) => id !== candidate.id && id !== primary.id)
@@ -160,20 +164,20 @@ export function plainFailover(
     summary: t`${candidate.name} replaces the failed primary ${primary.name}.`,
     candidate: {
       memberId: candidate.id,
-      why: request.to === undefined ? t`It has the highest offset of the replicas that respond.` : null,
+      why: request.to === undefined ? t`This replica has the highest offset of those that are responding.` : null,
     },
     tolerates: { during: 0, after: replicas.length > 1 ? null : 0 },
     loss:
       candidate.offset > 1
-        ? t`Every write that ${primary.name} acknowledged after offset ${candidate.offset}. How many there are is unknown.`
+        ? t`Every write that ${primary.name} acknowledged after offset ${candidate.offset}. The number of such writes is unknown.`
         : t`Possibly all data: ${candidate.name} has replicated nothing since it started.`,
-    undo: t`None. Afterwards, the verb rejoin saves the files of ${primary.name} and makes it a replica.`,
+    undo: t`None. Afterwards, the rejoin operation saves ${primary.name}’s files and makes it a replica.`,
     warnings: [
       t`Keep ${primary.name} down until it is rejoined: it would start as a second primary.`,
       ...unsavedWarnings([candidate, ...followers]),
     ],
     conditions: [
-      { code: 'primary-failed', text: t`No replica hears ${primary.name}`, check: whyAlive },
+      { code: 'primary-failed', text: t`No replica is in contact with ${primary.name}`, check: whyAlive },
       fencedCondition(primary, service !== undefined),
       ready,
       {

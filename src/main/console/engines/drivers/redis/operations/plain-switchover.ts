@@ -98,7 +98,7 @@ export function plainSwitchover(cluster: ClusterSnapshot, roles: Roles, request:
   const saveDemotion: Step<RedisControl> = {
     id: 'save-demotion',
     memberId: primary.id,
-    title: t`Have ${primary.name} start as a replica`,
+    title: t`Configure ${primary.name} to start as a replica`,
     command: 'CONFIG REWRITE',
     isOptional: true,
     send: (context) => tryToSave(context, primary),

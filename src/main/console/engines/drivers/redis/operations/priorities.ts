@@ -41,7 +41,7 @@ const commandsOf = (changes: readonly PriorityChange[], end: 'from' | 'to'): str
 /** The plan restores the priorities that it has read. */
 export const prioritiesUnchanged = (changes: readonly PriorityChange[]): Condition<RedisControl> => ({
   code: 'priorities-unchanged',
-  text: t`The replica priorities are as planned`,
+  text: t`The replica priorities match the plan`,
   async check(context) {
     for (const { server, from } of changes)
       if (numericField(await askOrFail(context, server, (control) => control.info()), 'slave_priority') !== from)
@@ -62,7 +62,7 @@ export const preferCandidate = (
   title: t`Make ${candidate.name} the sentinels' first choice (up to 10 s)`,
   command: commandsOf(changes, 'to'),
   timeoutMs: NOTICE_TIMEOUT_MS,
-  advice: t`Check the candidate, and SENTINEL REPLICAS ${master} on each sentinel: no other replica may have as low a priority.`,
+  advice: t`Check the candidate, and run SENTINEL REPLICAS ${master} on each sentinel: the candidate’s priority must be lower than that of every other replica.`,
   send: (context) => setAll(context, changes, 'to'),
   async isDone(context) {
     // A sentinel may still show the priority that an earlier operation has since restored.

@@ -77,7 +77,7 @@ const groupOf = ({ cluster, member }: Repair): Group | undefined =>
 async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFacts> {
   const [{ cluster, member, leader, request }, group] = [repair, groupOf(repair)]
   if (group === undefined)
-    throw new OperationError({ message: t`${member.name} holds no data.`, advice: t`Start it instead.` })
+    throw new OperationError({ message: t`${member.name} holds no data.`, advice: t`Start the member instead.` })
   const own = responds(cluster.moment, member.id) ? await context.control(member.id).info() : null
   const info = await context.control(leader.id).info()
   const others = group.servers.filter(({ id }) => responds(cluster.moment, id))
@@ -169,7 +169,7 @@ function whyUnfit(repair: Rejoin, configuration: Configuration, restarts: boolea
   const isPrimaryAtFirst = restarts && isDefinedAsPrimary(repair, configuration)
   // Only sentinels keep clients away from it until it follows.
   if (isPrimaryAtFirst && (groupOf(repair)?.mode !== 'sentinel' || repair.request.rebuild))
-    return { message: t`The container of ${name} would start it as a second primary.`, advice: redefine(repair) }
+    return { message: t`${name}’s container would start it as a second primary.`, advice: redefine(repair) }
   const lacking =
     restarts && !isPrimaryAtFirst && (given === 'primary' || (given === null && file === ''))
       ? '--replicaof HOST PORT'
@@ -183,7 +183,7 @@ function whyUnfit(repair: Rejoin, configuration: Configuration, restarts: boolea
   if (!lacking) return null
   return {
     message: t`${name} cannot be a read-only replica without ${lacking}.`,
-    advice: t`Add that to its configuration or start command, and make a new plan.`,
+    advice: t`Add that setting to the member’s configuration or start command, and make a new plan.`,
   }
 }
 
@@ -210,7 +210,7 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
     ...(savesRunning ? [PROBES.pause, ['bgsave', '-'] as [string, string]] : []),
   ]
   const part = {
-    summary: t`${name} has not diverged, and follows ${leader.name}.`,
+    summary: t`${name} has not diverged, and will follow ${leader.name}.`,
     conditions: history === null ? [] : [permitted([[member, ...commands]])],
     steps: follow,
     hasCaughtUp: (context: RedisContext) => hasCaughtUp(context, repair),
@@ -220,11 +220,11 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
   const [target, unfit] = [targetOf(repair, configuration), whyUnfit(repair, configuration, restarts)]
   if (unfit !== null) return { code: 'conditions-not-met', ...unfit }
   const [size, free] = [formatBytes(facts.bytes), formatBytes(files.freeBytes)]
-  const copies = t`${name} copies about ${size} from ${leader.name}, with ${free} free.`
+  const copies = t`${name} copies about ${size} from ${leader.name}, and has ${free} of free disk space.`
   const why = {
     none: t`A rebuild was requested.`,
-    gone: t`It has no RDB or AOF, so any writes that only it had are gone.`,
-    other: t`It may have diverged, so its RDB and AOF are saved first.`,
+    gone: t`The member has no RDB or AOF, so any unreplicated writes that it had are gone.`,
+    other: t`The member may have diverged, so its RDB and AOF are saved first.`,
   }[writes.state === 'none' || writes.state === 'gone' ? writes.state : 'other']
   const role =
     restarts && keepsRole && configuration.file !== ''
@@ -250,7 +250,7 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
     ...(restarts &&
       isDefinedAsPrimary(repair, configuration) && {
         loss: joined(
-          t`Writes that clients send to ${name} without asking the sentinels, between its start as a primary and REPLICAOF. You can rule that out first.`,
+          t`Writes that clients send directly to ${name}, bypassing the sentinels, after it starts as a primary and before REPLICAOF runs. You can prevent this beforehand.`,
           redefine(repair),
         ),
       }),
@@ -265,7 +265,7 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
     guard: async (context, { id }) =>
       id === 'stop' && history === null && responds((await context.observe()).moment, member.id)
         ? {
-            message: t`${name} runs now, and its memory may hold lost writes.`,
+            message: t`${name} is now running, and may hold unreplicated writes in memory.`,
             advice: t`Check the cluster, and make a new plan.`,
           }
         : null,
@@ -317,8 +317,8 @@ export const repairHook: RepairHook<RedisControl, RejoinFacts, StartFacts> = {
     whyNot: (cluster) =>
       groupsOf(cluster)[0]?.mode === 'cluster'
         ? {
-            message: t`A node of a Redis Cluster finds its primary by itself.`,
-            advice: t`Start it, which saves its lost writes first.`,
+            message: t`A Redis Cluster node finds its primary automatically.`,
+            advice: t`Start the node instead; the start operation saves its unreplicated writes first.`,
           }
         : null,
     inspect,

@@ -29,11 +29,14 @@ const fileProbe = ({ file, pid }: Pick<Startup, 'file'> & Partial<Startup>): str
 
 const secondPrimary = ({ name }: Member, why: Translations): Explanation => ({
   message: t`${name} would start as a second primary: ${why}.`,
-  advice: t`Once it is a replica, give it replicaof: by CONFIG REWRITE, in its configuration file, or in its start command.`,
+  advice: t`Once the member is a replica, persist replicaof: with CONFIG REWRITE, in its configuration file, or in its start command.`,
 })
 
 const unverified = (code: string, message: Explanation['message']): OperationError =>
-  new OperationError({ message, advice: t`Check its configuration. To go on: ${remedy.waive(code)}` })
+  new OperationError({
+    message,
+    advice: t`Check the member’s configuration. To continue anyway: ${remedy.waive(code)}`,
+  })
 
 /** `startup` is null if the member is down. */
 function startsAsReplica(
@@ -46,7 +49,7 @@ function startsAsReplica(
   const [command, given] = [fileProbe({ ...startup, file }), roleInCommand(launchOf(service))]
   return {
     code: AS_REPLICA,
-    text: t`Each replica starts as a replica again`,
+    text: t`Each replica will restart as a replica`,
     ...(file !== '' && { command }),
     canWaive: true,
     timeoutMs: 20_000,

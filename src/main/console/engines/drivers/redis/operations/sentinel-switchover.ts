@@ -128,7 +128,7 @@ async function whyUndoIsUnsafe(context: RedisContext, parties: Parties): Promise
     readViews(context, sentinels),
     Promise.all([candidate, ...bystanders].map((each) => askOrNull(context, each, (control) => control.info()))),
   ])
-  if (views.length <= sentinels.all.length / 2) throw new TextError(t`too few sentinels respond`)
+  if (views.length <= sentinels.all.length / 2) throw new TextError(t`too few sentinels are responding`)
   const isAboutToElect = ({ primary: seen, replicas }: SentinelView): boolean =>
     replicas.some(isElectable) &&
     (hasFlag(seen, 's_down') ||
@@ -155,8 +155,8 @@ function demote(cluster: ClusterSnapshot, parties: Parties): Step<RedisControl> 
       if ((await isDrained(context, parties)) || (await isDrained(context, parties)))
         return void (await context.control(primary.id).send('replicaof', host, String(port)))
       throw new OperationError({
-        message: t`${primary.name} still accepts writes, although it was paused.`,
-        advice: t`Find out what sends CLIENT UNPAUSE, and make a new plan.`,
+        message: t`${primary.name} is still accepting writes, although it was paused.`,
+        advice: t`Find out what is sending CLIENT UNPAUSE, and make a new plan.`,
       })
     },
     async isDone(context) {
@@ -186,7 +186,7 @@ function promote(parties: Parties): Step<RedisControl> {
     command: `SENTINEL FAILOVER ${master}`,
     isPointOfNoReturn: true,
     resumesWrites: true,
-    advice: t`Check the candidate and the sentinels. They promote a replica by themselves, 20 s to 30 s after down-after-milliseconds has passed.`,
+    advice: t`Check the candidate and the sentinels. The sentinels promote a replica automatically, 20 s to 30 s after down-after-milliseconds has passed.`,
     async send(context) {
       // A second failover would demote the new primary without draining it.
       const view = await readLead(context, sentinels)
@@ -197,14 +197,14 @@ function promote(parties: Parties): Step<RedisControl> {
       const view =
         (await askOrNull(context, lead, () => readLead(context, sentinels))) ??
         (await readViews(context, sentinels)).sort((a, b) => epochIn(b) - epochIn(a))[0]
-      if (view === undefined) throw new TextError(t`No sentinel responds`)
+      if (view === undefined) throw new TextError(t`No sentinel is responding`)
       if (epochIn(view) === epoch) return false
       if (namesCandidate(view, parties) || isSwitchingPrimary(view.primary))
         return isPrimary(await context.control(candidate.id).info())
       const other = addressOf(view.primary.get('ip'), view.primary.get('port')) ?? ''
       throw new OperationError({
         message: t`The sentinels have promoted ${other} instead.`,
-        advice: t`Check the replication, and set replica-priority back as the plan shows. Then cancel the operation.`,
+        advice: t`Check replication, and restore the replica-priority values shown in the plan. Then cancel the operation.`,
       })
     },
   }
@@ -247,8 +247,8 @@ async function whyNotGoOn(context: RedisContext, parties: Parties, stepId: strin
   const isDemoted = !isPrimary(was)
   if (stepId === 'promote' && !isDemoted)
     return {
-      message: t`${primary.name} accepts writes again, which a promotion would lose.`,
-      advice: t`Set replica-priority back as the plan shows, cancel the operation, and make a new plan.`,
+      message: t`${primary.name} is accepting writes again, and a promotion would lose them.`,
+      advice: t`Restore the replica-priority values shown in the plan, cancel the operation, and make a new plan.`,
     }
   // A continued run may find the sentinels at work.
   if (isDemoted && (isPrimary(is) || isElecting(view) || epochIn(view) !== sentinels.epoch)) return null
@@ -275,7 +275,7 @@ export function sentinelSwitchover(
   const changes = priorityChanges(roles)
   const announced = splitEndpoint(parties.address)
   const { host } = lastingAddress(cluster, candidate.id, announced)
-  const unnamed = t`The sentinels know ${candidate.name} as ${announced.host}, which may pass to another container, and give that to the replicas. Set replica-announce-ip ${host} there, and resolve-hostnames and announce-hostnames on the sentinels.`
+  const unnamed = t`The sentinels know ${candidate.name} as ${announced.host}, and pass that address to the replicas, but it may be reassigned to another container. Set replica-announce-ip ${host} on ${candidate.name}, and resolve-hostnames and announce-hostnames on the sentinels.`
   const drain: Step<RedisControl> = {
     id: 'drain',
     memberId: candidate.id,

@@ -64,8 +64,8 @@ export async function inspectSentinels(context: RedisContext, { others: all, mas
   const lead = views.find(({ isTilted }) => !isTilted) ?? views[0]
   if (lead === undefined)
     throw new OperationError({
-      message: t`Sentinels monitor this primary, and none of them responds.`,
-      advice: t`Start them, or attach the cluster by the address of a sentinel.`,
+      message: t`Sentinels monitor this primary, but none of them is responding.`,
+      advice: t`Start the sentinels, or attach the cluster using a sentinel’s address.`,
     })
   return {
     master,
@@ -132,7 +132,7 @@ export const sentinelsReady = ({ primary, candidate }: Roles, sentinels: Sentine
     )
     if (noQuorum !== null || views.length < needed)
       return {
-        message: t`The sentinels have no quorum: it takes ${needed} of ${all.length} that reach each other.`,
+        message: t`The sentinels have no quorum: ${needed} of ${all.length} must be able to reach each other.`,
         advice: t`Start the missing sentinels.`,
       }
     for (const view of views) {

@@ -18,7 +18,7 @@ const WATCH = { timeoutMs: MANUAL_FAILOVER_MS + 1_000, intervalMs: 10 }
 /** A node learns the new role of another only from that node's next ping. */
 export const GOSSIP = { timeoutMs: 5_000, intervalMs: 100 }
 
-const AWAIT_ELECTION = t`Check its log. After an election, a shard may have to wait four times cluster-node-timeout for the next.`
+const AWAIT_ELECTION = t`Check the candidate’s log. After an election, a shard may have to wait four times cluster-node-timeout for the next one.`
 
 export const readNodes = async (control: RedisControl): Promise<ClusterNode[]> =>
   parseNodes(parseString(await control.read('cluster', 'nodes')))
@@ -39,7 +39,7 @@ export const primariesVote = (candidate: Member, primary: Member, all: readonly 
     const votes = await retry(countVotes, (count) => count <= owners.length / 2, GOSSIP)
     if (votes > owners.length / 2) return null
     return {
-      message: t`Only ${votes} of the ${owners.length} primaries respond and know ${candidate.name} as a working replica of ${primary.name}.`,
+      message: t`Only ${votes} of the ${owners.length} primaries are responding and recognize ${candidate.name} as a working replica of ${primary.name}.`,
       advice: t`Bring the primaries back, and check the cluster bus.`,
     }
   },

@@ -52,13 +52,14 @@ export const unsavedSafeguards = (running: Settings, configured: Settings): stri
 /** With appendonly, a server ignores its RDB, even if it has no AOF. `last` is from its last poll. */
 export function dataInFiles(configured: Settings, { aofBytes, rdbHead }: DataFiles, last?: Persistence): StartReading {
   if (loadsAof(configured)) {
-    if (aofBytes === 0) return { data: 'nothing', why: t`Its configuration has appendonly yes, but there is no AOF.` }
+    if (aofBytes === 0)
+      return { data: 'nothing', why: t`The member’s configuration has appendonly yes, but there is no AOF.` }
     const isOutdated = last?.kind === 'snapshot' || aofBytes < (last?.logBytes ?? 0)
-    return isOutdated ? { data: 'outdated', why: t`Its AOF is not up to date.` } : { data: 'all' }
+    return isOutdated ? { data: 'outdated', why: t`The member’s AOF is not up to date.` } : { data: 'all' }
   }
   if (rdbHead.length === 0)
-    return { data: 'nothing', why: t`Its configuration lacks appendonly yes, and there is no RDB.` }
-  const why = t`Its configuration lacks appendonly yes, so it loads its last snapshot.`
+    return { data: 'nothing', why: t`The member’s configuration lacks appendonly yes, and there is no RDB.` }
+  const why = t`The member’s configuration lacks appendonly yes, so it loads its last snapshot.`
   const lineage = rdbField(rdbHead, 'repl-id')
   const offset = rdbField(rdbHead, 'repl-offset') ?? ''
   if (lineage === undefined || !/^\d+$/.test(offset)) return { data: 'snapshot', why }
@@ -74,17 +75,17 @@ export function dataAfterStop(
 ): StartReading {
   if (loadsAof(configured)) {
     if (loadsAof(running)) return { data: 'all' }
-    return { data: files?.aofBytes === 0 ? 'nothing' : 'outdated', why: t`Its AOF is not up to date.` }
+    return { data: files?.aofBytes === 0 ? 'nothing' : 'outdated', why: t`The member’s AOF is not up to date.` }
   }
   const data = files?.rdbHead.length === 0 ? 'nothing' : 'outdated'
-  if (SKIPS_SAVE.test(stop)) return { data, why: t`Its stop command does not save.` }
+  if (SKIPS_SAVE.test(stop)) return { data, why: t`The member’s stop command does not save its data.` }
   if (/\bshutdown['"\s]+save\b/i.test(stop)) return { data: 'all' }
   if (running['shutdown-on-sigterm']?.includes('nosave') && !/\bshutdown\b/i.test(stop))
-    return { data, why: t`Its stop command does not save.` }
+    return { data, why: t`The member’s stop command does not save its data.` }
   if (running['save']) return { data: 'all' }
   return running['save'] === ''
-    ? { data, why: t`Its configuration lacks appendonly yes, and save is off.` }
-    : { data: 'unknown', why: t`The login for changes may not run CONFIG GET save.` }
+    ? { data, why: t`The member’s configuration lacks appendonly yes, and save is off.` }
+    : { data: 'unknown', why: t`The login for changes is not allowed to run CONFIG GET save.` }
 }
 
 /** Null if they cannot be read. */
@@ -99,7 +100,10 @@ async function readFiles(context: RedisContext, repair: Repair, found: Configura
 }
 
 async function readStopped(context: RedisContext, repair: Repair, isClusterNode: boolean): Promise<StartReading> {
-  const unread = { data: 'unknown', why: t`Its files cannot be read, so only its last poll counts.` } as const
+  const unread = {
+    data: 'unknown',
+    why: t`The member’s files cannot be read, so Quorate relies on its last poll.`,
+  } as const
   const configuration = await readConfiguration(context, repair).catch(() => null)
   if (configuration === null) return unread
   const { settings } = configuration

@@ -1,6 +1,6 @@
 /** The verb `switchover`. Each of the three ways to run Redis has its own procedure. */
 import type { Refusal } from '#contract/operations'
-import { bySurface, present, remedy, t } from '#core/base'
+import { bySurface, listedNames, present, remedy, t } from '#core/base'
 import {
   OperationError,
   type ClusterSnapshot,
@@ -22,12 +22,12 @@ import { testingPermissions } from './members'
 /** It throws, because only a condition that is not plainly refused can be waived. */
 const noEviction = ({ name }: Member): Condition<RedisControl> => ({
   code: 'maxmemory-evicts',
-  text: t`${name} keeps all keys`,
+  text: t`${name} will not evict any keys`,
   canWaive: true,
   check() {
     throw new OperationError({
       message: t`${name} is above its maxmemory. As the primary it will evict keys, on all members.`,
-      advice: t`Raise its maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
+      advice: t`Raise the replica’s maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
     })
   },
 })
@@ -46,25 +46,25 @@ function select(
   const [primary, another] = group.primaries
   if (primary === undefined)
     return noCandidate(
-      t`No primary responds, and a switchover needs one.`,
+      t`No primary is responding, and a switchover needs one.`,
       group.mode === 'cluster'
         ? t`Start the primary, or plan a failover.`
         : t`Start the primary, or let the sentinels replace it if there are any.`,
     )
   if (another !== undefined)
     return noCandidate(
-      t`There are several primaries: ${namesOf(group.primaries)}.`,
-      t`Decide whose data to keep, and make the others its replicas.`,
+      t`There are several primaries: ${listedNames(namesOf(group.primaries))}.`,
+      t`Decide which primary’s data to keep, and make the others its replicas.`,
     )
   if (request.to === primary.id)
     return noCandidate(
       t`${primary.name} is already the primary.`,
       bySurface(
-        t`Choose a replica with ${remedy.flag('--to')}, or leave it out.`,
-        t`Choose a replica under “Hand over to”, or “Best candidate”.`,
+        t`Choose a replica with ${remedy.flag('--to')}, or omit that option.`,
+        t`Under “Hand over to”, choose a replica or “Best candidate”.`,
       ),
     )
-  if (group.servers.length < 2) return noCandidate(t`${primary.name} has no replica.`, t`Add one first.`)
+  if (group.servers.length < 2) return noCandidate(t`${primary.name} has no replica.`, t`Add a replica first.`)
   return { group, primary }
 }
 
@@ -77,7 +77,7 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
   whyNot: (cluster) =>
     groupsOf(cluster).some(({ servers }) => servers.length > 1)
       ? null
-      : { message: t`There is no replica.`, advice: t`Add one first.` },
+      : { message: t`There is no replica.`, advice: t`Add a replica first.` },
   async inspect(context, cluster, request) {
     const selected = select(cluster, request)
     if ('code' in selected) return null
@@ -107,14 +107,14 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
       ...procedure,
       ...(candidate.evicts && {
         risk: 'can-lose-data',
-        loss: t`The keys beyond the maxmemory of ${candidate.name}.`,
+        loss: t`Keys that do not fit within ${candidate.name}’s maxmemory.`,
         conditions: [...procedure.conditions, noEviction(candidate)],
       }),
       summary: t`${candidate.name} becomes the primary, and ${primary.name} its replica.`,
       candidate: { memberId: candidate.id, why },
       // The candidate cannot be spared while it takes over.
       tolerates: { during: 0, after: canLose },
-      undo: t`Switch over to ${primary.name} again.`,
+      undo: t`Switch back to ${primary.name}.`,
       warnings: [...warnings, ...argumentWarnings(cluster, roles), ...(procedure.warnings ?? [])],
     })
   },

@@ -19,7 +19,7 @@ const [EVICTION, REPLICATION, SENTINEL] = [
   '../replication/',
   '../sentinel/',
 ]
-const SET_MASTERAUTH = t`Set masterauth to the password that the other members ask for, with CONFIG SET, and save it.`
+const SET_MASTERAUTH = t`Use CONFIG SET to set masterauth to the password that the other members require, and save the configuration.`
 
 const limitOf = (member: Member): number => member.number('maxmemory') || Infinity
 const isSmaller = (it: Member): boolean => it.leader?.get('maxmemory') !== undefined && limitOf(it) < limitOf(it.leader)
@@ -30,13 +30,13 @@ const needsLogin = (it: Member): boolean =>
 
 const raiseMaxmemory = (it: Member): Fix =>
   Math.max(it.leader?.number('maxmemory') ?? 0, it.number('used')) >= it.number('host memory')
-    ? t`Its host has less memory than that. Enlarge it, or exclude this replica from failovers.`
+    ? t`The replica’s host has less memory than that. Add memory, or exclude this replica from failovers.`
     : assign('maxmemory', it.leader?.get('maxmemory') ?? '', it)
 
 const enableAof = (it: Member): Fix =>
   linesOf(
     assign('appendonly', 'yes', it),
-    t`Do not restart it until INFO persistence shows that the rewrite has ended, with aof_last_bgrewrite_status:ok.`,
+    t`Do not restart the server until INFO persistence shows that the rewrite has finished, with aof_last_bgrewrite_status:ok.`,
   )
 
 const CHECKS: readonly Check[] = [
@@ -47,7 +47,7 @@ const CHECKS: readonly Check[] = [
     of: ['maxmemory', 'maxmemory-policy'],
     when: (it) => isSmaller(it) && it.get('evicts') === 'true',
     title: t`The data exceeds maxmemory on {members}`,
-    harm: t`Once promoted it evicts keys, and the other replicas follow`,
+    harm: t`Once promoted, this member evicts keys, and the other replicas delete them too`,
     needs: NEEDS.memory,
     fix: raiseMaxmemory,
     source: EVICTION,
@@ -71,7 +71,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['replica-ignore-maxmemory'],
     when: 'no',
-    harm: t`As a replica it evicts keys that the primary still has`,
+    harm: t`As a replica, this member evicts keys that the primary still has`,
     fix: 'yes',
     source: REPLICATION,
     onPromotion: 'differs',
@@ -81,7 +81,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['appendonly', 'save'],
     when: (it, value) => value === 'no' && it.get('save') === '' && !it.isExcluded,
-    title: t`Persistence is off on {members}: neither appendonly nor save`,
+    title: t`Persistence is off on {members}: neither appendonly nor save is enabled`,
     harm: t`A primary that restarts comes back without its data, and empties its replicas`,
     needs: NEEDS.disk,
     fix: enableAof,
@@ -114,7 +114,7 @@ const CHECKS: readonly Check[] = [
     area: 'logins',
     of: ['masterauth'],
     when: (it, value) => value === '' && it.group.some((each) => each !== it && needsLogin(each)),
-    harm: t`It cannot follow a new primary that asks for a password`,
+    harm: t`This member cannot follow a new primary that requires a password`,
     fix: SET_MASTERAUTH,
     source: REPLICATION,
     onPromotion: 'any',
@@ -129,8 +129,8 @@ const CHECKS: readonly Check[] = [
       const own = it.sheet.setting('masterauth')?.digest ?? ''
       return value !== '' && !it.get('masteruser') && !hasSeveral && asked.length > 0 && !asked.includes(own)
     },
-    title: t`masterauth matches no requirepass on {members}`,
-    harm: t`Its next connection to a primary is refused`,
+    title: t`masterauth on {members} does not match any requirepass`,
+    harm: t`The member’s next connection to a primary will be refused`,
     fix: SET_MASTERAUTH,
     source: REPLICATION,
     onPromotion: 'any',
@@ -140,8 +140,8 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['replica-read-only'],
     when: 'no',
-    harm: t`As a replica it accepts writes, which no other member gets`,
-    needs: t.context('redis')`First move any client that writes there to the primary.`,
+    harm: t`As a replica, this member accepts writes that reach no other member`,
+    needs: t.context('redis')`First redirect any clients that write to this replica to the primary.`,
     fix: 'yes',
     source: REPLICATION,
   },
@@ -154,7 +154,7 @@ const CHECKS: readonly Check[] = [
       !it.isExcluded &&
       it.get('min-replicas-max-lag') !== '0' &&
       Number(value) > Math.max(0, it.group.length - 2),
-    harm: t`After a failover it would have too few replicas, and reject writes`,
+    harm: t`After a failover, this member would have too few replicas, and reject writes`,
     fix: (it) =>
       assign(
         'min-replicas-to-write',
@@ -171,7 +171,7 @@ const CHECKS: readonly Check[] = [
     of: ['min-replicas-to-write'],
     when: (it, value) => value === '0' && it.group.length > 2,
     harm: t`A primary that is cut off accepts writes, which are then lost`,
-    needs: t`A replica must be connected: a primary without one then rejects writes.`,
+    needs: t`A replica must be connected: after this change, a primary without one rejects writes.`,
     fix: '1',
     source: SENTINEL,
   },
@@ -196,9 +196,9 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['unsaved commands'],
     when: isSet,
-    title: t`{value} ran on {members}, and nothing was saved`,
-    harm: t`A restart undoes it, unless the file was edited too`,
-    fix: t`CONFIG REWRITE saves all running values, also temporary ones. Compare them with its file first.`,
+    title: t`{value} was run on {members}, and the change was not saved`,
+    harm: t`A restart undoes the change, unless the configuration file was edited too`,
+    fix: t`CONFIG REWRITE saves all running values, including temporary ones. Compare them with the configuration file first.`,
     source: '',
   },
   {
@@ -206,8 +206,8 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['config_file'],
     when: (it, value) => value === '' && sentinelsOf(it).length > 0,
-    harm: t`Sentinel cannot save its role, so a restart brings back the old one`,
-    fix: t`Start it with a writable configuration file.`,
+    harm: t`Sentinel cannot persist this member’s role, so a restart brings back the old one`,
+    fix: t`Start the server with a writable configuration file.`,
     source: SENTINEL,
   },
   {
@@ -215,7 +215,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['sentinel.quorum'],
     when: (it, value) => Number(value) >= it.group.length && Number(value) > majorityOf(it),
-    harm: t`It starts no failover if a sentinel fails with the primary`,
+    harm: t`This sentinel will not start a failover if another sentinel fails along with the primary`,
     fix: (it) => assign('sentinel.quorum', String(majorityOf(it)), it),
     source: SENTINEL,
   },
@@ -224,7 +224,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['sentinel.quorum'],
     when: (it, value) => value === '1' && it.group.length > 2,
-    harm: t`One sentinel with a bad link can depose a healthy primary`,
+    harm: t`One sentinel with a bad link can trigger a failover of a healthy primary`,
     fix: (it) => assign('sentinel.quorum', String(majorityOf(it)), it),
     source: SENTINEL,
   },
@@ -233,7 +233,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['sentinel.down-after-milliseconds'],
     when: (_, value) => Number(value) > 60_000,
-    harm: t`It takes more than a minute to notice a failure`,
+    harm: t`The sentinel takes more than a minute to notice a failure`,
     fix: '30000',
     source: SENTINEL,
   },
@@ -242,8 +242,8 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['known sentinels'],
     when: (it, value) => Number(value) > it.group.length,
-    harm: t`Sentinels that are gone count toward the majority that it needs`,
-    needs: t`All members must be up, since it forgets those that are not. Reset one sentinel at a time, 30 s apart.`,
+    harm: t`Sentinels that no longer exist still count when the required majority is calculated`,
+    needs: t`All members must be up, because a reset makes the sentinel forget any that are down. Reset one sentinel at a time, 30 s apart.`,
     fix: (it) => `SENTINEL RESET ${quoted(it.get('master') ?? '')}`,
     source: SENTINEL,
   },
@@ -266,16 +266,16 @@ export const RULES: ReadinessRules = {
     [
       named('maxmemory maxmemory-policy'),
       'capacity',
-      t`After a promotion, keys are evicted or writes rejected at another point`,
+      t`After a promotion, keys are evicted or writes are rejected at a different threshold`,
     ],
     [named('maxclients proto-max-bulk-len client-*-limit databases'), 'capacity', HARMS.capacity],
     [named('appendonly appendfsync save min-replicas-*'), 'durability', HARMS.durability],
     [named('timeout'), 'drift', HARMS.timeouts],
-    [named('notify-keyspace-events'), 'drift', t`Subscribers get other events, or none, after a promotion`],
+    [named('notify-keyspace-events'), 'drift', t`Subscribers get different events, or none, after a promotion`],
     [
       named('sentinel.(quorum|down-*|failover-timeout|*-script) cluster-node-timeout'),
       'failover',
-      t`A failover depends on which member notices the failure`,
+      t`Failover behaviour depends on which member notices the failure`,
     ],
   ],
   copyable: COPYABLE,
@@ -286,9 +286,9 @@ export const RULES: ReadinessRules = {
     [named('maxmemory maxclients repl-backlog-size'), NEEDS.memory],
     [
       named('appendonly'),
-      t`Turn it on with CONFIG SET. If only the file is changed, the server starts without its data.`,
+      t`Enable this setting with CONFIG SET. If only the file is changed, the server starts without its data.`,
     ],
-    [named('user.*'), t`ACL LIST prints the rules and password hashes of a user, and ACL SETUSER takes them.`],
+    [named('user.*'), t`ACL LIST prints a user’s rules and password hashes, which you can pass to ACL SETUSER.`],
   ],
   assign,
   isDeliberate,

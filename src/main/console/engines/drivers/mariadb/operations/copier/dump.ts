@@ -1,5 +1,5 @@
 /** A copy by `mariadb-dump`, which a private server loads. It is used only for what is known to survive as text. */
-import { joined, t, type Translations } from '#core/base'
+import { joined, listedNames, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { rateOf } from '#console/operations/repair/replace-data'
 import { quote, type SqlContext, type SqlControl } from '#console/engines/drivers/mysql-family/operations/control'
@@ -117,19 +117,19 @@ export function dumpMethod(rebuild: Rebuild, { whyNoBackup, seenAs }: DumpFacts)
   const { target, leader } = rebuild
   const rate = rateOf(target.request)
   return {
-    summary: joined(t`It is copied by a dump, since mariadb-backup cannot be used.`, whyNoBackup),
+    summary: joined(t`The data is copied by a dump, since mariadb-backup cannot be used.`, whyNoBackup),
     warnings: [
-      t`Schema changes on ${leader.name} wait for the dump. It ends itself once other clients queue behind them.`,
+      t`Schema changes on ${leader.name} wait for the dump. The dump aborts if other clients queue behind them.`,
     ],
     async whyInexact(context) {
       const names = (await readInexact(context.control(leader.id))).slice(0, 5).join(', ')
       if (names === '') return null
       return {
         message: joined(
-          t`A dump is not known to copy these exactly, and mariadb-backup cannot be used: ${names}.`,
+          t`mariadb-backup cannot be used, and a dump may not copy these exactly: ${listedNames(names)}.`,
           whyNoBackup,
         ),
-        advice: t`Remove that obstacle: mariadb-backup and socat must be on both hosts. Or save its binary logs, restore a physical backup of the leader by hand, and rejoin it then.`,
+        advice: t`Make mariadb-backup usable: mariadb-backup and socat must be on both hosts. Or save the member’s binary logs, restore a physical backup of the leader by hand, and then rejoin the member.`,
       }
     },
     ...(seenAs !== undefined && {

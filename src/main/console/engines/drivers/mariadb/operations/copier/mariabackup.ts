@@ -77,7 +77,7 @@ async function assertSameFormat(context: SqlContext, rebuild: Rebuild): Promise<
   const control = context.control(leader.id)
   const encrypts = Object.entries(options).some(([key, each]) => key.endsWith('encrypt_tables') && isOn(each) !== false)
   if (encrypts || (await queryColumn(control, KEY_PLUGINS)).length > 0)
-    throw lacking(t`${name} or ${leader.name} encrypts its data files, each with keys of its own.`)
+    throw lacking(t`${name} or ${leader.name} encrypts its data files, and each server has its own keys.`)
   const differs = await whyOtherFormat(context, rebuild)
   if (differs !== null) throw lacking(differs)
 }
@@ -158,13 +158,13 @@ export function backupMethod(rebuild: Rebuild, { installation, to }: Backup): Co
     summary: t`mariadb-backup runs on ${host}, and sends the files to ${address} over TLS.`,
     warnings: [
       ...(operatorUser === null ? [] : [sendsPassword(source, operatorUser)]),
-      t`At its end, the backup briefly holds up schema changes and commits on ${leader.name}. It ends itself if clients queue for over two seconds.`,
+      t`In its final phase, the backup briefly blocks schema changes and commits on ${leader.name}. It aborts if clients queue for over two seconds.`,
     ],
     async whyInexact(context) {
       const tables = (await queryColumn(context.control(leader.id), UNCOPIED_TABLES)).join(', ')
       if (tables === '') return null
       return {
-        message: t`These tables are outside the data directory, or of an engine that mariadb-backup is not known to copy: ${tables}.`,
+        message: t`These tables are outside the data directory, or use a storage engine that mariadb-backup may not copy: ${tables}.`,
         advice: FROM_BACKUP,
       }
     },

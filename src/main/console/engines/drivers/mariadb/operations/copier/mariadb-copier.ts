@@ -17,7 +17,7 @@ const INSPECT_TIMEOUT_MS = 20_000
 const TABLE_BYTES = 'SELECT SUM(DATA_LENGTH + INDEX_LENGTH) FROM information_schema.TABLES'
 /** The redo log, the system tablespace and the temporary one. */
 const OTHER_BYTES = 'SELECT @@innodb_log_file_size + (32 << 20)'
-const NO_ANSWER = t`One of the two hosts does not answer.`
+const NO_ANSWER = t`One of the two hosts is not responding.`
 
 const hostSchema = v.pipe(v.string(), v.trim(), v.regex(/^[\w.:-]{1,255}$/))
 

@@ -18,7 +18,7 @@ echo "home=$home"
 
 export const unconfinedCondition = <Control>(target: Target): Condition<Control> => ({
   code: 'copy-unconfined',
-  text: t`AppArmor lets the server use the folder of the copy`,
+  text: t`AppArmor lets the server access the copy’s directory`,
   command: 'aa-status',
   // A wider rule may allow the folder without naming it.
   canWaive: true,
@@ -29,7 +29,7 @@ export const unconfinedCondition = <Control>(target: Target): Condition<Control>
     const { host } = target.service
     const rules = `"${home}/" r, "${home}/**" rwk,`
     return {
-      message: t`On ${host}, AppArmor enforces the profile ${profile}, which does not name ${home}.`,
+      message: t`On ${host}, AppArmor enforces the profile ${profile}, which does not list ${home}.`,
       advice: t`Add these rules to that profile in /etc/apparmor.d, and load it with apparmor_parser -r: ${rules}`,
     }
   },

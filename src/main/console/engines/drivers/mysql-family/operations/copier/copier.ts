@@ -50,7 +50,7 @@ export interface Copier<Facts extends Donor = Donor> {
   methodOf(rebuild: Rebuild, donor: Facts): CopyMethod
 }
 
-export const FROM_BACKUP = t`Copy its binary logs to a safe place, restore a physical backup of the leader by hand, and rejoin it then.`
+export const FROM_BACKUP = t`Copy the member’s binary logs to a safe place, restore a physical backup of the leader by hand, and then rejoin the member.`
 
 export const USERS_OWN = "TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
 

@@ -75,13 +75,16 @@ export async function readOwnState(context: SqlContext, copier: Copier, rebuild:
   const user = target.cluster.replicationUser
 
   const warnings = [
-    t`${name} gets the databases, accounts, passwords, events and installed plugins of ${leader.name}, in place of its own. Settings and replication filters that were made only at run time must be set again.`,
-    ...naming(firstFew(databases), (list) => t`Only ${name} has these databases, which it loses: ${list}.`),
+    t`${name}’s databases, accounts, passwords, events and installed plugins are replaced with ${leader.name}’s. Settings and replication filters that were applied only at run time must be set again.`,
+    ...naming(firstFew(databases), (list) => t`These databases exist only on ${name}, and will be lost: ${list}.`),
     ...naming(
       firstFew(accounts),
-      (list) => t`These accounts of ${name} are missing or different on ${leader.name}: ${list}.`,
+      (list) => t`These accounts on ${name} are missing or different on ${leader.name}: ${list}.`,
     ),
-    ...naming(firstFew(plugins), (list) => t`${name} loses these plugins, unless its options load them: ${list}.`),
+    ...naming(
+      firstFew(plugins),
+      (list) => t`${name} will lose these plugins, unless its startup options load them: ${list}.`,
+    ),
     ...naming(
       firstFew(events),
       (list) => t`These events are enabled on ${name}, and may be disabled or missing afterwards: ${list}.`,
@@ -89,22 +92,24 @@ export async function readOwnState(context: SqlContext, copier: Copier, rebuild:
     ...naming(
       firstFew(filters),
       (list) =>
-        t`The copy also holds what the replication filters of ${name} leave out. Set them again, unless its options have them: ${list}.`,
+        t`The copy includes data that ${name}’s replication filters exclude. Set these filters again, unless they are in its startup options: ${list}.`,
     ),
     ...naming(
       firstFew(files.left),
-      (list) => t`These files in its data directory are too large or unreadable, and are not carried over: ${list}.`,
+      (list) =>
+        t`These files in the member’s data directory are too large or unreadable, and are not carried over: ${list}.`,
     ),
-    ...naming(firstFew(memoryTables), (list) => t`These MEMORY tables arrive empty: ${list}.`),
+    ...naming(firstFew(memoryTables), (list) => t`These MEMORY tables will be empty in the copy: ${list}.`),
     ...naming(
       firstFew(channel && channel.Master_User !== user ? [channel.Master_User] : []),
-      (own) => t`${name} will replicate as ${String(user)}, and no longer as ${own}.`,
+      (own) => t`${name} will replicate as the user ${String(user)} instead of ${own}.`,
     ),
     ...naming(
       firstFew(channel?.Connection_name ? [channel.Connection_name] : []),
-      (own) => t`Its replication channel ${own} may become the default one, without the options for that name.`,
+      (own) =>
+        t`The member’s replication channel ${own} may become the default channel, and lose the options set for that channel name.`,
     ),
-    ...(delaySeconds === null ? [t`A replication delay of ${name} must be set again.`] : []),
+    ...(delaySeconds === null ? [t`Any replication delay on ${name} must be set again.`] : []),
   ]
   return { delaySeconds, keptLinks: files.links, warnings }
 }

@@ -41,7 +41,7 @@ export const repairHook: RepairHook<PostgresControl, Facts, boolean> = {
       leader !== null && needsRejoin(context, { ...repair, leader }).catch(() => false),
     plan(repair, isRefused) {
       const { name } = repair.member
-      const message = t`${name} cannot follow as it is: it was a primary, has diverged, or its data is incomplete.`
+      const message = t`${name} cannot replicate in its current state: it was a primary, has diverged, or its data is incomplete.`
       const refusal: Refusal = { code: 'conditions-not-met', message, advice: useRejoin(repair) }
       return isRefused ? refusal : {}
     },

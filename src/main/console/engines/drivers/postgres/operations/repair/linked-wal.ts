@@ -42,6 +42,6 @@ export function planRelink<Control>(
     script: RELINK,
     effects: keepsOld && sizes ? [takesSpace(target, sizes.usualWal, wal)] : [],
   })
-  const warning = t`Its old WAL stays in a folder ${wal}/.quorate-old-*. Remove that with the old data.`
+  const warning = t`The member’s old WAL stays in ${wal}/.quorate-old-*. Remove that folder along with the old data.`
   return { steps: [step], warnings: keepsOld ? [warning] : [] }
 }

@@ -34,31 +34,32 @@ export function whyCopy(
   whyNoRewind: Translations | null,
 ): Translations | null {
   const { examined, found, history, oldestSegment } = evidence
-  if (found.isIncomplete) return t`An earlier repair left its data incomplete.`
-  if (examined === null) return t`Its data directory is empty.`
-  if (request.rebuild) return t`That was requested.`
-  if (examined.lacksWal && !found.isInUse) return t`The WAL of its last checkpoint is missing.`
+  if (found.isIncomplete) return t`An earlier repair left the member’s data incomplete.`
+  if (examined === null) return t`The member’s data directory is empty.`
+  if (request.rebuild) return t`A rebuild was requested.`
+  if (examined.lacksWal && !found.isInUse) return t`The WAL for the member’s last checkpoint is missing.`
   const { fork, wasPrimary, end, segmentBytes } = examined
   const rewinds = mustRewind(evidence)
   if (rewinds && examined.timeline === history.timeline)
-    return t`Both wrote on timelines of one number, which pg_rewind cannot tell apart.`
+    return t`Both servers wrote on timelines with the same ID, which pg_rewind cannot tell apart.`
   if (
     oldestSegment !== null &&
     oldestSegment > segmentOf(fork && (rewinds || wasPrimary) ? fork.at : end, segmentBytes)
   )
-    return t`${leader.name} no longer has the WAL that it needs.`
+    return t`${leader.name} no longer has the WAL that the member needs.`
   if (!rewinds) return null
   if (!examined.logsHints) return t`A rewind needs wal_log_hints or checksums.`
-  if (examined.rewindFrom === null) return t`A rewind needs its WAL from the last common checkpoint, which is gone.`
+  if (examined.rewindFrom === null)
+    return t`A rewind needs the member’s WAL from the last common checkpoint, and that WAL is gone.`
   return whyNoRewind
 }
 
 export const linksRefusal = ({ member: { name } }: Rejoin, why: Translations, advice: Translations): Refusal => ({
   code: 'conditions-not-met',
   message: joined(
-    t`${name} needs a new copy.`,
+    t`${name} needs a new copy of the data.`,
     why,
-    t`Its data cannot be set aside, because of tablespaces, a linked WAL directory or a volume inside it.`,
+    t`The member’s data cannot be moved aside, because it has tablespaces, a linked WAL directory or a volume mounted inside it.`,
   ),
   advice,
 })
@@ -77,8 +78,8 @@ export function summaryOf(
       ? t`${name} is rebuilt from ${leader.name}.`
       : mustRewind(evidence)
         ? t`${name} is rewound in place, because it diverged from ${leader.name} at ${at}.`
-        : t`${name} has not diverged, and follows ${leader.name} as it is.`,
-    copy ?? t`Its data takes ${size}, and ${free} are free.`,
-    amount && t`What only it has, ${amount}, is saved first in ${found.saved} on ${host}.`,
+        : t`${name} has not diverged, and will follow ${leader.name} with its existing data.`,
+    copy ?? t`The member’s data takes up ${size}, with ${free} free.`,
+    amount && t`The member’s unreplicated WAL (${amount}) is saved first in ${found.saved} on ${host}.`,
   )
 }

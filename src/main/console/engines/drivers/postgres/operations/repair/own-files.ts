@@ -1,5 +1,5 @@
 /** What a data directory holds beside the data. A rewind or a copy would replace that by the primary's. */
-import { t, type Translations } from '#core/base'
+import { listedNames, t, type Translations } from '#core/base'
 import type { Target } from '#console/operations/repair/hook'
 import { fieldsOf, namesOf, readHost } from '#console/operations/repair/host'
 import type { Condition, Context } from '#console/operations/verb'
@@ -118,28 +118,28 @@ export async function readOwnFiles(context: Pick<Context<unknown>, 'shell'>, tar
 
 export const keepsOwnCondition = <Control>({ member: { name } }: Target, own?: OwnFiles): Condition<Control> => ({
   code: 'own-files-kept',
-  text: t`The own files of ${name} can be kept`,
+  text: t`${name}’s own files can be preserved`,
   check() {
     const names = own?.stuck.join(', ')
     if (!names) return null
     return {
-      message: t`These are mount points, or the owner of the data may not read or empty them: ${names}.`,
-      advice: t`Move them out of the data directory, and link to them if the server needs them.`,
+      message: t`These paths are mount points, or the data directory’s owner cannot read or empty them: ${listedNames(names)}.`,
+      advice: t`Move those paths out of the data directory, and link to them if the server needs them.`,
     }
   },
 })
 
 export const rewindRemoves = (own?: OwnFiles): Translations[] =>
-  naming(own?.oldData, (list) => t`A rewind removes the old data of earlier copies: ${list}.`)
+  naming(own?.oldData, (list) => t`A rewind removes the old data left by earlier rebuilds: ${list}.`)
 
 /** What does not come back as it was, although Quorate keeps the member's own files. */
 export const ownWarnings = ({ leader }: Target, own?: OwnFiles): Translations[] => [
   ...naming(
     own?.amongData,
     (list) =>
-      t`The configuration reads these files in PostgreSQL’s own folders, where the primary’s files replace them: ${list}.`,
+      t`The configuration uses these files in PostgreSQL’s own folders, where the primary’s files will replace them: ${list}.`,
   ),
-  ...naming(own?.foreign, (list) => t`These will belong to the owner of the data: ${list}.`),
+  ...naming(own?.foreign, (list) => t`Ownership of these files will change to the data directory’s owner: ${list}.`),
   ...naming(
     own?.extra,
     (list) =>
@@ -148,4 +148,4 @@ export const ownWarnings = ({ leader }: Target, own?: OwnFiles): Translations[] 
 ]
 
 export const slotWarnings = ({ member: { name } }: Target, slots: readonly string[]): Translations[] =>
-  naming(slots, (list) => t`${name} loses these replication slots: ${list}.`)
+  naming(slots, (list) => t`${name} will lose these replication slots: ${list}.`)

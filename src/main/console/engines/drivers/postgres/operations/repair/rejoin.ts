@@ -122,12 +122,12 @@ function slotSteps({ leader, source: { slot } }: Facts): PgStep[] {
 const GRANT = `GRANT EXECUTE ON FUNCTION ${REWIND_FUNCTIONS.join(', ')} TO ROLE`
 const NO_LOGIN = t`A rewind needs a login with: ${GRANT}.`
 const NO_FULL_PAGES = t`A rewind needs full_page_writes.`
-const BY_HAND = t`By hand: stop it, rename its data, WAL and tablespace directories, run pg_basebackup --write-recovery-conf with --waldir, and restore its configuration files.`
+const BY_HAND = t`To rebuild by hand: stop the member, rename its data, WAL and tablespace directories, run pg_basebackup --write-recovery-conf with --waldir, and restore its configuration files.`
 
 /** A rewind takes the member's own files out of its directory. */
 function byHand({ found, identity: { directory } }: Facts): Translations {
   const kept = `${directory}.quorate/own/files`
-  return found.isIncomplete ? joined(BY_HAND, t`Those are in ${kept}.`) : BY_HAND
+  return found.isIncomplete ? joined(BY_HAND, t`Those files are in ${kept}.`) : BY_HAND
 }
 
 function whyRefuse({ member, request }: Rejoin, { leader, examined, history }: Facts): Refusal | null {
@@ -135,8 +135,8 @@ function whyRefuse({ member, request }: Rejoin, { leader, examined, history }: F
   if (!isLater || leader.server.standbys.length > 0 || request.rebuild) return null
   return {
     code: 'conditions-not-met',
-    message: t`${member.name} may be the later primary: it wrote on timeline ${examined.timeline}, and nobody follows ${leader.name} on ${history.timeline}.`,
-    advice: t`If its data is to be replaced all the same, plan with ${remedy.flag('--rebuild')}.`,
+    message: t`${member.name} may be the more recent primary: it wrote on timeline ${examined.timeline}, and no member is following ${leader.name} on timeline ${history.timeline}.`,
+    advice: t`To replace the member’s data anyway, plan with ${remedy.flag('--rebuild')}.`,
   }
 }
 
@@ -206,7 +206,7 @@ export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> 
       ),
       ...(rate && rewind.length > 0 ? [t`pg_rewind has no rate limit.`] : []),
       ...(found.isEmpty && !found.isIncomplete
-        ? [t`It gets the configuration files that ${leader.name} has in its data directory.`]
+        ? [t`The member gets the configuration files from ${leader.name}’s data directory.`]
         : []),
     ],
     conditions: [

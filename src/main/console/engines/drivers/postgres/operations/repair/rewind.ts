@@ -56,8 +56,8 @@ restore_wal() {
     jobStep(target, {
       ...shared,
       id: 'try-rewind',
-      title: t`Try the rewind of ${name} as a dry run`,
-      advice: t`Nothing was rewound, and its data is usable. Remove the cause and plan again, or plan with ${remedy.flag('--rebuild')}.`,
+      title: t`Do a dry run of the rewind on ${name}`,
+      advice: t`Nothing was rewound, and the member’s data is usable. Fix the cause and plan again, or plan with ${remedy.flag('--rebuild')}.`,
       effects: copiesFromLeader(target),
       script: `${checks}\n${DRY_RUN}`,
     }),
@@ -66,7 +66,7 @@ restore_wal() {
       id: 'rewind',
       title: t`Rewind ${name}`,
       isPointOfNoReturn: true,
-      advice: t`Its lost writes are saved. Do not start it: plan the rejoin again, which rebuilds a half-rewound member.`,
+      advice: t`The member’s unreplicated writes are saved. Do not start it: plan the rejoin again, which rebuilds a half-rewound member.`,
       effects: [...replacesData(target), ...copiesFromLeader(target), ...space],
       // A run that an earlier release has begun lacks the step before.
       script: `${checks}

@@ -65,8 +65,8 @@ export const startStandbyStep = (target: Target): PgStep => ({
     const state = await context.control(id).state()
     if (state !== 'primary') return state === 'standby'
     throw new OperationError({
-      message: t`${name} runs as a second primary, and not from ${target.directory}.`,
-      advice: t`Stop it immediately, and correct its host commands.`,
+      message: t`${name} is running as a second primary, from a directory other than ${target.directory}.`,
+      advice: t`Stop the member immediately, and correct its host commands.`,
     })
   },
 })
@@ -85,5 +85,5 @@ export async function hasCaughtUp(
   const status = await readStatus(control)
   if (isThere && status.receiver?.isStreaming && Number(timelineOf(status)) === timeline) return true
   if ((await readPosition(control, stage)) > before) return false
-  throw new TextError(t`${member.name} replays nothing from ${leader.name}.`)
+  throw new TextError(t`${member.name} is not replaying any WAL from ${leader.name}.`)
 }
