@@ -81,7 +81,7 @@ test('a viewer only looks, and an operator approves the plan of somebody else', 
   await openCluster(owner, CLUSTER)
   await operate(owner, 'Switch over')
   const plan = owner.getByRole('dialog')
-  await expect(plan).toContainText('Awaits approval')
+  await expect(plan).toContainText('Awaiting approval')
   await expect(plan.getByRole('button', { name: 'Apply' })).toBeDisabled()
   await inBothThemes(owner, 'access-awaiting')
 

@@ -18,7 +18,7 @@ test('an incident shows what changed first @variant', async ({ quorate }) => {
   await expect.poll(Date.now, { timeout: 60_000 }).toBeGreaterThan(dueAtMs)
   await command(quorate, 'cluster', 'fault', 'kill', member)
 
-  const text = new RegExp(`Link latency of ${member}: Rose to [\\d.]+ ms, while its siblings`)
+  const text = new RegExp(`Link latency of ${member}: Rose to [\\d.]+ ms, while its peers`)
   const card = await openIncident(page, member)
   await expect(card.getByRole('region', { name: 'What changed first' })).toContainText(text, { timeout: 60_000 })
   await expect(card.getByRole('region', { name: 'What to do' }).getByRole('button')).toHaveText('Open the Lab')

@@ -4,7 +4,7 @@ import { command } from './support/command'
 import { accessibilityOf, goTo, leaderOf, openCluster, sentence } from './support/story'
 
 const WHOLE =
-  /^Writes go on\. n\d leads as head, n\d is the tail .*Can lose 1 more: 2 of 3 must agree on the membership\./
+  /^Writes go on\. n\d is the head and n\d is the tail .*Can lose 1 more: 2 of 3 must agree on the membership\./
 const PATIENT = { timeout: 60_000 }
 
 test('a chain loses its head, and goes on in a new configuration', { tag: '@variant' }, async ({ quorate }) => {

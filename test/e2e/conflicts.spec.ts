@@ -15,7 +15,7 @@ test('siblings are shown and merged, and one that comes meanwhile is not replace
   await openCluster(page, 'carts')
   await goTo(page, 'Conflicts')
   await command(quorate, 'cluster', 'fault', 'partition', 'n1,n2/n3')
-  await expect(sentence(page)).toContainText('Each side accepts its own', PATIENT)
+  await expect(sentence(page)).toContainText('Each side of the partition is accepting its own writes', PATIENT)
   await data('n1', 'put', 'cart:8841', '2 tea, 1 cup')
   await data('n3', 'put', 'cart:8841', '<b>3 tea</b>')
   await command(quorate, 'cluster', 'fault', 'heal')

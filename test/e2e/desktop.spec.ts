@@ -104,7 +104,7 @@ test.describe('in a session @variant', () => {
       .poll(asked)
       .toEqual([
         expect.stringContaining('in the tray'),
-        expect.stringMatching(/^Quit.*alerts of Local cluster.*Alerts to pager.*members of Local cluster/s),
+        expect.stringMatching(/^Quit.*alerts for Local cluster.*Alerts to pager.*members of Local cluster/s),
       ])
     await Promise.all([once(app.process(), 'exit'), choose(app, 'quit')])
 

@@ -14,7 +14,7 @@ test('log files and a dead cluster each lead to an incident', async ({ transport
   try {
     await dropFile(page, 'pg1.log.gz', gzipSync(LOG))
     await expect(page.locator('[data-field=cause]')).toContainText(/disk|space/)
-    await expect(page.getByRole('main')).toContainText('present state is unknown')
+    await expect(page.getByRole('main')).toContainText('current state is unknown')
 
     const chooser = page.waitForEvent('filechooser')
     await page.getByRole('button', { name: 'Choose files…' }).press('Enter')

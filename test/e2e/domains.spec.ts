@@ -23,7 +23,7 @@ test('two of three members share a zone', async ({ quorate }) => {
     }
     const [second = '', third = ''] = members.flatMap(({ name }) => (name === leader ? [] : [name]))
     await command(quorate, 'cluster', 'place', 'orders', second, '--host', 'db2', '--zone', 'eu-1a')
-    expect(await impact('eu-1a')).toMatchObject({ code: 1, stdout: expect.stringContaining('are not placed') })
+    expect(await impact('eu-1a')).toMatchObject({ code: 1, stdout: expect.stringContaining('have no known location') })
     await command(quorate, 'cluster', 'place', 'orders', third, '--host', 'db3', '--zone', 'eu-1a')
     await expect(sentence(page)).toContainText('Can lose 1 member, but losing zone eu-1a stops writes.')
 

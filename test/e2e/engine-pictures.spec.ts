@@ -57,7 +57,7 @@ for (const { name, isInstalled, start } of KINDS) {
       await picturesOf(page, `${name}-healthy`)
 
       await cluster.breakOne()
-      await expect(sentence(page)).toHaveText(/refuses connections for ([5-9]|\d\d+) s/, { timeout: PATIENCE_MS })
+      await expect(sentence(page)).toHaveText(/is refusing connections \(for ([5-9]|\d\d+) s/, { timeout: PATIENCE_MS })
       await page.emulateMedia({ colorScheme: 'dark' })
       await picturesOf(page, `${name}-broken`)
       expect(complaints).toEqual([])

@@ -47,7 +47,7 @@ async function attachAll(page: Page, host: SshHost, patroni: PatroniCluster, red
   }
   await attach('cache', `redis://${redis.sentinels.join()}`, { User: MONITOR.user, Password: 'wrong' })
   await press(page, 'Trust this key and connect')
-  await expect(page.getByRole('main')).toContainText(/Authentication failed|does not accept/)
+  await expect(page.getByRole('main')).toContainText(/Authentication failed|rejected the user name/)
   await inspect(page, 'attach-refused')
   await page.getByLabel('Password', { exact: true }).fill(MONITOR.password)
   await press(page, 'Attach')
@@ -59,7 +59,7 @@ async function attachAll(page: Page, host: SshHost, patroni: PatroniCluster, red
     'Database user': DATABASE_LOGIN.user,
     'Database password': DATABASE_LOGIN.password,
   })
-  await expect(sentence(page)).toContainText('2 standbys follow', PATIENT)
+  await expect(sentence(page)).toContainText('2 standbys are following', PATIENT)
   await press(page, 'Include in fault tolerance')
   await expect(page.locator('header [data-field=tolerates]')).toContainText('0 failures')
 }
@@ -143,7 +143,7 @@ async function changePassword(page: Page, redis: RedisSentinel): Promise<void> {
   const password = dialog.getByLabel('Password', { exact: true }).first()
   await password.fill('mistyped')
   await press(dialog, 'Save')
-  await expect(dialog).toContainText('does not accept the user name or the password')
+  await expect(dialog).toContainText('rejected the user name or password')
   await inspect(page, 'password-refused')
   await password.fill('rotated-sesame')
   await press(dialog, 'Save')

@@ -43,7 +43,7 @@ test('the worst of thousands of queues stand first, and any other is found, open
 
     await page.getByRole('button', { name: 'Find another' }).click()
     for (let step = 0; step < 6; step += 1) await page.keyboard.press('Shift+ArrowLeft')
-    await expect(sentence(page)).toContainText('n2 refuses connections')
+    await expect(sentence(page)).toContainText('n2 is refusing connections')
     await expect(grid.getByRole('row').nth(5).getByRole('img', { name: 'n2: not reported' })).toBeVisible()
     await page.screenshot({ path: screenshotPath('groups-past') })
   })

@@ -14,7 +14,7 @@ const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
 /** Below the ports that Quorate and the system choose, and another one for each run. */
 const PORT = 10_400 + 3 * (process.pid % 500)
 const ON_ONE_HOST =
-  /^Writes go on\. n\d leads .*3 of 3 voters agree\. Can lose 1 member, but losing host db1 stops writes\./
+  /^Writes go on\. n\d (is the|has been) leader .*3 of 3 voters agree\. Can lose 1 member, but losing host db1 stops writes\./
 let host: SshHost
 test.beforeEach(async () => {
   host = await startSshHost(PASSWORD)
@@ -93,7 +93,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await expect(row).toContainText(/Healthy.*Cluster.*n1.*n2.*n3.*\d %.*\d %/)
   await host.away(true)
   await row.getByRole('button', { name: 'Why?' }).click({ timeout: 30_000 })
-  await expect(page.getByText('check the port, and that the SSH server runs')).toBeVisible()
+  await expect(page.getByText('check the port, and that the SSH server is running')).toBeVisible()
   await inBothThemes(page, `hosts-page-${transport}`)
   const known = readFileSync(host.knownHosts, 'utf8')
   writeFileSync(host.knownHosts, known.replace(/ .*/, ` ${OTHER_KEY}`))

@@ -13,7 +13,7 @@ test(
     const reap = startProxyReaper(dataDirectory)
     const [served = 0, called = 0] = await freePorts(2)
     await search(page, 'Services')
-    await page.getByRole('checkbox', { name: /^Show names/ }).check()
+    await page.getByRole('checkbox', { name: /^Show unused sections/ }).check()
     await expect(page.getByRole('main')).toContainText('voters agree')
     const [routes, mesh, dialog] = [page.getByTestId('routes'), page.getByTestId('mesh'), page.getByRole('dialog')]
     const submit = async (fields: Record<string, string>): Promise<void> => {

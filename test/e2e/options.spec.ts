@@ -95,7 +95,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await expect(page.getByText('The new options are in effect on all running members.')).toBeVisible()
   await expect(
     page.getByText(
-      /^Options are being changed: snapshot-after 5000 → 20000\. Members are restarted one at a time: n\d, n\d, n\d\.$/,
+      /^Options are being changed: snapshot-after 5000 → 20000\. Members are restarted one at a time: n\d, n\d and n\d\.$/,
     ),
   ).toBeVisible()
   await inBothThemes(page, `options-events-${transport}`)

@@ -28,7 +28,7 @@ test('a former primary is rejoined from its incident', { tag: '@variant' }, asyn
     await repair.press('Enter')
     const dialog = page.getByRole('dialog', { name: 'Rejoin · ledger' })
     await expect(dialog).toContainText('rewound in place')
-    await expect(dialog).toContainText('The password of postgres is sent to deploy@db1')
+    await expect(dialog).toContainText('The password for postgres will be sent to deploy@db1')
     await inBothThemes(page, 'rejoin-plan')
     await dialog.getByLabel('Copy rate limit').fill('2M')
     await dialog.getByLabel('Rebuild from the leader').press('Space')

@@ -75,7 +75,7 @@ test('an incident names its cause, and quotes it to operators only', { tag: '@va
       await other.goto(`${origin}/#token=${token}`)
       await openCluster(other, 'ledger')
       await openIncident(other, 'p1')
-      await expect(other.getByRole('main')).toContainText(role === 'viewer' ? 'need the role operator' : LINE)
+      await expect(other.getByRole('main')).toContainText(role === 'viewer' ? 'need the operator role' : LINE)
       const texts = [await other.content(), await (await get('')).text(), await show(), readFileSync(file, 'utf8')]
       expect(texts.map((text) => [text.includes(CAUSE), text.includes(LINE)])).toEqual(
         texts.map(() => [true, role === 'operator']),
@@ -87,7 +87,7 @@ test('an incident names its cause, and quotes it to operators only', { tag: '@va
     await run('cluster set ledger capture=false')
     await cluster.servers.kill('p2')
     await expect(page.getByRole('main')).toContainText('Capture is turned off', PATIENT)
-    await expect(page.getByRole('main')).not.toContainText('ended abruptly')
+    await expect(page.getByRole('main')).not.toContainText('exited abruptly')
     const url = page.url()
     await chooseLanguage(page, 'zh-CN')
     await page.goto(url)

@@ -11,7 +11,7 @@ test('a route is added by keyboard, shown with its target, and removed', async (
   const reap = startProxyReaper(dataDirectory)
   const [port = 0] = await freePorts(1)
   await search(page, 'Services')
-  await page.getByRole('checkbox', { name: /^Show names/ }).check()
+  await page.getByRole('checkbox', { name: /^Show unused sections/ }).check()
   await expect(page.getByRole('main')).toContainText('voters agree')
   const panel = page.getByTestId('routes')
   await panel.getByRole('button', { name: 'Add a route' }).press('Enter')
@@ -22,7 +22,7 @@ test('a route is added by keyboard, shown with its target, and removed', async (
   await inBothThemes(page, 'route-form')
   await dialog.getByLabel('Listens on').fill(String(port))
   await page.keyboard.press('Enter')
-  await expect(panel.getByRole('listitem')).toContainText(/primary of Local cluster.*Serving.*n\d leads.*100 %/)
+  await expect(panel.getByRole('listitem')).toContainText(/primary of Local cluster.*Serving.*n\d is the leader.*100 %/)
   await inBothThemes(page, 'routes')
   expect((await accessibilityOf(page)).violations).toEqual([])
 

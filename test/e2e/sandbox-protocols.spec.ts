@@ -37,7 +37,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await startLoad(page)
   await expect(page.getByText('Load 10/s')).toBeVisible()
   await expect(page.getByText('1 of 4 members is Byzantine; the cluster tolerates 1.')).toBeVisible()
-  // Whichever is told first: that it broke the protocol, or that it fell behind the others.
+  // Whichever is told first: that it violated the protocol, or that it fell behind the others.
   await expect(sentence(page)).toHaveText(/^Writes go on\. .*losing one more stops writes\.$/, { timeout: 60_000 })
   await expect(
     page.locator('dl').getByText('Outvoted responses', { exact: true }).locator('xpath=following-sibling::dd'),
@@ -59,7 +59,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   })
 
   await goTo(page, 'Lab')
-  await page.getByRole('button', { name: `Undo: ${primary} equivocates` }).click()
+  await page.getByRole('button', { name: `Undo: ${primary} is equivocating` }).click()
   await expect(page.getByText('0 active')).toBeVisible()
   // Proofs outlast the lie. As it is honest again it contradicts what it said before, which may prove the lie once
   // more.
@@ -74,8 +74,8 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(
     page.getByText(`${primary} was made to equivocate: it sends conflicting messages to the others.`),
   ).toBeVisible()
-  await page.getByPlaceholder('Filter by text').fill('broke the protocol')
-  await expect(page.getByText(new RegExp(`reports that ${primary} broke the protocol`)).first()).toBeVisible()
+  await page.getByPlaceholder('Filter by text').fill('violated the protocol')
+  await expect(page.getByText(new RegExp(`reports that ${primary} violated the protocol`)).first()).toBeVisible()
 })
 
 test('a Raft cluster grows by a node, after its consequence was shown', async ({ quorate }) => {

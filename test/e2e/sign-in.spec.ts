@@ -90,7 +90,7 @@ test('single sign-on admits the members of a group, and returns them to their li
   await signOnAs('cancel')
   await expect(page.getByRole('alert')).toContainText('or it was cancelled.')
   await signOnAs('bob')
-  await expect(page.getByRole('alert')).toContainText('Your account is in no group that has access')
+  await expect(page.getByRole('alert')).toContainText('Your account is not in any group that has access')
   expect((await accessibilityOf(page)).violations).toEqual([])
   await inBothThemes(page, 'sign-in')
   await signOnAs('ada')

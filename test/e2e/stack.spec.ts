@@ -43,7 +43,7 @@ test(
 
       await paste(page, `patroni://${cluster.endpointOf('p2')}`)
       await page.getByLabel('Database user').fill(MONITOR.user)
-      await page.getByLabel('Database password').fill(MONITOR.password)
+      await page.getByLabel('Database password', { exact: true }).fill(MONITOR.password)
       await page.getByRole('button', { name: 'Test connection' }).click()
       await expect(page.getByText(/Members found: 3/)).toBeVisible()
       await inBothThemes(page, 'stack-attach')

@@ -21,7 +21,7 @@ test('advice on the election timeout opens its plan', { tag: '@variant' }, async
   await page.screenshot({ path: screenshotPath('tuning') })
   expect((await accessibilityOf(page)).violations).toEqual([])
 
-  await panel.getByRole('button', { name: 'Plan it' }).first().press('Enter')
+  await panel.getByRole('button', { name: 'Plan change' }).first().press('Enter')
   await expect(page.getByRole('alertdialog').getByRole('button', { name: 'Change the options' })).toBeEnabled()
   await page.screenshot({ path: screenshotPath('tuning-plan') })
 })

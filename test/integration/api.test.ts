@@ -453,7 +453,7 @@ it('is backed up while it runs, and restored with its history, tokens and audit 
   const [file, copy] = [path.join(folder, 'backup.tar.gz'), path.join(folder, 'copy')]
   expect(await run('backup', file, '--data', data)).toMatchObject({ code: 0 })
   expect(await runHere('restore', file, '--data', data)).toMatchObject({ code: 6 })
-  expect((await runHere('restore', file, '--data', copy)).stdout).toContain(`${NAME} lacks its members' data`)
+  expect((await runHere('restore', file, '--data', copy)).stdout).toContain(`The member data of ${NAME} is missing`)
   expect((await run('incidents', '--data', copy)).stdout).toContain(shown.ids['incidents'])
   expect((await run('token', 'list', '--data', copy)).stdout).toContain('ann')
   expect(await runHere('audit', 'verify', '--data', copy)).toMatchObject({ code: 0 })

@@ -55,7 +55,7 @@ describe.skipIf(!installed('redis-server', 'redis-server') || !etcdInstalled())(
     }
     expect(servers.logOf('open') + servers.logOf('secure')).not.toContain('SECURITY ATTACK')
     expect(await client.call('engines.recognise', { endpoint: '127.0.0.1:1', tls: null })).toMatchObject({
-      error: { message: '127.0.0.1:1 refuses connections.' },
+      error: { message: '127.0.0.1:1 is refusing connections.' },
     })
   })
 

@@ -46,7 +46,7 @@ describe.skipIf(!etcdInstalled())('settings of attached clusters', () => {
     expect(await Promise.all(wrong.map(async (argv) => (await run('cluster', ...argv)).code))).toEqual([2, 2, 2, 6, 2])
     expect(
       (await run('cluster', 'canary', 'shop', 'on', '--user', 'canary', '--password-file', passwordFile)).stdout,
-    ).toContain('Its last write was confirmed')
+    ).toContain("The canary's last write was confirmed")
     expect(readFileSync(path.join(data, 'canaries.json'), 'utf8')).not.toContain('sesame')
     expect((await run('cluster', 'canary', 'shop', 'on')).code).toBe(0)
     expect((await run('cluster', 'depends', 'shop', '--on', 'store')).stdout).toBe('shop depends on store.\n')
@@ -69,7 +69,7 @@ describe.skipIf(!etcdInstalled())('settings of attached clusters', () => {
       false,
     ])
 
-    expect((await run('cluster', 'detach', 'store')).stdout).toContain('shop no longer depends on it')
+    expect((await run('cluster', 'detach', 'store')).stdout).toContain('shop no longer depends on this cluster')
     await expect.poll(summary).toMatchObject({ quorumMargin: { canLose: 1 } })
     expect((await run('cluster', 'detach', 'shop')).code).toBe(0)
     expect(readFileSync(path.join(data, 'canaries.json'), 'utf8')).not.toContain(clusterId)

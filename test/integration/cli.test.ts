@@ -45,7 +45,7 @@ describe('quorate', () => {
     const [port = 0] = await freePorts(1)
     const { code, stdout, stderr } = await run('observe', `etcd://127.0.0.1:${String(port)}`, '--json', ...PATIENT)
     expect(code).toBe(3)
-    expect(stderr).toContain('refuses connections')
+    expect(stderr).toContain('is refusing connections')
     expect(parse(stdout)).toMatchObject({
       version: 1,
       nodes: [{ reachability: 'refused', rttMs: { unknown: 'unreachable' } }],
@@ -145,7 +145,9 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
       { code: 0, stderr: '' },
       { code: 0, stderr: '' },
     ])
-    expect(lines.told.stdout).toMatch(/^\d\d:\d\d:\d\d Writes go on\. n\d leads \(term.*\n\S+ Writes have stopped/s)
+    expect(lines.told.stdout).toMatch(
+      /^\d\d:\d\d:\d\d Writes go on\. n\d is the leader \(term.*\n\S+ Writes have stopped/s,
+    )
     expect(
       documents.told.stdout
         .trim()
@@ -254,7 +256,7 @@ describe('quorate serve', () => {
       })
       expect(await run('observe', 'two', ...at)).toMatchObject({
         code: 6,
-        stderr: expect.stringContaining('Name one of: one.') as unknown,
+        stderr: expect.stringContaining('Specify one of: one.') as unknown,
       })
       expect(await run('sandbox', 'down', ...at)).toMatchObject({ code: 0 })
       expect(await run('sandbox', 'down', 'one', '--delete', ...at)).toMatchObject({ code: 0 })

@@ -37,7 +37,7 @@ test('a kubeconfig is enough to find, attach, export and check a cluster', async
   expect(await attach('cnpg://test')).toContain('Use the format cnpg://CONTEXT/NAMESPACE/NAME.')
   expect(await attach('cnpg://test/db/other')).toContain('has no CloudNativePG cluster other')
   operator.api.forbidden = /proxy/
-  expect(await attach()).toContain('may not get pods/proxy')
+  expect(await attach()).toContain('is not allowed to get pods/proxy')
   operator.api.forbidden = /portforward|secrets|services|nodes/
   const status = { phase: 'completed', stoppedAt: new Date().toISOString() }
   operator.api.put('backups', {
@@ -87,10 +87,10 @@ test('stuck and invalid Backups are named, and the schedule sets the expected ag
   const withoutGrant = await said('cluster', 'backups', 'db/pg')
   expect(withoutGrant).toContain('The Backup hung is unfinished')
   expect(withoutGrant).toContain('The Backup typo is invalid')
-  expect(withoutGrant).toMatch(/may not list.* scheduledbackups/)
+  expect(withoutGrant).toMatch(/is not allowed to list.* scheduledbackups/)
 
   operator.api.forbidden = null
-  await until('No backup of the last', 'cluster', 'backups', 'db/pg')
+  await until('No known backup from the last', 'cluster', 'backups', 'db/pg')
   expect(await said('cluster', 'backups', 'db/pg', '--json')).not.toContain('--report ok')
   await until('backup-overdue', 'alerts', 'db/pg', '--json')
 })

@@ -124,7 +124,7 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
     const observe = (address: string, ...flags: string[]) =>
       runHere('observe', address, '--daemon', api.daemon, '--data', temporaryFolder(), ...flags)
     expect((await observe('compose://shop', '--map', 'a=b')).stderr).toContain('--map does not apply')
-    expect((await observe('compose://shpo/main')).stderr).toContain('Name one of: compose://shop')
+    expect((await observe('compose://shpo/main')).stderr).toContain('Specify one of: compose://shop')
     expect((await observe('compose://shop')).stderr).toContain('--env-passwords')
     expect(await observe('compose://shop', '--env-passwords')).toMatchObject({ code: 0, stderr: '' })
     api.hasShells = false

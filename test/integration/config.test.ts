@@ -110,7 +110,7 @@ describe.skipIf(!redisInstalled())('a configuration file', () => {
     write(cache('critical: true, password: hunter2'))
     first.child.kill('SIGHUP')
     await until('the alert', PATIENCE_MS, () => sent.length === 1)
-    expect(sent[0]).toContain(`${file} has a mistake at line 3`)
+    expect(sent[0]).toContain(`${file} has an error at line 3`)
     expect(await clustersOf(first.client)).toMatchObject([{ critical: false }])
     write(cache('critical: true'))
     first.child.kill('SIGHUP')

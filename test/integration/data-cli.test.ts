@@ -86,7 +86,7 @@ async function killHolder(cluster: typeof raft): Promise<(typeof heirs)[number]>
   const { token } = await held(first, whenOver)
   const next = cluster('lock', 'orphaned', '--wait', '200', '--', ...TELL_TOKEN)
   whenOver(() => next.child.kill('SIGKILL'))
-  await until('it waits', 30_000, () => next.told.stderr.includes('waiting as number 1'))
+  await until('it waits', 30_000, () => next.told.stderr.includes('waiting at queue position 1'))
   first.child.kill('SIGKILL')
   await once(first.child, 'exit')
   expect((await holderOf(cluster, 'orphaned')).waiting).toBe(1)

@@ -47,7 +47,7 @@ describe.skipIf(!etcdInstalled())('one member of etcd', () => {
     const alone = await observe(proxy)
     expect(alone).toContain('is a gRPC proxy, which hides the members')
     expect(alone).not.toContain('Writes have stopped')
-    expect(await observe(`${proxy},${endpoint}`)).toContain('Writes go on. n1 leads')
+    expect(await observe(`${proxy},${endpoint}`)).toContain('Writes go on. n1 is the leader')
   })
 
   test('without authentication a login is not needed', async () => {

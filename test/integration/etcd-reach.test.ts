@@ -44,7 +44,7 @@ describe('what is not etcd', () => {
     const [port] = await freePorts(1)
     const outcome = await outcomeOf(plain(`127.0.0.1:${String(port)}`))
     expect(outcome.code).toBe('unreachable')
-    expect(outcome.text).toContain('refuses connections')
+    expect(outcome.text).toContain('is refusing connections')
     expect(outcome.steps.map((each) => [each.step, each.ok])).toEqual([
       ['dns', true],
       ['tcp', false],
@@ -157,7 +157,7 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
     const other = makeCertificates(path.join(scratch, 'other-client'))
     const outcome = await outcomeOf(target({ certificate: read(other.clientCertificate), key: read(other.clientKey) }))
     expect(outcome.code).toBe('certificate-rejected')
-    expect(outcome.text).toContain('rejects the provided client certificate')
+    expect(outcome.text).toContain('rejected the provided client certificate')
   })
 
   test('a certificate and a key that do not belong together', async () => {

@@ -92,7 +92,7 @@ it('shows a site to the users who are granted it, read-only and within their rol
         })
     else if (namesSite)
       expect(await kim.page.call(name as never, input as never), name).toMatchObject({
-        error: { message: expect.stringMatching(/can only be viewed|at the same site/) },
+        error: { message: expect.stringMatching(/is view-only|at the same site/) },
       })
   }
   expect(toJson(streamed)).toContain(clusterId)

@@ -299,7 +299,7 @@ test('quorum: while W members are damaged or being filled, a refill has to give 
   const { client, service, folder, clusterId, lose, change } = await stage({ protocol: 'quorum' })
   const expectRefused = async (by: typeof client, nodeId: string) => {
     expect(await by.call('sandbox.member', { clusterId, change: { kind: 'refill', nodeId } })).toMatchObject({
-      error: { code: 'may-lose-writes', message: expect.stringContaining('n1, n2') as string },
+      error: { code: 'may-lose-writes', message: expect.stringContaining('n1 and n2') as string },
     })
   }
   await lose('n1', 'identity.json')

@@ -70,7 +70,7 @@ test.skipIf(!redisInstalled())(
     }
     expect([(await attach('wrong')).code, (await attach(MONITOR.password)).stdout]).toEqual([
       5,
-      'cache has its credentials restored.\n',
+      'The credentials for cache were restored.\n',
     ])
     await untilState(client, clusterId, 'quorate')
   },

@@ -69,7 +69,7 @@ describe.skipIf(!haproxyInstalled())('the mesh', () => {
     expect(await route('add', 'web', '--call-as', 'shop', '--listen', shop)).toContain(
       'No route provides the service web.',
     )
-    expect(await route('add', 'web', '--serve-as', 'web', '--listen', '0.0.0.0:1')).toContain('one IP address')
+    expect(await route('add', 'web', '--serve-as', 'web', '--listen', '0.0.0.0:1')).toContain('a single IP address')
     expect(await route('deny', 'a"\n server evil', 'web')).toMatch(/^failed: .*Use 1 to 63/s)
     expect(await route('add', 'web', '--serve-as', 'web', '--listen', web, '--no-check')).toMatch(/^Added route web:/)
     expect(await route('add', 'web', '--call-as', 'shop', '--listen', shop)).toMatch(/^Added route shop-to-web:/)

@@ -116,7 +116,9 @@ test('a login reaches a mail server only over TLS that is trusted', async () => 
   const login = { kind: 'email', ...MAIL, user: 'me', secret: 's3cret' } as const
   const url = `smtp://localhost:${starting.port}`
   expect(await tryOut({ ...login, url })).toMatch(/certificate is not trusted/)
-  expect(await tryOut({ ...login, ca: TLS.cert, url: `smtp://localhost:${plain.port}` })).toMatch(/no STARTTLS/)
+  expect(await tryOut({ ...login, ca: TLS.cert, url: `smtp://localhost:${plain.port}` })).toMatch(
+    /does not offer STARTTLS/,
+  )
   expect([starting.logins, plain.logins]).toEqual([[], []])
   expect(await tryOut({ ...login, ca: TLS.cert, url, secret: 'wrong' })).toMatch(/refused the login with status 535/)
   expect(await tryOut({ ...login, ca: TLS.cert, url })).toBe('delivered')

@@ -121,10 +121,10 @@ describe.skipIf(!haproxyInstalled())('a route to a service', () => {
     }
     expect(await refusal('web', '--listen', taken)).toMatch(/cannot be opened .*address already in use/)
     for (const name of ['a.b', 'a b', '订单', 'a"\n server evil'])
-      expect(await refusal('web', '--listen', free, '--name', name)).toContain('A route name has')
+      expect(await refusal('web', '--listen', free, '--name', name)).toContain('A route name can have')
     expect(await refusal('a"\n server evil', '--listen', free)).toContain('There is no cluster or service')
-    expect(await refusal('web', '--listen', `${free}\n server evil`)).toContain('Give a port')
-    expect(await refusal('web', '--listen', free, '--split', 'v1=60,v2=60')).toContain('at most 100')
+    expect(await refusal('web', '--listen', `${free}\n server evil`)).toContain('Specify a port')
+    expect(await refusal('web', '--listen', free, '--split', 'v1=60,v2=60')).toContain('must not exceed 100')
     expect(await refusal('web', '--listen', free, '--to', 'primary')).toContain('A service has no roles')
     vi.stubEnv('QUORATE_HAPROXY', path.join(data, 'none'))
     expect(await refusal('web', '--listen', free).finally(() => vi.unstubAllEnvs())).toContain('apt install haproxy')

@@ -46,7 +46,7 @@ test.skipIf(!etcdInstalled())('rules inherit until they are changed, and silence
     'rule set no-leader limit=1': 'has no limit',
     'rule set slow-disk unit=days': 'cannot be changed',
     'rule set slow-disk cluster=orders': 'Change the rule orders/slow-disk',
-    'rule add slow-disk limit=1': 'changed already',
+    'rule add slow-disk limit=1': 'already been modified',
     'rule disable slow-dsk': 'Did you mean slow-disk',
     'rule disable other/slow-disk': 'There is no rule',
     [`silence set ${id} until=2001-01-01`]: 'past',

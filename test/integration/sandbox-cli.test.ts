@@ -33,7 +33,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   )
   expect(told.summary).toMatchObject({
     sentence: expect.stringMatching(
-      /^Writes go on\. n1 leads .*\(view 0\)\. .*4 of 4 voters agree; can lose 1\./,
+      /^Writes go on\. n1 (is the|has been) leader .*\(view 0\)\. .*4 of 4 voters agree; can lose 1\./,
     ) as string,
     quorumMargin: { voters: 4, needed: 3 },
   })
@@ -100,7 +100,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect(await run('sandbox', 'options', 'demo', '--cancel')).toMatchObject({ code: 6 })
   expect((await run('sandbox', 'options', 'generals')).stdout).toMatch(/tentative +off +off +off/)
   await until('n1, which is preferred, leads', 30_000, async () =>
-    /n1 leads .*3 of 3 voters agree/.test((await observed('demo')).summary.sentence),
+    /n1 (is the|has been) leader .*3 of 3 voters agree/.test((await observed('demo')).summary.sentence),
   )
   expect(await keyFileOf('demo')).toBeNull()
   expect((await run('sandbox', 'options', 'demo')).stdout).toMatch(/prefer +n1 +n1 +nobody/)
@@ -114,7 +114,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect(await run('sandbox', 'member', 'remove', 'n4', '--cluster', 'demo')).toMatchObject({ code: 0 })
   expect(await run('sandbox', 'transfer', 'n2', '--cluster', 'demo')).toMatchObject({ code: 0 })
   await until('n2 leads', 30_000, async () =>
-    /n2 leads .*3 of 3 voters agree/.test((await observed('demo')).summary.sentence),
+    /n2 (is the|has been) leader .*3 of 3 voters agree/.test((await observed('demo')).summary.sentence),
   )
   expect(await run('sandbox', 'member', 'add', '--witness', '--cluster', 'demo')).toMatchObject({
     code: 0,

@@ -158,7 +158,7 @@ describe('a local cluster', () => {
       (await stateOf(client, clusterId)).nodes.find(({ pid }) => pid === null),
     )
     expect(dead).toMatchObject({ nodeId: 'n1', state: 'killed' })
-    expect(dead.reason).toContain('from outside')
+    expect(dead.reason).toContain('killed externally')
     expect(existsSync(victim?.directory ?? '')).toBe(true)
   })
 })

@@ -27,7 +27,7 @@ test.skipIf(!etcdInstalled())('a secret outlasts the server with a key, and is l
   env['QUORATE_SECRET_KEY_FILE'] = path.join(temporaryFolder(), 'key')
   fs.writeFileSync(env['QUORATE_SECRET_KEY_FILE'], 'k'.repeat(32))
   await restart()
-  expect(JSON.stringify(await setOperator({ user: 'b' }))).toContain('It is not stored')
+  expect(JSON.stringify(await setOperator({ user: 'b' }))).toContain('The secret is not stored')
 
   expect((await setOperator({ password: PASSWORD })).resource).not.toHaveProperty('unsavedSecrets')
   await restart()

@@ -85,7 +85,7 @@ describe.skipIf(!etcdInstalled())('with a real etcd', () => {
         expect(await command(...argv, ...naming)).toMatchObject({
           code: 6,
           stderr: expect.stringContaining(
-            'no cluster called nope.\n  What to do: Name one of: orders, demo.',
+            'no cluster called nope.\n  What to do: Specify one of: orders, demo.',
           ) as string,
         })
     expect((await command('cluster', 'stop', 'orders')).stderr).toContain('That cluster is attached.')

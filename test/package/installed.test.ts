@@ -203,7 +203,7 @@ it.skipIf(!hasMariadb())('speaks to MariaDB', async () => {
         ).stdout,
       PATIENCE,
     )
-    .toContain('2 replicas follow')
+    .toContain('2 replicas are following')
   writeFileSync(file, 'wrong')
   expect(
     (
@@ -216,7 +216,7 @@ it.skipIf(!hasMariadb())('speaks to MariaDB', async () => {
         file,
       )
     ).stderr,
-  ).toContain('does not accept the user name or the password')
+  ).toContain('rejected the user name or password')
 })
 
 it('loads the driver of every engine', async () => {
@@ -230,7 +230,7 @@ it('loads the driver of every engine', async () => {
   for (const { id } of ENGINES) {
     const address = `${id}://${id === 'k8s' ? 'closed' : '127.0.0.1:1'}`
     const { stderr } = await trial.start(['observe', address], { env: { KUBECONFIG } }).ended
-    expect(stderr, id).toMatch(/127.0.0.1:1 (of context closed )?refuses connections/)
+    expect(stderr, id).toMatch(/127.0.0.1:1 (of context closed )?is refusing connections/)
   }
 })
 

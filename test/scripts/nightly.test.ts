@@ -67,7 +67,7 @@ test.each([
   ['--ledger --stale --minutes 1', 'runs nothing'],
   ['verbs --seed 1', 'belongs to the part nemesis'],
   ['nemesis --seed 1 --stale --minutes 1', 'without --seed'],
-  ['--gate --changed', 'Specify one of them'],
+  ['--gate --changed', 'Give one of them'],
   ['--gate verbs', 'takes no part'],
   ['--gate=yes', 'takes no value'],
   ['--gate --ledger --minutes 5', 'runs nothing'],

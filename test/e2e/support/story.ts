@@ -30,7 +30,7 @@ export const sentence = (page: Page): Locator => page.locator('header p[role="st
 /** What it says while every voter takes part. A busy machine may add that a disk is slow. */
 export const allAgree = (voters: number, fence = '\\w+'): RegExp =>
   new RegExp(
-    `^Writes go on\\. n\\d leads (since \\S+ )?\\(${fence} \\S+\\)\\. .*${voters} of ${voters} voters agree; can lose \\d\\.`,
+    `^Writes go on\\. n\\d (is the leader|has been leader since \\S+) \\(${fence} \\S+\\)\\. .*${voters} of ${voters} voters agree; can lose \\d\\.`,
   )
 export const QUORATE = allAgree(3)
 export const AT_RISK = /^Writes go on\. .*; (losing one more stops writes|can lose \d more)\./
@@ -179,13 +179,8 @@ export async function goToLearn(page: Page, name: 'Theory' | 'Simulator'): Promi
 
 /** As the state sentence names it. An election is waited for. */
 export async function leaderOf(page: Page): Promise<string> {
-  return (
-    /(n\d) leads/.exec(
-      await sentence(page)
-        .filter({ hasText: /n\d leads/ })
-        .innerText(),
-    )?.[1] ?? ''
-  )
+  const leads = /(n\d) (is the (leader|head|primary)|has been leader)/
+  return leads.exec(await sentence(page).filter({ hasText: leads }).innerText())?.[1] ?? ''
 }
 
 export async function termOf(page: Page): Promise<number> {

@@ -189,7 +189,7 @@ ${backends.join('\n')}\n`
     .poll(() => api('GET', '/clusters/Shop%20cache/resolve?role=replica&maxLag=1MB'), PATIENT)
     .toMatchObject({ json: { addresses: { length: 2 } } })
   expect(await dig('+short', '+tcp', 'shop-cache.quorate')).toBe('127.0.0.1')
-  expect(await dig('+short', 'primary.shop-cache.quorate', 'TXT')).toContain('The sentinels name')
+  expect(await dig('+short', 'primary.shop-cache.quorate', 'TXT')).toContain('The sentinels report')
   expect(await dig('example.test')).toContain('REFUSED')
   const beforeFailover = new Date().toISOString()
 

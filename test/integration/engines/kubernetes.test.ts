@@ -15,6 +15,6 @@ test.skipIf(!isInstalled())(
     await expectOneIncident(console, sinceMs)
 
     await plane.servers.kill('api1')
-    await console.untilSaid(/^Writes have stopped.*refuses connections/)
+    await console.untilSaid(/^Writes have stopped.*is refusing connections/)
   },
 )

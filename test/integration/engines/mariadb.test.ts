@@ -18,7 +18,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   test('a replica hangs, the primary dies, and the promoted replica silently stops waiting for the other', async () => {
     const watched = await watch(cluster.target(3))
     await watched.untilSaid(
-      /^Writes go on\. \S+ leads .*last writer 1.* 2 standbys are following; can lose 2\. Quorate sees no automatic failover\.$/,
+      /^Writes go on\. \S+ (is the|has been) leader .*last writer 1.* 2 standbys are following; can lose 2\. Quorate sees no automatic failover\.$/,
     )
     await watched.untilWell()
 
@@ -54,7 +54,9 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       2,
       'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = 0, rpl_semi_sync_master_timeout = 1, rpl_semi_sync_master_enabled = 1; INSERT INTO shop.orders VALUES ()',
     )
-    await watched.untilSaid(new RegExp(`^Writes go on\\. \\S+:${cluster.port(2)} leads .*last writer 2`))
+    await watched.untilSaid(
+      new RegExp(`^Writes go on\\. \\S+:${cluster.port(2)} (is the|has been) leader .*last writer 2`),
+    )
     await watched.untilFiring('mariadb.asynchronous')
 
     await cluster.sql(2, 'SET GLOBAL rpl_semi_sync_master_enabled = 0')

@@ -12,7 +12,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const leader = await cluster.leader()
     await watched.untilSaid(
       new RegExp(
-        `^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys are following; can lose 2\\. That is an upper bound:`,
+        `^Writes go on\\. ${leader} (is the|has been) leader.* \\(timeline \\d+\\)\\. 2 standbys are following; can lose 2\\. That is an upper bound:`,
       ),
     )
 
@@ -72,16 +72,16 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await cluster.servers.kill(leader)
     await watched.untilSaid(
       new RegExp(
-        `^Writes have stopped.*\\. No member is primary, and none has taken over yet\\. ${leader} refuses connections`,
+        `^Writes have stopped.*\\. No member is primary, and none has taken over yet\\. ${leader} is refusing connections`,
       ),
     )
     await watched.untilFiring('no-leader')
     const after = await watched.untilSaid(
       new RegExp(
-        `^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; can lose 1 more\\. That is an upper bound:`,
+        `^Writes go on\\. (?!${leader}).* ${leader} is refusing connections.*; can lose 1 more\\. That is an upper bound:`,
       ),
     )
-    expect(after.sentence).toContain(`${await cluster.leader()} leads`)
+    expect(after.sentence).toMatch(new RegExp(`${await cluster.leader()} (is the|has been) leader`))
     expect([cluster.stored(`members/${leader}`), after.moment.expected.length]).toEqual(['', 3])
     cluster.servers.restart(leader)
     await watched.untilWell()

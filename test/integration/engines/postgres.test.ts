@@ -34,7 +34,7 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
       }),
     )
     await watched.untilSaid(
-      /^Writes go on\. p1 leads .*timeline 1.* 2 standbys are following; can lose 1\. Quorate sees no automatic failover\.$/,
+      /^Writes go on\. p1 (is the|has been) leader .*timeline 1.* 2 standbys are following; can lose 1\. Quorate sees no automatic failover\.$/,
     )
     await watched.untilWell()
 
@@ -76,7 +76,7 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
     cluster.servers.pause('p3')
     await cluster.sql('p1', `insert into notes select repeat('x', 100) from generate_series(1, 1000)`)
     await watched.untilFiring('node-failed')
-    const hung = await watched.untilSaid(/^Writes go on\. p1 leads .*p3 (is|has been) unreachable/)
+    const hung = await watched.untilSaid(/^Writes go on\. p1 (is the|has been) leader .*p3 (is|has been) unreachable/)
     expect(hung.derivation.lag.find(({ name }) => name === 'p3')?.bytes).toBeGreaterThan(100_000n)
     cluster.servers.resume('p3')
     await watched.untilWell()
@@ -91,7 +91,7 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
     await cluster.sql('p2', `select pg_create_physical_replication_slot('p3')`)
     await cluster.set('p3', { primary_conninfo: cluster.conninfo('p2') })
     await cluster.sql('p2', 'select pg_promote()')
-    const promoted = await watched.untilSaid(/^Writes go on\. p2 leads .*timeline 2/)
+    const promoted = await watched.untilSaid(/^Writes go on\. p2 (is the|has been) leader .*timeline 2/)
     expect(await cluster.servers.run(['cat', 'p2/pg_wal/00000002.history'])).toContain(
       `1\t${lsn(saidBy(promoted, 'p2')?.forkedAt)}\t`,
     )

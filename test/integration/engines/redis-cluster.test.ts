@@ -45,7 +45,9 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     await watched.untilFiring('no-leader')
     await redis.beQuick()
     await watched.untilFiring('redis.cluster-down')
-    await watched.untilSaid(/^Writes have (been )?stopped.*The cluster is down, as reported by 5 of the 5 members/)
+    await watched.untilSaid(
+      /^Writes have (been )?stopped.*The cluster is down, as reported by 5 of the 5 responding members/,
+    )
     await redis.beLenient()
     await redis.cli(successor, 'cluster', 'failover', 'force')
     const replaced = await watched.untilSeen(

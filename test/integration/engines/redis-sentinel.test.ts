@@ -18,7 +18,9 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     )
     expect(await labelOf(watched)).toBe(`${await redis.product(primary)} with Sentinel`)
     await watched.untilSaid(
-      new RegExp(`^Writes go on\\. ${primary} leads \\(epoch 0\\)\\. 2 standbys follow.* 3 of 3 sentinels agree`),
+      new RegExp(
+        `^Writes go on\\. ${primary} is the leader \\(epoch 0\\)\\. 2 standbys are following.* 3 of 3 sentinels agree`,
+      ),
     )
     for (const name of redis.sentinels)
       expect(groupAt(whole, name)).toMatchObject({

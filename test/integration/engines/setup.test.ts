@@ -28,7 +28,7 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
 
   const partial = await setUp('--canary', ...asAdmin(ADMIN_PASSWORD))
   expect(partial.stdout).toMatch(
-    /✓ Members.*- Operations.*- Canary.*quorate-canary could not log in.*kept its password/s,
+    /✓ Members.*- Operations.*- Canary.*quorate-canary could not log in.*its password was not changed/s,
   )
   expect(partial.code).toBe(1)
   expect(rulesOf('quorate-canary')?.match(/#|\+get/g)).toEqual(['#', '+get'])

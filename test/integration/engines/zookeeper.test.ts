@@ -43,7 +43,9 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
       ).every(Boolean),
     )
     expect(sentence).toMatch(
-      new RegExp(`^Writes go on\\. ${leader} leads.* \\(epoch \\d+\\)\\..* 3 of 3 voters agree; can lose 1\\.$`),
+      new RegExp(
+        `^Writes go on\\. ${leader} (is the|has been) leader.* \\(epoch \\d+\\)\\..* 3 of 3 voters agree; can lose 1\\.$`,
+      ),
     )
     const printed = await runHere('observe', `zookeeper://${cluster.endpointOf('server.2')}`, '--timeout', '30000')
     expect(printed).toMatchObject({
@@ -63,9 +65,11 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
 
     await cluster.servers.kill(leader)
     const after = await watched.untilSaid(
-      new RegExp(`^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; losing one more stops writes\\.$`),
+      new RegExp(
+        `^Writes go on\\. (?!${leader}).* ${leader} is refusing connections.*; losing one more stops writes\\.$`,
+      ),
     )
-    expect(after.sentence).toContain(`${await cluster.leader()} leads`)
+    expect(after.sentence).toMatch(new RegExp(`${await cluster.leader()} (is the|has been) leader`))
     // Nothing was written in the new epoch, so the follower's zxid is still of the old one.
     expect(after.derivation.lag.filter(({ entries }) => typeof entries === 'bigint' && entries > 0n)).toEqual([])
     await watched.untilFiring('node-failed')

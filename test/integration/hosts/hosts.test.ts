@@ -533,6 +533,6 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     expect((await create('host2')).stderr).toContain('Free some space')
     expect(hosts.inside('host2', 'ls /root/.quorate/programs')).toBe('')
     hosts.inside('host2', 'mount -o remount,ro /root/.quorate')
-    expect((await create('host2')).stderr).toContain('has to be writable')
+    expect((await create('host2')).stderr).toContain('must be writable')
   })
 })

@@ -86,7 +86,7 @@ it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
       execFileSync('ssh-keygen', ['-lf', path.join(path.dirname(config), 'host.pub')], { encoding: 'utf8' }),
     ).toContain(fingerprint)
     type(`${fingerprint}\r`)
-    await told('Passphrase of')
+    await told('Passphrase for')
     type(`${PASSPHRASE}\r`)
     await told('Password:')
     type(`${FIRST}\r`)

@@ -151,7 +151,7 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
       configWith((all) => all.replace(/IdentityFile .*/, `IdentityFile ${missing}`)),
     )
     expect(refused).toMatchObject({ code: 5 })
-    expect(refused.stdout).toMatch(/^jump1\n[^]*✗ login {9}jump1 rejected the login of/)
+    expect(refused.stdout).toMatch(/^jump1\n[^]*✗ login {9}jump1 rejected the login as/)
     expect(refused.stdout).toContain(`${missing} does not exist.`)
     const mistyped = await run('ssh-debug', 'hots1', '--ssh-config', hosts.config, '--json')
     expect(mistyped).toMatchObject({ code: 3 })

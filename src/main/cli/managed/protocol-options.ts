@@ -62,7 +62,7 @@ export function parseProtocolOptions(
   ).map((each) => PROTOCOLS[each].title)
   return fail(
     'usage',
-    `A ${PROTOCOLS[protocol].title} cluster does not support ${unsupported.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
+    `A ${PROTOCOLS[protocol].title} cluster does not support ${unsupported.map((name) => `--${OPTIONS[name].notation}`).join(' or ')}.`,
     supportingProtocols.length === 0
       ? 'Omit these options.'
       : `Omit the option, or choose ${supportingProtocols.join(' or ')}.`,

@@ -49,7 +49,7 @@ export async function expectCanary(quorate: OperatedConsole, token: string): Pro
   const said = async (...flags: string[]) => JSON.stringify(await enable(...flags))
   await expect.poll(() => said('--token-file', quorate.file(token)), { timeout: PATIENCE_MS }).toMatch(/confirmed/)
   expect(await said('--token-file', quorate.file('wrong'))).toMatch(/cannot write: status 403/)
-  expect(await said('--user', 'canary')).toMatch(/takes a token, and no user/)
+  expect(await said('--user', 'canary')).toMatch(/authenticates with a token, not a user/)
 }
 
 type RaftStats = { raft: Record<string, string> }
@@ -101,7 +101,9 @@ export async function failLeader(
   const [leader, sinceMs] = [await cluster.leader(), Date.now()]
   await cluster.servers[fault](leader)
   const successor = await cluster.leader(NAMES.filter((name) => name !== leader))
-  await console.untilSaid(new RegExp(`^Writes go on\\. ${successor} leads.* ${leader} .*losing one more stops writes`))
+  await console.untilSaid(
+    new RegExp(`^Writes go on\\. ${successor} (is the|has been) leader.* ${leader} .*losing one more stops writes`),
+  )
   await console.untilFiring('node-failed')
   await expectOneIncident(console, sinceMs)
   return leader
@@ -113,7 +115,7 @@ export async function cutOffLeader(cluster: HashiCorpCluster, console: Watched, 
   firewall.cut(leader)
   const successor = await cluster.leader(NAMES.filter((name) => name !== leader))
   const { derivation } = await console.untilSaid(
-    new RegExp(`^Writes go on\\. ${successor} leads.* ${leader} .*losing one more stops writes`),
+    new RegExp(`^Writes go on\\. ${successor} (is the|has been) leader.* ${leader} .*losing one more stops writes`),
   )
   expect(derivation.margin).toMatchObject({ answering: 3, agreeing: 2, canLose: 0 })
   await expectOneIncident(console, sinceMs)
