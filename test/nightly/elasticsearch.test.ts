@@ -122,7 +122,7 @@ describe.skipIf(PROGRAMS === null)('Elasticsearch', () => {
   test('a write block is by design on a system index, and on one that is declared read-only', async () => {
     for (const name of ['.kibana_7.17.0_001', 'archive-2020'])
       await send('PUT', `/${name}`, { settings: { number_of_replicas: 0, 'blocks.write': true } })
-    await (await attach()).untilSaid(/rejects writes to archive-2020\./)
+    await (await attach()).untilSaid(/is rejecting writes to archive-2020\./)
     await (await attach({ 'read-only-indices': 'archive-*' })).untilSaid(/^Writes go on/)
   })
 

@@ -354,7 +354,7 @@ test.each([
       entries: sinceMs < at(-9_000) && ++reads ? [line(-9_000, message)] : [],
       sources: [],
     }),
-    hostState: () => Promise.reject(new Error('The primary has no host.')),
+    hostState: () => Promise.reject(new Error('It has no host.')),
     onHost: async () => null,
     sessions: async () => null,
     inspect: () => Promise.reject(new Error('It is down.')),

@@ -9,7 +9,7 @@ hashiCorpAgreement('consul', [
     name: 'a client exceeds the rpc_rate of the leader',
     ...COUNTED_LIMIT,
     mayBeReader: true,
-    says: /rejects some requests: rpc_rate/,
+    says: /is rejecting some requests: rpc_rate/,
     async arrange(cluster) {
       const [leader, { servers }] = [await cluster.leader(), cluster]
       const config: object = JSON.parse(readFileSync(servers.pathOf(`${leader}.json`), 'utf8'))
@@ -23,7 +23,7 @@ hashiCorpAgreement('consul', [
     arrange: async (cluster) => stallDisks(cluster, await cluster.leader()),
     writes: 'refused',
     needsHistoryBecause: 'a read must time out first',
-    says: /consistent reads fail \(timed out\)/,
+    says: /consistent reads are failing \(timed out\)/,
     alerts: ['consul.raft-blocked'],
   },
 ])

@@ -111,7 +111,7 @@ export const CONNECTION_LIMIT: Row = {
     })
   },
   writes: 'partial',
-  says: /accepts no more connections|closes new connections/,
+  says: /is not accepting any more connections|is closing new connections/,
   alerts: ['connections-rejected'],
   step: 'admit-clients',
 }

@@ -40,7 +40,7 @@ agreement('k8s', {
       arrange: ({ alarm }) => alarm('ACTIVATE'),
       restore: ({ alarm }) => alarm('DEACTIVATE'),
       writes: 'refused',
-      says: /no lease is renewed/,
+      says: /no leases are being renewed/,
       alerts: ['k8s.no-renewals'],
     },
     {

@@ -151,7 +151,7 @@ agreement<Kafka>('Kafka', {
       name: 'a log directory fails',
       writes: 'accepted',
       canLose: 0,
-      says: /log directory of broker-3 has failed/,
+      says: /log directory on broker-3 has failed/,
       alerts: ['kafka.log-dir-failed', 'under-replicated'],
       passing: FAILOVER,
       severity: 'critical',
@@ -207,7 +207,7 @@ agreement<Kafka>('Kafka with separate controllers', {
     {
       name: 'followers cannot fetch, while the metadata looks healthy',
       writes: 'refused',
-      says: /acks=all hang/,
+      says: /acks=all are hanging/,
       alerts: ['kafka.commits-stuck'],
       needsHistoryBecause: 'Kafka does not tell how long a record has waited',
       arrange: async () => relays.cut('replication'),

@@ -369,7 +369,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
     },
     writes: 'accepted',
     canLose: 1,
-    says: /sources of one replica/,
+    says: /feed the same multi-source replica/,
     alerts: [],
   },
 ]

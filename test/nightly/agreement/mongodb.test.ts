@@ -120,7 +120,7 @@ agreement<Cluster>(
           await repeat(cluster, 3, { ...INSERT, writeConcern: { w: 'majority', wtimeout: 1_000 } })
         },
         writes: 'refused',
-        says: /^Writes have stopped(?!.*as configured).*majority commit point stands still/,
+        says: /^Writes have stopped(?!.*as configured).*majority commit point is not advancing/,
         alerts: ['writes-stalled', 'member-stalled', LAG],
         passing: ['cannot-take-over'],
         step: 'relieve-replica',
@@ -170,7 +170,7 @@ agreement<Cluster>(
           await set.ask(name, { create: 'notes' }, 'local')
           await set.ask(name, { profile: 2 }, 'shop')
           const denied = await client.call('canary.start', { clusterId, auth: MONITOR })
-          expect(JSON.stringify(denied)).toContain('insert and update on quorate.canary')
+          expect(JSON.stringify(denied)).toContain('insert and update actions on quorate.canary')
           value(await client.call('canary.start', { clusterId, auth: CANARY }))
           await untilSeen('the canary', ({ derivation }) => derivation.evidence?.kind === 'canary')
         },
@@ -230,7 +230,7 @@ agreement<Cluster>(
         name: 'writers queue behind a migration, with inprog',
         arrange: (cluster) => grantInprog(cluster).then(() => queueBehindMigration(4)(cluster)),
         writes: 'partial',
-        says: /4 writes wait.*shop\.orders: opid \d+ .* is waiting for an exclusive lock; oldest open transaction/,
+        says: /4 writes are waiting.*shop\.orders: opid \d+ .* is waiting for an exclusive lock; oldest open transaction/,
         alerts: ['writes-waiting'],
         step: 'release-lock',
       },
@@ -257,7 +257,7 @@ agreement<Cluster>(
         name: 'writers need a document of an open transaction, with inprog',
         arrange: (cluster) => grantInprog(cluster).then(() => queueForDocument(cluster)),
         writes: 'partial',
-        says: /3 writes wait for a row lock.*oldest open transaction/,
+        says: /3 writes are waiting for a row lock.*oldest open transaction/,
         alerts: ['writes-waiting'],
         step: 'release-lock',
       },
@@ -281,7 +281,7 @@ agreement<Cluster>(
         },
         writes: 'partial',
         needsHistoryBecause: 'a single look gets no connection either',
-        says: /no connection left.*\d+ × 127\.0\.0\.1/,
+        says: /has run out of connections.*\d+ × 127\.0\.0\.1/,
         alerts: ['mongodb.max-connections'],
         step: 'free-connections',
       },

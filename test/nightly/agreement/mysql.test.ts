@@ -72,7 +72,7 @@ const REPLICATION: readonly Row[] = [
     arrange: (cluster) => queueBehindMigration(cluster, 'shop.t'),
     restore,
     writes: 'partial',
-    says: /1\d writes wait for a table lock/,
+    says: /1\d writes are waiting for a table lock/,
     alerts: ['writes-waiting'],
     step: 'release-lock',
   },
@@ -281,7 +281,7 @@ const GROUP: readonly Row[] = [
       for (const name of cluster.names) cluster.servers.restart(name)
     },
     writes: 'refused',
-    says: /none forms without a bootstrap\. \S+ has the most transactions/,
+    says: /none will form without a bootstrap\. \S+ has the most transactions/,
     alerts: ['mysql.needs-bootstrap'],
     passing: ['node-failed', 'quorum-lost', 'no-leader', 'mysql.no-group'],
     step: 'bootstrap',

@@ -308,7 +308,7 @@ agreement<Nats>('NATS', {
     {
       name: 'a client exceeds max_payload',
       ...COUNTED_LIMIT,
-      says: /rejects some requests: max_payload/,
+      says: /is rejecting some requests: max_payload/,
       async arrange(cluster) {
         const at = await leaderOf(cluster, 'ORDERS')
         keepAsking(async () => (await cluster.tryOnce('orders', LARGE.repeat(3), { at })) === null)

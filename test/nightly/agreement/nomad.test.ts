@@ -8,7 +8,7 @@ hashiCorpAgreement('nomad', [
     name: 'another address exceeds its connection limit',
     ...COUNTED_LIMIT,
     mayBeReader: true,
-    says: /rejects some new connections: http_max_conns_per_client/,
+    says: /is rejecting some new connections: http_max_conns_per_client/,
     async arrange(cluster) {
       const endpoint = cluster.endpointOf(await cluster.leader())
       keepAsking(() => connectionBurst(110, endpoint))

@@ -143,7 +143,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: 'only the monitoring role is read-only',
     writes: 'accepted',
     canLose: 1,
-    says: /hides that of p1/,
+    says: /hides the server-wide value on p1/,
     alerts: [],
     ...altered(
       `alter role ${MONITOR.user} set ${READ_ONLY} = on; commit; ${DISCONNECT_MONITOR}`,
@@ -190,7 +190,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
     name: 'max_connections is reached',
     writes: 'partial',
-    says: /refuses new clients.*app@127\.0\.0\.1: \d+/,
+    says: /is refusing new clients.*app@127\.0\.0\.1: \d+/,
     alerts: ['postgres.connections-exhausted'],
     step: 'free-connections',
     needsHistoryBecause: 'a new monitoring connection is refused too',
@@ -200,7 +200,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
     name: 'the synchronous standby freezes while nobody writes',
     writes: 'refused',
-    says: /waits for 1 standby, and 0 can confirm/,
+    says: /waits for 1 standby, with 0 available to confirm/,
     alerts: ['node-failed', 'quorum-lost'],
     step: 'reach-member',
     arrange: async ({ db }, watched) => {
@@ -214,7 +214,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
     name: 'remote_apply waits for a standby whose replay is paused',
     writes: 'refused',
-    says: /0 can confirm/,
+    says: /0 available to confirm/,
     alerts: ['postgres.replay-paused (pending)', 'quorum-lost'],
     step: 'restore-members',
     arrange: ({ db }) =>
@@ -224,7 +224,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
     name: 'remote_apply waits for a delayed standby',
     writes: 'refused',
-    says: /is connected and does not confirm/,
+    says: /is connected but is not confirming/,
     alerts: ['postgres.commits-blocked'],
     arrange: ({ db }) =>
       Promise.all([
@@ -446,7 +446,7 @@ const PROGRESS: readonly Situation<Cluster>[] = [
   {
     name: 'writers queue behind a migration',
     writes: 'partial',
-    says: /table lock.*pid \d+, which waits for pid \d+ \(report, user postgres, idle in transaction/,
+    says: /table lock.*pid \d+, which is waiting for pid \d+ \(report, user postgres, idle in transaction/,
     alerts: ['writes-waiting'],
     step: 'terminate',
     arrange: async (cluster) => {
@@ -471,7 +471,7 @@ const PROGRESS: readonly Situation<Cluster>[] = [
     name: 'a query holds up replay',
     writes: 'accepted',
     canLose: 0,
-    says: /p2 replays nothing.*pid \d+ \(report/,
+    says: /Replay on p2 is blocked.*pid \d+ \(report/,
     alerts: ['postgres.replay-conflict'],
     step: 'terminate',
     arrange: async (cluster) => {
@@ -601,7 +601,7 @@ const ALONE: readonly Situation<Cluster>[] = [
   {
     name: 'transaction IDs are exhausted',
     writes: 'refused',
-    says: /assigns no more transaction IDs/,
+    says: /has stopped assigning transaction IDs/,
     passing: ['node-failed', 'quorum-lost'],
     alerts: ['postgres.slot-inactive (pending)', 'postgres.wraparound (pending)', 'postgres.xids-exhausted'],
     step: 'postgres.xids-exhausted',

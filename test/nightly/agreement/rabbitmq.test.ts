@@ -92,7 +92,7 @@ const OF_OLDER: Situation<RabbitMq>[] = [
   {
     name: 'a node stays partitioned',
     writes: 'partial',
-    says: new RegExp(`keeps the clients of ${THIRD} from`),
+    says: new RegExp(`is preventing clients of ${THIRD} from`),
     alerts: ['link-failed', 'rabbitmq.partition'],
     passing: ['rabbitmq.queues-unreachable'],
     step: 'rabbitmq.partition',

@@ -51,7 +51,7 @@ hashiCorpAgreement('vault', [
     name: 'a client exceeds a rate limit quota',
     ...COUNTED_LIMIT,
     mayBeReader: true,
-    says: /rejects some requests: sys\/quotas\/rate-limit\/batch/,
+    says: /is rejecting some requests: sys\/quotas\/rate-limit\/batch/,
     async prepare(cluster) {
       const policy = `${POLICIES.vault.monitor}\npath "sys/metrics" { capabilities = ["read"] }`
       await cluster.api('n1', 'sys/policies/acl/monitor', { policy })

@@ -166,7 +166,7 @@ table({ hasObserver: true, properties: ['zookeeper.enforceQuota=true'] }, [
       ensemble.parents = ['', '/shop']
     },
     writes: 'partial',
-    says: /hard quota under \/shop/,
+    says: /hard quota is rejecting writes under \/shop/,
     alerts: ['zookeeper.quota-exceeded'],
     passing: ['zookeeper.quota-reached'],
   },
@@ -263,7 +263,7 @@ if (canStallDisks())
       name: 'the logs of both followers hang, within syncLimit',
       arrange: async (ensemble) => ensemble.disturb(await ensemble.zookeeper.followers()),
       writes: 'refused',
-      says: /Requests wait at/,
+      says: /Requests are waiting on/,
       alerts: ['zookeeper.stalled'],
       step: 'relieve-disk',
     },
@@ -289,7 +289,7 @@ table({ isStandalone: true }, [
             ensemble.release = await stallDisk(pid)
           },
           writes: 'refused',
-          says: /Requests wait at/,
+          says: /Requests are waiting on/,
           alerts: ['zookeeper.stalled'],
           step: 'relieve-disk',
         } as const,

@@ -132,7 +132,7 @@ describe.skipIf(!canRun(postgres, sentinel)).concurrent('the answer', { timeout:
     expect((await writers.finish('n1')).routed.lost).toBe(0)
     await untilAnswer(site, 'n1')
     const refused = await quorate.cli('resolve', 'db', '--confirm', db.endpoint('n2'))
-    expect(refused.stdout, bed.logs()).toContain('names another primary')
+    expect(refused.stdout, bed.logs()).toContain('reports a primary other than')
   })
 
   test('is stale on the minority side, and follows the majority afterwards', async () => {

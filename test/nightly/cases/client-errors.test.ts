@@ -98,5 +98,5 @@ test
       .host('console')
       .exec([process.execPath, built.cliEntry, 'observe', mongodb.address(db)])
     expect(stdout).not.toContain('Writes go on')
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/closes new connections[^]*connection limit/)])
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/is closing new connections[^]*connection limit/)])
   })

@@ -85,7 +85,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     bed.host('n2').write('/run/halt.sh', `${OTHER.stop}\n`)
     await setCommands(site, { stop: 'sh /run/halt.sh' })
     const { code, stdout } = await quorate.apply(await quorate.readyPlan('rejoin', 'n2', '--rebuild'))
-    expect([code === 0, stdout]).toEqual([false, expect.stringMatching(/of other went down.*started again/)])
+    expect([code === 0, stdout]).toEqual([false, expect.stringMatching(/also stopped .* of other.*started again/)])
     await writeToOther(site)
   })
 
@@ -141,7 +141,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     const { run } = await quorate.call('operations.get', { id })
     expect(run).toMatchObject({
       steps: ['done', 'failed'],
-      failure: { message: { en: expect.stringContaining('for a failover') } },
+      failure: { message: { en: expect.stringContaining('to allow a failover') } },
     })
   })
 

@@ -85,7 +85,10 @@ describe.skipIf(!canRun(sentinel)).concurrent('a route', () => {
     await untilNamed(site, 'n1')
     await writeOn(writer)
     expect((await quorate.cli('route', 'list')).json['routes']).toMatchObject([
-      { state: 'serving', reason: expect.stringContaining(`The proxy keeps ${db.endpoint('n3')}`) as unknown },
+      {
+        state: 'serving',
+        reason: expect.stringContaining(`The proxy still points to ${db.endpoint('n3')}`) as unknown,
+      },
     ])
 
     // As if n1 had got its original file too.

@@ -37,7 +37,7 @@ describe.skipIf(!canRun(mariadb, mysql)).concurrent('roles', () => {
     const refused = await quorate.plan('restart', db.endpoint('n1'))
     expect(blockersOf(refused.plan)).toEqual(['starts-read-only: not-met'])
     expect(outputOf(refused)).toContain('read_only=0 (/run/data/my.cnf)')
-    expect(refused.plan?.warnings.join()).toMatch(/is read-only and writes stop.*read_only=1/)
+    expect(refused.plan?.warnings.join()).toMatch(/will be read-only and writes will stop.*read_only=1/)
 
     await bed.host('n1').run('echo read_only >>my.cnf')
     await quorate.perform('restart', db.endpoint('n1'))
@@ -75,7 +75,7 @@ describe.skipIf(!canRun(mariadb, mysql)).concurrent('roles', () => {
     await bed.heal()
     await expect.poll(show, SLOW).toContain('may have been promoted')
     await thaw()
-    await expect.poll(show, SLOW).toMatch(/n2 (has been promoted|accepts writes now), so/)
+    await expect.poll(show, SLOW).toMatch(/n2 (has been promoted|is now accepting writes), so/)
     expect(await db.query('n1', 'SELECT @@read_only')).toBe('1')
   })
 

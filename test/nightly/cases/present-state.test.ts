@@ -82,6 +82,6 @@ describe.concurrent('the present state', { timeout: 200_000 }, () => {
     expect(judgement.toRepair).toMatchObject([{ state: 'not-replicating' }])
     expect(isRecovering).toBeUndefined()
     expect(formatInEnglish(judgement.nextStep.sentence)).toContain('masterauth')
-    expect(what.map(formatInEnglish).join(' ')).not.toMatch(/lost writes are/)
+    expect(what.map(formatInEnglish).join(' ')).not.toMatch(/lost writes (are|have)/)
   })
 })

@@ -62,7 +62,7 @@ describe.concurrent('a route', () => {
     const { bed, db, quorate } = site
     const writers = await site.startWriters()
     const first = await quorate.readyPlan('switchover', '--to', db.endpoint('n2'))
-    expect.soft(first.warnings.join()).not.toMatch(/must find/)
+    expect.soft(first.warnings.join()).not.toMatch(/must discover/)
     const { run } = await quorate.apply(first)
     await untilLeft(writers.routed, 'n1')
     // The writer's own pace and reconnection are no part of the pause.
@@ -79,7 +79,7 @@ describe.concurrent('a route', () => {
 
     const waived = await quorate.apply(await quorate.readyPlan(...back, '--waive', 'routes-movable'))
     expect([waived.code, waived.run.state, waived.run.pausedForMs]).toEqual([8, 'failed', null])
-    expect(await summaryOf(site)).toContain('The route db-primary still leads to')
+    expect(await summaryOf(site)).toContain('The route db-primary still points to')
     expect(JSON.stringify(await quorate.alerts())).toContain('route-down')
     await bed.heal()
     await until('the route to follow', PATIENCE_MS, async () => (await quorate.routedTo()).join() === 'n1')

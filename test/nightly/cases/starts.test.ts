@@ -48,7 +48,7 @@ describe.runIf(canRun(redis)).concurrent('Redis', () => {
     const refused = await quorate.plan('start', n1, '--waive', 'starts-with-data')
     expect(blockersOf(refused.plan)).toEqual(LOSS)
     expect.soft(refused.plan).toMatchObject({ risk: 'can-lose-data' })
-    expect.soft(outputOf(refused)).toMatch(/discards (at least )?\d[^]*failover --to/)
+    expect.soft(outputOf(refused)).toMatch(/discarding (at least )?\d[^]*failover --to/)
     expect.soft(await blockers(site, 'restart', n1)).toEqual(LOSS)
     await quorate.perform('start', n1, '--accept-loss')
     expect(writer.report(new Set(await db.keysOn('n2'))).lost).toBeGreaterThan(0)

@@ -17,7 +17,7 @@ describeRows(import.meta.filename, [
   {
     name: 'an idle session holds up a deleted primary',
     fault: deletePrimaryWithIdleSession,
-    incident: { says: /held up the shutdown/, severity: 'critical' },
+    incident: { says: /delayed the shutdown/, severity: 'critical' },
   },
   {
     name: 'the operator is stopped',

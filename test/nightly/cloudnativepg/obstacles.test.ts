@@ -70,7 +70,7 @@ describePart(import.meta.filename, (part) => {
     // The taint keeps the primary's pod from coming back. A cordon would make the operator switch over.
     await cluster.kubectl.run('taint', 'node', 'node-0', 'closed:NoSchedule')
     await cluster.kubectl.run('delete', 'pod', primary, '--grace-period=1')
-    await untilSaid(/withholds the failover/)
+    await untilSaid(/is blocking the failover/)
     await cluster.retry('the operator’s refusal', async () =>
       expect(await cluster.kubectl.run('logs', ...OPERATOR, '--tail=-1')).toContain('Preventing failover'),
     )

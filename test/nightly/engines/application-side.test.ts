@@ -112,8 +112,8 @@ test.concurrent.runIf(installed('postgresql', program('postgres')))('PostgreSQL'
     .expect(lock)
     .toEqual({ table: 'public.orders', application: 'daily-report', sessionId: `${report.processID}` })
   await report.query('commit')
-  await untilSaid(/2 of 2 are in use under CONNECTION LIMIT \(ROLE app\)/)
-  await untilSaid(/^partial.*2 of 2 are in use under max_prepared_transactions/)
+  await untilSaid(/2 of 2 are in use \(CONNECTION LIMIT \(ROLE app\)/)
+  await untilSaid(/^partial.*2 of 2 are in use \(max_prepared_transactions/)
 })
 
 const MYSQLD = `${programsOf('mysql-server')}/mysqld`
@@ -154,8 +154,8 @@ test.concurrent.for([
   await untilSaid(/^accepted/)
   for (const name of 'ab') await (await session('app')).query(`PREPARE ${name} FROM 'SELECT 1'`)
   await context.expect(admin.query(`PREPARE c FROM 'SELECT 1'`)).rejects.toThrow('max_prepared_stmt_count')
-  await untilSaid(/2 of 2 are in use under max_user_connections \(app\)/, () => session('app'))
-  await untilSaid(/^partial.*2 of 2 are in use under max_prepared_stmt_count/)
+  await untilSaid(/2 of 2 are in use \(max_user_connections \(app\)/, () => session('app'))
+  await untilSaid(/^partial.*2 of 2 are in use \(max_prepared_stmt_count/)
   if (id === 'mysql') return untilSaid(/ER_USER_LIMIT_REACHED/, () => session('app'))
 
   await admin.query(`SET GLOBAL max_prepared_stmt_count = 100; CREATE DATABASE shop;
@@ -176,7 +176,7 @@ test.concurrent.runIf(installed('redis-server', 'redis-server'))('Redis', async 
   servers.start('server', ['redis-server', '--bind', HOST, '--port', `${port}`, '--maxmemory-clients', '1mb'])
   await untilSaid(/^accepted/)
   const large = `*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$3000000\r\n${'x'.repeat(3e6)}\r\n`
-  await untilSaid(/^accepted.*rejects some requests: maxmemory-clients/, () => exchange(port, large))
+  await untilSaid(/^accepted.*is rejecting some requests: maxmemory-clients/, () => exchange(port, large))
 })
 
 test.concurrent.runIf(hasNats())('NATS', async (context) => {
@@ -191,7 +191,7 @@ test.concurrent.runIf(hasNats())('NATS', async (context) => {
   await untilSaid(/^accepted/)
   await exchange(port, login + 'PUB orders 1\r\nx\r\n'.repeat(9))
   await untilSaid(/^accepted.*90 % of max_msgs \(shop\/orders\)/)
-  await untilSaid(/^accepted.*rejects some new connections: accounts/, () => exchange(port, login))
+  await untilSaid(/^accepted.*is rejecting some new connections: accounts/, () => exchange(port, login))
 })
 
 test.concurrent.runIf(hasMongodb())('MongoDB', async (context) => {
@@ -234,7 +234,7 @@ test.concurrent.runIf(hasMongodb())('MongoDB', async (context) => {
     })
   for (let count = 0; count < 100; count++) await command({ startSession: 1 })
   context.expect(await command({ startSession: 1 })).toMatchObject({ codeName: 'TooManyLogicalSessions' })
-  await untilSaid(/^partial.*100 of 100 are in use under maxSessions/)
+  await untilSaid(/^partial.*100 of 100 are in use \(maxSessions/)
 })
 
 test.concurrent.runIf(installed('etcd-server', 'etcd') && canStallDisks())(

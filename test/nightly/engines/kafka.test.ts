@@ -104,10 +104,10 @@ describe.skipIf(!hasKafka() || !hasKafka(PREVIOUS_VERSIONS.kafka)).for([
       [at(plain, { tls }), /does not use TLS/],
       [at(plain, { auth: MONITOR }), /does not use SASL/],
       [at(secure), /requires a user and a password/],
-      [at(secure, { auth: { ...MONITOR, password: 'wrong' } }), /does not accept the user name or the password/],
+      [at(secure, { auth: { ...MONITOR, password: 'wrong' } }), /rejected the user name or password/],
       [at(secure, by('GSSAPI')), /mechanism is not supported/],
-      [at(controller), /listener of a controller\. Specify a broker/],
-      [at(controller, { auth: MONITOR }), /listener of a controller/],
+      [at(controller), /is a controller listener\. Specify a broker/],
+      [at(controller, { auth: MONITOR }), /is a controller listener/],
       [at(on(2, 'SHARED')), /Several brokers advertise/],
     ]
     for (const [target, outcome] of cases) expect.soft(await tryOut(target)).toMatch(outcome)

@@ -110,7 +110,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       )
     const before = await aborted()
     const { stdout, code } = await observe(cluster, cluster.endpoint(2))
-    expect([code, stdout]).toEqual([0, expect.stringContaining('2 replicas follow')])
+    expect([code, stdout]).toEqual([0, expect.stringContaining('2 replicas are following')])
     expect(await aborted()).toEqual(before)
   })
 
@@ -120,13 +120,15 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       `CREATE USER bare IDENTIFIED BY 'b'; CREATE USER locked IDENTIFIED BY 'l' ACCOUNT LOCK; SET sql_log_bin = 0; INSTALL SONAME 'auth_ed25519'; CREATE USER curve IDENTIFIED VIA ed25519 USING PASSWORD('c')`,
     )
     const as = (user: string, password: string): Target => ({ ...cluster.target(), auth: { user, password } })
-    expect(await refusalOf(as('quorate', 'wrong'))).toContain('does not accept the user name or the password')
+    expect(await refusalOf(as('quorate', 'wrong'))).toContain('rejected the user name or password')
     expect(await refusalOf(as('locked', 'l'))).toContain('ACCOUNT UNLOCK')
     expect(await refusalOf(as('curve', 'c'))).toContain('IDENTIFIED VIA mysql_native_password')
     const [, grant = ''] = (await refusalOf(as('bare', 'b'))).split('Grant it: ')
     await cluster.sql(1, grant)
     await settled()
-    await (await watch(as('bare', 'b'))).untilSaid(/may not list the replicas of \S+, so 2 of them cannot be polled/)
+    await (
+      await watch(as('bare', 'b'))
+    ).untilSaid(/is not allowed to list the replicas of \S+, so 2 of them cannot be polled/)
     await (
       await watch({ ...as('bare', 'b'), endpoints: NUMBERS.map((n) => cluster.endpoint(n)) })
     ).untilSaid(/\)\. 2 standbys are following; can lose 2\./)
@@ -139,7 +141,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       await secure(tlsOf({ serverName: 'etcd.test' })),
       await secure(tlsOf({ ca: null, verify: 'none' })),
     ]).toEqual(['', '', ''])
-    expect(await secure(tlsOf({ serverName: 'other.test' }))).toContain('is for another name')
+    expect(await secure(tlsOf({ serverName: 'other.test' }))).toContain('was issued for another name')
     expect(await secure(tlsOf({ ca: null }))).toContain('an authority that was not provided')
     expect(await secure(tlsOf(), 3)).toContain('does not use TLS')
     await cluster.sql(
@@ -167,7 +169,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
 
   test('the canary is confirmed, refused and blocked; a missing table or grant is no refusal', async () => {
     await expect((await canaryAt(cluster, 1, MONITOR.user)).write()).rejects.toThrow(/denied/)
-    await expect(canaryAt(cluster, 1)).rejects.toThrow(/does not accept the user name/)
+    await expect(canaryAt(cluster, 1)).rejects.toThrow(/rejected the user name/)
     await cluster.sql(1, CANARY_SETUP)
     const canary = await canaryAt(cluster, 1)
     expect([
@@ -211,7 +213,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   test('a primary that only the console cannot reach is no outage', async () => {
     const relay = await relayTo(cluster.port(1))
     const watched = await watch({ ...cluster.target(), endpoints: [`127.0.0.1:${relay.port}`] })
-    await watched.untilSaid(/2 standbys follow/)
+    await watched.untilSaid(/2 standbys are following/)
     const sinceMs = Date.now()
     relay.isCut = true
     await watched.untilFiring('not-observed')
@@ -243,7 +245,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
 
   test('a replica that is cut off says that it is 0 s behind', async () => {
     const watched = await watch(cluster.target())
-    await watched.untilSaid(/2 standbys follow/)
+    await watched.untilSaid(/2 standbys are following/)
     const relay = await relayTo(cluster.port(1))
     await cluster.sql(3, `STOP SLAVE; CHANGE MASTER TO MASTER_PORT = ${relay.port}; START SLAVE`)
     await cluster.untilStatus(3, 'Slave_running', 'ON')
@@ -301,7 +303,7 @@ test.skipIf(!hasMariadb())('one look at a ring needs only SLAVE MONITOR, from ei
     await cluster.sql(n, `SET GLOBAL read_only = 0; SET gtid_domain_id = ${n}; INSERT INTO shop.orders VALUES (${n})`)
   const said = async (n: number) => (({ code, stdout }) => [code, stdout])(await observe(cluster, cluster.endpoint(n)))
   for (const n of [1, 2])
-    expect(await said(n)).toEqual([0, expect.stringContaining('accept writes and follow each other')])
+    expect(await said(n)).toEqual([0, expect.stringContaining('accept writes and replicate from each other')])
   await cluster.sql(2, 'STOP SLAVE')
   for (const n of [1, 2]) expect((await said(n))[1]).toContain('Split brain')
   await cluster.sql(2, 'START SLAVE')
@@ -368,7 +370,7 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
       /^Writes go on\. Any member of view \d accepts writes\. g3 is not in that view; losing one more stops writes\.$/,
     )
     await cluster.setOption(3, 'pc.bootstrap=YES')
-    await watched.untilSaid(/g1, g2, g3 are accepting writes in separate views/)
+    await watched.untilSaid(/g1, g2 and g3 are accepting writes in separate views/)
 
     for (const name of ['m3', 'm2']) await cluster.servers.kill(name)
     await watched.untilSaid(
@@ -393,7 +395,7 @@ test.skipIf(!hasGalera())(
       (({ code, stdout, stderr }) => [code, stdout + stderr])(await observe(cluster, cluster.endpoint(n)))
     expect(await said(2)).toEqual([
       0,
-      expect.stringMatching(/Writes go on\..*1 replica follows.*is also a node of a Galera cluster/s),
+      expect.stringMatching(/Writes go on\..*1 replica is following.*is also a node of a Galera cluster/s),
     ])
     expect(await said(1)).toEqual([
       0,

@@ -34,10 +34,12 @@ describe.skipIf(!hasNats())('NATS', () => {
     const [cluster, probe] = [await started(), await prober()]
     const as = (auth: Target['auth']) => probe({ ...cluster.target(), auth })
     expect(await as(MONITOR)).toBe('')
-    expect(await as({ ...MONITOR, password: 'wrong' })).toContain('does not accept the user name or the password')
+    expect(await as({ ...MONITOR, password: 'wrong' })).toContain('rejected the user name or password')
     expect(await as(null)).toContain('only to a user of the system account')
     for (const user of [APP, 'mute'])
-      expect(await as({ user, password: user })).toMatch(/may not query the system account.*accounts \{ \$SYS/)
+      expect(await as({ user, password: user })).toMatch(
+        /is not allowed to query the system account.*accounts \{ \$SYS/,
+      )
   })
 
   test('at the monitoring ports, followers are not believed, and a hung replica is silent and never offline', async () => {

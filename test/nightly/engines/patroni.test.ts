@@ -31,7 +31,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
   })
   async function watchedWell() {
     const watched = await watch(cluster.target())
-    await watched.untilSaid(/2 standbys follow/)
+    await watched.untilSaid(/2 standbys are following/)
     return watched
   }
 
@@ -40,7 +40,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const port = await relays.through('alias', Number(cluster.endpointOf('p2').split(':')[1]))
     expect(await observe(`patroni://127.0.0.1:${port}`)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('2 standbys follow') as string,
+      stdout: expect.stringContaining('2 standbys are following') as string,
     })
   })
 
@@ -145,7 +145,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     expect(moment.expected).toHaveLength(3)
     await cluster.sql(await cluster.leader(), 'create table unconfirmed ()')
     await cluster.call('PATCH', '/config', { synchronous_mode_strict: true })
-    await watched.untilSaid(/^Writes have stopped.* waits for 1 standby, and 0 can confirm\./)
+    await watched.untilSaid(/^Writes have stopped.* waits for 1 standby, with 0 available to confirm\./)
     await cluster.call('PATCH', '/config', { synchronous_mode: null, synchronous_mode_strict: null })
     for (const name of standbys) cluster.servers.restart(name)
     await watched.untilWell()
@@ -197,7 +197,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
       ['--ca', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey],
     ]
     await secure.leader()
-    expect((await observe(`patronis://${endpoint}`, ...files)).stdout).toContain('p1 leads (timeline 1)')
+    expect((await observe(`patronis://${endpoint}`, ...files)).stdout).toContain('p1 is the leader (timeline 1)')
     const login = [
       ...files,
       '--db-user',

@@ -85,7 +85,7 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
     expect.stringMatching(/TIMELINE.*p3 .* standby +p1 +1 +0\/[0-9A-F]+ .*each commit waits for this standby.*Slots/s),
   ])
   const watched = await watch(cluster.target())
-  await watched.untilSaid(/2 standbys follow/)
+  await watched.untilSaid(/2 standbys are following/)
 
   cluster.servers.pause('p2')
   const committed = cluster.sql('p1', WRITE)
@@ -97,14 +97,14 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
   await untilIssue(watched, /^The slot p2 is inactive and retains \S+ KiB of WAL on p1/)
 
   await cluster.set('p3', { primary_conninfo: 'host=127.0.0.1 port=1' })
-  await watched.untilSaid(/^Writes have stopped.*0 can confirm/)
+  await watched.untilSaid(/^Writes have stopped.*0 available to confirm/)
   await watched.untilSeen('p3 cut off', ({ derivation }) =>
     derivation.issues.some((issue) => issue.code === 'standby-astray'),
   )
   await cluster.set('p1', { synchronous_commit: 'local', max_slot_wal_keep_size: '1MB' })
   await untilIssue(watched, /commits do not wait: synchronous_commit is local/)
   await cluster.sql('p1', ...Array.from({ length: 4 }, () => [WRITE, 'select pg_switch_wal()']).flat())
-  await untilIssue(watched, /^The slot p2 .* will soon remove it/)
+  await untilIssue(watched, /^The slot p2 .* will soon remove\./)
   await cluster.sql('p1', 'checkpoint')
   await untilIssue(watched, /deleted WAL that the consumer of the slot p2 still needs/)
 
@@ -119,7 +119,7 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
 story('after a promotion the old primary goes on writing, and then cannot follow', async () => {
   const cluster = await started()
   const watched = await watch(cluster.target())
-  await watched.untilSaid(/2 standbys follow/)
+  await watched.untilSaid(/2 standbys are following/)
   await cluster.sql('p2', 'select pg_promote()')
   await cluster.sql('p1', WRITE)
   await watched.untilSaid(/p1 remains the primary, and p2 is a diverging copy/)
@@ -129,10 +129,10 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   const id = planned.ok && 'plan' in planned.value ? planned.value.plan.id : ''
   expect(await client.call('operations.apply', { id })).toHaveProperty('value.run')
   await watched.untilSaid(
-    /p1, p2 are each accepting writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
+    /p1 and p2 are each accepting writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
   )
-  await untilIssue(watched, /^Commits of p2 wait for no standby.*p1: FIRST 1 \(p2, p3\)/)
-  await untilIssue(watched, /^p3 is left behind in timeline 1/)
+  await untilIssue(watched, /^Commits on p2 are not waiting for any standby.*p1: FIRST 1 \(p2, p3\)/)
+  await untilIssue(watched, /^p3 was left behind in timeline 1/)
 
   // This is also what pg_rewind leaves if the new primary has made no checkpoint yet.
   await cluster.set('p1', { primary_conninfo: cluster.conninfo('p2') })
@@ -180,7 +180,7 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
   )
   await untilRefusal(
     { ...target, auth: { user: MONITOR.user, password: 'wrong' } },
-    /^auth-failed: .* does not accept the user name or the password/,
+    /^auth-failed: .* rejected the user name or password/,
   )
   await untilRefusal({ ...target, options: { database: 'shop' } }, /has no database shop/)
   await cluster.sql(
@@ -214,7 +214,7 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
   await untilRefusal(tls({ ca: files.ca }), /^none$/)
   await untilRefusal(tls({}), /^certificate-rejected/)
   await untilRefusal(tls({ ca: 'system', verify: 'none' }), /^certificate-rejected/)
-  await untilRefusal(tls({ ca: files.ca, serverName: 'other.test' }), /is for another name/)
+  await untilRefusal(tls({ ca: files.ca, serverName: 'other.test' }), /was issued for another name/)
   await untilRefusal(tls({ ca: files.ca, serverName: 'other.test', verify: 'ca' }), /^none$/)
 })
 
@@ -273,6 +273,6 @@ story('a look at the one address that was given, while that server is down, clai
     '--password-file',
     cluster.servers.file('password', MONITOR.password),
   )
-  expect(stdout + stderr).toMatch(/give the address of another member/i)
+  expect(stdout + stderr).toMatch(/specify the address of another member/i)
   expect(stdout + stderr).not.toMatch(/Writes have stopped|Quorum lost/)
 })

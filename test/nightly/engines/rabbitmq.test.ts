@@ -56,7 +56,7 @@ describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
       return probe({ ...cluster.target(), auth: { user: 'other', password: 'other' } })
     }
     expect(await probe({ ...cluster.target(), auth: { ...MONITOR, password: 'wrong' } })).toContain(
-      'does not accept the user name or the password',
+      'rejected the user name or password',
     )
     for (const tags of ['', 'management'])
       expect(await withTags(tags)).toContain('rabbitmqctl set_user_tags other monitoring')

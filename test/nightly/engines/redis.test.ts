@@ -91,7 +91,7 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     await watched.untilSeen('the missing right', (seen) => codesIn(seen).includes('redis.right-missing'))
     await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '+config|get')
     await redis.cli(primary, 'client', 'kill', 'user', MONITOR.user)
-    await watched.untilSaid(/^Writes have stopped.* 2 replicas, and 1 can confirm/)
+    await watched.untilSaid(/^Writes have stopped.* 2 replicas to accept writes, and has 1 available/)
     expect(await redis.cli(primary, 'set', 'a', 'b')).toMatch(/^NOREPLICAS/)
     await redis.cli(replica, 'config', 'set', 'masterauth', ADMIN_PASSWORD)
     await watched.untilWell()
@@ -147,21 +147,21 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     expect(await blocked).toBeNull()
 
     await expect((await canaryAt(replica)).write()).rejects.toThrow('READONLY')
-    await expect(canaryAt(primary, 'wrong')).rejects.toThrow('does not accept')
+    await expect(canaryAt(primary, 'wrong')).rejects.toThrow('rejected the user name')
     await redis.cli(primary, 'acl', 'setuser', auth.user, 'resetkeys')
-    await expect(canary.write()).rejects.toThrow('lacks the permission +set ~quorate:canary')
+    await expect(canary.write()).rejects.toThrow('lacks the +set ~quorate:canary permission')
   })
 
   test('wrong passwords and missing rights', async () => {
     const { redis, primary } = await replicated()
     expect(await refusalOf(targetAt(primary, { auth: null }))).toContain('requires a user and a password')
     expect(await refusalOf(targetAt(primary, { auth: { ...MONITOR, password: 'wrong' } }))).toContain(
-      'does not accept the user name or the password',
+      'rejected the user name or password',
     )
     expect(await refusalOf(targetAt(primary, { auth: { user: 'default', password: ADMIN_PASSWORD } }))).toBe('attached')
     await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '-info')
     const refusal = await refusalOf(targetAt(primary))
-    expect(refusal).toBe(`The user lacks the permission +info on ${primary}. Grant it: ACL SETUSER quorate +info`)
+    expect(refusal).toBe(`The user lacks the +info permission on ${primary}. Grant it: ACL SETUSER quorate +info`)
     await redis.cli(primary, ...refusal.slice(refusal.indexOf('ACL')).split(' '))
     expect(await refusalOf(targetAt(primary))).toBe('attached')
   })
@@ -178,13 +178,13 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     ])
     await redis.untilAll([plain], /PONG/, 'ping')
     const tls = { ca: files.ca, certificate: files.clientCertificate, key: files.clientKey, serverName: null }
-    expect(await refusalOf(targetAt(secure))).toContain(`expects TLS. Attach it with TLS (rediss://${secure})`)
+    expect(await refusalOf(targetAt(secure))).toContain(`expects TLS. Attach the cluster with TLS (rediss://${secure})`)
     expect(await refusalOf(targetAt(plain, { tls }))).toContain('does not use TLS')
     expect(await refusalOf(targetAt(secure, { tls: { ...tls, certificate: null, key: null } }))).toContain(
       'requires a client certificate',
     )
     expect(await refusalOf(targetAt(secure, { tls: { ...tls, serverName: 'other.test' } }))).toContain(
-      'is for another name',
+      'was issued for another name',
     )
     const seen = await (await watch(targetAt(secure, { tls }))).untilWell()
     expect(saidAt(seen, secure)?.vitals?.['certificate-ends-at']).toBeGreaterThan(Date.now())
@@ -196,7 +196,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     const redis = closing(await RedisSentinel.start())
     const [[primary = '', replica = ''], [first = '', second = '', third = '']] = [redis.data, redis.sentinels]
     const watched = await watch(targetAt(replica))
-    await watched.untilSaid(/ leads \(epoch 0\)\. 2 standbys follow.* 3 of 3 sentinels agree/)
+    await watched.untilSaid(/ is the leader \(epoch 0\)\. 2 standbys are following.* 3 of 3 sentinels agree/)
 
     await redis.cli(first, 'sentinel', 'set', 'shop', 'auth-pass', 'stale', 'down-after-milliseconds', '1500')
     await watched.untilSeen('the cut', (seen) =>
@@ -260,7 +260,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     for (const name of redis.sentinels) await redis.cli(name, 'sentinel', 'debug', 'publish-period', String(LENIENT_MS))
     redis.restart(primary)
     await watched.untilFiring('two-primaries')
-    await watched.untilSaid(/the sentinels name/)
+    await watched.untilSaid(/the sentinels report/)
     await redis.cli(primary, 'set', 'lost', '1')
     await watched.untilFiring('data-lost')
     await redis.cli(sentinel, 'sentinel', 'debug', 'tilt-trigger', '1')
@@ -294,7 +294,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
       '--password-file',
       redis.file('password', MONITOR.password),
     )
-    expect(stdout).toContain(`127.0.0.2:${port} requires a password, and none was sent`)
+    expect(stdout).toContain(`127.0.0.2:${port} requires a password, but Quorate did not send one`)
     expect(heard.join()).not.toContain(MONITOR.password)
   })
 

@@ -43,7 +43,9 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
 
     relays.cut(cut)
     const { moment } = await watched.untilSaid(
-      new RegExp(`^Writes go on\\. ${leader} leads.* ${cut} does not follow; losing one more stops writes\\.$`),
+      new RegExp(
+        `^Writes go on\\. ${leader} is the leader.* ${cut} is not following the leader; losing one more stops writes\\.$`,
+      ),
     )
     expect(moment.observations.find(({ name }) => name === cut)).toMatchObject({
       reachability: 'ok',

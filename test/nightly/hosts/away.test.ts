@@ -47,7 +47,7 @@ it.skipIf(!mayHaveHosts())(
         },
         { timeout: 150_000 },
       )
-      .toMatchObject({ code: 0, stdout: saying('host3 was unreachable, so a former member may still be there') })
+      .toMatchObject({ code: 0, stdout: saying('host3 was unreachable, so a former member may still be on that host') })
     expect(await quorate('cluster', 'stop', 'west')).toMatchObject({ code: 0 })
     expect(running()).toEqual(['host3'])
 

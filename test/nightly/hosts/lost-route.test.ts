@@ -92,7 +92,7 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
     const pause = () => client.call('sandbox.node', { clusterId, nodeId, action: 'pause' })
     hosts.act('freeze', 'jump1')
     await expect.poll(observed).toMatchObject({ reachability: 'tunnel-down' })
-    expect(await pause()).toMatchObject({ ok: false, error: { message: saying('does not reach jump1') } })
+    expect(await pause()).toMatchObject({ ok: false, error: { message: saying('cannot reach jump1') } })
     const pausing = pause()
     await stateOf(client, clusterId)
     hosts.act('thaw', 'jump1')
@@ -123,7 +123,7 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
     expect((await command('cluster', 'status')).stdout.match(/n\d +unknown/g)).toHaveLength(3)
     const lookedUntilMs = Date.now()
     expect((await command('cluster', 'upgrade', 'west')).stderr).toContain(
-      'The state of n1, n2, n3 is unknown: the console cannot reach jump1.',
+      'The state of n1, n2 and n3 is unknown: the console cannot reach jump1.',
     )
     hosts.act('start', 'jump1')
 

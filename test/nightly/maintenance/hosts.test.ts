@@ -142,7 +142,7 @@ describe.skipIf(!canRun(etcd, patroni, sentinel)).concurrent('maintenance', () =
     )
     expect(await activeSilences(second)).toEqual([])
     expect(await maintain(second, `end ${host} --timeout 2s`, 6)).toContain('--force')
-    expect(await maintain(second, `start ${other} --yes`, 1)).toContain(`maintenance of ${host}`)
+    expect(await maintain(second, `start ${other} --yes`, 1)).toContain(`maintenance on ${host}`)
     await maintain(second, `end ${host} --force`)
     await maintain(second, `end ${host}`)
     expect(await stateOf(second)).toBe('released')
@@ -195,7 +195,9 @@ describe.skipIf(!canRun(etcd, patroni, sentinel)).concurrent('maintenance', () =
     await quorate.succeed('route', 'add', CLUSTER, '--to', 'replica', '--host', 'app', '--listen', '7001')
     await maintain(quorate, 'start n2 --confirm db')
     expect(await quorate.routedTo('db-replica')).toEqual(['n3'])
-    expect(await maintain(quorate, 'start n1 --confirm db --stop', 1)).toContain('db-replica would lead nowhere')
+    expect(await maintain(quorate, 'start n1 --confirm db --stop', 1)).toContain(
+      'db-replica would have no member to send traffic to',
+    )
     quorate.atStep({ phase: 'after', stepId: 'promote' }, () => quorate.host.kill('quorate'))
     await maintain(quorate, 'start n1 --confirm db --stop --waive routes-keep-member', 8)
     await quorate.start()

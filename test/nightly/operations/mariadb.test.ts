@@ -84,7 +84,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     await mariadb.catchUp(3, 1)
     await quorate.restart()
     const continued = await quorate.cli('operations', 'continue', next.id)
-    expect([continued.code, outputOf(continued)]).toEqual([6, expect.stringContaining('writes of its own')])
+    expect([continued.code, outputOf(continued)]).toEqual([6, expect.stringContaining('local writes')])
     // The other replica has the stray write too, so the new primary rejects its position.
     expect(await roles()).toEqual(['read-only semi-sync', 'writable semi-sync', 'read-only stopped'])
   })

@@ -8,7 +8,7 @@ import { value } from '../../integration/support/console'
 import { kernelSettings } from '../../integration/support/kernel-settings'
 import { mayHaveHosts, startHosts } from '../../integration/support/ssh-hosts'
 
-const WELL = /^Writes go on\. m\d leads\. 3 of 3 voters agree; can lose 1\.$/
+const WELL = /^Writes go on\. m\d is the leader\. 3 of 3 voters agree; can lose 1\.$/
 
 async function expectValuesOfApi(swarm: Swarm, watched: Watched): Promise<void> {
   const [{ moment }, nodes] = [await watched.untilSaid(WELL), await swarm.nodes('m1')]
@@ -50,7 +50,7 @@ test.skipIf(!mayRunSwarm() || !mayHaveHosts())(
     await expectValuesOfApi(swarm, remote)
     const missing = { ...swarm.target(), endpoints: [`${remoteSocket}x`], ...route }
     expect(value(await remote.client.call('engines.probe', { target: missing })).steps.at(-1)).toMatchObject({
-      hint: expect.stringMatching(/^Check the path/),
+      hint: expect.stringMatching(/^Check that the path/),
     })
 
     for (const fault of ['pause', 'cut', 'kill'] as const) {
@@ -58,10 +58,12 @@ test.skipIf(!mayRunSwarm() || !mayHaveHosts())(
       await (fault === 'cut' ? swarm.cut(leader) : swarm.servers[fault](leader))
       if (fault === 'cut') await watched.untilFiring('docker.cut-off')
       const goesOn = new RegExp(
-        `^Writes go on\\. (?!${leader})m\\d leads\\..* ${leader} .*losing one more stops writes\\.$`,
+        `^Writes go on\\. (?!${leader})m\\d is the leader\\..* ${leader} .*losing one more stops writes\\.$`,
       )
       const { sentence } = await watched.untilSaid(goesOn)
-      expect(sentence).toContain(`${await swarm.leaderAt(MANAGERS.find((name) => name !== leader) ?? '')} leads`)
+      expect(sentence).toContain(
+        `${await swarm.leaderAt(MANAGERS.find((name) => name !== leader) ?? '')} is the leader`,
+      )
       if (leader !== 'm2') await remote.untilSaid(goesOn)
       if (fault !== 'cut') await watched.untilFiring('node-failed')
       await expectOneIncident(watched, sinceMs)

@@ -117,7 +117,7 @@ async function story(): Promise<void> {
   const urls = [await serve(file, data), await serve(file, ['--data', servers.folder('standby')])]
   await untilWell()
   for (const index of INDEXES)
-    expect(await succeeds('impact', nodeName(index), ...data)).toContain(`Loses ${podName(index)}.`)
+    expect(await succeeds('impact', nodeName(index), ...data)).toContain(`The cluster loses ${podName(index)}.`)
   expect((await run('impact', nodeName(0), 'zone-1', ...data)).code).toBe(4)
 
   const manifest = await succeeds('k8s', 'guard-manifest', '--ca-file', plane.certificateFile, ...data)
@@ -139,7 +139,7 @@ async function story(): Promise<void> {
   // The drain starts at once: the guard does not wait for its regular polls to notice.
   signalEtcd(servers, 2, 'SIGSTOP')
   const real = drain('drain')
-  const refusals = (): number => real.output().split('Quorate holds back the eviction of shop/etcd-1').length - 1
+  const refusals = (): number => real.output().split('Quorate blocked the eviction of shop/etcd-1').length - 1
   await until('two refusals', PATIENCE_MS, () => refusals() >= 2 || servers.pidOf('drain') === null)
   expect(real.output()).toContain('(already unavailable: etcd-2).')
   expect((await plane.request(`${PODS}/etcd-1`)).text).not.toContain('deletionTimestamp')
@@ -173,7 +173,7 @@ async function story(): Promise<void> {
   const statuses = (await Promise.all([evict(0), evict(2)])).map(({ status }) => status)
   expect(statuses.toSorted()).toEqual([201, 429])
 
-  expect(await printed('events')).toContain('holds back the eviction of shop/etcd-1')
+  expect(await printed('events')).toContain('blocked the eviction of shop/etcd-1')
   expect(await printed('audit')).toMatch(/admin \(kubernetes\) +store +drainGuard\.evict +ok +.*pod=shop\/etcd-1/)
 }
 

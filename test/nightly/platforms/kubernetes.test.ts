@@ -65,6 +65,6 @@ test.skipIf(!isInstalled())(
       `${second} .*losing one more stops writes`,
       () => servers.resume('api2'),
     )
-    await expectFault(() => servers.kill('api2'), 'node-failed', `${second} refuses connections`)
+    await expectFault(() => servers.kill('api2'), 'node-failed', `${second} is refusing connections`)
   },
 )

@@ -55,16 +55,16 @@ describe.skipIf(!hasMongodb())('MongoDB', { timeout: 3 * PATIENCE_MS }, () => {
 
       for (const [fault, said] of [
         ['pause', 'is unreachable'],
-        ['kill', 'refuses connections'],
+        ['kill', 'is refusing connections'],
       ] as const) {
         const [primary, sinceMs] = [await set.primary(), Date.now()]
         await set.servers[fault](primary)
         const { sentence } = await watched.untilSaid(
           new RegExp(
-            `^Writes go on\\. (?!${primary})\\S+ leads.* ${primary} ${said}.*; losing one more stops writes\\.$`,
+            `^Writes go on\\. (?!${primary})\\S+ is the leader.* ${primary} ${said}.*; losing one more stops writes\\.$`,
           ),
         )
-        expect(sentence).toContain(`${await set.primary(set.names.filter((name) => name !== primary))} leads`)
+        expect(sentence).toContain(`${await set.primary(set.names.filter((name) => name !== primary))} is the leader`)
         await watched.untilFiring('node-failed')
         if (fault === 'pause') set.servers.resume(primary)
         else set.servers.restart(primary)
@@ -80,7 +80,7 @@ describe.skipIf(!hasMongodb())('MongoDB', { timeout: 3 * PATIENCE_MS }, () => {
       await set.ask(primary, { insert: 'doomed', documents: [{}], writeConcern: { w: 1, j: true } }, 'shop')
       const successor = await set.primary(set.names.filter((name) => name !== primary))
       const { derivation } = await watched.untilSaid(
-        new RegExp(`^Writes go on\\. ${successor} leads.* ${primary} .*losing one more stops writes\\.$`),
+        new RegExp(`^Writes go on\\. ${successor} is the leader.* ${primary} .*losing one more stops writes\\.$`),
       )
       expect(derivation.margin).toMatchObject({ answering: 3, agreeing: 2, canLose: 0 })
       await expectOneIncident(watched, sinceMs)

@@ -58,7 +58,7 @@ describe.skipIf(!hasMysql())('MySQL', { timeout: 3 * PATIENCE_MS }, () => {
         ? [
             [
               () => firewall.cut(primary),
-              new RegExp(`^Writes go on\\. ${primary} leads.* are not following the leader; losing one more`),
+              new RegExp(`^Writes go on\\. ${primary} is the leader.* are not following the leader; losing one more`),
               () => firewall.heal(),
             ] as const,
           ]
@@ -97,7 +97,9 @@ describe.skipIf(!hasMysql())('MySQL', { timeout: 3 * PATIENCE_MS }, () => {
       const [primary, sinceMs] = [await mysql.primary(), Date.now()]
       await inject(primary)
       const next = await mysql.primary(mysql.names.filter((name) => name !== primary))
-      const seen = await watched.untilSaid(new RegExp(`^Writes go on\\. ${next} leads.*losing one more stops writes`))
+      const seen = await watched.untilSaid(
+        new RegExp(`^Writes go on\\. ${next} is the leader.*losing one more stops writes`),
+      )
       await mysql.sql(next, `INSERT INTO shop.written VALUES ('${sinceMs}')`)
       const old = seen.moment.observations.find(({ name }) => name === primary)
       if (old?.reachability === 'ok')

@@ -34,7 +34,7 @@ test
     await follow()
     // One transaction on both kinds of table breaks GTID consistency.
     await db.query('n1', "BEGIN; INSERT INTO shop.written VALUES ('mixed'); INSERT INTO shop.notes VALUES (1); COMMIT")
-    expect(await follow()).toMatch(/Wait under the normal load[^]*\nSET PERSIST enforce_gtid_consistency = ON/)
+    expect(await follow()).toMatch(/Run under normal load[^]*\nSET PERSIST enforce_gtid_consistency = ON/)
     await follow()
     await follow()
     await db.query('n2', 'START REPLICA')

@@ -81,7 +81,7 @@ export function describeRejoin(engine: Engine): void {
       await leaveNoRoomForBoth(host)
       const refused = await quorate.plan('rejoin', n3)
       expect.soft(refused.plan ? blockersOf(refused.plan) : outputOf(refused)).toEqual(['loss-accepted: not-met'])
-      expect.soft(outputOf(refused)).toContain('password of quorate_operator is sent to n3')
+      expect.soft(outputOf(refused)).toContain('password for quorate_operator will be sent to n3')
       const { savedWrites } = await performOnce(site, 'rejoin', n3, '--accept-loss')
       expect(await host.run(`cat ${savedWrites?.path}/lost-writes.sql`)).toContain('errant')
       await expectWhole(site, { writer, lost: [] })

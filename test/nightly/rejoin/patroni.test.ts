@@ -72,7 +72,7 @@ describe.runIf(canRun(patroni)).concurrent('Patroni', () => {
     await site.bed.host('n2').kill('patroni')
     await expect
       .poll(async () => (await site.quorate.plan('rejoin', 'n2')).stdout, { timeout: PATIENCE_MS })
-      .toContain('Use start first')
+      .toContain('Use the start operation first')
     await site.quorate.perform('start', 'n2')
     expect((await site.quorate.plan('rejoin', 'n2', '--rebuild')).plan?.canApply).toBe(true)
     expect(await writer.finish()).toMatchObject({ lost: 0 })

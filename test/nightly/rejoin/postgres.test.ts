@@ -106,7 +106,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     const [{ quorate, db }, host, loss] = [site, site.bed.host('n1'), await failOver(site)]
     await db.query(loss.primary, `insert into bulk select repeat('x', 1000) from generate_series(1, 20000); checkpoint`)
     const rewind = await quorate.readyPlan('rejoin', 'n1')
-    expect(JSON.stringify(rewind.warnings)).toContain('password of quorate_operator is sent to n1')
+    expect(JSON.stringify(rewind.warnings)).toContain('password for quorate_operator will be sent to n1')
     // The volume runs out once it is marked.
     const interrupt = 'cat >bin/pg_rewind; chmod 755 bin/pg_rewind'
     quorate.atStep({ phase: 'before', stepId: 'rewind' }, () => host.run(interrupt, FILLING_REWIND))
@@ -152,14 +152,14 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
       quorate.succeed('cluster', 'service', CLUSTER, 'n1', ...serviceFlags({ ...site.serviceOf('n1'), ...service }))
     await setService({ host: loss.primary })
     await expectRefused(site, 'rejoin n1 --rebuild', /does not have the address/)
-    await expectRefused(site, 'stop n1', /are those of/)
+    await expectRefused(site, 'stop n1', /configured for \S+ belong to/)
     await setService({})
     await host.run(`mv pg/pg_wal wal; ln -s ${DATA}/wal pg/pg_wal; mv pg/postgresql.conf .; rm pg/standby.signal; chown root .
       sed -i '$s|$| -c config_file=${DATA}/postgresql.conf|' /run/services/postgres.sh`)
     await site.bed.reject('app', 'n1')
     await host.start('postgres')
     await db.until('n1', OWN, /f$/)
-    await expectRefused(site, `rejoin ${loss.primary} --rebuild`, /not the reverse/)
+    await expectRefused(site, `rejoin ${loss.primary} --rebuild`, /rather than the reverse/)
     await expectRefused(site, 'rejoin n1 --rebuild', /tablespaces/)
     const run = await performOnce(site, 'rejoin', 'n1', '--save-to', '/tmp/it is')
     await expectSaved(site, loss, `'${run.savedWrites?.path}'`, READ_WAL)

@@ -137,7 +137,7 @@ describe.skipIf(!redisInstalled())('a server', () => {
     }
     bed.reload({ [section]: undefined })
     await bed.logged('stays in force')
-    expect((await run('status', '--data', bed.data)).stderr).toContain('The heartbeat waits')
+    expect((await run('status', '--data', bed.data)).stderr).toContain('The heartbeat is suspended')
   })
 
   test('keeps a page open through a loss of history, a cut-off file and a rename', async () => {
@@ -152,7 +152,7 @@ describe.skipIf(!redisInstalled())('a server', () => {
     const { failure } = await bed.observing(1)
     const alert = await bed.wait('the alert', failure)
     bed.reload({ clusters: undefined })
-    await bed.paged(/cut off/)
+    await bed.paged(/may be truncated/)
     bed.reload({ clusters: [{ ...bed.cluster, name: 'store' }] })
     await bed.logged('Renamed: cluster cache to cluster store.')
     expect(alert).toMatchObject({ id: (await failure())?.id })

@@ -66,7 +66,7 @@ test.skipIf(!postgresInstalled())('PostgreSQL', async () => {
   const { plan } = await primary.plan('terminate', root)
   await holder.client.query('commit')
   await holder.client.query('begin')
-  expect(outputOf(await quorate.apply(present(plan, 'it was planned')))).toContain('gone on to other work')
+  expect(outputOf(await quorate.apply(present(plan, 'it was planned')))).toContain('moved on to other work')
   await holder.client.query('commit')
   expect(await change.outcome).toBe('done')
 

@@ -39,13 +39,13 @@ describe.skipIf(!canBoot()).concurrent('cluster setup', () => {
     expect(await setUp(site, ...EVERYTHING, '--admin-user', 'nobody')).toMatchObject({ code: 5 })
     const passwords = async () => (await site.db.query('n2', 'acl getuser quorate')).match(/[\da-f]{64}/g)
     const before = await passwords()
-    expect((await setUp(site, ...EVERYTHING, ...admin)).problems).toContain('has kept its password')
+    expect((await setUp(site, ...EVERYTHING, ...admin)).problems).toContain('its password was not changed')
     expect(await passwords()).toEqual([before?.[0]])
 
     expect(await setUp(site, '--yes', '--accept-new', '--operations', ...FRESH, ...admin)).toEqual({
       code: 1,
       open: ['commands: missing', 'canary: off'],
-      problems: expect.stringMatching(/^n1, n2, n3: The SSH user lacks permissions/),
+      problems: expect.stringMatching(/^n1, n2 and n3: The SSH user lacks permissions/),
     })
     const script = await printedBy(site, ...EVERYTHING, ...FRESH, '--script')
     await runOnHosts(debian, script)

@@ -54,7 +54,7 @@ test('the setup takes at most 8 clicks and 4 fields, and the repair needs no mor
   await page.keyboard.press('Enter')
   await click(button('Trust this key and connect'))
 
-  await expect(page.getByRole('region', { name: 'Inspect these hosts?' })).toContainText('shop/n3, shop-etcd/n3')
+  await expect(page.getByRole('region', { name: 'Inspect these hosts?' })).toContainText('shop/n3 and shop-etcd/n3')
   await photographStep(page, '2-hosts')
   await click(button('Inspect these hosts'))
   await expect(button('Trust these keys and connect')).toBeEnabled()

@@ -113,7 +113,7 @@ it('the source of a move loses its majority for good: the move says what it wait
   } = await shop.untilMoving()
   for (const nodeId of source?.members.filter((each) => !target?.members.includes(each)) ?? [])
     await shop.must('fault', 'kill', nodeId)
-  await expect.poll(() => shop.must('shards', 'shop')).toContain('waits for group 1')
+  await expect.poll(() => shop.must('shards', 'shop')).toContain('is waiting for group 1')
   expect(await shop.must('recover', 'shop', '--accept-loss')).toMatch(
     /^Group 1 \(1,024 slots\) continues with the log of/,
   )

@@ -92,7 +92,10 @@ it('the console of a local cluster is killed: the move goes on at the next start
   const added = shop.cluster('shards', 'shop', 'add')
   await shop.untilMoving()
   first.process.kill('SIGKILL')
-  expect(await added).toMatchObject({ code: 3, stderr: expect.stringContaining('The members continue') as unknown })
+  expect(await added).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('The members will continue') as unknown,
+  })
   await first.exit
   await serve()
   await expect

@@ -44,7 +44,9 @@ it('gives fewer elections', { timeout: 300_000 }, async () => {
   })
   const printed = await runHere('tune', 'far', '--data', service.dataDirectory)
   console.log(printed.stdout)
-  expect(printed.stdout).toMatch(/Plan it: quorate cluster options far --set election-timeout=\d+ --dry-run/)
+  expect(printed.stdout).toMatch(
+    /To plan this change: quorate cluster options far --set election-timeout=\d+ --dry-run/,
+  )
   expect(advice.replay?.advised.elections).toBeLessThan(advice.replay?.current.elections ?? 0)
 
   value(await client.call('sandbox.stop', { clusterId }))

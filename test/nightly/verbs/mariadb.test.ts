@@ -64,7 +64,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     await mariadb.sql(3, 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 60; START SLAVE')
     await toThird('candidate-ready: not-met', 'MASTER_DELAY=60')
     await mariadb.sql(3, 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 0')
-    await toThird('candidate-ready: not-met', 'does not replicate')
+    await toThird('candidate-ready: not-met', 'is not replicating')
     await mariadb.follow(3, 1)
     await mariadb.hold(3, 'LOCK TABLES shop.orders READ')
     await mariadb.sql(1, 'INSERT INTO shop.orders VALUES ()')
@@ -80,10 +80,10 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     await mariadb.sql(1, `GRANT RELOAD ON *.* TO ${OPERATOR.user}`)
     const login = ['--replication-user', REPLICATION.user, '--replication-password-file', quorate.file('mistyped')]
     await quorate.succeed('cluster', 'operator', CLUSTER, ...login)
-    await toThird('replication-login: not-met', 'password is not that of copier')
+    await toThird('replication-login: not-met', 'password is incorrect for copier')
 
     await mariadb.sql(3, 'CREATE DATABASE stray')
-    await toThird('candidate-ready: not-met', 'writes of its own')
+    await toThird('candidate-ready: not-met', 'local writes')
     expect((await quorate.plan('switchover')).plan?.candidate?.memberId).toBe('2')
   })
 
@@ -100,7 +100,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
 
     const stale = await quorate.readyPlan('switchover', '--to', '3')
     mariadb.servers.pause('m3')
-    await expectBlocked(quorate, 'switchover --to 3', 'candidate-ready: unknown', 'does not respond')
+    await expectBlocked(quorate, 'switchover --to 3', 'candidate-ready: unknown', 'is not responding')
     await expectBlocked(quorate, 'switchover', 'bystanders-respond: unknown', 'No response from')
     await quorate.perform('switchover', '--waive', 'bystanders-respond')
     mariadb.servers.resume('m3')
@@ -122,7 +122,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
   test('failover: refused while the primary is heard, and an alert when it returns writable', async () => {
     const { mariadb, quorate, store, roles } = await operatedMariadb()
     const failover = 'failover --accept-loss --waive old-primary-fenced'
-    await expectBlocked(quorate, failover, 'primary-failed: not-met', 'still hears')
+    await expectBlocked(quorate, failover, 'primary-failed: not-met', 'is still in contact with')
     const { lost } = await underWriter(store, async () => {
       await mariadb.servers.kill('m1')
       const unwitnessed = await quorate.readyPlan(...failover.split(' '))

@@ -23,7 +23,7 @@ describe.skipIf(!hasNats())('NATS', () => {
       expect(await leaderOf(info), 'a plan changes nothing').toBe(before)
       const { stdout } = await quorate.succeed('apply', plan.id, '--yes')
       const after = await leaderOf(info)
-      expect([after === before, stdout]).toEqual([false, expect.stringContaining(`${after} leads`)])
+      expect([after === before, stdout]).toEqual([false, expect.stringContaining(`${after} is now the leader`)])
     }
 
     const denied = await quorate.plan('switchover')
@@ -35,7 +35,7 @@ describe.skipIf(!hasNats())('NATS', () => {
     const unread = await quorate.apply(await quorate.readyPlan('switchover'))
     expect([unread.run?.state, outputOf(unread)]).toEqual([
       'rolled-back',
-      expect.stringContaining('may not make the leader of meta step down'),
+      expect.stringContaining('is not allowed to make the leader of meta step down'),
     ])
 
     await setOperator(quorate, OPERATORS.meta)
@@ -79,7 +79,7 @@ describe.skipIf(!hasNats())('NATS', () => {
       const before = await leaderOf(info)
       const to = NAMES.findLast((name) => name !== before) ?? ''
       const refused = await quorate.plan('switchover', '--group', group, '--to', before)
-      expect(outputOf(refused)).toContain(isCurrentNats() ? 'already leads' : 'Omit --to')
+      expect(outputOf(refused)).toContain(isCurrentNats() ? 'is already the leader' : 'Omit --to')
       if (!isCurrentNats()) break
       await quorate.perform('switchover', '--group', group, '--to', to)
       expect(await leaderOf(info)).toBe(to)

@@ -105,7 +105,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     reconnect()
 
     await cluster.setTags(second, { nofailover: true })
-    expect(outputOf(await quorate.plan('switchover', '--to', second))).toContain('may not be promoted')
+    expect(outputOf(await quorate.plan('switchover', '--to', second))).toContain('is not eligible for promotion')
     await cluster.setTags(second, {})
 
     cluster.servers.pause(second)

@@ -26,7 +26,7 @@ describe.skipIf(!postgresInstalled())('switchover', () => {
       const back = await quorate.plan('switchover', '--to', db.endpoint('p1'), ...PATIENT)
       expect(back.code, outputOf(back)).toBe(0)
       const again = await quorate.plan('switchover', '--to', db.endpoint('p2'))
-      expect([again.code, outputOf(again)]).toEqual([1, expect.stringContaining('is the primary already')])
+      expect([again.code, outputOf(again)]).toEqual([1, expect.stringContaining('is already the primary')])
       expect((await quorate.apply(stale)).code).toBe(1)
       await quorate.succeed('apply', back.plan?.id ?? '', '--yes')
     })
@@ -216,7 +216,7 @@ test.skipIf(!postgresInstalled())('drop-slot drops only an inactive slot', async
   })
   expect(lost).toBe(0)
   expect(blockersOf((await quorate.plan('drop-slot', '--slot', 'p2')).plan)).toEqual(['slot-inactive: not-met'])
-  expect(outputOf(await quorate.plan('drop-slot', '--slot', `it's`))).toMatch(/Name one of: p[23], p[23]\./)
+  expect(outputOf(await quorate.plan('drop-slot', '--slot', `it's`))).toMatch(/Specify one of: p[23] and p[23]\./)
   expect(await db.sql('p1', 'select slot_name from pg_replication_slots order by 1')).toBe('p2\np3')
 })
 

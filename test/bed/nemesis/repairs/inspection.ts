@@ -26,7 +26,7 @@ export function processesOf({ bed }: Site): Map<string, string | null> {
 /** Returns why the primary did not take a few megabytes, or null. */
 export async function burst(db: Database): Promise<string | null> {
   const [primary] = await db.claimants()
-  if (primary === undefined) return 'The primary has no primary.'
+  if (primary === undefined) return 'It has no primary.'
   return db
     .inSession(primary, {}, async (query) => {
       for (let count = 0; count < BURST_WRITES; count++) await db.engine.writeBulk(query, `burst-${count}`)
