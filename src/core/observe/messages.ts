@@ -303,7 +303,7 @@ const pluralCount = (parameters: Parameters): number | undefined =>
 const LARGE_COUNT_PARAMETERS = ['count', 'going', 'total', 'more', 'slots']
 
 /** Parameters that are stored as comma-separated names. */
-const LIST_PARAMETERS = ['names', 'hosts', 'peers', 'reporters']
+const LIST_PARAMETERS = ['names', 'hosts', 'others', 'peers', 'reporters']
 
 /** Formats a count with thousands separators: "4,180". */
 export const formatCount = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')

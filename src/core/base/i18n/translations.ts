@@ -109,8 +109,9 @@ export const listed = (items: readonly Text[], kind: keyof typeof SEPARATORS = '
     return `${words.slice(0, -1).join(separator)} ${conjunction} ${last}`
   })
 
-/** For names that are stored or passed as one comma-separated string. */
-export const listedNames = (names: string): Translations => listed(names.split(', '))
+/** For names that are stored or passed as one comma-separated string, which may have its conjunction already. */
+export const listedNames = (names: string): Translations =>
+  listed(/ and [^,]*$/.test(names) ? [names] : names.split(', '))
 
 /** A text that the window words differently. An empty `window` leaves it out there. */
 export function bySurface(terminal: Text, window: Text, ...own: readonly Remedy[]): Translations {

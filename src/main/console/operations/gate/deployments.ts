@@ -214,7 +214,7 @@ function warningsOf(fate: Fate, verb: string): Translations[] {
       (!starts || isRepaired) &&
       deployment.startsAtBoot &&
       joined(
-        t`${name} also starts whenever its Docker daemon starts.`,
+        t`${name} also starts whenever its container runtime starts.`,
         edit(deployment, t`replace \`${'restart: always'}\` with \`${'restart: unless-stopped'}\``),
       ),
     isRepaired && t`Do not start ${name} or run \`compose up\` until the repair has finished.`,

@@ -16,7 +16,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Writes hanging`,
     message: t`Writes with acks=all are hanging on {name}, for example to {detail}.`,
     cause: t`The high watermark is stuck behind the log end offset: an in-sync replica is not fetching, and has not been removed from the ISR.`,
-    advice: t`Check the followers and their network path to this leader. The leader drops a follower from the ISR after replica.lag.time.max.ms, but only if there is an active controller.`,
+    advice: t`Check the followers and their network path to this leader. The leader drops a follower from the ISR after replica.lag.time.max.ms, but only with an active controller.`,
   },
   {
     code: 'kafka.deposed-leader',

@@ -65,7 +65,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     shows: ['replication'],
     title: t`Replica SQL thread stopped`,
     message: t`The SQL thread on {subject} has stopped: {detail}.`,
-    advice: t`If an error stopped the thread, the replica’s error log has the details. Repair the data before ${terms.start}: skipping a write leaves the replica inconsistent with its source.`,
+    advice: t`Check the replica’s error log for an error that stopped the thread. Repair the data before ${terms.start}: skipping a write leaves the replica inconsistent with its source.`,
   },
   {
     code: 'mariadb.thread-stopped',

@@ -198,7 +198,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['replication'],
     title: t`Replay is paused`,
     message: t`{name} has paused WAL replay.`,
-    advice: t`Read the standby’s log first. If it shows “insufficient parameter settings”, raise those settings and restart the standby: resuming would shut it down. At a recovery target, resuming promotes it. Resume only if somebody requested the pause and no longer needs it.`,
+    advice: t`Read the standby’s log first. After an “insufficient parameter settings” message, raise those settings and restart the standby: resuming would shut it down. At a recovery target, resuming promotes it. Resume only from a pause that somebody requested and no longer needs.`,
   },
   {
     code: 'postgres.setting-too-low',

@@ -112,7 +112,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['replication'],
     title: t`Queue member stopped`,
     message: t`{name} is running, but its members of these queues are stopped: {detail}.`,
-    advice: t`Run rabbitmq-queues quorum_status for the queue and read the node’s log. If the node’s maintenance is finished, run rabbitmq-upgrade revive. Before a restart, see what else it would stop: rabbitmq-queues check_if_node_is_quorum_critical`,
+    advice: t`Run rabbitmq-queues quorum_status for the queue and read the node’s log. After maintenance on the node, run rabbitmq-upgrade revive. Before a restart, see what else it would stop: rabbitmq-queues check_if_node_is_quorum_critical`,
   },
   {
     code: 'rabbitmq.members-missing',

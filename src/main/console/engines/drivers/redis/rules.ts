@@ -148,7 +148,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Slots have failed`,
     message: t`The primary serving {value} slots has failed, as reported by {reporters}.`,
     cause: t`A primary is down, and no replica has replaced it.`,
-    advice: t`Check the replicas’ logs to see why none was promoted. If the failed primary does not use appendonly, keep it down: its replicas would discard any data that the primary has not saved.`,
+    advice: t`Check the replicas’ logs to see why none was promoted. Do not restart a failed primary that has appendonly off: its replicas would discard any data that the primary has not saved.`,
   },
   {
     code: 'redis.slots-suspected',
