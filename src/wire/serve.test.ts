@@ -110,7 +110,7 @@ describe('calls', () => {
     say({ t: 'call', id: 1, name: 'note.burst', input: { password: 'hunter2hunter2' } })
     const [answer] = await heard(1)
     expect(answer).toMatchObject({ t: 'error', error: { code: 'internal' } })
-    const logId = /under ([\w-]+)\./.exec(JSON.stringify(answer))?.[1]
+    const logId = /log for ([\w-]+)\./.exec(JSON.stringify(answer))?.[1]
     expect(logged.join('\n')).toContain(logId)
     expect(logged.join('\n') + JSON.stringify(answer)).not.toContain('hunter2')
   })

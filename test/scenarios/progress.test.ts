@@ -42,7 +42,7 @@ describe('writes', () => {
     expect(pass(15, () => stuck())).toMatchObject({ writes: 'accepted', ever: [] })
     const stalled = pass(1, () => stuck({ reason: { detail: 'WALSync' } }))
     expect(stalled).toMatchObject({ writes: 'refused', evidence: 'none', need: 'needs-you', codes: ['writes-stalled'] })
-    expect(stalled.says).toContain('6 writes wait on n2, and none has completed for 15 s: WALSync.')
+    expect(stalled.says).toContain('6 writes are waiting on n2, and none has completed for 15 s: WALSync.')
     expect(pass(1, busy)).toMatchObject({ writes: 'accepted', codes: [] })
   })
 
@@ -114,7 +114,7 @@ describe('writes', () => {
     expect(pass(40, (second) => ({ n2: 'timeout', last: 100 + second })).writes).toBe('accepted')
     const still = pass(25, () => ({ n2: 'timeout', last: 200 }))
     expect(still).toMatchObject({ writes: 'unknown', evidence: 'none' })
-    expect(still.says).toContain('the leader may be idle, or hang')
+    expect(still.says).toContain('the leader may be idle or hung')
     expect(pass(1, busy).writes).toBe('accepted')
   })
 
@@ -227,7 +227,7 @@ describe('a limit', () => {
     expect(pass(10, using(20))).toMatchObject({ writes: 'accepted', ever: ['limit-near'] })
     const reached = pass(10, using(20))
     expect(reached).toMatchObject({ writes: 'partial', codes: ['limit-reached'] })
-    expect(reached.says).toContain('n2 is rejecting some new connections: 20 of 20 are in use under LIMIT.')
+    expect(reached.says).toContain('n2 is rejecting some new connections: 20 of 20 are in use (LIMIT).')
     expect(pass(1, using(2))).toMatchObject({ writes: 'accepted', codes: [] })
   })
 

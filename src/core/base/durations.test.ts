@@ -11,7 +11,7 @@ test.each([
 )
 
 test.each([
-  ['', 'An empty text'],
+  ['', 'An empty value'],
   ['2', 'it has no unit'],
   ['1h30', '30 has no unit'],
   ['0h', 'shorter than 1ms'],

@@ -42,7 +42,7 @@ test.each([
   ['2027-02-30T10:00', 'no such day'],
   ['2030-13-01', 'no such day'],
   ['25:00', 'no such time of day'],
-  ['2027-03-28 02:30', 'the clocks skip it'],
+  ['2027-03-28 02:30', 'a clock change skips that time'],
   ['2026-12-26 10:00 CST', 'zone'],
   ['2026-12-26 10:00 Mars/Olympus', 'zone'],
   ['01/02/2026', 'year first'],

@@ -24,5 +24,5 @@ test('the line under a headline leaves the evidence to the incident', () => {
     evidence: 'blocked by pid 7',
   }
   const line = lineOf({ key: 'writes.stopped', parameters: {}, rest: [{ key: 'progress.explained', parameters }] })
-  expect(renderMessage(line)).toBe('3 writes wait for a table lock on p1; writes have been queuing for 42 s.')
+  expect(renderMessage(line)).toBe('3 writes are waiting for a table lock on p1; writes have been queuing for 42 s.')
 })

@@ -39,8 +39,8 @@ const spoken = (moment: ReturnType<typeof group>): string => renderMessage(deriv
 
 describe('a group in which members may lie', () => {
   test('of four one may be lost, of seven two', () => {
-    expect(spoken(group(FOUR))).toBe('Writes go on. n1 leads (view 0). 4 of 4 voters agree; can lose 1.')
-    expect(spoken(group(SEVEN))).toBe('Writes go on. n1 leads (view 0). 7 of 7 voters agree; can lose 2.')
+    expect(spoken(group(FOUR))).toBe('Writes go on. n1 is the leader (view 0). 4 of 4 voters agree; can lose 1.')
+    expect(spoken(group(SEVEN))).toBe('Writes go on. n1 is the leader (view 0). 7 of 7 voters agree; can lose 2.')
     expect(derive(group(FOUR), NOW).margin).toMatchObject({ voters: 4, agreeing: 4, faulty: 0, needed: 3, canLose: 1 })
   })
 
@@ -81,18 +81,18 @@ describe('a group in which members may lie', () => {
   test('a liar counts as lost, though it answers and agrees', () => {
     const moment = group(FOUR, { n2: { accuses: ['n1'] }, n3: { accuses: ['n1'] } })
     expect(spoken(moment)).toBe(
-      'Writes go on. n1 leads (view 0). n1 has violated the protocol, according to other members; losing one more stops writes.',
+      'Writes go on. n1 is the leader (view 0). n1 has violated the protocol, according to other members; losing one more stops writes.',
     )
     expect(derive(moment, NOW).margin).toMatchObject({ agreeing: 4, faulty: 1, canLose: 0, critical: FOUR })
     expect(spoken(group(SEVEN, { n2: { accuses: ['n1'] } }))).toBe(
-      'Writes go on. n1 leads (view 0). n1 has violated the protocol, according to other members; can lose 1 more.',
+      'Writes go on. n1 is the leader (view 0). n1 has violated the protocol, according to other members; can lose 1 more.',
     )
   })
 
   test('more liars than the group tolerates are no matter of margin', () => {
     const accused = { accuses: ['n1', 'n2'] }
     expect(spoken(group(FOUR, { n3: accused, n4: accused }))).toBe(
-      'Do not trust this cluster. n1, n2 have violated the protocol, according to other members, and the group tolerates only 1.',
+      'Do not trust this cluster. n1 and n2 have violated the protocol, according to other members, and the group tolerates only 1.',
     )
   })
 
@@ -102,7 +102,7 @@ describe('a group in which members may lie', () => {
     })
     const moment = group(FOUR, { n2: silentTo('n4'), n3: silentTo('n4') })
     expect(spoken(moment)).toBe(
-      'Writes go on. n1 leads (view 0). n4 is sending nothing to the others; losing one more stops writes.',
+      'Writes go on. n1 is the leader (view 0). n4 is sending nothing to the others; losing one more stops writes.',
     )
     expect(derive(moment, NOW).margin).toMatchObject({ answering: 4, agreeing: 3, canLose: 0 })
     // One word is not enough: whoever says it may lie.
@@ -169,7 +169,9 @@ describe('a group in which members may lie', () => {
     expect(words).toContain('n2 is primary in view 1.')
     expect(words).toContain('The view changed from 0 to 1.')
     const asking = group(FOUR, { n3: { role: 'candidate', leader: null, fence: view(1) } })
-    expect(eventsBetween(before, asking).map((each) => renderMessage(each.sentence))).toContain('n3 requests view 1.')
+    expect(eventsBetween(before, asking).map((each) => renderMessage(each.sentence))).toContain(
+      'n3 requested a change to view 1.',
+    )
     const accusing = group(FOUR, { n2: { accuses: ['n1'] } })
     expect(eventsBetween(before, accusing).map((each) => renderMessage(each.sentence))).toEqual([
       'n2 reports that n1 violated the protocol. It proposed two different batches at view 3, sequence 17.',
@@ -183,7 +185,7 @@ test('ballots are written as the protocol writes them', () => {
   const moment = momentOf(
     ['n1', 'n2', 'n3'].map((id) => responding(id, { role: id === 'n2' ? 'leader' : 'follower', fence: epoch })),
   )
-  expect(spoken(moment)).toBe('Writes go on. n2 leads (ballot 7.n2). 3 of 3 voters agree; can lose 1.')
+  expect(spoken(moment)).toBe('Writes go on. n2 is the leader (ballot 7.n2). 3 of 3 voters agree; can lose 1.')
   const cells = derive(moment, NOW).matrix.rows.flatMap(({ cells: each }) =>
     each.filter(({ column }) => column === 'fence'),
   )

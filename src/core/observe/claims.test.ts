@@ -87,7 +87,7 @@ describe('writes', () => {
       writes: 'refused',
       need: 'needs-you',
       codes: ['e.full!'],
-      text: 'Writes have stopped. n1 leads (timeline 2). n1 is full.',
+      text: 'Writes have stopped. n1 is the leader (timeline 2). n1 is full.',
     })
   })
 
@@ -95,7 +95,7 @@ describe('writes', () => {
     expect(seen(trio(...full), { engineRules: {} })).toMatchObject({
       writes: 'refused',
       codes: [],
-      text: 'Writes have stopped. n1 leads (timeline 2). Full.',
+      text: 'Writes have stopped. n1 is the leader (timeline 2). Full.',
     })
   })
 
@@ -103,7 +103,7 @@ describe('writes', () => {
     const readings = [{ rule: 'e.doubt' } as const]
     expect(seen(trio({ writesInDoubt: 'e.doubt' }, { readings }))).toMatchObject({
       writes: 'unknown',
-      text: 'Writes may be rejected. n1 leads (timeline 2). n1 cannot save. 2 standbys are following; can lose 2.',
+      text: 'Writes may be rejected. n1 is the leader (timeline 2). n1 cannot save. 2 standbys are following; can lose 2.',
     })
     const confirmed = (atMs: number) =>
       seen(trio({ writesInDoubt: 'e.doubt' }, { readings, canary: { outcome: 'confirmed', atMs, latencyMs: 4 } }))
@@ -134,13 +134,15 @@ describe('writes', () => {
       member('n2', 'n2'),
       member('n3', 'n2'),
     ])
-    expect([text.slice(0, 22), codes]).toEqual(['Writes go on. n2 leads', ['standby-astray', 'e.full']])
+    expect([text.slice(0, 30), codes]).toEqual(['Writes go on. n2 is the leader', ['standby-astray', 'e.full']])
   })
 
   test('some are refused: by a rule, or by some groups', () => {
     expect(seen(trio({}, { readings: [{ rule: 'e.some' }] }))).toMatchObject({
       writes: 'partial',
-      text: expect.stringMatching(/^Some writes are rejected\. n1 leads .* A database is read-only\./) as string,
+      text: expect.stringMatching(
+        /^Some writes are rejected\. n1 is the leader .* A database is read-only\./,
+      ) as string,
     })
     const queues = BROKERS.map((id) => ({
       ...broker(
@@ -179,7 +181,7 @@ describe('writes', () => {
       isReadOnly: true,
       need: 'well',
       codes: [],
-      text: 'Read-only by design. n1 leads (timeline 2). 2 standbys are following; can lose 2. It is a mirror.',
+      text: 'Read-only by design. n1 is the leader (timeline 2). 2 standbys are following; can lose 2. It is a mirror.',
     })
   })
 
@@ -199,7 +201,7 @@ describe('the margin', () => {
       need: 'well',
       codes: [],
       canLose: 1,
-      text: 'Writes go on. n1 leads (timeline 2). 2 standbys are following; can lose 1. n3 cannot take over: excluded by priority (x).',
+      text: 'Writes go on. n1 is the leader (timeline 2). 2 standbys are following; can lose 1. n3 cannot take over: excluded by priority (x).',
     })
   })
 
@@ -215,7 +217,7 @@ describe('the margin', () => {
       need: 'needs-you',
       codes: ['cannot-take-over', 'cannot-take-over'],
       canLose: 0,
-      text: 'Writes go on. n1 leads (timeline 2). 2 standbys are following, but no member can take over. n2, n3 cannot take over: too far behind (x).',
+      text: 'Writes go on. n1 is the leader (timeline 2). 2 standbys are following, but no member can take over. n2 and n3 cannot take over: too far behind (x).',
     })
   })
 
@@ -228,7 +230,7 @@ describe('the margin', () => {
     ],
     [{ writes: 'accepted', canLose: 1 }, false, 1, 'Can lose 1, limited by dcs'],
     [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode keeps the primary'],
-    [{ writes: 'accepted', canLose: 2 }, false, 2, 'can lose 2. It depends on dcs.'],
+    [{ writes: 'accepted', canLose: 2 }, false, 2, 'can lose 2. The cluster depends on dcs.'],
     [{ writes: 'unknown', canLose: null }, false, null, 'Fault tolerance is unknown'],
     [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, is not accepting writes.'],
   ] as const)('with a dependency that is %o, failsafe %s', (status, hasFailsafe, canLose, text) => {
@@ -257,7 +259,7 @@ describe('blindness is no outage', () => {
   test.each([
     [{ reachability: 'auth-failed', lacksSecret: true }, 'enter it again'],
     [{ reachability: 'tunnel-down', unreachedHost: 'jump1' }, 'Quorate cannot reach jump1'],
-    [{ reachability: 'timeout' }, 'Quorate cannot reach n1, n2, n3.'],
+    [{ reachability: 'timeout' }, 'Quorate cannot reach n1, n2 and n3.'],
     [{ reachability: 'refused', isUnidentified: true }, 'specify the address of another member'],
   ] as const)('a whole cluster that is %o is one critical alert', (why, text) => {
     expect(seen(['n1', 'n2', 'n3'].map((id) => away(id, why.reachability, why)))).toMatchObject({
@@ -292,7 +294,7 @@ describe('blindness is no outage', () => {
       need: 'watch',
       canLose: null,
       codes: ['not-observed'],
-      text: 'Writes go on. n1 leads (timeline 2). Quorate cannot reach n2. Fault tolerance is unknown.',
+      text: 'Writes go on. n1 is the leader (timeline 2). Quorate cannot reach n2. Fault tolerance is unknown.',
     })
   })
 
@@ -319,7 +321,7 @@ describe('intended layouts', () => {
     expect(both).toMatchObject({
       state: 'quorate',
       codes: [],
-      text: 'Writes go on. n1, n2 accept writes and replicate from each other. Can lose 1.',
+      text: 'Writes go on. n1 and n2 accept writes and replicate from each other. Can lose 1.',
     })
     expect(both.lag.map(({ by, nodeId }) => `${by}>${nodeId}`)).toEqual(['n1>n2', 'n2>n1'])
     expect(seen([following('n1', 'n3'), following('n2', 'n1'), following('n3', 'n2')]).codes).toEqual([])
@@ -341,7 +343,7 @@ describe('intended layouts', () => {
     ] as const
     expect(seen([member('n1', 'n1', { peers }), member('n2', null, { isFedFromArchive: true })])).toMatchObject({
       state: 'quorate',
-      text: 'Writes go on. n1 leads (timeline 2). 1 standby is following; can lose 1. n2 replicates from the log archive. barman archives the log. reports is a logical subscriber.',
+      text: 'Writes go on. n1 is the leader (timeline 2). 1 standby is following; can lose 1. n2 replicates from the log archive. barman archives the log. reports is a logical subscriber.',
     })
   })
 })

@@ -15,7 +15,7 @@ describe('a member whose data is damaged', () => {
   test('does not count, and is called by what it is', () => {
     expect(found).toMatchObject({ state: 'at-risk', margin: { agreeing: 2, canLose: 0 } })
     expect(renderMessage(found.sentence)).toBe(
-      'Writes go on. n2 leads (term 7). n3 is damaged and is not participating; losing one more stops writes.',
+      'Writes go on. n2 is the leader (term 7). n3 is damaged and is not participating; losing one more stops writes.',
     )
   })
   test('is one issue, with the way to fill it again', () => {
@@ -29,17 +29,17 @@ describe('the state in words', () => {
   const withLearner = expectedMembers(['n1', 'n2', 'n3'], ['n4'])
   const five = ['n1', 'n2', 'n3', 'n4', 'n5']
   const table: readonly [string, ClusterMoment, string, (readonly ClusterMoment[])?][] = [
-    ['all agree', quorate(), 'Writes go on. n2 leads (term 7). 3 of 3 voters agree; can lose 1.'],
+    ['all agree', quorate(), 'Writes go on. n2 is the leader (term 7). 3 of 3 voters agree; can lose 1.'],
     [
       'one is silent',
       momentOf([responding('n1'), leader('n2'), unreachable('n3')]),
-      'Writes go on. n2 leads (term 7). n3 is unreachable; losing one more stops writes.',
+      'Writes go on. n2 is the leader (term 7). n3 is unreachable; losing one more stops writes.',
       [quorate(NOW - 12_000)],
     ],
     [
       'one was never heard',
       momentOf([responding('n1'), leader('n2')]),
-      'Writes go on. n2 leads (term 7). n3 is not responding; losing one more stops writes.',
+      'Writes go on. n2 is the leader (term 7). n3 is not responding; losing one more stops writes.',
     ],
     [
       'two of five are silent',
@@ -52,7 +52,7 @@ describe('the state in words', () => {
         ],
         expectedMembers(five),
       ),
-      'Writes go on. n2 leads (term 7). n4, n5 are unreachable; losing one more stops writes.',
+      'Writes go on. n2 is the leader (term 7). n4 and n5 are unreachable; losing one more stops writes.',
     ],
     [
       'one of five is silent',
@@ -64,12 +64,12 @@ describe('the state in words', () => {
         ],
         expectedMembers(five),
       ),
-      'Writes go on. n2 leads (term 7). n5 is unreachable; can lose 1 more.',
+      'Writes go on. n2 is the leader (term 7). n5 is unreachable; can lose 1 more.',
     ],
     [
       'a partitioned candidate',
       momentOf([responding('n1'), leader('n2'), responding('n3', { role: 'candidate', term: 9, leader: null })]),
-      'Writes go on. n2 leads (term 7). n3 does not follow; losing one more stops writes.',
+      'Writes go on. n2 is the leader (term 7). n3 is not following the leader; losing one more stops writes.',
     ],
     [
       'a majority is down',
@@ -78,7 +78,7 @@ describe('the state in words', () => {
         unreachable('n2', 'refused'),
         unreachable('n3'),
       ]),
-      'Writes have stopped for 48 s. 1 of 3 voters is responding. n2, n3 are not responding for 48 s.',
+      'Writes have stopped for 48 s. 1 of 3 voters is responding. n2 and n3 are not responding (for 48 s).',
       [
         quorate(NOW - 49_000),
         momentOf(
@@ -117,7 +117,7 @@ describe('the state in words', () => {
     [
       'behind a broken tunnel',
       momentOf([responding('n1'), unreachable('n2', 'tunnel-down'), unreachable('n3', 'tunnel-down')]),
-      'Unknown. 1 of 3 voters is responding, too few to determine the state. The tunnel to n2, n3 is down.',
+      'Unknown. 1 of 3 voters is responding, too few to determine the state. The tunnel to n2 and n3 is down.',
     ],
     [
       'every question timed out, so the console itself may be cut off',
@@ -128,7 +128,7 @@ describe('the state in words', () => {
     [
       'every connection was refused',
       momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'refused'))),
-      'Writes have stopped. 0 of 3 voters are responding. n1, n2, n3 refuse connections.',
+      'Writes have stopped. 0 of 3 voters are responding. n1, n2 and n3 are refusing connections.',
     ],
     [
       'before the first election',
@@ -143,7 +143,7 @@ describe('the state in words', () => {
     [
       'a single voter',
       momentOf([leader('n1', { voters: ['n1'] })], expectedMembers(['n1'])),
-      'Writes go on. n1 leads (term 7). One voter, as configured.',
+      'Writes go on. n1 is the leader (term 7). One voter, as configured.',
     ],
     [
       'a learner is missing',
@@ -155,7 +155,7 @@ describe('the state in words', () => {
         ],
         withLearner,
       ),
-      'Writes go on. n2 leads (term 7). n4 is not responding: the poll timed out. 3 of 3 voters agree; can lose 1.',
+      'Writes go on. n2 is the leader (term 7). n4 is not responding: the poll timed out. 3 of 3 voters agree; can lose 1.',
     ],
   ]
   test.each(table)('%s', (_name, moment, words, prior) => expect(spoken(moment, NOW, prior)).toBe(words))
@@ -186,7 +186,7 @@ describe('the state in words', () => {
       ],
       expected,
     )
-    expect(spoken(moment)).toContain('tokyo leads (term 7).')
+    expect(spoken(moment)).toContain('tokyo is the leader (term 7).')
   })
 })
 
@@ -230,7 +230,7 @@ describe('between two configurations', () => {
 
   test('all four agree: one more may fail', () =>
     expect(spoken(between(...['n1', 'n3', 'n4'].map((id) => responding(id, words))))).toBe(
-      'Writes go on. n2 leads (term 7). 4 of 4 voters agree; can lose 1.',
+      'Writes go on. n2 is the leader (term 7). 4 of 4 voters agree; can lose 1.',
     ))
 })
 
@@ -564,7 +564,7 @@ describe('acknowledged data that is lost', () => {
     const found = derive(momentOf([ahead, shortened, follower]), NOW)
     expect(found).toMatchObject({ state: 'at-risk', margin: { voters: 3, agreeing: 2, canLose: 0 } })
     expect(renderMessage(found.sentence)).toBe(
-      'Writes go on. n2 leads (term 8). The log on n1 proves that acknowledged writes were lost; losing one more stops writes.',
+      'Writes go on. n2 is the leader (term 8). The log on n1 proves that acknowledged writes were lost; losing one more stops writes.',
     )
     expect(found.issues.find(({ code }) => code === 'data-lost')).toMatchObject({
       severity: 'critical',
@@ -680,7 +680,9 @@ test('members that failed apart do not share one duration', () => {
       atMs,
     )
   const prior = [quorate(NOW - 49_000), without(['n1'], NOW - 48_000), without(['n1', 'n3'], NOW - 5_000)]
-  expect(spoken(without(['n1', 'n3'], NOW), NOW, prior)).toContain('n1, n3 refuse connections, the latest for 5 s')
+  expect(spoken(without(['n1', 'n3'], NOW), NOW, prior)).toContain(
+    'n1 and n3 are refusing connections (latest failure 5 s ago)',
+  )
 })
 
 describe('a cluster that has gone silent', () => {

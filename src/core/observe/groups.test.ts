@@ -30,7 +30,7 @@ describe('a cluster of several groups', () => {
     expect([well.state, well.issues]).toEqual(['quorate', []])
     const ill = derive(hurt, NOW + 1, undefined, [calm])
     expect(renderMessage(ill.sentence)).toBe(
-      'Writes go on for 1 of 2 groups. 1 of 2 groups is not accepting writes (mail). n4, n5 are down.',
+      'Writes go on for 1 of 2 groups. 1 of 2 groups is not accepting writes (mail). n4 and n5 are down.',
     )
     expect(
       ill.groups.map(({ groupId, state, margin, sentence }) => [
@@ -41,8 +41,8 @@ describe('a cluster of several groups', () => {
         renderMessage(sentence),
       ]),
     ).toEqual([
-      ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters is responding. n4, n5 are down.'],
-      ['orders', 'quorate', 3, 1, 'Writes go on. n1 leads (term 7). 3 of 3 voters agree; can lose 1.'],
+      ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters is responding. n4 and n5 are down.'],
+      ['orders', 'quorate', 3, 1, 'Writes go on. n1 is the leader (term 7). 3 of 3 voters agree; can lose 1.'],
     ])
   })
 

@@ -56,7 +56,7 @@ describe('a chain or a star', () => {
       'quorum-lost',
       'Every write is waiting for n3, or for a new configuration.',
     ],
-    ['the head dies', { down: ['n1'] }, 'no-quorum', -1, 'no-leader', 'Every write waits for n1'],
+    ['the head dies', { down: ['n1'] }, 'no-quorum', -1, 'no-leader', 'Every write is waiting for n1'],
     [
       'the dead head is left out',
       { ...WITHOUT_HEAD, down: ['n1'] },
@@ -71,7 +71,7 @@ describe('a chain or a star', () => {
       'no-quorum',
       -2,
       'quorum-lost',
-      'waits for n2, and no member can be removed: 2 of 3',
+      'is waiting for n2, and no member can be removed: 2 of 3',
     ],
     [
       'the last one goes on with witnesses',
@@ -79,7 +79,7 @@ describe('a chain or a star', () => {
       'at-risk',
       0,
       'quorum-at-risk',
-      'Writes go on. n3 leads alone',
+      'Writes go on. n3 is the leader, with no followers',
     ],
     [
       'only witnesses are left',
@@ -103,7 +103,7 @@ describe('a chain or a star', () => {
       'at-risk',
       0,
       'link-failed',
-      'n2 leads as head',
+      'n2 is the head',
     ],
     ['an old head returns', { ...WITHOUT_HEAD, unaware: ['n1'] }, 'at-risk', 1, '', 'n1 has not joined yet.'],
   ])('%s', (_, scene, state, canLose, issues, words) => {
@@ -203,7 +203,7 @@ describe('without a leader', () => {
       'at-risk',
       0,
       'link-failed',
-      'Only n2, n3 can accept writes.',
+      'Only n2 and n3 can accept writes.',
     ],
     [
       'quorums, no side large enough',

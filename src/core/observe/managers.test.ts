@@ -49,7 +49,7 @@ test('the engine’s own failover comes before a chart', () => {
 })
 
 test.each([
-  [OPERATOR, 'only through it, as with: op promote'],
+  [OPERATOR, 'only through Op, for example: op promote'],
   [CHART, 'Restore the primary. Chart'],
 ])('without a primary, all advice defers to %j', (manager, words) => {
   const { sentence, issues } = seen(manager, unreachable('n1', 'refused'), {
@@ -59,7 +59,7 @@ test.each([
   const advice = Object.fromEntries(
     issues.map((each) => [each.code, renderMessage({ ...each.sentence, key: each.advice })]),
   )
-  expect(renderMessage(sentence)).toContain(`${manager.name} decides the roles.`)
+  expect(renderMessage(sentence)).toContain(`${manager.name} controls member roles.`)
   expect(advice).toMatchObject({
     'no-leader': expect.stringContaining(words),
     'db.source-gone': expect.stringContaining(words),

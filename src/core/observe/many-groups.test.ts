@@ -68,14 +68,14 @@ describe('4,180 queues on three brokers', () => {
     expect(told(killed, [calm])).toEqual([
       'no-quorum',
       'needs-you',
-      'Writes go on for 2,787 of 4,180 queues. 1,393 of 4,180 queues are not accepting writes (q2, q5, q8, …). 2,787 of 4,180 queues cannot lose another member. mq3 refuses connections.',
+      'Writes go on for 2,787 of 4,180 queues. 1,393 of 4,180 queues are not accepting writes (q2, q5, q8, …). 2,787 of 4,180 queues cannot lose another member. mq3 is refusing connections.',
       'no-leader@groups',
       'node-failed:mq3',
     ])
     expect(told(after, [calm, killed])).toEqual([
       'at-risk',
       'needs-you',
-      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 refuses connections for 1 s.',
+      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 is refusing connections (for 1 s).',
       'node-failed:mq3',
     ])
     expect(told(calm, [calm, killed, after])).toEqual(told(calm))
@@ -84,10 +84,10 @@ describe('4,180 queues on three brokers', () => {
   test('what happens to many is one event', () => {
     expect(events(calm, killed)).toEqual([
       'mq3 stopped responding: the connection was refused.',
-      'Queue q2: mq3 is no longer leader in term 3. Likewise in 1,392 more (q5, q8, q11, …).',
+      'Queue q2: mq3 is no longer leader in term 3. The same applies to 1,392 more (q5, q8, q11, …).',
     ])
     expect(events(killed, after)).toContain(
-      'Queue q2: mq1 was elected leader in term 4. Likewise in 1,392 more (q5, q8, q11, …).',
+      'Queue q2: mq1 was elected leader in term 4. The same applies to 1,392 more (q5, q8, q11, …).',
     )
     expect(events(calm, at(brokers(4_180)))).toEqual([])
   })
@@ -107,7 +107,7 @@ describe('4,180 queues on three brokers', () => {
     )
     const found = derive(later, later.atMs, undefined, [calm, lacking])
     expect(renderMessage(found.sentence)).toBe(
-      'Writes go on. 2 of 4,180 queues cannot lose another member. Queue q4: mq3 does not follow.',
+      'Writes go on. 2 of 4,180 queues cannot lose another member. Queue q4: mq3 is not following the leader.',
     )
     expect(found.groups.slice(0, 3).map(({ groupId }) => groupId)).toEqual(['q4', 'q3000', 'q0'])
     expect(found.issues.map(({ key, groups }) => [key, groups])).toEqual([
@@ -247,7 +247,7 @@ test('shards: each member has its role, and one shard stops alone', () => {
   expect(told(lost, [calm]).slice(0, 3)).toEqual([
     'no-quorum',
     'needs-you',
-    'Writes go on for 2 of 3 shards. 1 of 3 shards is not accepting writes (c). c1, c2 refuse connections.',
+    'Writes go on for 2 of 3 shards. 1 of 3 shards is not accepting writes (c). c1 and c2 are refusing connections.',
   ])
 })
 
@@ -269,7 +269,7 @@ describe('groups that take no writes', () => {
   const calm = of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), watcher('s3'))
 
   test('without its watchers the data goes on, and nobody can fail over', () => {
-    const own = 'Writes go on. r1 leads. 1 standby is following; can lose 1.'
+    const own = 'Writes go on. r1 is the leader. 1 standby is following; can lose 1.'
     expect(told(calm)).toEqual(['quorate', 'well', `${own} 3 of 3 sentinels agree; they can lose 1.`])
     expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), unreachable('s3')))).toEqual([
       'at-risk',
@@ -280,7 +280,7 @@ describe('groups that take no writes', () => {
     expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), unreachable('s3')))).toEqual([
       'at-risk',
       'needs-you',
-      'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 sentinels agree, and a failover needs 3. s3 is unreachable.',
+      'Writes go on. r1 is the leader. 1 standby is following. No failover is possible: 2 of 3 sentinels agree, and a failover needs 3. s3 is unreachable.',
       'quorum-lost@watchers',
       'node-failed:s3',
     ])

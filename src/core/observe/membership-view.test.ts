@@ -115,7 +115,7 @@ test.each([
 
 test('two whole views are a split, and a view that spreads is none', () => {
   expect(seen(member('n1', 4, 2), member('n2', 4, 2), member('n3', 4, 1)).text).toContain(
-    'n1, n2, n3 are accepting writes in separate views.',
+    'n1, n2 and n3 are accepting writes in separate views.',
   )
   expect(seen(member('n1', 4, 1), member('n2', 4, 1)).codes).toContain('two-primaries')
   expect(seen(member('n1', 4, 2), member('n2', 4, 2), member('n3', 5)).codes).not.toContain('two-primaries')

@@ -44,7 +44,7 @@ test('a member that is gone is told with its expired certificate, or its full di
     'certificate-expiry:n1 The certificate for n1 expired 5 s ago.',
   )
   expect(told(whereN1({ ...unreachable('n1', 'ended'), alarms: [{ code: NO_SPACE, text: '' }] }))).toContain(
-    'quota:n1 The disk of n1 is full.',
+    'quota:n1 The disk on n1 is full.',
   )
 })
 

@@ -46,7 +46,7 @@ test('standbys follow directly or through each other', () => {
   expect(seen([member('n1', 'n1'), member('n2', 'n1'), member('n3', 'n2')])).toMatchObject({
     state: 'quorate',
     codes: [],
-    text: 'Writes go on. n1 leads (timeline 2). 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
+    text: 'Writes go on. n1 is the leader (timeline 2). 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
   })
 })
 
@@ -62,7 +62,7 @@ test('without its primary nothing is written, however many standbys answer', () 
   expect(seen([unreachable('n1', 'refused'), member('n2', null), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'no-leader'],
-    text: 'Writes have stopped. No member is primary, and Quorate sees no automatic failover. n1 refuses connections.',
+    text: 'Writes have stopped. No member is primary, and Quorate sees no automatic failover. n1 is refusing connections.',
   })
 })
 
@@ -99,14 +99,14 @@ test('if no member answers, the alert does not guess how many are needed', () =>
 
 test('members that ask for credentials are not said to have given no answer', () => {
   expect(seen([unreachable('n1', 'auth-failed'), unreachable('n2', 'auth-failed')]).text).toBe(
-    'Unknown. n1, n2 require valid credentials.',
+    'Unknown. n1 and n2 require valid credentials.',
   )
 })
 
 test('an old primary that takes writes again is named, although a standby still follows it', () => {
   const { text, codes } = seen([{ ...member('n1', 'n1', 1), rivalOf: 'n2' }, member('n2', 'n2'), member('n3', 'n1', 1)])
   expect(text).toBe(
-    'Split brain. n1, n2 are each accepting writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
+    'Split brain. n1 and n2 are each accepting writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
   )
   expect(codes).toEqual(['two-primaries', 'standby-astray'])
 })

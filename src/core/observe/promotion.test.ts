@@ -84,7 +84,7 @@ describe('a stalled member', () => {
     expect(judge(voting({ ineligible: [stall('n2', 'unhealthy')] }))).toMatchObject({
       margin: { canLose: 0, critical: ['n1', 'n3'] },
       losses: ['stops-writes', 'keeps-quorum', 'stops-writes'],
-      text: 'Writes go on. n1 leads (term 7). 3 of 3 voters agree, but a fault has left no redundancy. n2 cannot take over: new writes are not being stored.',
+      text: 'Writes go on. n1 is the leader (term 7). 3 of 3 voters agree, but a fault has left no redundancy. n2 cannot take over: new writes are not being stored.',
     })
   })
 

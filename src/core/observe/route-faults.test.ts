@@ -11,7 +11,7 @@ function seen(fault: RouteFault, atMs = NOW) {
 
 test.each([
   [{ name: 'db', kind: 'empty' }, 'The route db has no backend.'],
-  [{ name: 'db', kind: 'astray', member: 'n1' }, 'The route db still leads to n1'],
+  [{ name: 'db', kind: 'astray', member: 'n1' }, 'The route db still points to n1'],
 ] as const)('a route that is %o stops some writes', (fault, text) =>
   expect(seen(fault)).toEqual({
     writes: 'partial',

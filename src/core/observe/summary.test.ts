@@ -45,13 +45,15 @@ describe('a leader dies', () => {
   test('three answers, one issue, and an election that is no loss of the quorum', () => {
     const found = last(...story, at(120_000, elected))
     expect(renderMessage(found.sentence)).toBe(
-      `Writes go on. n3 leads since ${formatTimeOfDay(NOW + 428)} (term 8). n2 refuses connections for 119 s; losing one more stops writes.`,
+      `Writes go on. n3 has been leader since ${formatTimeOfDay(NOW + 428)} (term 8). n2 is refusing connections (for 119 s); losing one more stops writes.`,
     )
     expect(found).toMatchObject({ need: 'needs-you', issues: [{ key: 'node-failed:n2' }] })
     expect(told(...story).filter((line) => /critical|Quorum|no leader/.test(line))).toEqual([
       'info: There was no leader for 328 ms.',
     ])
-    expect(renderMessage(last(...story, at(3 * 86_400_000 + 428, elected)).sentence)).toContain('n3 leads for 3 d')
+    expect(renderMessage(last(...story, at(3 * 86_400_000 + 428, elected)).sentence)).toContain(
+      'n3 has been leader for 3 d',
+    )
   })
 
   test('and then a second member: now the quorum is lost, until a leader is back', () => {
@@ -92,7 +94,9 @@ describe('a leader dies', () => {
       ],
     ],
   ])('a console that %s does not know since when the next one leads', (_name, before) => {
-    expect(renderMessage(last(...before, at(100, elected), at(200, elected)).sentence)).toContain('n3 leads (term 8).')
+    expect(renderMessage(last(...before, at(100, elected), at(200, elected)).sentence)).toContain(
+      'n3 is the leader (term 8).',
+    )
   })
 })
 
@@ -108,7 +112,7 @@ test.each([
   ['the next leader', [unreachable('n1'), unreachable('n2'), responding('n3', { leader: null })]],
 ])('the election after an outage has its time if %s answered all along', (_name, outage) => {
   expect(renderMessage(last(at(0, calm), at(60_000, outage), at(60_500, elected)).sentence)).toContain(
-    `n3 leads since ${formatTimeOfDay(NOW + 60_500)}`,
+    `n3 has been leader since ${formatTimeOfDay(NOW + 60_500)}`,
   )
 })
 
@@ -135,9 +139,9 @@ describe('cuts', () => {
     expect(cut(across, 2_000, adrift).issues).toEqual([])
     const { issues, sentence } = cut(across, 4_000, adrift)
     expect(issues.map((each) => [each.key, each.nodeIds, renderMessage(each.sentence)])).toEqual([
-      ['link-failed:partition', ['n4', 'n5'], 'n4, n5 are isolated from n1, n2, n3.'],
+      ['link-failed:partition', ['n4', 'n5'], 'n4 and n5 are isolated from n1, n2 and n3.'],
     ])
-    expect(renderMessage(sentence)).toContain('n4, n5 are isolated from the others; losing one more stops writes.')
+    expect(renderMessage(sentence)).toContain('n4 and n5 are isolated from the others; losing one more stops writes.')
   })
 
   test('a member that dies in a partition does not hide it', () => {
@@ -147,7 +151,7 @@ describe('cuts', () => {
     }))
     const { issues, sentence } = last(at(0, split.with(4, unreachable('n5', 'ended'))))
     expect(issues.map(({ key }) => key)).toContain('link-failed:partition')
-    expect(renderMessage(sentence)).toContain('n3, n4 are isolated from n1, n2. n5 is down.')
+    expect(renderMessage(sentence)).toContain('n3 and n4 are isolated from n1 and n2. n5 is down.')
   })
 
   test('a slow link is one issue', () => {
@@ -175,8 +179,8 @@ test('members that fail together are called by their zone', () => {
       last({ ...moment, expected: moment.expected.map((each) => ({ ...each, domain: each.id >= from ? 'b' : 'a' })) })
         .sentence,
     )
-  expect(zoned('n4')).toContain('Zone b (n4, n5) is unreachable;')
-  expect(zoned('n3')).toContain('n4, n5 are unreachable;')
+  expect(zoned('n4')).toContain('Zone b (n4 and n5) is unreachable;')
+  expect(zoned('n3')).toContain('n4 and n5 are unreachable;')
 })
 
 test('a full database stops writes although all agree, and is one issue', () => {
@@ -187,7 +191,7 @@ test('a full database stops writes although all agree, and is one issue', () => 
     ),
   )
   expect([renderMessage(sentence), need, issues.length]).toEqual([
-    'Writes have stopped. n2 leads (term 7). The database is full (alarm NOSPACE).',
+    'Writes have stopped. n2 is the leader (term 7). The database is full (alarm NOSPACE).',
     'needs-you',
     1,
   ])

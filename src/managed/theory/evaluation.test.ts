@@ -66,7 +66,7 @@ describe('an evaluation', () => {
       new Evaluation(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
     expect(labels(quorum, { writeBack: false })).toEqual(['finished writes seen', 'inconsistent'])
     expect(new Evaluation(cap, { half: 'holds' }).finish().sentence.en).toBe(
-      'It holds: “Raft register” is consistent, unavailable, cut between its clients; “Gossiping register” is inconsistent, available, cut between its clients.',
+      'It holds: “Raft register” is consistent, unavailable and cut between its clients; “Gossiping register” is inconsistent, available and cut between its clients.',
     )
     expect(new Set(labels(cap, { cut: false }))).toEqual(
       new Set(['consistent', 'available', 'not cut between its clients']),

@@ -240,7 +240,7 @@ test('what a web page adds to a text is undone', () => {
 test.each([
   [
     'scope: a\nrestapi:\n\tlisten: a:1\n  auth: me:word\n  password: word',
-    'YAML allows no tabs for indentation, line 3.',
+    'YAML does not allow tabs for indentation (line 3).',
   ],
   ['scope: a\nrestapi:\n    listen: a:1\n  password: word', 'not valid YAML, line 4'],
   ['scope: a\npassword: word\n---\nscope: b', 'not valid YAML, line 3: multiple docs'],

@@ -109,7 +109,7 @@ describe('one disturbance is one incident, within five seconds and with its caus
       'refused',
       (each) =>
         each.pass(1, { down: { n1: 'refused' } }).pass(4, { down: { n1: 'refused', n2: 'refused', n3: 'refused' } }),
-      'n1, n2, n3 went down. There is no leader.',
+      'n1, n2 and n3 went down. There is no leader.',
     ],
     [
       'slow-disk',
@@ -119,7 +119,7 @@ describe('one disturbance is one incident, within five seconds and with its caus
     [
       'disk-full',
       (each) => each.pass(5, { down: { n3: 'ended' }, says: { n3: { alarms: [{ code: NO_SPACE, text: '' }] } } }),
-      'The disk of n3 is full.',
+      'The disk on n3 is full.',
     ],
     [
       'certificate-expiry',
@@ -130,12 +130,12 @@ describe('one disturbance is one incident, within five seconds and with its caus
             n2: { vitals: { 'certificate-ends-at': NOW + 1e8 } },
           },
         }),
-      'The certificate of n1',
+      'The certificate for n1',
     ],
     [
       'clock-offset',
       (each) => each.pass(5, { says: { n3: { vitals: { 'clock-offset-ms': 3_600_000 } } } }),
-      'The clock of n3',
+      'The clock on n3',
     ],
   ])('%s', (cause, disturb, words) => {
     const cluster = new Cluster()
@@ -161,7 +161,7 @@ describe('one disturbance is one incident, within five seconds and with its caus
   test('members that fall silent together are named by what they share', () => {
     expect(
       new Cluster(5).pass(5, { down: { n2: 'timeout', n3: 'timeout' }, leader: 'n1', term: 3 }).cards()[0],
-    ).toContain('All members of zone b became unreachable: n2, n3.')
+    ).toContain('All members of zone b became unreachable: n2 and n3.')
   })
 })
 
@@ -205,14 +205,14 @@ test('a second failure joins the open incident, which notifies once no margin is
   const cluster = new Cluster(5).pass(10, { down: { n1: 'refused' } })
   expect(cluster.notified).toEqual([])
   cluster.pass(10, { down: { n1: 'refused', n4: 'timeout' } }).pass(10, { down: { n4: 'timeout' } })
-  expect(cluster.cards()).toEqual(['open: n1, n4 stopped responding.'])
+  expect(cluster.cards()).toEqual(['open: n1 and n4 stopped responding.'])
   expect(cluster.notified).toHaveLength(1)
   expect(cluster.pass(10, { leader: 'n3', term: 3 }).cards()).toEqual([expect.stringContaining('n3 took over')])
 })
 
 test.each<[string, Parameters<Cluster['pass']>[1]]>([
-  ['n1, n3 stopped responding.', { down: { n1: 'refused', n3: 'timeout' } }],
-  ['n1, n2 went down.', { down: { n1: 'refused', n2: 'refused' }, leader: null }],
+  ['n1 and n3 stopped responding.', { down: { n1: 'refused', n3: 'timeout' } }],
+  ['n1 and n2 went down.', { down: { n1: 'refused', n2: 'refused' }, leader: null }],
   ['n1 went down.', { leader: null }],
   ['n1 went down.', { cut: ['n2 n3'], leader: null }],
 ])('the second failure stops writes, and wakes somebody again: %s %j', (cause, second) => {
@@ -237,7 +237,7 @@ test('another fault after the end is another incident; a cut link that becomes a
   expect(cluster.cards()).toEqual([
     'over: n1 went down.',
     'over: n1 became unreachable.',
-    'open: n1 is isolated from n2, n3.',
+    'open: n1 is isolated from n2 and n3.',
   ])
 })
 
@@ -250,7 +250,9 @@ test('a member that crashes again and again stays on one card', () => {
 test('an outage goes on over a restart of the console', () => {
   const cluster = new Cluster().pass(10, { down: { n1: 'refused', n2: 'timeout' }, leader: null })
   cluster.restart(2_000)
-  expect(cluster.pass(10).cards()).toEqual([expect.stringContaining('n1, n2 stopped responding. There is no leader.')])
+  expect(cluster.pass(10).cards()).toEqual([
+    expect.stringContaining('n1 and n2 stopped responding. There is no leader.'),
+  ])
   expect(cluster.pass(10, { ...WELL, leader: 'n3', term: 5 }).incidents()).toMatchObject([
     { cost: { leaderlessMs: 19_500 } },
   ])
@@ -306,7 +308,7 @@ test('the badge counts clusters that need you, not their alerts', () => {
 
 test('a cluster that falls silent as a whole needs you', () => {
   expect(new Cluster().pass(10, { down: { n1: 'timeout', n2: 'timeout', n3: 'timeout' } }).notified).toMatchObject([
-    { body: expect.stringMatching(/^n1, n2, n3 not responding\./) as string },
+    { body: expect.stringMatching(/^n1, n2 and n3 not responding\./) as string },
   ])
 })
 

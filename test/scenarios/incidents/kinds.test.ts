@@ -47,7 +47,7 @@ const OUTAGE = [
 ] as const
 
 test('quorums that cannot be reached miss no leader', () => {
-  expect(cardsAfter(...OUTAGE)).toEqual([expect.stringMatching(/^open: n1, n2 went down\..* Writes are blocked\.$/)])
+  expect(cardsAfter(...OUTAGE)).toEqual([expect.stringMatching(/^open: n1 and n2 went down\..* Writes are blocked\.$/)])
 })
 
 test('their incident ends without an election', () => {
@@ -58,6 +58,6 @@ test('their incident ends without an election', () => {
 
 test('a partition of primaries stops no write', () => {
   expect(cardsAfter([2, leaderless(1, 1)], [10, leaderless(1, 1, { cutOff: ['n3'] })], [20, leaderless(1, 1)])).toEqual(
-    ['over: n3 is isolated from n1, n2.'],
+    ['over: n3 is isolated from n1 and n2.'],
   )
 })

@@ -27,7 +27,7 @@ describe('lost writes', () => {
     expect(losses(cluster)).toMatchObject([
       { phase: 'firing', severity: 'critical', advice: 'advice.save-former-primary' },
     ])
-    expect(cluster.notified.at(-1)?.body).toMatch(/≥2 KiB lost.* Copy the data/)
+    expect(cluster.notified.at(-1)?.body).toMatch(/≥2 KiB lost.* Copy n1’s data/)
     cluster.restart(1_000)
     cluster.pass(5).pass(5, { down: {}, groups: { n1: { leaderId: null } } })
     expect(losses(cluster)).toMatchObject([{ advice: 'advice.loss-running' }])
@@ -77,7 +77,7 @@ describe('lost writes', () => {
       cluster.restart(1_000)
       return JSON.stringify(cluster.incidents().map((each) => publicIncident(each, () => 'orders')))
     }
-    expect(found('on-disk', 5)).toMatch(/5 lost transactions.*not saved yet/)
+    expect(found('on-disk', 5)).toMatch(/5 lost transactions.*not been saved yet/)
     expect(found('none', 0)).toMatch(/5 lost transactions.*are gone/)
     found('saved', 5)
     expect(found('none', 0)).toMatch(/5 lost transactions.*saved in \/saved on db1/)
@@ -107,8 +107,8 @@ describe('lost writes', () => {
       ['redis', 'postgres'].map((kind) => alertLetter(alert, { language: 'en', cluster: 'orders', kind, situation })),
     )
     expect(letters.map(({ annotations }) => annotations['situation'])).toEqual([
-      '1 replica follows.',
-      '1 standby follows.',
+      '1 replica is following.',
+      '1 standby is following.',
     ])
   })
 
@@ -179,7 +179,7 @@ describe('a recovery', () => {
     const cluster = new Standbys().pass(30, { down: { n1: 'refused', n2: 'refused', n3: 'refused' }, primary: null })
     cluster.pass(30, { down: {}, says: { n2: { alarms: [{ code: 'offline', text: '' }] } } })
     expect(cluster.incidents()).toMatchObject([{ likelyCause: 'cause.all-standbys', advice: 'advice.watch-failover' }])
-    expect(titles(cluster)).toEqual(['Writes stopped: n1, n2, n3 went down'])
+    expect(titles(cluster)).toEqual(['Writes stopped: n1, n2 and n3 went down'])
   })
 })
 
@@ -206,7 +206,7 @@ test('stopped writes and the stalled members that are found later are one incide
   cluster.pass(20, { says: { n1, n2: still, n3: still } })
   expect(cluster.incidents()).toMatchObject([{ cause: 'member-stalled', nodeIds: ['n2', 'n3'] }])
   expect(titles(cluster.pass(30, { says: {}, groups: {} }))).toEqual([
-    'Writes stopped for 40 s: Member stalled (n2, n3)',
+    'Writes stopped for 40 s: Member stalled (n2 and n3)',
   ])
 })
 

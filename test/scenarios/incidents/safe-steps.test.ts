@@ -110,7 +110,7 @@ describe('a dead primary that keeps its data in memory', () => {
 
   test.each([
     [['start'], /^start n1: Start/],
-    [[], /^start-by-hand n1: Check that the files of n1/],
+    [[], /^start-by-hand n1: Check that the files on n1/],
   ])('is started if it has logged every write, with the verbs %j', async (verbs, step) => {
     const logged = everyone({ persistence: { kind: 'log', keys: 129 } } as const)
     expect(await new Resolved(verbs).pass(2, { says: logged }).stepAfter(DEAD)).toMatch(step)
@@ -119,7 +119,7 @@ describe('a dead primary that keeps its data in memory', () => {
   test('has its files checked first if no replica responds', async () => {
     const cluster = new Resolved([]).pass(2, { says })
     const down = { n1: 'refused', n2: 'refused', n3: 'refused' } as const
-    expect(await cluster.stepAfter({ down, says: {} })).toMatch(/^start-by-hand n1: Check that the files of n1/)
+    expect(await cluster.stepAfter({ down, says: {} })).toMatch(/^start-by-hand n1: Check that the files on n1/)
   })
 })
 
@@ -139,7 +139,9 @@ test('a damaged primary is not rebuilt while no member leads', async () => {
 
 test('a rebuild that the gate refuses gives way to what unblocks it', async () => {
   const groups = { n2: unfit('n2', 'diverged'), n3: { leaderId: 'n2' } }
-  expect(await new Resolved().stepAfter({ groups }, 20)).toMatch(/^unblock-repair n2.*n3 replicates from n2/)
+  expect(await new Resolved().stepAfter({ groups }, 20)).toMatch(
+    /^unblock-repair n2.*Replication to n3 would stop while the source, n2,/,
+  )
 })
 
 test('an operation on a read-only cluster starts with allowing it', async () => {
@@ -153,7 +155,13 @@ test.each([
   [HUNG, /^failover/],
 ])('a rebuild from before the incident holds up only the verbs that it blocks: %#', async (change, step) => {
   const cluster = new Resolved()
-  const run = { plan: { id: 'r', verb: 'rejoin' }, operator: 'kim', state: 'running', pausedSinceMs: null } as Run
+  const run = {
+    plan: { id: 'r', verb: 'rejoin', steps: [{ command: 'pg_rewind' }] },
+    steps: ['running'],
+    operator: 'kim',
+    state: 'running',
+    pausedSinceMs: null,
+  } as unknown as Run
   cluster.evaluator.incidents.contexts.latestRunOf = () => run
   expect(await cluster.stepAfter(change)).toMatch(step)
 })

@@ -287,7 +287,7 @@ describe('lost writes', () => {
     test('stay lost, although its heartbeats were missing too', () => {
       const cluster = new Standbys()
       failOver(cluster.pass(2, commit(60_000)).pass(1, { written: bytes(1_014) })).pass(2, SPLIT)
-      expect(cluster.cards()[0]).toContain('No client was seen to write')
+      expect(cluster.cards()[0]).toContain('No client writes were observed')
       expect(cluster.pass(2, commit()).pass(2, WELL).cards()[0]).toContain(LOST)
     })
   })

@@ -382,7 +382,10 @@ describe('with watchers', () => {
 
     it('are named in the reason, and leave the epoch as it was', () => {
       const { reason, epoch } = after([healthy, moved, [...rejoined, ...reset]]).answer('primary')
-      expect([renderMessage(reason), epoch]).toEqual([expect.stringMatching(/name a, but .* b stays/), '5'])
+      expect([renderMessage(reason), epoch]).toEqual([
+        expect.stringMatching(/report a as the primary, but .* b remains selected/),
+        '5',
+      ])
     })
 
     it('have their epoch accepted once all that respond name the incumbent', () => {

@@ -78,7 +78,7 @@ test('a lost configuration group costs locks and changes only', () => {
   expect(told(shop({ table, down: ['n1', 'n2'], deciders: ['n1', 'n2', 'n3'] }))).toEqual([
     'at-risk',
     'needs-you',
-    'Writes go on. Each of 4 groups can lose 1. The configuration group has no quorum, which affects only locks and changes to the slot table. n1, n2 are down.',
+    'Writes go on. Each of 4 groups can lose 1. The configuration group has no quorum, which affects only locks and changes to the slot table. n1 and n2 are down.',
     'quorum-lost@meta',
   ])
   const recorded = { ...shop({ table, down: ['n1', 'n2'], deciders: ['n1', 'n2', 'n3'] }), expected: [] }

@@ -64,7 +64,7 @@ describe('the window', () => {
     await pass(4_000)
     expect(router.currentRoute.value.name).toBe('topology')
     expect(wrapper.find('header .state').text()).toMatch(
-      /Writes go on\. n\d leads .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/,
+      /Writes go on\. n\d (is the|has been) leader .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/,
     )
     expect(wrapper.find('header dl').text()).toMatch(
       /^Leader\s*n\d.*Followers\s*2 up\s*Term\s*1\s*Tolerates\s*1 failure$/,

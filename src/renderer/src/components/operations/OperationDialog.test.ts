@@ -303,7 +303,7 @@ describe('the operation dialog', () => {
     responses['operations.apply'] = () => ({ run: runOf({ state: 'done', pausedSinceMs: null, check }) })
     await open()
     await press('Apply')
-    expect(body.text()).toMatch(/did not announce.*work_mem changed.*Not checked: n3/s)
+    expect(body.text()).toMatch(/were not in the plan.*work_mem changed.*Not checked: n3/s)
   })
 
   it('checks an interrupted run, continues it, and abandons it only after a confirmation', async () => {
