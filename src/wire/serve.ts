@@ -123,7 +123,7 @@ class Connection {
     if (definition?.kind !== kind)
       return failure(
         'not-found',
-        kind === 'call' ? t`There is no API call with this name.` : t`There is no stream with this name.`,
+        kind === 'call' ? t`There is no call of this name.` : t`There is no stream with this name.`,
       )
     if (!fits) return failure('too-large', t`The input to ${called} is too large.`)
     const parsed = v.safeParse(definition.input, input, { abortEarly: true })

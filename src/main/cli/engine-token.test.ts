@@ -31,9 +31,9 @@ test("a server's token never goes to an engine", async () => {
 })
 
 test.each<[string, TargetFlags, RegExp]>([
-  ['etcd://a', { tokenFile }, /takes no token/],
-  ['vault://a', { user: 'me' }, /takes a token, and no user/],
-  ['vault://a', { tokenFile, passwordFile: tokenFile }, /both give the token/],
+  ['etcd://a', { tokenFile }, /does not accept a token/],
+  ['vault://a', { user: 'me' }, /authenticates with a token, not a user/],
+  ['vault://a', { tokenFile, passwordFile: tokenFile }, /both specify the token/],
   ['vault://secret@a', {}, /do not belong in the target/],
   ['orders', { tokenFile }, /needs a server/],
 ])('%s with %o is refused', async (address, flags, message) => {

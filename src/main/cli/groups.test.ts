@@ -44,7 +44,7 @@ function printed(group: string | null) {
 test('of 1,200 queues the JSON holds the 100 worst, and the table ten', () => {
   const { lines, json } = printed(null)
   expect(json).toEqual(['at-risk', 1_200, 100, 'shop/q900', [100, 100, 99]])
-  expect(lines[6]).toMatch(/^shop\/q900 +queue +at-risk +mq1 +0 +mq3 does not follow\.$/)
+  expect(lines[6]).toMatch(/^shop\/q900 +queue +at-risk +mq1 +0 +mq3 is not following the leader\.$/)
   expect(lines[16]).toBe('… and 1,190 more, none worse. --group NAME shows one.')
   expect(lines[19]).toMatch(/^mq1 +mq1:1 +ok +1\.0 ms +1,200 +400 +1 /)
 })
@@ -54,7 +54,7 @@ test('one queue is picked by the end of its name', () => {
   expect(json).toEqual(['quorate', 1, 1, 'shop/q1100', [1, 1, 1]])
   expect(lines.slice(0, 2)).toEqual([
     'events (Broker 1), group shop/q1100: Healthy',
-    'Writes go on. mq3 leads (term 3). 3 of 3 voters agree; can lose 1.',
+    'Writes go on. mq3 is the leader (term 3). 3 of 3 voters agree; can lose 1.',
   ])
   expect(lines).toContain('Leader: mq3 · Followers: 2 up · Term: 3 · Tolerates: 1 failure')
 })

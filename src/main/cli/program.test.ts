@@ -20,12 +20,12 @@ test.each([
   [['observe'], 'missing required argument'],
   [['observe', 'ftp://x'], 'does not support ftp:// addresses'],
   [['observe', 'etcd://user:secret@host'], 'do not belong in the target'],
-  [['observe', 'http://localhost:9201'], 'Give only HOST:PORT'],
-  [['observe', 'SASL_SSL://localhost:9093'], 'Give only HOST:PORT'],
+  [['observe', 'http://localhost:9201'], 'Specify only HOST:PORT'],
+  [['observe', 'SASL_SSL://localhost:9093'], 'Specify only HOST:PORT'],
   [['observe', 'bootstrap.servers=localhost:9092'], 'paste client settings'],
-  [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
+  [['observe', 'http://localhost:2379'], 'Use etcd://localhost:2379'],
   [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is not a valid duration'],
-  [['config', 'poll-interval', 'fast'], 'fast is not a valid duration. Give auto, or'],
+  [['config', 'poll-interval', 'fast'], 'fast is not a valid duration. Specify auto, or'],
   [['serve', '--port', '99999'], '99999 is not a valid port'],
   [['cluster', 'up', ' '], 'name of the cluster is empty'],
   [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],
@@ -74,13 +74,13 @@ test.each([
 test.each([
   [['sandbox', 'create', '--protocol', 'pbft', '--nodes', '3'], 'PBFT cluster cannot have 3 nodes'],
   [['sandbox', 'create', '--protocol', 'raft', '--nodes', '4'], 'Raft cluster cannot have 4 nodes'],
-  [['sandbox', 'create', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster has no --forwarding'],
-  [['sandbox', 'create', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster has no --prefer'],
+  [['sandbox', 'create', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster does not support --forwarding'],
+  [['sandbox', 'create', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster does not support --prefer'],
   [['sandbox', 'create', '--snapshot-after', '5'], 'not a valid number of entries'],
-  [['sandbox', 'options', 'c', '--set', 'speed=11'], 'sets no option'],
+  [['sandbox', 'options', 'c', '--set', 'speed=11'], 'does not set an option'],
   [['sandbox', 'options', 'c', '--set', 'reads=index', '--cancel'], 'cannot be used with'],
   [['sandbox', 'member', 'add', '--learner', '--witness'], 'cannot be used with'],
-  [['sandbox', 'create', 'one', '--name', 'other'], 'named twice: one and other'],
+  [['sandbox', 'create', 'one', '--name', 'other'], 'specified twice: one and other'],
   [['sandbox', 'create', '--protocol', 'zab'], "'zab' is invalid"],
   [['sandbox', 'lie', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
@@ -106,9 +106,9 @@ test.each([
   [['--data', 'x', 'status'], "'--data' before the command"],
   [['stauts'], 'Did you mean status?'],
   [['help', 'cluster', 'fly'], "unknown command 'fly'"],
-  [['status', 'one', '--cluster', 'other'], 'named twice'],
+  [['status', 'one', '--cluster', 'other'], 'specified twice'],
   [['token', 'create', 'Kim', 'Lee', '--role', 'viewer'], 'too many arguments'],
-  [['data', 'get', 'one', 'key', '--cluster', 'other'], 'named twice'],
+  [['data', 'get', 'one', 'key', '--cluster', 'other'], 'specified twice'],
   [['cluster', 'lie', '--cluster', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
   [['cluster', 'remove', '--cluster', 'orders'], 'orders'],
 ])('%j is a usage error that says %s', async (argv, text) => {
@@ -143,7 +143,10 @@ test('site add confuses neither token with the other', async () => {
   writeFileSync(path.join(directory, 'token'), 'secret')
   const argv = ['site', 'add', 'eu', 'https://eu.invalid/', '--token-file', path.join(directory, 'token')]
   const server = ['--server', 'https://ops.invalid/']
-  expect(await runHere(...server, ...argv)).toMatchObject({ code: 5, stderr: expect.stringContaining('needs a token') })
+  expect(await runHere(...server, ...argv)).toMatchObject({
+    code: 5,
+    stderr: expect.stringContaining('token is required'),
+  })
   expect(await runHere(...server, '--token-file', 'server.token', ...argv)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("the site's token"),

@@ -10,7 +10,7 @@ test('a database login and its TLS go with the address of an engine that manages
 })
 
 test.each([
-  ['postgres://a', { dbUser: 'quorate' }, 'takes no database login'],
+  ['postgres://a', { dbUser: 'quorate' }, 'does not use a database login'],
   ['patroni://a', { dbPassword: 'word' }, 'requires a user'],
   ['shop', { dbPassword: 'word' }, '--db-password-file requires an address'],
 ])('%s with %j is wrong usage', (text, options, message) => {
@@ -44,7 +44,7 @@ test.each([
   ['postgresql://a/x,postgresql://b/y', 'differ in their path'],
   ['postgresql://ann@a,postgresql://ann:secret@b', 'differ in their credentials'],
   ['postgresql://ann:se,cret@a', 'do not belong in the target'],
-  ['postgresql://a?connect_timeout=5,b:5432', 'A host follows the parameters'],
+  ['postgresql://a?connect_timeout=5,b:5432', 'lists a host after its parameters'],
   ['redis://secret@a', 'do not belong in the target'],
   ['nats://secret@a', 'do not belong in the target'],
 ])('%s is refused', async (text, words) => {

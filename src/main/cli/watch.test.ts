@@ -27,6 +27,6 @@ test('a duration that grows is no change, and Ctrl-C does not wait for a member 
   expect(await watch(look, false, { out, stop: stop.signal })).toEqual({ exitCode: 0 })
   expect(out.mock.calls.map(([line]) => line.split('. ').at(-1))).toEqual([
     '3 of 3 voters agree; can lose 1.\n',
-    'n3 is unreachable for 1 s; losing one more stops writes.\n',
+    'n3 is unreachable (for 1 s); losing one more stops writes.\n',
   ])
 })

@@ -107,7 +107,7 @@ describe('addresses', () => {
     })
     expect(await ask('db-1')).toMatchObject(failure(/db-1 is not running \(Pending\)/, true))
     expect(await ask('db-2')).toMatchObject(failure(/connection refused/, true))
-    expect(await ask('db-3')).toMatchObject(failure(/node dead does not forward/, false))
+    expect(await ask('db-3')).toMatchObject(failure(/node dead is not forwarding/, false))
     expect(await ask('db-4.db')).toMatchObject(failure(/No pod or service in namespace db/, true))
     expect(await ask('127.0.7.77')).toMatchObject(failure(/No pod or service in namespace db/, false))
   })

@@ -91,5 +91,5 @@ test('only a download follows a redirect: without the login, and not out of TLS'
     undefined,
   ])
   setVariables({ SSL_CERT_FILE: identity.file })
-  await expect(download((await redirecting(identity)).url, DEADLINE, 10)).rejects.toThrow('leaves HTTPS')
+  await expect(download((await redirecting(identity)).url, DEADLINE, 10)).rejects.toThrow('points to a non-HTTPS URL')
 })

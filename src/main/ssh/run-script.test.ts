@@ -59,7 +59,7 @@ describe.each(['/bin/sh', '/bin/bash'].filter((shell) => existsSync(shell)))('a 
     const running = run(`trap 'echo ended >${file}; exit' TERM; sleep 30 & : >${file}; wait`, controller.signal)
     await vi.waitFor(() => readFileSync(file), 10_000)
     controller.abort()
-    await expect(running).rejects.toThrow('did not end in time')
+    await expect(running).rejects.toThrow('did not finish in time')
     await vi.waitFor(() => expect(readFileSync(file, 'utf8')).toBe('ended\n'), 10_000)
   })
 })

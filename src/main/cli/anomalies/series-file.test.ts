@@ -58,17 +58,17 @@ it('takes options where a file is ambiguous', () => {
 })
 
 it.each([
-  ['sent,seen,v\n2030-01-30,2030-01-31,1', '"sent", "seen" may hold the time'],
-  ['time,bytes\n13:00:00,500000000', '"bytes" seems to hold values'],
+  ['sent,seen,v\n2030-01-30,2030-01-31,1', '"sent", "seen" could be the time column'],
+  ['time,bytes\n13:00:00,500000000', '"bytes" appears to contain values'],
   ['t,v\n2030-01-31,1\n2030-01-31,2', 'The times in "t" repeat'],
   [','.repeat(30_000), 'more than 20000 columns'],
-  ['', 'No line has a time'],
+  ['', 'No line contains both a time'],
   ['t,v\n02/01/2030,1', 'day and month'],
   ['t,v\n2030-01-31,"1,234"', 'Line 2: "1,234" may be a fraction'],
   ['t,v\n2030-01-31,1\n2030-02-30 10:00,1', 'Line 3: 2030-02-30 10:00 is not a valid time'],
   ['t,v\n2030-01-29,1\nsoon,1\n2030-01-31,1', 'Line 3: "soon" is not a valid time'],
   ['t,v\n2030-01-29,1\n2030-01-30,1\n2030-01-31,1O2', 'Line 4: "1O2" is not a number'],
-  ['t,v\n2030-01-30,1 s\n2030-01-31,2 B', 'not in the unit'],
+  ['t,v\n2030-01-30,1 s\n2030-01-31,2 B', 'not use the same unit'],
   ['t,v\n2030-01-31,1,5', 'Line 2 has more than 2 columns'],
   ['t,v\n2030-01-31,"1', 'not valid CSV'],
 ])('refuses %j', (text, message) => expect(read(text)).toContain(message))

@@ -87,7 +87,7 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
     [
       'Patroni',
       ['ERROR: Error communicating with DCS', 'INFO: demoted self because DCS is not accessible'],
-      'Check the store',
+      'Check the coordination store',
     ],
   ])('answers a paste from %s without timestamps, and invents no time', async (engine, paste, answer) => {
     const { code, out } = await run({ paste })
@@ -112,7 +112,7 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
   it.each<[RegExp, Files, ...string[]]>([
     [/Next step\s+Find the process/, { cache: redisStart('bind: Address already in use') }],
     [/zone was taken from the lines/, { cache: [...redisStart(), '7:signal-handler (1772366401) Received SIGTERM'] }],
-    [/those of Redis, not PostgreSQL/, { cache: redisStart() }, '--engine', 'postgres'],
+    [/from Redis, not PostgreSQL/, { cache: redisStart() }, '--engine', 'postgres'],
     [/Skipped as empty:\s+\S+pg2/, { pg1, pg2: [] }],
   ])('says %s', async (text, files, ...flags) => {
     expect((await run(files, ...flags)).out).toMatch(text)

@@ -38,8 +38,8 @@ test('a key in the file of the authority is left out', async () => {
 
 test.each<[Partial<DrainGuardSetup>, string | undefined, string]>([
   [{ contexts: [] }, undefined, '--only rbac --namespace'],
-  [{}, 'staging', 'the context staging. Name one of: prod.'],
-  [{ contexts: [PROD, { ...PROD, context: 'test' }] }, undefined, 'several contexts. Name one of: prod, test.'],
+  [{}, 'staging', 'the context staging. Specify one of: prod.'],
+  [{ contexts: [PROD, { ...PROD, context: 'test' }] }, undefined, 'several contexts. Specify one of: prod, test.'],
   [{ contexts: [{ ...PROD, path: null }] }, undefined, 'The drain guard is off'],
   [{ serverUrl: 'http://127.0.0.1:1/' }, undefined, 'only over HTTPS'],
 ])('a setup that cannot work gets a remedy (%#)', async (setup, context, said) => {
@@ -48,7 +48,7 @@ test.each<[Partial<DrainGuardSetup>, string | undefined, string]>([
 
 test('a server in a pod is reached by its Service', async () => {
   const serverUrl = 'https://quorate.ops.svc.cluster.local:8443/'
-  expect(await textOf({ serverUrl })).toContain('Give --service')
+  expect(await textOf({ serverUrl })).toContain('Specify --service')
   expect(await textOf({ serverUrl }, { service: { namespace: 'ops', name: 'quorate', port: 8443 } })).toMatch(
     /service:\n +namespace: ops\n +name: quorate\n +port: 8443\n +path: \/drain-guard\/4b4559\n/,
   )

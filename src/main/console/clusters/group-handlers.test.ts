@@ -58,10 +58,12 @@ test('the view of 10,000 queues is small, and calls tell of the others, now and 
     const view = await client.call('groups.view', { clusterId: 'c1', atMs, groupId })
     return view.ok ? renderMessage(view.value.derivation.sentence) : `${view.error.message} ${view.error.hint ?? ''}`
   }
-  expect(await sentenceOf('q9999', null)).toBe('Writes go on. mq1 leads (term 3). 3 of 3 voters agree; can lose 1.')
+  expect(await sentenceOf('q9999', null)).toBe(
+    'Writes go on. mq1 is the leader (term 3). 3 of 3 voters agree; can lose 1.',
+  )
   expect(await sentenceOf('9999', null)).toBe('The cluster has no group called 9999. Did you mean q9999?')
   expect(await sentenceOf(null, NOW - 1)).toBe(
-    'Writes have stopped. 30 of 30 queues are not accepting writes (q1, q4, q7, …). mq2, mq3 refuse connections.',
+    'Writes have stopped. 30 of 30 queues are not accepting writes (q1, q4, q7, …). mq2 and mq3 are refusing connections.',
   )
   client.close()
 })

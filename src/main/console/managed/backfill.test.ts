@@ -159,7 +159,7 @@ it('after sleep a host that is away is waited for a while, then the others fill 
   expect(laptop.at(10)).toEqual(['10 ok', '0.001 unknown', '10 ok'])
   const past = value(laptop.history.moment('c1', START + 10_000))
   expect(renderMessage(derive(past, past.atMs).sentence)).toBe(
-    'Writes go on. n1 leads (term 1). No data was recorded for n2.',
+    'Writes go on. n1 is the leader (term 1). No data was recorded for n2.',
   )
 })
 

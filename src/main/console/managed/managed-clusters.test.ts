@@ -151,7 +151,7 @@ describe('the nodes of a sandbox', () => {
       await turn()
       expect(nodeOf(clusterId, 'n1')).toMatchObject({
         state: 'starting',
-        reason: expect.stringContaining('It is started again in') as string,
+        reason: expect.stringContaining('It will be restarted in') as string,
       })
       while (agents.length === tries) await pass(500)
     }
@@ -174,7 +174,7 @@ describe('the nodes of a sandbox', () => {
     expect(agents[0]?.signals).toEqual(['SIGKILL'])
     expect(nodeOf(clusterId, 'n1')).toMatchObject({
       state: 'starting',
-      reason: expect.stringContaining('gave no output for 60 s') as string,
+      reason: expect.stringContaining('produced no output for 60 s') as string,
     })
     await pass(1_100)
     expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'running', restarts: 1 })

@@ -124,7 +124,7 @@ test('a host that changed its part, or left a newer cluster of its own making, i
   })
   expect(await findAdoptable(place('a'), 'east', hostOf)).toMatchObject({
     ok: false,
-    error: { code: 'not-found', hint: 'There are: west.' },
+    error: { code: 'not-found', hint: 'Available clusters: west.' },
   })
 })
 

@@ -35,7 +35,7 @@ it('members that were given up never start again, though the console ends before
   sandbox = make()
   await sandbox.load()
   expect(await sandbox.start(clusterId)).toMatchObject({
-    error: { message: expect.stringContaining('n1 was abandoned in a recovery') as unknown },
+    error: { message: expect.stringContaining('n1 was dropped in a forced recovery') as unknown },
   })
   expect(await sandbox.cluster(clusterId)?.act('n2', 'start')).toMatchObject({ ok: false })
   expect(started().slice(4)).toEqual(['n3'])

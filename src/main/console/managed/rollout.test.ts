@@ -373,7 +373,7 @@ describe('whom a cluster prefers to lead', () => {
     expect(await sandbox.planOptions(clusterId, { prefer: ['n2'] })).toMatchObject({
       error: {
         code: 'protocol-unsupported',
-        hint: expect.stringContaining('Options of Multi-Paxos: reads, forwarding') as unknown,
+        hint: expect.stringContaining('Options for Multi-Paxos: reads, forwarding') as unknown,
       },
     })
   })
@@ -385,7 +385,7 @@ describe('a change of the options is refused', () => {
     await sandbox.cluster(clusterId)?.act('n3', 'kill')
     const refused = {
       code: 'would-lose-quorum',
-      message: expect.stringContaining('cannot spare a member now') as unknown,
+      message: expect.stringContaining('cannot afford to lose a member right now') as unknown,
       hint: expect.stringContaining('Bring back') as unknown,
     }
     expect(await sandbox.planOptions(clusterId, { forwarding: true })).toMatchObject({

@@ -6,7 +6,7 @@ const check = (willStop, shell) => fencedCondition({ id: '1', name: 'n1' }, will
 test('a stop command fences the old primary only if its host can be reached', async () => {
   expect(await check(true, async () => ({ exitCode: 0, output: '' }))).toBeNull()
   await expect(check(true, () => Promise.reject(new Error('ECONNREFUSED')))).rejects.toThrow('n1. ECONNREFUSED')
-  await expect(check(false, null)).rejects.toThrow('still write to n1')
+  await expect(check(false, null)).rejects.toThrow('still writing to n1')
 })
 
 test('a failed stop command fences only a primary that both its host and the poll find dead', async () => {

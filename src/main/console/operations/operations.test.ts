@@ -204,7 +204,7 @@ test('settings that do not arrive hardly delay a failover, and the last known on
 test.each([
   [{ to: 'n9' }, 'There is no member n9.'],
   [{ to: undefined }, 'switchover needs --to.'],
-  [{ slot: 's' }, 'switchover does not take --slot.'],
+  [{ slot: 's' }, 'switchover does not accept --slot.'],
 ])('the arguments %o are refused', async (input, en) => {
   expect((await setUp().console.request(input)).refusal).toMatchObject({ code: 'bad-argument', message: { en } })
 })
@@ -502,7 +502,7 @@ test('a published plan brings no host command, and a malformed one is ignored', 
   put('operations/runs/0000000a', [{ type: 'applied', atMs: NOW, operator: 'ann', reason: null }])
   expect(await servers[0].ended()).toMatchObject({
     state: 'interrupted',
-    failure: { message: { en: expect.stringContaining('host commands that differ') } },
+    failure: { message: { en: expect.stringContaining('whose host commands differ') } },
   })
   expect(world.cluster.sent).toEqual([])
   put('operations/plans/0000000b', { cluster: 'Shop', header: { version: 1, plan: { id: '0000000b' } } })

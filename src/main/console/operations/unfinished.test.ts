@@ -12,7 +12,7 @@ function derived(fields) {
 }
 
 test.each([
-  [{ state: 'halted', recovery: 'undo', isWatched: true }, /by itself.*operations undo 0000000a/],
+  [{ state: 'halted', recovery: 'undo', isWatched: true }, /as soon as it can.*operations undo 0000000a/],
   [{ state: 'halted', recovery: 'continue', isWatched: false }, /No console.*operations continue 0000000a/],
   [{ state: 'interrupted' }, /operations show 0000000a/],
   [{ state: 'rolling-back' }, /operations wait 0000000a/],

@@ -121,7 +121,7 @@ describe('a fix has the form of the setting', () => {
     ['ETCD', 'max-txn-ops', '5', { '@form': 'environment' }, '\nETCD_MAX_TXN_OPS=5\n'],
     ['ETCD', 'max-txn-ops', '5', { '@form': 'file', 'config-file': '/a' }, '\nmax-txn-ops: 5\n'],
     ['ETCD', 'max-txn-ops', '5', { 'max-txn-ops': { value: '2', origin: 'flag' } }, '\n--max-txn-ops=5\n'],
-    ['ETCD', 'max-txn-ops', '5', {}, 'environment was not read'],
+    ['ETCD', 'max-txn-ops', '5', {}, 'has not read its command line or environment'],
     ['ETCD', 'heartbeat-interval', '500', { '@form': 'flag', 'election-timeout': '1000' }, 'together'],
     [
       'KAFKA',

@@ -218,12 +218,12 @@ describe('a link that is down', () => {
     await cut(fail('unauthorized', 'Revoked.'))
     await settle(200_000)
     expect(dialled).toEqual(['secret-eu'])
-    expect((await status())?.summary.sentence).toContain('does not accept the token')
+    expect((await status())?.summary.sentence).toContain('rejected the token')
   })
 
   it.each([
-    ['upgrade-server', 'The server of site eu is too old'],
-    ['upgrade-client', 'This Quorate is too old'],
+    ['upgrade-server', 'The server at site eu is too old'],
+    ['upgrade-client', 'This version of Quorate is too old'],
   ])('says which side to upgrade: %s', async (code, sentence) => {
     const { cut, status } = await start()
     await cut(fail(code, ''))

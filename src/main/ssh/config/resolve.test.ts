@@ -223,7 +223,7 @@ test.each([
   expect(await listHosts(options)).toMatchObject({ value: ['db1', 'db2'] })
   expect(await resolveHost('db2', { ...options, program: null })).toMatchObject({ value: { port: 2202 } })
   expect(await resolveHost('db2', options)).toMatchObject(
-    hasSsh ? { error: { message: `${included}, line 1: OpenSSH does not read ${cause}.` } } : { ok: true },
+    hasSsh ? { error: { message: `${included}, line 1: OpenSSH does not support ${cause}.` } } : { ok: true },
   )
 })
 

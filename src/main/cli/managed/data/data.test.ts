@@ -117,7 +117,7 @@ describe('what the members are asked', () => {
       'mismatch: k holds something else; nothing was changed.',
     )
     expect(await said(compareAndSwap(demo, 'k', 'a', utf8Encode('b')))).toBe('done: k was written.')
-    expect(await said(append(demo, 'k', utf8Encode('c')))).toBe('done: k was appended to.')
+    expect(await said(append(demo, 'k', utf8Encode('c')))).toBe('done: Appended to k.')
     expect(await said(get(demo, 'k'))).toBe('done: bc')
     expect(await said(append(demo, 'k', new Uint8Array(VALUE_BYTES_MAX)))).toBe(
       'limit-reached: k would become too large; nothing was changed.',
@@ -176,7 +176,7 @@ describe('an answer that did not come', () => {
   test.each([
     ['put', (demo: DataConnection) => put(demo, 'k', utf8Encode('a')), 'whether k was written', { key: 'k' }],
     ['dequeue', (demo: DataConnection) => dequeue(demo, 'q'), 'whether a value was removed from q', { queue: 'q' }],
-    ['add', (demo: DataConnection) => add(demo, 'c', 1), 'whether c was added to', { counter: 'c' }],
+    ['add', (demo: DataConnection) => add(demo, 'c', 1), 'whether the amount was added to c', { counter: 'c' }],
   ])('of %s is unknown, never done or refused, and is not sent again', async (command, work, words, about) => {
     const demo = cluster()
     demo.way = 'silent'
@@ -344,7 +344,7 @@ describe('a command under a lock', () => {
     listeners.at(-2)?.('SIGTERM')
     expect(await first.ended).toEqual({ exitCode: 143 })
     expect(await next.ended).toEqual({ exitCode: 42 })
-    expect([next.told, demo.sessions()]).toEqual([['… l is held by another client; waiting as number 1\n'], 0])
+    expect([next.told, demo.sessions()]).toEqual([['… l is held by another client; waiting at queue position 1\n'], 0])
   })
 
   test('that cannot be run, or whose lock nobody granted', async () => {

@@ -7,9 +7,9 @@ import { describeShards, shardsDocument } from './format'
 it.each([
   ['move', '0-1024', { to: '2' }, 'from 0 to 1023'],
   ['move', '0-41', {}, '--to 2'],
-  ['remove', 'two', {}, 'its number'],
+  ['remove', 'two', {}, 'a group number'],
   ['remove', undefined, {}, 'remove 2'],
-  ['add', '3', {}, 'Leave 3 out'],
+  ['add', '3', {}, 'Omit 3'],
   ['balance', undefined, { to: '2' }, 'move 0-41'],
   [undefined, undefined, { dryRun: true }, 'add, remove'],
 ] as const)('%s %s with %o is wrong usage', (action, what, given, hint) => {
@@ -42,7 +42,7 @@ it('people read why a move waits or was taken back, and programs get the moves t
     ],
   }
   expect(describeShards('shop', state)).toMatch(
-    /rolled back: keys changed faster than they were copied\n.*1 B of 2 B copied; waits for transaction 1-7/,
+    /rolled back: keys changed faster than they were copied\n.*1 B of 2 B copied; is waiting for transaction 1-7/,
   )
   expect(shardsDocument(state)).toEqual({
     tableVersion: 7,

@@ -55,7 +55,7 @@ test.each([/portforward/, /v1\/(pods|clusters)/])(
 
 test('a finding has the nodes and zones of its pods, and names a missing privilege', async () => {
   add('kv-0', { image: 'etcd' })
-  const problem = expect.stringContaining('may not get and create pods/portforward in namespace db') as string
+  const problem = expect.stringContaining('is not allowed to get and create pods/portforward in namespace db') as string
   expect(await scan()).toMatchObject({
     value: [{ answers: false, workload: { name: 'kv', members: [{ node: 'node-1', zone: 'eu-1a' }], problem } }],
   })
@@ -70,7 +70,7 @@ test("with rights in one namespace, the context's is searched", async () => {
 test('if that has no engine, the failure says that no other was searched', async () => {
   add('kv-0', { image: 'etcd', namespace: 'other' })
   mock.forbidden = /portforward|v1\/(pods|nodes)/
-  const message = expect.stringMatching(/may not list pods.*Only namespace db was searched/) as string
+  const message = expect.stringMatching(/is not allowed to list pods.*Only namespace db was searched/) as string
   expect(await scan()).toMatchObject({ error: { code: 'no-rights', message } })
   expect(await scan('k8s://test/db')).toEqual({ ok: true, value: [] })
 })

@@ -22,6 +22,6 @@ test('a CA bundle may be in UTF-16, indented, and joined without a line end', as
 
 test('a damaged certificate of a bundle is named', async () => {
   expect(await loadCa(`${FIRST}\n${SECOND.slice(0, 200)}`)).toMatchObject({
-    error: { message: "The CA's entry 2 is not a certificate in PEM form." },
+    error: { message: 'The CA file entry 2 is not a certificate in PEM format.' },
   })
 })

@@ -38,7 +38,7 @@ test('no session polls while the query of an abandoned one runs', async () => {
     succeedSession(member, { pid, unansweredSinceMs: performance.now() }, async (id) => stuck.has(id))
   await open(7)
   await vi.advanceTimersByTimeAsync(15_000)
-  for (const pid of [8, 9]) await expect(open(pid)).rejects.toThrow('hangs in its session 7')
+  for (const pid of [8, 9]) await expect(open(pid)).rejects.toThrow('is hanging in session 7')
   stuck.clear()
   await open(10)
 })

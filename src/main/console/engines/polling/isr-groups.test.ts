@@ -102,14 +102,14 @@ describe('groups with in-sync replicas', () => {
   })
 
   it('knows that writes wait for a dead replica in the ISR, and doubts them for a silent one', () => {
-    expect(cluster(WHOLE, { down: 'f' }).summary).toContain('2 of 3 partitions wait for a failed member')
+    expect(cluster(WHOLE, { down: 'f' }).summary).toContain('2 of 3 partitions are waiting for a failed member')
     for (const fault of [{ silent: 'f' }, { stale: 'f' }])
       expect(cluster(WHOLE, fault).derivation).toMatchObject({
         writes: 'unknown',
         totals: { conditions: { unknown: 2 } },
       })
     const events = eventsBetween(cluster(WHOLE).moment, cluster(WHOLE, { down: 'c' }).moment)
-    expect(events.map(({ sentence }) => renderMessage(sentence)).join()).toContain('t-0: Writes wait for c')
+    expect(events.map(({ sentence }) => renderMessage(sentence)).join()).toContain('t-0: Writes are waiting for c')
   })
 
   it('believes the highest epoch, not an isolated leader', () => {

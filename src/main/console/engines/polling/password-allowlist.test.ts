@@ -67,7 +67,7 @@ test('a host that is known only by hearsay is asked without the password, and vo
   expect(said).toMatchObject({
     copy: 'ok',
     open: 'ok',
-    locked: expect.stringContaining('If it is a member, specify its address') as string,
+    locked: expect.stringContaining('If this server is a member, add its address') as string,
   })
 })
 

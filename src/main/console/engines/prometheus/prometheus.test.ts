@@ -123,7 +123,7 @@ it('sends a secret to no other server, and forgets it with the cluster', async (
 })
 
 it.each<[string, typeof always, RegExp]>([
-  ['a web page', (response) => response.end('<html>'), /does not respond as Prometheus does/],
+  ['a web page', (response) => response.end('<html>'), /did not respond like a Prometheus server/],
   ['a redirect', (response) => response.writeHead(302, { location: '/' }).end(), /status 302/],
   ['half an answer', (response) => response.write('{"status":', () => response.destroy()), /cannot be reached/],
   ['a flood', (response) => response.end(Buffer.alloc(9 * 1024 * 1024)), /too large/],

@@ -26,7 +26,7 @@ function setUp(isSlow: (second: number) => boolean) {
 it('records a finding under the member’s name, and has an issue while it lasts', () => {
   const { run, issuesAt } = setUp((second) => second >= 10 && second < 80)
   expect(run(0, 80).map(({ atMs, kind, sentence }) => [atMs, kind, renderMessage(sentence)])).toEqual([
-    [10_000, 'anomaly', 'Typical flush time of db3: Rose to 40 ms, while its peers were at most 1 ms.'],
+    [10_000, 'anomaly', 'Typical flush time on db3: Rose to 40 ms, while its peers were at most 1 ms.'],
   ])
   expect(issuesAt(80)).toMatchObject([{ code: 'anomaly', nodeId: 'c' }])
   run(80, 120)

@@ -136,7 +136,7 @@ it.each<[string, Curve, RegExp[]]>([
   [
     'grows',
     (hours) => Math.max(0, 1e9 * (hours - 5)),
-    [/^n2 catches up: not within/, /^n2 may lag by more .* in about 4 h/],
+    [/^n2 catches up: not within/, /^n2 may fall behind .* in about 4 h/],
   ],
   ['is small', () => 1_000, []],
 ])('forecasts a lag that %s', async (_, curve, sentences) => {

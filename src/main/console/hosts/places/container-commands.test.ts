@@ -72,7 +72,7 @@ test.each([
 })
 
 test('the outcome of a script that died with its container is unknown', async () => {
-  await expect(daemonWith('exited', { exitCode: null }).run('ls')).rejects.toThrow('ended while')
+  await expect(daemonWith('exited', { exitCode: null }).run('ls')).rejects.toThrow('exited while')
 })
 
 test('a temporary container gives the member its address back', async () => {

@@ -44,7 +44,7 @@ it.skipIf(process.platform === 'win32')(
 
     const [right, wrong] = [
       { ok: true, value: Buffer.from('the program') },
-      { error: { message: expect.stringContaining('wrong hash') as string } },
+      { error: { message: expect.stringContaining('does not match the expected hash') as string } },
     ]
     onFetch.mockClear()
     for (const file of [archive, path.join(registry, 'package/bin/node')]) {
@@ -64,7 +64,9 @@ it.skipIf(process.platform === 'win32')(
     onTestFinished(() => void vi.unstubAllEnvs())
     expect(await readNode(wanted, onFetch)).toEqual(right)
     expect(releases.requests[0]?.url).toBe('/v1.0.0/node-v1.0.0-other.tar.gz')
-    expect(await readNode({ ...wanted, sha256: 'other' }, onFetch)).toMatchObject(wrong)
+    expect(await readNode({ ...wanted, sha256: 'other' }, onFetch)).toMatchObject({
+      error: { message: expect.stringContaining('wrong hash') as string },
+    })
     releases.server.close()
     expect(await readNode(wanted, onFetch)).toMatchObject({
       error: { message: 'node-other@1.0.0 could not be fetched.' },

@@ -212,7 +212,7 @@ describe('grants', () => {
     const shared = etcd()
     const verdicts = await Promise.all(['n2', 'n3'].map((id) => guarded(healthy(), { shared }).review(id)))
     expect(verdicts.map(({ text }) => text)).toEqual([
-      expect.stringContaining('allows'),
+      expect.stringContaining('allowed'),
       expect.stringContaining('unavailable: n2'),
     ])
   })

@@ -41,7 +41,9 @@ describe('the election timeout of a managed cluster', () => {
     expect(said.en).not.toContain('margin')
   })
   it('is called a margin if the replay shows no gain', { timeout: 60_000 }, async () => {
-    expect((await advise(links(40, 40, 40))).text.en).toMatch(/^Raise .* 0 elections as now.* only adds a margin/)
+    expect((await advise(links(40, 40, 40))).text.en).toMatch(
+      /^Raise .* 0 elections \(unchanged\).* only adds a margin/,
+    )
   })
   it('is unknown, not too early, in a console that only reads the history', async () => {
     const tuner = openTuner({

@@ -64,15 +64,15 @@ const warnings = (verb, changes) => deploymentWarnings(PLANS[verb], verb, cluste
 
 test.each([
   ['switchover', {}, /allowed/],
-  ['switchover', { n2: ERASES }, /n2 deletes its data/],
+  ['switchover', { n2: ERASES }, /n2’s container command deletes its data/],
   ['switchover', { n1: role(null, 'MODE=primary') }, /second primary/],
   ['failover', { n2: { peerName: null } }, /only by its IP address/],
   ['failover', { n2: ERASES }, /allowed/],
   ['restart', { n3: ERASES }, /allowed/],
-  ['restart', { n3: { mounts: [{ path: '/data', kind: 'memory' }] } }, /comes back empty/],
+  ['restart', { n3: { mounts: [{ path: '/data', kind: 'memory' }] } }, /would come back empty/],
   ['stop', { n3: { isRemovedOnStop: true } }, /--rm/],
   ['restart', { n3: { launch: { copiesDespite: 'VERSION' } } }, /never start/],
-  ['start', { n1: ERASES }, /n1 deletes its data/],
+  ['start', { n1: ERASES }, /n1’s container command deletes its data/],
   ['start', { n1: null }, /has no container/],
 ])('%s with %j', async (verb, changes, expected) => {
   expect(await verdict(verb, clusterOf(changes))).toMatch(expected)

@@ -33,7 +33,7 @@ const REPLICAS = [server('n2', 'replica', at(900), snapshot(0)), server('n3', 'r
 describe('a failed primary', () => {
   test.each([
     ['with a log', LOG, {}, /^sound/],
-    ['with unsaved changes', snapshot(230), {}, /^n1.*at least 230 changes on n2, n3.*fail over to n3/],
+    ['with unsaved changes', snapshot(230), {}, /^n1.*at least 230 changes on n2 and n3.*fail over to n3/],
     ['that was idle since its snapshot', snapshot(0), { data: 'snapshot', snapshotAt: at(500) }, /^sound/],
     ['that saved as it stopped', snapshot(230), { data: 'snapshot', snapshotAt: at(1_000) }, /^sound/],
     ['with an emptied directory', LOG, { data: 'nothing' }, /^n1.*100 keys/],
@@ -96,6 +96,6 @@ test('a member with a bootstrap option is not restarted while another member run
   const reading = { bootstrapsBy: '--force-new-cluster' }
   const n1 = responding('n1')
   const beside = (other) => verdict(STARTS_WITH_DATA, clusterOf([n1, other]), reading)
-  expect(beside(responding('n2'))).toMatch(/^n1 starts with --force-new-cluster/)
+  expect(beside(responding('n2'))).toMatch(/^n1 is configured to start with --force-new-cluster/)
   expect(beside(unreachable('n2', 'refused'))).toBe('sound')
 })

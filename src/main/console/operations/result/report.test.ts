@@ -49,13 +49,18 @@ test('a secret is compared by its digest, and a setting that is not reported is 
 
 test.each([
   ['goes on', { position: at(101) }, {}, /^$/],
-  ['goes back', { position: at(40) }, {}, /went back from 100 to 40/],
+  ['goes back', { position: at(40) }, {}, /moved backwards from 100 to 40/],
   ['follows a promotion', { position: at(200, 'b'), forkedAt: at(100) }, {}, /^$/],
   ['has passed its old value on an earlier fork', { position: at(200, 'b'), forkedAt: at(40) }, {}, /from 100 to 40/],
   ['is of an unrelated history', { position: at(0, 'b') }, {}, /^Not checked: positions of n1/],
   ['goes back with an accepted loss', { position: at(40) }, { loss: LOSS }, /^$/],
   ['goes back with its replaced data', { position: at(40) }, { steps: [replaces('n1')] }, /^$/],
-  ['goes back while another is rebuilt', { position: at(40) }, { loss: LOSS, steps: [replaces('n2')] }, /went back/],
+  [
+    'goes back while another is rebuilt',
+    { position: at(40) },
+    { loss: LOSS, steps: [replaces('n2')] },
+    /moved backwards/,
+  ],
   ['cannot be read', { isDown: true }, {}, /^Not checked: settings and positions of n1/],
   ['is that of a stopped member', { isDown: true }, { verb: 'stop', input: { member: 'n1' } }, /^$/],
 ])('a position that %s', (_, after, plan, expected) => {

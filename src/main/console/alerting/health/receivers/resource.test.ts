@@ -41,7 +41,7 @@ heartbeat: { urlEnv: HOOK, every: 30s }`
 it.each([
   ['kind: slak, url: "https://a/s3cret"', 'slack'],
   ['kind: slack', 'One of url, urlFile, urlEnv is required.'],
-  ['kind: slack, urlEnv: KEY', 'Begin it with https://'],
+  ['kind: slack, urlEnv: KEY', 'must begin with https://'],
   ['kind: slack, url: "https://me:s3cret@a/"', 'Use urlFile or urlEnv.'],
   ['kind: slack, urlEnv: HOOK, severity: high', 'critical'],
   ['kind: pagerduty, routingKey: s3cret', 'Use routingKeyFile or routingKeyEnv.'],

@@ -161,7 +161,7 @@ test("a failure quotes the service's reason, briefly and without what it echoes"
     response.writeHead(403).end(`no_service\n${target} ${headers.authorization} pw! ${'and so on '.repeat(99)}`),
   )
   const failure = await send({ kind: 'webhook', url: `${url}/a/s3cret?key=t0k%2Fen`, user: 'me', secret: 'pw!' })
-  expect(failure?.reason).toContain('403. It says: "no_service /a/***?key=*** Basic *** *** and so on')
+  expect(failure?.reason).toContain('403. The receiver responded: "no_service /a/***?key=*** Basic *** *** and so on')
   expect(failure?.reason.length).toBeLessThan(300)
 })
 

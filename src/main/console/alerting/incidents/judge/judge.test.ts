@@ -343,8 +343,8 @@ test.each(['postgres.read-only-in-part', 'postgres.cnpg-operator-stopped', 'post
 )
 
 test.each([
-  ['before you turn to a failover', recordOf({}, leaderless('advice.promote'))],
-  ['its failed start', recordOf(FAILED_START)],
+  ['before you resort to a failover', recordOf({}, leaderless('advice.promote'))],
+  ['the startup error', recordOf(FAILED_START)],
 ])('a start is explained: %s', (words, record) => {
   expect(formatInEnglish(judge(record).whole.nextStep.sentence)).toContain(words)
 })

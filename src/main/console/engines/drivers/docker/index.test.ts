@@ -124,7 +124,7 @@ test.each([
 ])('%j show the whole swarm, without reading its join tokens (TCP: %s)', async (names, isTcp) => {
   const swarm = await mockSwarm(names, isTcp)
   const { text, codes, moment } = await swarm.observe()
-  expect([text, codes]).toEqual(['Writes go on. m1 leads. 3 of 3 voters agree; can lose 1.', []])
+  expect([text, codes]).toEqual(['Writes go on. m1 is the leader. 3 of 3 voters agree; can lose 1.', []])
   expect(moment.observations.map(({ location }) => location)).toEqual(
     NAMES.map((host) => ({ host, zone: `zone-${host}` })),
   )
@@ -139,7 +139,7 @@ test('one manager shows the failure of another, and its demotion', async () => {
   await swarm.observe()
   swarm.replies['/nodes'] = () => nodes('m3', ['m1'])
   expect((await swarm.observe()).text).toMatch(
-    /^Writes go on\. m3 leads\. m1 is unreachable.*losing one more stops writes/,
+    /^Writes go on\. m3 is the leader\. m1 is unreachable.*losing one more stops writes/,
   )
   swarm.replies['/nodes'] = () => nodes('m3', [], ['m2', 'm3'])
   expect((await swarm.observe()).moment.expected.map(({ name }) => name)).toEqual(['m2', 'm3'])
@@ -166,7 +166,7 @@ test('a cut-off leader is shown as that; managers that wait for it still respond
   expect((await swarm.observe()).text).toBe('Unknown. 3 of 3 voters are responding, but too few report their leader.')
   swarm.replies['/nodes'] = (name) => (name === 'm1' ? nodes('m1', ['m2', 'm3']) : nodes('m3', ['m1']))
   const { text, margin, codes } = await swarm.observe()
-  expect([text, margin.canLose]).toEqual([expect.stringMatching(/^Writes go on\. m3 leads\./), 0])
+  expect([text, margin.canLose]).toEqual([expect.stringMatching(/^Writes go on\. m3 is the leader\./), 0])
   expect(codes).toContain('docker.cut-off')
   swarm.replies['/nodes'] = (name) => (name === 'm1' ? null : nodes('m3', ['m1']))
   expect((await swarm.observe()).codes.filter((code) => code !== 'high-latency')).toEqual(['docker.leaderless'])
@@ -192,7 +192,7 @@ test('a locked manager is named in the summary, and does not pass for an isolate
   await swarm.observe()
   swarm.replies['/nodes'] = (name) => (name === 'm2' ? LOCKED : nodes('m1', ['m2']))
   const { text, codes } = await swarm.observe()
-  expect(text).toMatch(/^Writes go on\. m1 leads\. m2 is locked.*losing one more stops writes/)
+  expect(text).toMatch(/^Writes go on\. m1 is the leader\. m2 is locked.*losing one more stops writes/)
   expect(codes).not.toContain('members-disagree')
 })
 
@@ -200,8 +200,8 @@ test.each<[RegExp, object, Reply]>([
   [/is not part of a swarm/, { NodeID: '', LocalNodeState: 'inactive', RemoteManagers: null }, [503, {}]],
   [/is a worker.* such as the one on 127.0.0.11\./, { NodeID: 'w', ControlAvailable: false }, [503, {}]],
   [/is locked\. Run docker swarm unlock/, { NodeID: '', LocalNodeState: 'locked' }, LOCKED],
-  [/reaches no leader/, {}, NO_LEADER],
-  [/refuses GET \/nodes\. Allow/, {}, [403, {}]],
+  [/cannot reach a leader/, {}, NO_LEADER],
+  [/denied GET \/nodes\. Allow/, {}, [403, {}]],
   [/cannot be read/, {}, [200, [{}]]],
 ])('attaching fails with %s', async (sentence, swarmInfo, list) => {
   const { replies, target } = await mockSwarm(['m2'])
@@ -212,7 +212,7 @@ test.each<[RegExp, object, Reply]>([
 test('a missing socket file is named, and no other engine dials one', async () => {
   const { target, requests } = await mockSwarm(['m2'])
   expect(await failureAt([`${target.endpoints[0]}x`])).toMatch(/m2\.sockx does not exist/)
-  expect(await failureAt(target.endpoints, ENGINES[0])).toMatch(/cannot be observed at a socket file/)
+  expect(await failureAt(target.endpoints, ENGINES[0])).toMatch(/cannot be monitored through a socket file/)
   expect(requests.size).toBe(0)
 })
 

@@ -14,7 +14,7 @@ const THRESHOLDS = {
   staleAfterMs: 60_000,
   engineRules: Object.fromEntries(ETCD.rules.map((rule) => [rule.code, rule])),
 }
-const WELL = /^Writes go on\. n1 leads.* 3 of 3 voters agree; can lose 1\./
+const WELL = /^Writes go on\. n1 is the leader.* 3 of 3 voters agree; can lose 1\./
 
 type Mock = Awaited<ReturnType<typeof mockEtcd>>
 const started = (given?: Parameters<typeof mockEtcd>[1]): Promise<Mock> => mockEtcd(onTestFinished, given)
@@ -106,7 +106,7 @@ describe('where Status takes a token', () => {
     loseQuorum(mock)
     const seen = await observer(targetOf(mock))()
     expect(seen).toMatchObject({ state: 'no-quorum', writes: 'refused', margin: { answering: 1, voters: 3 } })
-    expect(seen.told).toContain('the login lacks a quorum')
+    expect(seen.told).toContain('there is no quorum')
     expect(await runConnectionTest(ENGINE, targetOf(mock), Date.now, null)).toMatchObject({ value: { failure: null } })
   })
 

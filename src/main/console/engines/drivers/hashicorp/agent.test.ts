@@ -84,7 +84,10 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
 
   test('one address finds all servers, each with its own values', async () => {
     const { text, codes, moment } = await (await start()).observe()
-    expect([text, codes]).toEqual([expect.stringMatching(/n1 leads.*term 4.*3 of 3 voters agree; can lose 1/), []])
+    expect([text, codes]).toEqual([
+      expect.stringMatching(/n1 is the leader.*term 4.*3 of 3 voters agree; can lose 1/),
+      [],
+    ])
     expect(moment.observations[2]).toMatchObject({
       name: 'n3',
       location: { zone: 'z-n3' },
@@ -107,7 +110,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     for (const view of [{}, { leader: null, term: 14 }]) {
       change(['n1'], view)
       expect(await observe()).toMatchObject({
-        text: expect.stringMatching(/n2 leads.*term 6/),
+        text: expect.stringMatching(/n2 is the leader.*term 6/),
         margin: { agreeing: 2, canLose: 0 },
       })
     }
@@ -128,7 +131,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
 
   test.each([
     [null, /requires a token.*--token-file/],
-    ['“quoted”', /not ASCII\. Copy it again/],
+    ['“quoted”', /non-ASCII character\. Copy only the token’s value/],
     ['expired', /does not accept the token/],
     ['powerless', /lacks the agent:read privilege.*policy = "read"/],
   ])('the token %s is explained', async (token, reason) => {
@@ -202,7 +205,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
       expect(await privileges?.check(contextOf('operator', false))).toBeNull()
       await plan.steps[0]?.send?.(contextOf('operator', true))
       expect(await plan.steps[0]?.isDone?.(contextOf('operator', false))).toBe(true)
-      expect((await observe()).text).toMatch(/n3 leads/)
+      expect((await observe()).text).toMatch(/n3 is the leader/)
     })
 
   test('a client agent is refused with the address of a server', async () => {

@@ -129,7 +129,7 @@ test('with rights in one namespace, its leases are shown and the missing privile
   const { look, servers } = await controlPlane([])
   servers[0].put('leases', leaseOf('db', 'operator', 'pod-1'))
   servers[0].forbidden = /v1\/leases|kube-system/
-  expect((await look()).sentence).toMatch(/db\/operator → pod-1\..*right to list leases cluster-wide/)
+  expect((await look()).sentence).toMatch(/db\/operator → pod-1\..*permission to list leases cluster-wide/)
 })
 
 test('an expired token makes the state unknown, and the summary says what to do', async () => {

@@ -71,7 +71,7 @@ describe('recorded clusters of one controller and two brokers', () => {
   test.for([
     ['4-dead-broker', 'partial', /offline \(single-0\).*below the minimum ISR \(orders-0, orders-1\)/],
     ['3-dead-broker', 'partial', /offline \(single-0\).*broker-3/],
-    ['4-no-controller', 'partial', /no active controller/],
+    ['4-no-controller', 'partial', /cannot reach an active controller/],
     ['4-inside', 'accepted', /correct advertised\.listeners/],
     ['4-hidden', 'unknown', /2 of 4 partitions is unknown/],
     ['3-no-acls', 'unknown', /ACLs hide topics/],
@@ -189,7 +189,7 @@ describe('recorded clusters of one controller and two brokers', () => {
     expect((await after(3)).writes).toBe('accepted')
     expect(await after(4)).toMatchObject({
       writes: 'partial',
-      text: expect.stringMatching(/hang at broker-2, as on orders-0/),
+      text: expect.stringMatching(/are hanging on broker-2, for example to orders-0/),
     })
   })
 

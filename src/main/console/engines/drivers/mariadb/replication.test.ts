@@ -89,7 +89,7 @@ const FIRST: Played = [{ ...WRITABLE, gtid_slave_pos: '' }]
 test('a primary names its replicas, and a replica its source', () => {
   expect(deriveFrom(primary(), replica(2), replica(3))).toMatchObject({
     codes: [],
-    text: 'Writes go on. db1 leads (last writer 1). 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
+    text: 'Writes go on. db1 is the leader (last writer 1). 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
   })
   expect(primary().members?.map(({ id, addresses }) => [id, ...addresses])).toEqual([
     ['1'],
@@ -362,7 +362,7 @@ test('two primaries that follow each other are healthy, with lag in each directi
     ]),
   )
   expect([text, codes, margin.canLose]).toEqual([
-    expect.stringContaining('db1, db2 accept writes and replicate from each other.'),
+    expect.stringContaining('db1 and db2 accept writes and replicate from each other.'),
     [],
     1,
   ])
@@ -421,7 +421,7 @@ test('the sources of a multi-source replica are no split brain, also while a cha
   const healthy = polled([FIRST, FIRST, replicaOfBoth()])
   expect(deriveFrom(...healthy)).toMatchObject({
     codes: [],
-    text: expect.stringContaining('as sources of one replica') as string,
+    text: expect.stringContaining('feed the same multi-source replica') as string,
   })
   expect(deriveFrom(...polled([FIRST, FIRST, replicaOfBoth(STOPPED)])).codes).toEqual(['mariadb.replication-stopped'])
   // After a restart of the console, only the notes are left.

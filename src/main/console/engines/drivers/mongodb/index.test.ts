@@ -47,7 +47,7 @@ test.each([
   [hello({}), /is a standalone MongoDB server.* --replSet/],
   [hello({ isreplicaset: true }), /has no replica set configuration.* rs\.initiate/],
   [{ hello: { ok: 0, code: 59 }, buildInfo: { ok: 1, version: '4.0.1' } }, /4\.0\.1, which is too old/],
-  [{ replSetGetConfig: DENIED }, /lacks the action replSetGetConfig.* db\.grantPrivilegesToRole/],
+  [{ replSetGetConfig: DENIED }, /lacks the replSetGetConfig action.* db\.grantPrivilegesToRole/],
   [{ replSetGetStatus: { ok: 1, myState: 'x' } }, /cannot be read: myState/],
 ])('what cannot be observed gets a sentence: %#', async (changes, sentence) => {
   const result = await poll(changes)
@@ -177,7 +177,7 @@ test('an SRV name leads to the members of the configuration, through the tunnels
 
 test('SRV records must exist, and stay in the domain', async () => {
   srvRecords('a.db.test', 'a.otherdb.test')
-  await expect(lookUpSeeds('rs.db.test')).rejects.toThrow('names a host outside db.test')
+  await expect(lookUpSeeds('rs.db.test')).rejects.toThrow('points to a host outside db.test')
   srvRecords().mockRejectedValue(Object.assign(new Error('query failed'), { code: 'ENOTFOUND' }))
   await expect(lookUpSeeds('rs.db.test')).rejects.toThrow('has no SRV record')
 })

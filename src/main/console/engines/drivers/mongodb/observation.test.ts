@@ -58,7 +58,7 @@ const DELAYED = { [C]: { hidden: true, priority: 0, secondaryDelaySecs: 3_600 } 
 
 test('a secondary leads to all members, with their tags and metrics', async () => {
   const { text, codes, moment } = await observe({ config: { [B]: { tags: { az: 'eu-1b' } } } }, [A, B, C], B)
-  expect(text).toMatch(/^Writes go on\. a:27017 leads.* 3 of 3 voters agree; can lose 1\.$/)
+  expect(text).toMatch(/^Writes go on\. a:27017 is the leader.* 3 of 3 voters agree; can lose 1\.$/)
   expect(codes).toEqual([])
   expect(moment.observations.map(({ location }) => location?.zone)).toEqual([undefined, 'eu-1b', undefined])
   expect(Object.keys(moment.observations[0]?.metrics ?? {})).toEqual(
@@ -106,9 +106,9 @@ test('a replaced primary that still calls itself primary is shown as that, and t
     ...member(C, elected),
   })
   expect(moment.observations.map(({ groups }) => groups[0]?.leaderId)).toEqual([A, B, B])
-  expect(text).toMatch(/^Writes go on\. b:27017 leads/)
+  expect(text).toMatch(/^Writes go on\. b:27017 is the leader/)
   expect(margin.canLose).toBe(0)
-  expect(told.join(' '), codes.join()).toContain('a:27017 still calls itself primary')
+  expect(told.join(' '), codes.join()).toContain('a:27017 still claims to be primary')
 })
 
 test('a secondary names a new primary that has not written yet', async () => {

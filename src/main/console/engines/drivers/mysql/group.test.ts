@@ -34,7 +34,7 @@ async function healthyGroup() {
   const observe = attachAt(2)
   const seen = await observe(...all('Pss'))
   expect(seen).toMatchObject({ state: 'quorate', codes: [], margin: { canLose: 1 } })
-  expect(seen.text).toMatch(/^Writes go on\. db1 leads/)
+  expect(seen.text).toMatch(/^Writes go on\. db1 is the leader/)
   return observe
 }
 
@@ -42,7 +42,7 @@ test('an expelled member stays visible, and two of two can lose none', async () 
   const seen = await (await healthyGroup())(null, member(2, '-Ps', 4), member(3, '-Ps', 4))
   expect(seen).toMatchObject({ state: 'at-risk', writes: 'accepted', margin: { canLose: 0, voters: 2 } })
   expect(seen.moment.expected).toHaveLength(3)
-  expect(seen.text).toMatch(/db1 refuses connections.*losing one more stops writes/)
+  expect(seen.text).toMatch(/db1 is refusing connections.*losing one more stops writes/)
 })
 
 test('a cut-off primary calls itself primary, and never counts', async () => {
@@ -55,7 +55,7 @@ test('a cut-off primary calls itself primary, and never counts', async () => {
   for (const list of ['Puu', 'Pss']) {
     const seen = await observe(member(1, list), member(2, '-Ps', 4), member(3, '-Ps', 4))
     expect(seen).toMatchObject({ writes: 'accepted', margin: { canLose: 0 } })
-    expect(seen.text).toMatch(/^Writes go on\. db2 leads.* db1 .*; losing one more stops writes\.$/)
+    expect(seen.text).toMatch(/^Writes go on\. db2 is the leader.* db1 .*; losing one more stops writes\.$/)
     expect(seen.told).toContain(cutOff)
     expect(seen.moment.observations[0]?.groups[0]?.role).toBe('leader')
   }

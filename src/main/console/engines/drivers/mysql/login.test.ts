@@ -64,8 +64,8 @@ async function logIn(key: string, ...replies: readonly string[]) {
 }
 
 test.each<[string, boolean, RegExp]>([
-  ['', false, /needs the password itself after each restart/],
-  ['false', false, /needs the password itself/],
+  ['', false, /needs the full password after each restart/],
+  ['false', false, /needs the full password/],
   ['abc', false, /neither "any" nor a list/],
   ['0'.repeat(64), false, new RegExp(`not listed \\(${HASH}\\)`)],
   [`${'0'.repeat(32)},${HASH.slice(0, 32)}`, true, /./],

@@ -20,7 +20,9 @@ test.each([1, 3])('with the least privileges, the address of server %i shows all
 })
 
 test('replicas that cannot be found are counted, and a primary that cannot see them names the grant', async () => {
-  expect((await attachAt(1)(PRIMARY, REPLICA, null)).told).toEqual([expect.stringMatching(/^The address of 1 of/)])
+  expect((await attachAt(1)(PRIMARY, REPLICA, null)).told).toEqual([
+    expect.stringMatching(/^No address is known for 1 of/),
+  ])
   const { moment, told } = await attachAt(1)({ replicas: null, threads: null })
   expect(told.join()).toMatch(/^Quorate cannot log in .* GRANT SELECT/)
   expect(moment.observations[0]?.reason).toMatch(/GRANT SELECT \(.*\) ON performance_schema.threads TO 'quorate'/)
@@ -137,7 +139,7 @@ test.each([
 
 test('without the Performance Schema, the process list shows the replicas, or the summary names the grant', async () => {
   const primary = { variables: { performance_schema: 'OFF', Threads_running: '3' }, replicas: null }
-  expect((await attachAt(1)(primary)).text).toContain('without the privilege PROCESS')
+  expect((await attachAt(1)(primary)).text).toContain('without the PROCESS privilege')
   const seen = await attachAt(1)(
     { ...primary, processes: [{ host: host(2), state: null }] },
     { channels: [channelFrom(1)] },

@@ -77,7 +77,7 @@ test.each([{ sealed: true, discard: 'new', max_msgs: 3 }, { mirror: { name: 'ORI
       writes: 'accepted',
       need: 'well',
       issues: [],
-      sentence: expect.stringContaining('by design, such as APP/ORDERS') as unknown,
+      sentence: expect.stringContaining('such as APP/ORDERS, reject publishes by design') as unknown,
     })
   },
 )

@@ -99,7 +99,13 @@ test('the monitoring port tells the same, and those of the others are guessed', 
 })
 
 test.each<[string, Server, ConnectionConfig['auth'], string, RegExp]>([
-  ['a wrong password', clientPort(telling()), { ...USER, password: 'wrong' }, 'auth-failed', /Check both/],
+  [
+    'a wrong password',
+    clientPort(telling()),
+    { ...USER, password: 'wrong' },
+    'auth-failed',
+    /Check the user name and password/,
+  ],
   ['no user', clientPort(telling()), null, 'auth-failed', /user of the system account, or the monitoring port/],
   [
     'a user of another account',
@@ -116,13 +122,19 @@ test.each<[string, Server, ConnectionConfig['auth'], string, RegExp]>([
     /system account/,
   ],
   ['a version before JetStream', clientPort(telling({ version: '2.1.9' })), USER, 'too-old', /2\.2 and later/],
-  ['a server without JetStream', clientPort(telling({ jetstream: {} })), USER, 'wrong-engine', /has JetStream/],
+  [
+    'a server without JetStream',
+    clientPort(telling({ jetstream: {} })),
+    USER,
+    'wrong-engine',
+    /with JetStream enabled/,
+  ],
   [
     'a message of 100 MB',
     clientPort((_page, inbox) => `MSG ${inbox} 1 100000000\r\n`),
     USER,
     'bad-answer',
-    /what runs/,
+    /what is listening/,
   ],
 ])('%s is told with what to do', async (_what, server, auth, code, hint) => {
   expect(await (await askerOf(server, auth)).ask()).toMatchObject({

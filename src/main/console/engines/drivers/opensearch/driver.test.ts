@@ -27,12 +27,12 @@ describe('recorded situations', () => {
   })
 
   test.for([
-    ['the cluster is read-only', 'refused', /rejects all writes: cluster read-only/],
-    ['one index has a write block', 'partial', /rejects writes to extra/],
+    ['the cluster is read-only', 'refused', /is rejecting all writes: cluster read-only/],
+    ['one index has a write block', 'partial', /is rejecting writes to extra/],
     ['writes wait for more copies than there are', 'partial', /already allocated to this node/],
     ['a filter leaves a primary no node', 'partial', /extra\[0\] \(INDEX_CREATED: node does not match/],
     ['the only copy of a shard is lost', 'partial', /extra\[0\] \(NODE_LEFT: cannot allocate/],
-    ['all disks are beyond the flood stage', 'refused', /blocks writes to orders/],
+    ['all disks are beyond the flood stage', 'refused', /is blocking writes to orders/],
   ] as const)('%s', async ([situation, writes, pattern]) => {
     const seen = await look((await mockCluster(situation)).first)
     expect(seen.text).toMatch(pattern)
@@ -66,7 +66,7 @@ describe('recorded situations', () => {
       node === 'n1' ? text : JSON.stringify(RECORDED['the cluster manager is killed']?.[node]?.[name]),
     )
     const seen = await look(endpoints)
-    expect(seen.text).toMatch(/n1 has left the cluster but still takes requests/)
+    expect(seen.text).toMatch(/n1 has left the cluster but is still accepting requests/)
     expect(seen.writes, seen.text).toBe('partial')
   })
 

@@ -85,7 +85,7 @@ test('Patroni is stopped on the primary of a paused cluster: writes go on until 
   const seen = await look()
   expect(seen).toMatchObject({ writes: 'accepted', codes: ['patroni.api-silent'], canLose: 0 })
   expect(seen.text).toMatch(
-    /^Writes go on\. p1 leads.* Patroni on p1 is not responding, but PostgreSQL is running\..* paused/,
+    /^Writes go on\. p1 is the leader.* Patroni on p1 is not responding, but PostgreSQL is running\..* paused/,
   )
   p1.database.close()
   expect(await look()).toMatchObject({ writes: 'refused', codes: expect.arrayContaining(['no-leader']) as string[] })

@@ -39,7 +39,7 @@ const all = (more: object = {}, beside: Beside = {}): ResponsesByEndpoint => ({
   'p3:8008': member(standby(more), beside),
 })
 const AT_MOST = 'That is an upper bound: the cluster’s coordination store is not attached.'
-const WELL = `Writes go on. p2 leads (timeline 1). 2 standbys are following; can lose 2. ${AT_MOST}`
+const WELL = `Writes go on. p2 is the leader (timeline 1). 2 standbys are following; can lose 2. ${AT_MOST}`
 
 /** It has been seen well before. */
 async function known() {
@@ -68,7 +68,7 @@ test('a member that vanishes from the store stays known, and its lag is not 0', 
       'p2:8008': member(primary({ replication: [sender('p1')] }), { store }),
     }),
   ).toMatchObject({
-    text: `Writes go on. p2 leads (timeline 1). p3 refuses connections; can lose 1 more. ${AT_MOST}`,
+    text: `Writes go on. p2 is the leader (timeline 1). p3 is refusing connections; can lose 1 more. ${AT_MOST}`,
     codes: ['node-failed'],
     lag: [{ bytes: 0n }, { bytes: { unknown: 'unreachable' } }],
   })
@@ -97,7 +97,7 @@ test('the lock, a pause, a switchover and a pending restart are told', async () 
     'p3:8008': member(standby({ pause: true, pending_restart: true })),
   })
   expect(text).toMatch(
-    /^Writes go on\. p2 leads \(timeline 1\)\. 2 standbys are following, but no member can take over\. .*failover is paused/,
+    /^Writes go on\. p2 is the leader \(timeline 1\)\. 2 standbys are following, but no member can take over\. .*failover is paused/,
   )
   expect(told).toEqual([
     'Patroni is paused: it will not promote a standby or restart anything.',

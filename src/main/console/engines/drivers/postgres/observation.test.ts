@@ -20,7 +20,7 @@ import { onLoopback, NOW, deriveFrom, HEALTHY, type Servers } from './derivation
 
 test('an idle standby that has caught up has no time lag, which is not 0', () => {
   expect(deriveFrom(HEALTHY)).toMatchObject({
-    text: 'Writes go on. p1 leads (timeline 1). 2 standbys are following; can lose 1. Quorate sees no automatic failover.',
+    text: 'Writes go on. p1 is the leader (timeline 1). 2 standbys are following; can lose 1. Quorate sees no automatic failover.',
     codes: [],
     lag: [
       { name: 'p2', bytes: 0n, seconds: 0.005794, sync: 'sync' },
@@ -83,7 +83,7 @@ test('replication that became asynchronous is said, whoever had the setting, unt
 
 test('the old primary takes writes again, and later waits in vain as a standby', () => {
   expect(deriveFrom(HEALTHY, onLoopback(P1, P2_PROMOTED, P3)).text).toContain(
-    'p1, p2 are each accepting writes as primary. Their data is diverging.',
+    'p1 and p2 are each accepting writes as primary. Their data is diverging.',
   )
   const { texts, lag, ids } = deriveFrom(HEALTHY, onLoopback(P1_DIVERGED, P2_WITH_DIVERGED))
   expect(texts).toContain('p1 was left behind in timeline 1; p2 is writing in timeline 2.')
@@ -150,7 +150,7 @@ test('a primary shows the standbys that nobody can ask, and sends no password to
     strangers: [{ application: 'p2' }, { application: 'p3' }],
   })
   expect(lag).toMatchObject([{ name: 'p2', bytes: 0n }, { name: 'p3' }])
-  expect(text).toContain('It replicates to p2, p3')
+  expect(text).toContain('The primary replicates to p2 and p3')
 })
 
 test('a standby hints at its primary, and does not say that writes have stopped while it is fed', () => {
@@ -168,7 +168,7 @@ test('a standby hints at its primary, and does not say that writes have stopped 
 test('a standby that is found alone names the server that it waits for, and a successor is looked for on its machine', () => {
   const alone = deriveFrom(onLoopback(P3_CUT_OFF))
   expect([alone.texts.at(-1), alone.answers[0]?.hasNeighbour]).toEqual([
-    expect.stringContaining('waits for WAL from 127.0.0.1:1, which is not a known member.'),
+    expect.stringContaining('is waiting for WAL from 127.0.0.1:1, which is not a known member.'),
     true,
   ])
   const known = deriveFrom(HEALTHY, onLoopback({ ...P3_CUT_OFF, conninfo: `host=127.0.0.1 port=${P1.port}` }))

@@ -61,7 +61,7 @@ describe('default_transaction_read_only', () => {
       'accepted',
       'Sessions of report are read-only.',
     ],
-    ['the monitoring role', { settings: on('user') }, 'accepted', 'hides that of p1.'],
+    ['the monitoring role', { settings: on('user') }, 'accepted', 'hides the server-wide value on p1.'],
     ['a database, and reset since the login', { settings: on('database') }, 'accepted', 'automatic failover.'],
   ])('on for %s', (_name, more, writes, text) => {
     expect(withPrimary(more)).toMatchObject({ writes, text: expect.stringContaining(text) as string })
@@ -123,7 +123,7 @@ describe('synchronous standbys', () => {
   test('a single look, which has only the clock of the standby to go by, makes no promise', () => {
     expect(deriveFrom(onLoopback(idleFor(14_000), P3))).toMatchObject({
       writes: 'unknown',
-      text: expect.stringContaining('need p2, whose reply is overdue') as string,
+      text: expect.stringContaining('need confirmation from p2, whose reply is overdue') as string,
     })
   })
 

@@ -112,7 +112,7 @@ test.each<[string, object, Changes]>([
 ])('a classic queue %s is named', (_what, more, changes) => {
   expect(seen([classic('other'), classic('plain', { node: RB3, ...more })], changes)).toMatchObject({
     writes: 'partial',
-    sentence: saying('accepts no writes (plain)'),
+    sentence: saying('is not accepting writes (plain)'),
     issues: expect.arrayContaining(['rabbitmq.queue-down']) as unknown,
   })
 })

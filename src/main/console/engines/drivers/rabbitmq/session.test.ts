@@ -232,7 +232,11 @@ test('a list that cannot be read is told, and the node still answers', async () 
 })
 
 test.each<[Pages, string, string]>([
-  [{ user: [401, { error: 'not_authorized', reason: 'Login failed' }] }, 'auth-failed', 'Check both'],
+  [
+    { user: [401, { error: 'not_authorized', reason: 'Login failed' }] },
+    'auth-failed',
+    'Check the user name and password',
+  ],
   [
     { user: [401, { error: 'not_authorised', reason: 'Not management user' }] },
     'no-rights',
@@ -253,7 +257,7 @@ test('a closed port may be a drained node, or before 4.3 a paused minority', asy
   expect(await ask()).toMatchObject({
     connectionError: {
       reachability: 'refused',
-      hint: expect.stringMatching(/maintenance mode.*before 4\.3.*pause_minority/) as unknown,
+      hint: expect.stringMatching(/maintenance mode.*before RabbitMQ 4\.3.*pause_minority/) as unknown,
     },
   })
 })

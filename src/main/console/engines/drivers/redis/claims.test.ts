@@ -150,7 +150,7 @@ describe('writes', () => {
   })
 
   test.each([
-    [3, 'advice.keep-named-primary', 'the sentinels name 127.0.0.1:27002.'],
+    [3, 'advice.keep-named-primary', 'the sentinels report 127.0.0.1:27002 as the primary.'],
     [1, 'advice.choose-primary', 'Their data is diverging.'],
   ])(
     'a split brain names the new primary only if a majority of the sentinels does: %i of 3',
@@ -171,7 +171,7 @@ describe('writes', () => {
       server(withFields(PRIMARY, { ...UNSAVED, slave0: '', slave1: '' }), hellos, { isPingRefused: true }),
     )
     const seen = await look()
-    expect(seen.text).toMatch(/^Writes go on\. 127.0.0.1:27002 leads/)
+    expect(seen.text).toMatch(/^Writes go on\. 127.0.0.1:27002 is the leader/)
     expect(seen.codes).not.toContain('two-primaries')
   })
 })

@@ -56,7 +56,9 @@ test('one node leads to three shards', async () => {
 
 test('a shard keeps its name and its dead primary through a failover', async () => {
   const seen = await (await clusterOf()).become(NODES_AFTER_FAILOVER, PORTS.slice(1))
-  expect(seen.text).toBe('Writes go on. 1 of 3 shards cannot lose another member. 127.0.0.1:27021 refuses connections.')
+  expect(seen.text).toBe(
+    'Writes go on. 1 of 3 shards cannot lose another member. 127.0.0.1:27021 is refusing connections.',
+  )
   expect(seen.group(27_026)).toMatchObject({
     groupId: 'shard-1',
     role: 'primary',
@@ -116,10 +118,10 @@ test('one dead primary stops all slots, and the nodes that differ on that are na
     plays.set(at(port), node(port, dead.replace('fail', 'fail?'), withFields(STATE, { cluster_slots_pfail: '5461' })))
   const seen = await look()
   expect(seen.text).toBe(
-    'Writes have stopped. The cluster is down, as reported by 3 of the 5 responding members: 127.0.0.1:27022, 127.0.0.1:27023, 127.0.0.1:27024. 127.0.0.1:27021 refuses connections.',
+    'Writes have stopped. The cluster is down, as reported by 3 of the 5 responding members: 127.0.0.1:27022, 127.0.0.1:27023 and 127.0.0.1:27024. 127.0.0.1:27021 is refusing connections.',
   )
   expect(seen.issues).toContain(
-    'The primary serving 5461 slots is not responding to 127.0.0.1:27025, 127.0.0.1:27026. A majority has not confirmed the failure yet.',
+    'The primary serving 5461 slots is not responding to 127.0.0.1:27025 and 127.0.0.1:27026. A majority has not confirmed the failure yet.',
   )
   expect([seen.group(27_026)?.failover, seen.group(27_022)?.failover]).toEqual(['automatic', 'manual'])
 })

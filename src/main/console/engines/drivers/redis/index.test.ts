@@ -132,18 +132,18 @@ test.each([
 })
 
 test.each([
-  ['-BUSY Redis is busy running a script.\r\n', 'responds with an error: BUSY'],
+  ['-BUSY Redis is busy running a script.\r\n', 'responded with an error: BUSY'],
   ['-ERR max number of clients reached\r\n', 'raise maxclients'],
   [infoOf(withFields(PRIMARY, { redis_version: '4.0.14' })), 'runs Redis 4.0.14, which is too old'],
   [infoOf(withFields(PRIMARY, { role: 'king' })), 'role is missing or malformed'],
   ["-NOPERM this user has no permissions to run the 'info' command\r\n", 'Grant it: ACL SETUSER default +info'],
   ['-DENIED Redis is running in protected mode\r\n', 'is in protected mode'],
-  ['*30000000\r\n'.repeat(1_000), 'announces too long a list'],
-  ['*9999\r\n'.repeat(1_000), 'announces too long a list'],
+  ['*30000000\r\n'.repeat(1_000), 'declares a list that is too long'],
+  ['*9999\r\n'.repeat(1_000), 'declares a list that is too long'],
   ['*1\r\n'.repeat(100_000) + ':1\r\n', 'cannot be read'],
-  ['*zzzzzz\r\n', 'does not follow the protocol'],
-  ['%30000000\r\n', 'does not follow the protocol'],
-  ['HTTP/1.1 400 Bad Request\r\n\r\n', 'does not follow the protocol'],
+  ['*zzzzzz\r\n', 'does not follow the Redis protocol'],
+  ['%30000000\r\n', 'does not follow the Redis protocol'],
+  ['HTTP/1.1 400 Bad Request\r\n\r\n', 'does not follow the Redis protocol'],
   ['$-1\r\n$-1\r\n', 'a string is missing'],
 ])('a bad answer has its sentence (%#)', async (info, sentence) => {
   expect((await ask({ info })).text).toContain(sentence)

@@ -54,7 +54,7 @@ describe('plain replication', () => {
     expect(await attached(at(27_002), replication())()).toMatchObject({
       label: 'Redis 7.0.15',
       codes: [],
-      text: 'Writes go on. 127.0.0.1:27001 leads. 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
+      text: 'Writes go on. 127.0.0.1:27001 is the leader. 2 standbys are following; can lose 2. Quorate sees no automatic failover.',
     })
   })
 
@@ -84,7 +84,7 @@ describe('plain replication', () => {
       new Map([[at(27_002), server(withFields(REPLICA, { master_link_status: 'down' }))]]),
     )()
     expect(seen.text).toBe(
-      'Writes have stopped. No member is primary, and Quorate sees no automatic failover. 127.0.0.1:27001 refuses connections.',
+      'Writes have stopped. No member is primary, and Quorate sees no automatic failover. 127.0.0.1:27001 is refusing connections.',
     )
   })
 
@@ -143,7 +143,7 @@ describe('plain replication', () => {
       )()
     expect((await needing(1)).derivation.margin.canLose).toBe(0)
     expect((await needing(2)).text).toMatch(
-      /^Writes have stopped\. .* only with 2 replicas, and 1 can confirm \(min-replicas-to-write\)/,
+      /^Writes have stopped\. .* needs 2 replicas to accept writes, and has 1 available \(min-replicas-to-write\)/,
     )
   })
 
@@ -168,7 +168,7 @@ describe('Sentinel', () => {
       label: 'Redis 7.0.15 with Sentinel',
       codes: [],
       names: { length: 6 },
-      text: 'Writes go on. 127.0.0.1:27001 leads (epoch 0). 2 standbys are following; can lose 2. 3 of 3 sentinels agree; they can lose 1.',
+      text: 'Writes go on. 127.0.0.1:27001 is the leader (epoch 0). 2 standbys are following; can lose 2. 3 of 3 sentinels agree; they can lose 1.',
     })
   })
 
@@ -237,7 +237,7 @@ describe('Sentinel', () => {
       )
     const seen = await attached(at(27_011), plays)()
     expect(seen.text).toContain(
-      '127.0.0.1:27002 leads. Sentinels are sending clients to 127.0.0.1:27001, which is a replica.',
+      '127.0.0.1:27002 is the leader. Sentinels are sending clients to 127.0.0.1:27001, which is a replica.',
     )
     expect(seen.derivation.need).toBe('needs-you')
   })

@@ -69,7 +69,10 @@ async function start(given?: readonly string[]) {
 
 test('a standby leads to all members, and its term stays unknown', async () => {
   const { text, codes, moment } = await (await start()).observe()
-  expect([text, codes]).toEqual([expect.stringMatching(/n1 leads.*term 3.*3 of 3 voters agree; can lose 1/), []])
+  expect([text, codes]).toEqual([
+    expect.stringMatching(/n1 is the leader.*term 3.*3 of 3 voters agree; can lose 1/),
+    [],
+  ])
   expect(moment.observations[1]?.groups).toMatchObject([
     {
       role: 'follower',
@@ -102,7 +105,7 @@ test.each([{ leader: null }, { isConnected: false, leader: 'n3' }])(
     change(['n2', 'n3'], { leader: 'n3' })
     change(['n1'], view)
     expect(await observe()).toMatchObject({
-      text: expect.stringMatching(/n3 leads/),
+      text: expect.stringMatching(/n3 is the leader/),
       margin: { agreeing: 2, canLose: 0 },
     })
   },
@@ -188,7 +191,7 @@ test('another cluster at a guessed address gets no token', async () => {
 
 test.each([
   [{ isSealed: true }, /is sealed.*vault operator unseal/],
-  [{ leader: null }, /reaches no active node/],
+  [{ leader: null }, /cannot reach an active node/],
   [{ token: 'another' }, /lacks read on sys\/storage\/raft\/autopilot\/state/],
 ])('the only address is explained: %o', async (view, reason) => {
   const { change, observe } = await start()

@@ -33,7 +33,7 @@ const ensemble = (options = {}, port = 2181): ResponsesByEndpoint => ({
   [`zk2:${port}`]: server(2, 'follower', undefined, options),
   [`zk3:${port}`]: server(3, 'leader', undefined, options),
 })
-const WELL = 'Writes go on. server.3 leads (epoch 1). 3 of 3 voters agree; can lose 1.'
+const WELL = 'Writes go on. server.3 is the leader (epoch 1). 3 of 3 voters agree; can lose 1.'
 
 test.each([
   ['dynamic', DYNAMIC],
@@ -43,7 +43,7 @@ test.each([
   expect(await look(ensemble({ membership }))).toMatchObject({ text: WELL, codes: [] })
   const { 'zk2:2181': _dead, ...others } = ensemble({ membership })
   expect(await look(others)).toMatchObject({
-    text: 'Writes go on. server.3 leads (epoch 1). server.2 refuses connections; losing one more stops writes.',
+    text: 'Writes go on. server.3 is the leader (epoch 1). server.2 is refusing connections; losing one more stops writes.',
     codes: ['node-failed'],
   })
 })
@@ -71,7 +71,7 @@ test('after an election the followers are still at a zxid of the old epoch: they
     'zk3:2181': server(3, 'follower', '0x200000006'),
   })
   expect(seen).toMatchObject({
-    text: 'Writes go on. server.2 leads (epoch 3). 3 of 3 voters agree; can lose 1.',
+    text: 'Writes go on. server.2 is the leader (epoch 3). 3 of 3 voters agree; can lose 1.',
     codes: [],
     lag: [{ entries: { unknown: 'not-supported' } }, { entries: { unknown: 'not-supported' } }],
   })
@@ -112,11 +112,11 @@ test('a server without a quorum answers, and knows no leader', async () => {
   const look = replayCluster(ZOOKEEPER, 'zk1:2181')
   await look(ensemble())
   expect(await look({ ...ensemble(), 'zk2:2181': looking })).toMatchObject({
-    text: 'Writes go on. server.3 leads (epoch 1). server.2 does not follow; losing one more stops writes.',
+    text: 'Writes go on. server.3 is the leader (epoch 1). server.2 is not following the leader; losing one more stops writes.',
     codes: ['members-disagree'],
   })
   expect((await look({ 'zk1:2181': looking })).text).toBe(
-    'Writes have stopped. 1 of 3 voters is responding. server.2, server.3 refuse connections.',
+    'Writes have stopped. 1 of 3 voters is responding. server.2 and server.3 are refusing connections.',
   )
 })
 
@@ -190,7 +190,7 @@ test('a wiped ensemble at the same addresses is noticed, and a restart is not ta
   const { codes, text } = await twice('0x100000000', '0x0')
   expect(codes).toEqual(['zookeeper.went-back'])
   expect(text).toContain(
-    'The cluster was wiped or restored, or another cluster responds at its addresses: server.3 regressed (zxid 0x300000000 → zxid 0x100000000)',
+    'The cluster was wiped or restored, or another cluster is responding at its addresses: server.3 regressed (zxid 0x300000000 → zxid 0x100000000)',
   )
 })
 

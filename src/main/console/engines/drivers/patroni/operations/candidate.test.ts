@@ -38,11 +38,11 @@ test.each<[string, Case]>([
   ['nofailover', { own: { tags: { nofailover: true } } }],
   ['failover_priority 0', { own: { tags: { failover_priority: 0 }, patroni: { version: '4.0.0', scope: 'shop' } } }],
   ['watchdog_failed', { own: { watchdog_failed: true } }],
-  ['does not run as a standby', { own: { xlog: null, state: 'stopped' } }],
-  ['does not run as a standby', { own: { xlog: { location: 1 }, role: 'master' } }],
+  ['is not running as a standby', { own: { xlog: null, state: 'stopped' } }],
+  ['is not running as a standby', { own: { xlog: { location: 1 }, role: 'master' } }],
   ['Replay is paused', { own: { xlog: { replayed_location: 10_485_760, paused: true } } }],
-  ['The store', { members: [LEADER] }],
-  ['The store', { members: [clusterMember('p1', 'replica'), clusterMember('p3', 'leader')] }],
+  ['the store does not list', { members: [LEADER] }],
+  ['the store does not list', { members: [clusterMember('p1', 'replica'), clusterMember('p3', 'leader')] }],
   ['not a synchronous standby', { synchronousMode: 'on' }],
 ])('refuses a standby: %s', (reason, given) => {
   expect(reasonFor(given)).toContain(reason)

@@ -76,5 +76,5 @@ test('a timeline that forks before the last position of the old primary is repor
     return step('verify').isDone?.(context)
   }
   expect(await verify(10_485_760n)).toBe(true)
-  await expect(verify(10_485_700n)).rejects.toThrow('without at least 60 bytes')
+  await expect(verify(10_485_700n)).rejects.toThrow('missing at least 60 bytes')
 })

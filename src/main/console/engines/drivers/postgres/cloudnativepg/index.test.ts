@@ -53,9 +53,9 @@ function observe(api: MockApiServer, membership = newMembership(['pg-rw:5432']),
 
 test.each([
   ['healthy', 'accepted', '', 'CloudNativePG manages failover'],
-  ['lock queue', 'unknown', 'cnpg-lock-waits', 'waited for a lock'],
+  ['lock queue', 'unknown', 'cnpg-lock-waits', 'waiting for a lock'],
   ['broken replication', 'accepted', 'cnpg-status-disagrees standby-astray', 'pg-2'],
-  ['paused replay', 'accepted', 'cnpg-status-disagrees replay-paused', 'paused its replay'],
+  ['paused replay', 'accepted', 'cnpg-status-disagrees replay-paused', 'paused WAL replay'],
   ['stopped operator', 'accepted', 'cnpg-operator-stopped', 'would not fail over'],
   ['fenced standby', 'accepted', '', 'Fenced: pg-2'],
   ['held shutdown', 'refused', 'no-leader node-failed', 'No member is primary'],
@@ -64,10 +64,10 @@ test.each([
     'promoted, without its label',
     'refused',
     'archiver cnpg-not-in-service node-failed standby-astray',
-    'pg-rw does not lead to pg-2',
+    'pg-rw is not routing to pg-2',
   ],
-  ['failed over', 'accepted', 'node-failed', 'pg-2 leads'],
-  ['rejoined', 'accepted', '', '2 standbys follow'],
+  ['failed over', 'accepted', 'node-failed', 'pg-2 is the leader'],
+  ['rejoined', 'accepted', '', '2 standbys are following'],
   ['full volume', 'refused', 'cnpg-volume-full no-leader node-failed', 'no room for WAL'],
   ['switchover', 'refused', 'no-leader', 'stopped by CloudNativePG'],
 ])('recorded: %s', async (name, writes, codes, text) => {
@@ -239,7 +239,10 @@ test.each([
 })
 
 test('a standby whose pod is not ready is no successor', async () => {
-  expect(await lookAt((it) => it.failProbe('pg-2'))).toMatchObject({ canLose: 1, text: saying('promotable: pg-2') })
+  expect(await lookAt((it) => it.failProbe('pg-2'))).toMatchObject({
+    canLose: 1,
+    text: saying('cannot be promoted: pg-2'),
+  })
 })
 
 test('an unknown state of hibernation excuses no outage', async () => {
@@ -290,7 +293,7 @@ test.each([
   [30 * 86_400, '', 'cnpg-archive-stale', 'from the archive is'],
   [120, '', '', 'from the archive is 2 min old'],
   [8.5 * 3_600, '8h0m0s', '', 'from the archive is'],
-  [0, '', '', 'lag behind the source is unchecked'],
+  [0, '', '', 'lag behind the source cannot be checked'],
 ])('a replica cluster whose last commit from the archive is %i s old', async (lag, minApplyDelay, codes, text) => {
   const seen = await lookAt((it) => {
     it.primary = ''
@@ -310,7 +313,7 @@ test('a forbidden port-forward hides no failure, even after something has tried 
   await look()
   for (const each of open.mock.results) if (each.type === 'return') await each.value.dial()
   operator.faults.set('pg-1', SHUTTING_DOWN)
-  expect((await look()).text).toContain('pg-1 refuses connections')
+  expect((await look()).text).toContain('pg-1 is refusing connections')
 })
 
 test('an unreachable API server is no outage', async () => {
