@@ -81,7 +81,10 @@ export const CANCELLED_FOR: Readonly<Record<string, Explanation>> = {
   start: START_COMES_FIRST,
 }
 
-export const INSPECTION_TIMED_OUT: Refusal = { code: 'conditions-not-met', message: t`No response was received in time.` }
+export const INSPECTION_TIMED_OUT: Refusal = {
+  code: 'conditions-not-met',
+  message: t`No response was received in time.`,
+}
 
 export const STARTING: Explanation = {
   message: t`Another operation is starting on this cluster.`,

@@ -1,5 +1,5 @@
 /** The verb `switchover` of Consul, Nomad and Vault: one request to the leader. Raft loses no acknowledged write. */
-import { bySurface, listedNames, remedy, t, TextError, type Translations } from '#core/base'
+import { bySurface, listed, listedNames, remedy, t, TextError, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { knownOr, type ClusterMoment } from '#core/observation'
@@ -230,7 +230,10 @@ export const switchoverVerb = (transfer: Transfer): Verb<Control> => ({
     return {
       summary: transfer.namesSuccessor
         ? t`${listedNames(names)} becomes the leader, and ${leader.name} follows it.`
-        : t`${leader.name} steps down, and one of ${listedNames(names)} is elected.`,
+        : t`${leader.name} steps down, and ${listed(
+            successors.map((each) => each.name),
+            'choices',
+          )} is elected.`,
       ...(transfer.namesSuccessor && { candidate: { memberId: best.id, why: request.to === undefined ? why : null } }),
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: transfer.expectedPauseMs },

@@ -42,7 +42,7 @@ export const DROP_SLOT: Verb<PostgresControl> = {
         message: place
           ? t`No slot ${slot} was found on ${place}.`
           : t`No slot ${slot} was found on the responding members.`,
-        ...(names !== '' && { advice: t`Specify one of: ${listedNames(names)}.` }),
+        ...(names !== '' && { advice: t`Specify one of: ${names}.` }),
       }
     }
     if (owners.length > 1)
