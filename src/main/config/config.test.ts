@@ -150,7 +150,7 @@ setings: {}
     [cluster('name: b'), 'given twice'],
     [cluster('critical: yes'), 'Specify true or false'],
     [cluster('user:'), 'The value is missing'],
-    ['server: { listen: 8123 }', 'Give an IP address and a port'],
+    ['server: { listen: 8123 }', 'Specify an IP address and a port'],
     ['users: [{ name: a, role: boss }]', 'Specify one of viewer, operator, admin or reporter.'],
     ['rules: { xyzzy: {} }', '`quorate config schema` lists them'],
     ['receivers: [{ name: a, kind: slack, url: "https://a/${HOOK}" }]', 'set urlEnv to its name'],

@@ -23,8 +23,8 @@ test('reads a login and a prefix', () => {
 })
 
 test.each([
-  [{ etcd: [] }, 'Give 1 to 16'],
-  [{ etcd: 'a:70000' }, 'Give addresses such as'],
+  [{ etcd: [] }, 'Specify 1 to 16'],
+  [{ etcd: 'a:70000' }, 'Specify addresses such as'],
   [{ etcd: 'redis://a' }, 'An address begins with'],
   [{ etcd: 'http://a,https://b' }, 'Either all'],
   [{ etcd: 'http://root:sesame@a' }, 'A login does not belong'],

@@ -14,13 +14,13 @@ const ADDRESS = /^(?:([a-z]+):\/\/)?(\[[\da-f:.]+\]|[\w.-]+)(?::(\d{1,5}))?\/?$/
 function parseAddresses(given: string | string[]): { endpoints: string[]; hasTls: boolean | null } | Error {
   const addresses = [given].flat().flatMap((each) => each.split(/[\s,]+/).filter((part) => part !== ''))
   if (addresses.length === 0 || addresses.length > ENDPOINTS_MAX)
-    return new Error(`Give 1 to ${ENDPOINTS_MAX} addresses.`)
+    return new Error(`Specify 1 to ${ENDPOINTS_MAX} addresses.`)
   const [endpoints, schemes] = [new Set<string>(), new Set<boolean>()]
   for (const address of addresses) {
     if (address.includes('@')) return new Error('A login does not belong in the address. Use user and passwordFile.')
     const [, scheme, host, port = DEFAULT_PORT] = ADDRESS.exec(address) ?? []
     if (host === undefined || Number(port) < 1 || Number(port) > 65_535)
-      return new Error('Give addresses such as http://10.0.0.1:2379, without a path.')
+      return new Error('Specify addresses such as http://10.0.0.1:2379, without a path.')
     if (scheme !== undefined && !Object.hasOwn(SCHEME_HAS_TLS, scheme.toLowerCase()))
       return new Error('An address begins with http://, https://, etcd:// or etcds://.')
     if (scheme !== undefined) schemes.add(SCHEME_HAS_TLS[scheme.toLowerCase()] === true)
@@ -36,7 +36,7 @@ function* mistakes(entries: Readonly<Record<string, unknown>>): Iterable<[string
   if (has('user') && passwordKey === undefined) yield ['user', 'A user needs passwordFile or passwordEnv.']
   if (!has('user') && passwordKey !== undefined) yield [passwordKey, 'A password needs user.']
   if (has('certFile') !== has('keyFile'))
-    yield [has('certFile') ? 'certFile' : 'keyFile', 'Give both certFile and keyFile, or neither.']
+    yield [has('certFile') ? 'certFile' : 'keyFile', 'Specify both certFile and keyFile, or neither.']
   const tlsKey = ['caFile', 'certFile', 'serverName'].find(has)
   if (tlsKey !== undefined && Reflect.get(Object(entries['etcd']), 'hasTls') === false)
     yield [tlsKey, 'It needs addresses that begin with https:// or etcds://.']
@@ -53,13 +53,13 @@ export function haSection(source: Source) {
     v.strictObject({
       etcd: required(
         v.pipe(
-          v.union([v.string(), v.array(v.string())], 'Give an address, or a list of addresses.'),
+          v.union([v.string(), v.array(v.string())], 'Specify an address, or a list of addresses.'),
           converting(parseAddresses),
         ),
         'The client addresses of etcd: one, several with commas, or a list.',
       ),
       prefix: optional(
-        v.pipe(v.string(), v.regex(/^[!-~]{1,200}$/, 'Give up to 200 ASCII characters, without spaces.')),
+        v.pipe(v.string(), v.regex(/^[!-~]{1,200}$/, 'Specify up to 200 ASCII characters, without spaces.')),
         `The prefix of all keys. Each group of servers needs its own. Default: ${DEFAULT_PREFIX}`,
       ),
       user: optional(
@@ -71,7 +71,7 @@ export function haSection(source: Source) {
       certFile: optional(pemFile, 'A client certificate.'),
       keyFile: optional(pemFile, 'The key of the client certificate.'),
       serverName: optional(
-        v.pipe(v.string(), v.regex(/^[\w.-]{1,253}$/, 'Give a host name.')),
+        v.pipe(v.string(), v.regex(/^[\w.-]{1,253}$/, 'Specify a host name.')),
         "The name in etcd's certificates, if it differs from the addresses.",
       ),
     }),

@@ -28,7 +28,7 @@ export const oidcSection = (source: Source) =>
       issuer: required(
         v.pipe(
           text,
-          v.check(isIssuer, 'Give an https:// URL without a query. Plain HTTP is allowed only on loopback.'),
+          v.check(isIssuer, 'Specify an https:// URL without a query. Plain HTTP is allowed only on loopback.'),
         ),
         "The provider's issuer URL.",
       ),
@@ -61,7 +61,7 @@ export const oidcSection = (source: Source) =>
       emails: optional(
         v.pipe(
           v.record(
-            v.pipe(text, v.regex(/^[^@\s*]*@[^@\s*]+$/, 'Give an address, or a domain as "@example.com".')),
+            v.pipe(text, v.regex(/^[^@\s*]*@[^@\s*]+$/, 'Specify an address, or a domain as "@example.com".')),
             grantSchema(source),
           ),
           v.minEntries(1),

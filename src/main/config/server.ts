@@ -8,7 +8,7 @@ import { checkKeys, converting, duration, optional, required, textFile, type Sou
 
 const MINUTE_MS = 60_000
 const PROXIES_MAX = 100
-const LISTEN_HINT = 'Give an IP address and a port, such as 0.0.0.0:8443 or [::]:8443.'
+const LISTEN_HINT = 'Specify an IP address and a port, such as 0.0.0.0:8443 or [::]:8443.'
 
 /** Parses `HOST:PORT`, `HOST`, or `:PORT` for all IPv4 addresses. */
 export function parseListen(text: string): { readonly host: string; readonly port: number | null } | Error {
@@ -23,7 +23,7 @@ export function parseListen(text: string): { readonly host: string; readonly por
 export function parsePublicUrl(text: string): string | Error {
   const url = URL.canParse(text) ? new URL(text) : null
   if (url === null || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname)
-    return new Error('Give a URL without a login, query or fragment, such as https://ops.example/quorate/.')
+    return new Error('Specify a URL without a login, query or fragment, such as https://ops.example/quorate/.')
   if (!/^(\/[\w.~-]+)*\/?$/.test(url.pathname))
     return new Error('The path may contain only letters, digits and the characters . _ ~ and -.')
   return url.href.replace(/\/?$/, '/')
@@ -32,7 +32,7 @@ export function parsePublicUrl(text: string): string | Error {
 export function parseNetwork(text: string): string | Error {
   const [, address = '', prefix = '0'] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? []
   return isIP(address) === 0 || Number(prefix) > (isIP(address) === 4 ? 32 : 128)
-    ? new Error('Give an IP address or a network, such as 10.0.0.0/24.')
+    ? new Error('Specify an IP address or a network, such as 10.0.0.0/24.')
     : text
 }
 

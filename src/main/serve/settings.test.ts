@@ -28,7 +28,7 @@ it.each<[EndpointFlags, string]>([
   [{ listen: '[::]:81', url: PROXY.url }, 'needs TLS'],
   [{ listen: '127.0.0.1:65536' }, '--listen is not valid'],
   [{ listen: '' }, '--listen is not valid'],
-  [{ tlsCert: 'c' }, 'Give both'],
+  [{ tlsCert: 'c' }, 'Specify both'],
   [{ behindProxy: true }, 'needs its public address (--url)'],
   [{ url: 'https://me:secret@ops.example/' }, '--url is not valid'],
   [{ url: 'https://ops.example/a;b/' }, '--url is not valid'],

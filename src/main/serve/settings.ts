@@ -39,7 +39,7 @@ export function resolveEndpoint(flags: EndpointFlags, section: Config['server'] 
   if (url instanceof Error) return fail('usage', `The value of ${FLAGS.url} is not valid.`, url.message)
   const badProxy = flags.trustedProxy?.map(parseNetwork).find((each) => each instanceof Error)
   if (badProxy) return fail('usage', `The value of ${FLAGS.trustedProxies} is not valid.`, badProxy.message)
-  if ((tlsCert === undefined) !== (tlsKey === undefined)) return fail('usage', `Give both ${FLAGS.tls}.`)
+  if ((tlsCert === undefined) !== (tlsKey === undefined)) return fail('usage', `Specify both ${FLAGS.tls}.`)
   const tls = tlsCert && tlsKey ? { certFile: path.resolve(tlsCert), keyFile: path.resolve(tlsKey) } : section.tls
   const trustedProxies = flags.trustedProxy ?? section.trustedProxies
   const [mistake] = exposureMistakes({ listen, url, tls, behindProxy, trustedProxies }, (key) => FLAGS[key])

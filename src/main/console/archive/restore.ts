@@ -33,7 +33,7 @@ export async function readBackup(
   take?: (entry: ArchiveEntry) => Promise<void>,
 ): Promise<Result<Manifest>> {
   const invalid = (what: string): Result<never> =>
-    fail('invalid-backup', `${file} ${what}. ${UNCHANGED}`, 'Give a complete file that `quorate backup` wrote.')
+    fail('invalid-backup', `${file} ${what}. ${UNCHANGED}`, 'Specify a complete file that `quorate backup` wrote.')
   let manifest: Manifest | null = null
   let missing = new Set<string>()
   try {
@@ -149,7 +149,7 @@ export async function restoreBackup(
   const [directory, file] = [path.resolve(dataDirectory), path.resolve(from)]
   try {
     if (fs.statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
-      return fail('not-found', `There is no file ${file}.`, 'Give a file that `quorate backup` wrote.')
+      return fail('not-found', `There is no file ${file}.`, 'Specify a file that `quorate backup` wrote.')
     const verified = await readBackup(file)
     if (!verified.ok) return verified
     fs.mkdirSync(directory, { recursive: true, mode: 0o700 })

@@ -69,7 +69,7 @@ export const connectionKeys = (source: Source) => ({
     key: optional(
       v.pipe(
         secretValue,
-        v.check(({ value }) => hasPem(value), 'Give PEM text.'),
+        v.check(({ value }) => hasPem(value), 'Specify PEM text.'),
       ),
       'Its private key as PEM text.',
     ),

@@ -66,7 +66,7 @@ function* loginMistakes(entries: Entries): Iterable<KeyMistake> {
   const login = ['user', 'password', 'passwordFile', 'passwordEnv'].find((key) => key in entries)
   if (token && login) yield [login, t`Specify a token, or a user with a password.`]
   else if (!token && !('user' in entries))
-    yield [login ?? [], bySurface('Give user, or tokenFile or tokenEnv.', t`Specify a user or a token.`)]
+    yield [login ?? [], bySurface('Specify user, or tokenFile or tokenEnv.', t`Specify a user or a token.`)]
 }
 
 const loginOrToken = (source: Source) =>
@@ -122,7 +122,7 @@ const prometheus = (source: Source) =>
           marked(v.string(), 'audited', 'address'),
           v.check(
             (url) => PROMETHEUS_URL.test(url) && URL.canParse(url),
-            'Give an http or https URL without user, password or query.',
+            'Specify an http or https URL without user, password or query.',
           ),
         ),
         'The address of the server.',
@@ -136,14 +136,14 @@ const prometheus = (source: Source) =>
         'Label matchers that tell this cluster from others.',
       ),
       tenant: optional(
-        v.pipe(marked(v.string(), 'text'), v.regex(TENANT, 'Give the id of a tenant, or several joined by |.')),
+        v.pipe(marked(v.string(), 'text'), v.regex(TENANT, 'Specify the id of a tenant, or several joined by |.')),
         'The tenant in Mimir or Cortex, sent as X-Scope-OrgID.',
       ),
       throughHost: optional(marked(v.boolean(), 'address'), "Connects through the cluster's SSH host."),
       user: optional(
         v.pipe(
           marked(v.string(), 'address'),
-          v.check((user) => v.is(prometheusSourceSchema.entries.user, user), 'Give a user without a colon.'),
+          v.check((user) => v.is(prometheusSourceSchema.entries.user, user), 'Specify a user without a colon.'),
         ),
         'The user for basic authentication.',
       ),

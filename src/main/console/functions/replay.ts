@@ -117,7 +117,7 @@ export function testEvent(
     return fail(
       'not-found',
       event ? t`The event ${eventId} is of a kind that does not trigger functions.` : t`There is no event ${eventId}.`,
-      bySurface('Give an id from `quorate function runs`, or from `quorate events --json`.', ''),
+      bySurface('Specify an id from `quorate function runs`, or from `quorate events --json`.', ''),
     )
   const cluster = clusters.find(({ id }) => id === (clusterId ?? id)) ?? null
   const [leader, [first = 'http']] = [occurrences.leader(cluster?.id ?? null), triggers]

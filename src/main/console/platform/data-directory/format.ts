@@ -116,7 +116,7 @@ export function checkFormat(directory: string): Result<number | null, 'newer-for
     return fail(
       'not-usable',
       t`The data directory ${path.resolve(directory)} cannot be used: it is a file.`,
-      bySurface('Give a directory with --data.', t`Move that file elsewhere.`),
+      bySurface('Specify a directory with --data.', t`Move that file elsewhere.`),
     )
   const has = (name: string): boolean => existsSync(path.join(directory, name))
   const marked = has(MARKER_FILE) ? readObject(path.join(directory, MARKER_FILE))?.['format'] : null

@@ -251,7 +251,7 @@ function variants(source: Source) {
       to: required(
         v.union(
           [v.pipe(marked(v.string(), 'text'), converting(splitRecipients)), recipients],
-          'Give an e-mail address, or a list of them.',
+          'Specify an e-mail address, or a list of them.',
         ),
         'The recipients.',
       ),
