@@ -80,6 +80,8 @@ describe.runIf(canRun(sentinel, patroni, etcd, mongodb)).concurrent('behind NAT'
     await shown().toMatch(/: Healthy .*Sentinels:? 3 not reachable from here/)
     await bed.host('n3').kill('redis-sentinel')
     await shown().toMatch(/: Degraded .*1 down/)
+    await bed.host('n3').kill(sentinel.service)
+    await shown().toMatch(/Replicas(?:(?!Sentinels).)*1 down/)
   })
 
   it('Patroni is healthy through its primary, and a map reaches its databases', async ({ expect }) => {

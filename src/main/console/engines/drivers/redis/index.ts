@@ -31,7 +31,9 @@ import {
 import { connectionUsage, modeOf, versionOf, type PollContext } from './info'
 import { HELLO_CHANNEL, HelloListener } from './hello-listener'
 import { aclGrantCommand, logIn, aclRuleFor, classifyErrorReply, redactedMessage } from './login'
+import { LostReplicas } from './lost-replicas'
 import { inRedisTerms, relativeIn } from './relatives'
+import { replicasOf } from './replica-list'
 import { buildSentinelResponse, buildServerResponse, isSentinel, selectPrimary } from './sentinel'
 import { failoverCount, manualFailoverCount, SwitchoverDetector } from './switchover'
 
@@ -53,6 +55,7 @@ class RedisSession implements Session {
   readonly #activityOf = createActivityTracker()
   readonly #clients = new ClientCounting()
   readonly #switchovers = new SwitchoverDetector()
+  readonly #lostReplicas = new LostReplicas()
   /** By permission: when an optional command was last denied. */
   readonly #deniedAtMs = new Map<string, number>()
   /** The permissions that were missing in this poll. */
@@ -228,8 +231,9 @@ class RedisSession implements Session {
     this.#isSubscribed = subscribed !== null && !(subscribed instanceof ErrorReply)
     const response = buildServerResponse(context, { master: this.#master, hasSentinels, ...received })
     const sentinels = this.#isSubscribed ? [...context.known, ...(response.members ?? [])].filter(isSentinel) : []
+    const replicas = replicasOf(context.info.value).map(({ address }) => address)
     return {
-      ...response,
+      ...this.#lostReplicas.addTo(response, replicas, context.known, performance.now()),
       sees: sentinels.flatMap(({ id, addresses }) => (addresses.some((each) => this.#listener.hears(each)) ? id : [])),
       ...(this.#isSubscribed && firstHello !== null && { pendingUpdate: firstHello }),
     }
