@@ -9,7 +9,7 @@ const database = (name: string): string => `exists(select from pg_database where
 const superuser = (name: string): string => `exists(select from pg_roles where rolname = '${name}' and rolsuper)`
 
 /** Patroni passes these on the command line, which shows it even while its agent is stopped. */
-const PATRONI_OPTIONS = [
+export const PATRONI_OPTIONS = [
   'cluster_name',
   'max_connections',
   'max_locks_per_transaction',

@@ -10,6 +10,7 @@ import {
   type Sheet,
 } from '#console/engines/readiness'
 import { quoted } from '../connection'
+import { PATRONI_OPTIONS } from '../managers'
 import { parseConninfo } from '../conninfo'
 import type { PostgresControl } from '../operations/control'
 
@@ -113,6 +114,10 @@ export async function readServer(
   if (errors) sheet.note('configuration errors', errors.map((each) => `${each['place']} ${each['name']}`).join(', '))
   const written = new Map(files?.map(({ name, setting }) => [name, setting]))
   const places = new Map(files?.flatMap(({ name, sourcefile }) => (sourcefile ? [[name, sourcefile]] : [])))
+  // The command line overrides the files at the next start too, unless Patroni composes a new one.
+  const keepsCommandLine = settings.some(
+    ({ name, source }) => PATRONI_OPTIONS.includes(name) && source !== 'command line',
+  )
   for (const setting of settings) {
     const { name, source, value } = setting
     const origin = setting.sourcefile.split('/').at(-1) || source
@@ -122,8 +127,8 @@ export async function readServer(
     if (file) sheet.note(`file.${name}`, file)
     const saved = written.get(name.toLowerCase()) ?? (files && source === 'configuration file' ? setting.boot : null)
     const followsFile = !setting.fixed && ['default', 'configuration file'].includes(source) && errors?.length === 0
-    if (setting.pending_restart || (followsFile && saved !== null && !isRunning(saved, setting)))
-      sheet.setSaved(name, saved ?? '?')
+    const isPending = setting.pending_restart && !(keepsCommandLine && source === 'command line')
+    if (isPending || (followsFile && saved !== null && !isRunning(saved, setting))) sheet.setSaved(name, saved ?? '?')
     if (name === 'primary_conninfo') sheet.note('standby name', parseConninfo(value)['application_name'] ?? '')
   }
 
