@@ -65,7 +65,9 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
       attached: [],
       failed: [{ failure: { code: 'auth-failed' }, hasUnusedPassword: true }],
     })
-    const { attached, failed } = value(await client.call('containers.attach', { ...request, usePasswords: true }))
+    const { attached, failed } = value(
+      await client.call('containers.attach', { ...request, address: 'container://shop-east-1', usePasswords: true }),
+    )
     expect({ attached, failed }).toMatchObject({ attached: [{ cluster: { name: 'shop' } }], failed: [] })
     const clusterId = present(attached[0], 'it is attached').cluster.id
     await untilHealthy(client, clusterId)
@@ -126,7 +128,7 @@ describe.skipIf(process.platform !== 'linux' || !installed('redis-server', 'redi
     expect((await observe('compose://shop', '--map', 'a=b')).stderr).toContain('--map does not apply')
     expect((await observe('compose://shpo/main')).stderr).toContain('Specify one of: compose://shop')
     expect((await observe('compose://shop')).stderr).toContain('--env-passwords')
-    expect(await observe('compose://shop', '--env-passwords')).toMatchObject({ code: 0, stderr: '' })
+    expect(await observe('container://shop-east-1', '--env-passwords')).toMatchObject({ code: 0, stderr: '' })
     api.hasShells = false
     const { stdout } = await observe('compose://shop', '--env-passwords', '--json')
     expect(stdout).toContain(`127.0.0.1::${port}`)

@@ -17,6 +17,7 @@ import { isRemote, localOnly } from './running-console'
 import { sshOptions } from './ssh-options'
 import type { TargetFlags } from './target'
 import { useTunnels, withTunnels } from './tunnels'
+import { projectAddressOf } from '../docker/groups'
 
 type Unattached = AttachedProject['failed'][number]
 
@@ -141,10 +142,15 @@ export async function observeContainers(
   options: ObserveOptions,
   environment: NodeJS.ProcessEnv,
 ): Promise<Outcome> {
-  const request = await requestOf(address, flags, environment)
-  const route = must(await routeOf(request, environment))
+  return observeRequested(await requestOf(address, flags, environment), options)
+}
+
+async function observeRequested(request: ProjectRequest, options: ObserveOptions): Promise<Outcome> {
+  const route = must(await routeOf(request, {}))
   return withTunnels(route, options, options.dataDirectory, async (tunnels) => {
     const containers = present(tunnels?.containers, 'the route leads into containers')
+    const address = await projectAddressOf(containers.project.client, request.address)
+    if (address !== request.address) return observeRequested({ ...request, address }, options)
     let found = must(await scanContainers(containers, route, request))
     if (found.some(needsPassword) && (await allowsPasswords(request)))
       found = must(await scanContainers(containers, route, { ...request, usePasswords: true }))

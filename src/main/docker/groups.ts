@@ -1,6 +1,6 @@
 /** Lists a daemon's Compose projects, and its containers without one. */
 import type { ContainerGroup } from '#contract/containers'
-import { containerAddressOf, ok } from '#core/base'
+import { containerAddressOf, ok, parseContainerAddress } from '#core/base'
 import type { DockerClient } from './client'
 import { identityOfSummary, summariesSchema } from './container'
 import type { Attempt } from './machine'
@@ -24,4 +24,14 @@ export async function listGroups(client: DockerClient): Attempt<ContainerGroup[]
     groups.set(address, { kind: project === '' ? 'container' : 'project', name: project || name, address, containers })
   }
   return ok([...groups.values()].sort((one, other) => BY_NAME.compare(one.address, other.address)))
+}
+
+/** Turns `container://NAME` into `compose://PROJECT/SERVICE` if that container has a project. */
+export async function projectAddressOf(client: DockerClient, address: string): Promise<string> {
+  const parsed = parseContainerAddress(address)
+  if (parsed?.project !== '') return address
+  const listed = await client.get('/containers/json?all=1', summariesSchema)
+  const summary = listed.ok && listed.value.find(({ Names }) => Names.includes(`/${parsed.name}`))
+  const identity = summary && identityOfSummary(summary)
+  return identity && identity.project !== '' ? containerAddressOf(identity.project, identity.name) : address
 }

@@ -28,6 +28,8 @@ export interface ImageConventions {
   /** The most privileged first. */
   readonly logins?: readonly ImageLogin[]
   readonly dbLogins?: readonly ImageLogin[]
+  /** The target's options where the daemon vouches for who responds, so that the server need not prove it. */
+  readonly trustingOptions?: Readonly<Record<string, string>>
   /** The ports to poll, best first. Empty if the container has none; undefined leaves it to `traces.port`. */
   readonly ports?: (environment: ReadonlyMap<string, string>, command: string) => readonly number[] | undefined
 }

@@ -4,7 +4,7 @@ import type { AttachedProject, containersContract } from '#contract/containers'
 import { SILENT_CODES, type enginesContract, type PasswordFiles, type Target } from '#contract/engines'
 import { ok, type Result } from '#core/base'
 import { daemonOf, defaultEndpoint } from '#main/docker'
-import { listGroups } from '#main/docker/groups'
+import { listGroups, projectAddressOf } from '#main/docker/groups'
 import type { CallContext, Handlers } from '#wire/handlers'
 import type { Engines } from '..'
 import type { ClustersModule } from '../../clusters/module'
@@ -77,12 +77,16 @@ export function containerHandlers(
       return approved.ok ? listGroups(hosts.daemons.client(name)) : approved
     },
 
-    'containers.attach': async (request, context) => {
+    'containers.attach': async (given, context) => {
+      const named = await routeOf(given, process.env)
+      if (!named.ok) return named
+      const daemon = daemonOf(named.value, named.value.compose.daemon)
+      const approved = await hosts.daemonConsent.request(daemon, context.caller)
+      if (!approved.ok) return approved
+      const request = { ...given, address: await projectAddressOf(hosts.daemons.client(daemon), given.address) }
       const route = await routeOf(request, process.env)
       if (!route.ok) return route
       const { compose } = route.value
-      const approved = await hosts.daemonConsent.request(daemonOf(route.value, compose.daemon), context.caller)
-      if (!approved.ok) return approved
       const scanned = await scanContainers(hosts.daemons.tunnels(route.value, compose), route.value, request)
       if (!scanned.ok) return scanned
       await needs.loaded()

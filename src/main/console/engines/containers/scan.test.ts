@@ -34,3 +34,13 @@ test('standbys with different primaries or different data stay apart', () => {
   expect(clustersOf(down('a1'), down('b1'), standby('a2', 'a1'), standby('b2', 'b1'))).toEqual(['a2,a1', 'b2,b1'])
   expect(clustersOf(down('a1'), standby('a2', 'a1'), standby('b2', 'a1', 'other'))).toEqual(['a2,a1', 'b2'])
 })
+
+test('the standbys of a primary whose container was removed are one cluster', () => {
+  const waiting = (name: string, subject: string): Server => {
+    const server = standby(name, '')
+    const observations = [{ readings: [{ rule: 'postgres.upstream-away', subject }] }]
+    return { ...server, report: { ...server.report, observations } as unknown as ConnectionTestReport }
+  }
+  const servers = [waiting('a2', 'a1:5432'), waiting('a3', 'a1:5432'), waiting('b2', 'b1:5432')]
+  expect(clustersOf(...servers)).toEqual(['a2,a3', 'b2'])
+})

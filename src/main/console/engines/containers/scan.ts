@@ -69,15 +69,23 @@ const arePeers = (one: Server, other: Server): boolean =>
     names(other, one) ||
     (one.report?.clusterId === other.report?.clusterId && isConfiguredWith(one, other)))
 
+/** The addresses that a server reports on. That of a removed primary belongs to no container. */
+const reportedBy = ({ report }: Server): string[] =>
+  [
+    ...(report?.membersFound ?? []).map(({ endpoint }) => endpoint),
+    ...(report?.observations ?? []).flatMap(({ readings = [] }) => readings.flatMap(({ subject }) => subject ?? [])),
+  ].filter((each) => /:\d+$/.test(each))
+
 /** Replicas know only their primary, so while that is down, none of them names another. */
 const shareUpstream = (one: Server, other: Server, silent: readonly Server[]): boolean =>
   one.engine === other.engine &&
   one.report?.clusterId === other.report?.clusterId &&
-  silent.some(
-    (upstream) =>
-      mayJoin(one, upstream) &&
-      [one, other].every((each) => names(each, upstream) || mentions(each.container, upstream.container)),
-  )
+  (reportedBy(one).some((each) => reportedBy(other).includes(each)) ||
+    silent.some(
+      (upstream) =>
+        mayJoin(one, upstream) &&
+        [one, other].every((each) => names(each, upstream) || mentions(each.container, upstream.container)),
+    ))
 
 /** From the strongest evidence to the weakest: where a server belongs that cannot say so itself. */
 const AFFINITIES: readonly ((member: Server, silent: Server) => boolean)[] = [
@@ -112,7 +120,7 @@ export function groupServers(servers: readonly Server[]): Group[] {
 }
 
 function targetOf(group: Group, route: ProjectRoute): Target {
-  const { engine, tls, dbAuth } = group.find(responds) ?? group[0]
+  const { engine, tls, options, dbAuth } = group.find(responds) ?? group[0]
   const logins = (group.some(responds) ? group.filter(responds) : group).flatMap(({ auth }) => auth ?? [])
   const auth = logins.find(({ password }) => password) ?? logins[0]
   const second = engine.secondPassword && logins.find(({ password }) => password && password !== auth?.password)
@@ -128,6 +136,7 @@ function targetOf(group: Group, route: ProjectRoute): Target {
     engine: engine.id,
     endpoints: group.map(({ endpoint }) => endpoint).slice(0, MEMBERS_MAX),
     tls,
+    ...(options && { options }),
     auth: auth ? { ...plain(auth), ...(second && { secondPassword: second.password }) } : null,
     ...(dbAuth && { dbAuth: plain(dbAuth) }),
   }

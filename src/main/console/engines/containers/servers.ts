@@ -30,6 +30,7 @@ export interface Server {
   readonly container: Container
   readonly endpoint: string
   readonly tls: Target['tls']
+  readonly options?: Target['options']
   readonly auth: SourcedLogin | null
   readonly dbAuth: SourcedLogin | undefined
   /** Null if it did not accept a connection. */
@@ -64,13 +65,14 @@ async function withPasswords(found: readonly FoundLogin[], { tunnels, credential
 async function logIn(server: Server, logins: readonly Server['auth'][], tunnels: ContainerTunnels): Promise<Server> {
   let tried = server
   for (const auth of logins) {
-    const given = { engine: server.engine.id, endpoints: [server.endpoint], tls: server.tls, auth }
+    const { endpoint, tls, options } = server
+    const given = { engine: server.engine.id, endpoints: [endpoint], tls, auth, ...(options && { options }) }
     const target = await withActualEngine(given, tunnels, Date.now())
     const engine = engineOf(target) ?? server.engine
     const tested = await runConnectionTest(engine, target, Date.now, tunnels)
     if (!tested.ok) return { ...server, failure: tested.error }
     const { report, failure } = tested.value
-    tried = { ...server, engine, auth, report, failure }
+    tried = { ...server, engine, options: target.options, auth, report, failure }
     if (failure === null) return { ...tried, report: await withAllMembers(report, engine, target, Date.now, tunnels) }
     if (!LOGIN_CODES.includes(failure.code)) break
   }
@@ -94,6 +96,8 @@ async function examine(candidate: Candidate, search: Search): Promise<Server[]> 
     container,
     endpoint: joinHostPort(container.name, ports[0] ?? engine.defaultPort),
     tls: null,
+    // The published ports of a daemon on TCP are reached over an open network.
+    options: tunnels.project.client.endpoint.startsWith('tcp:') ? undefined : image?.trustingOptions,
     auth: given ?? own[0] ?? anonymous,
     dbAuth: engine.takesDbAuth && (credentials.dbAuth ?? (await withPasswords(foundForDb, search))[0]),
     report: null,

@@ -3,7 +3,7 @@ import { DISCOVERY as MARIADB } from '../mysql-family/discovery'
 import { PUBLIC_KEY } from './spec'
 
 export const DISCOVERY: EngineDiscovery = {
-  image: MARIADB.image,
+  image: { ...MARIADB.image, trustingOptions: { [PUBLIC_KEY]: 'any' } },
   traces: {
     ...MARIADB.traces,
     programs: ['mysqld'],
