@@ -12,6 +12,7 @@ import { ofKind } from './effects'
 import { CANCELLED, JOURNAL_FAILED, POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
 import { NO_FENCE } from './fence'
 import type { Gate } from './gate'
+import { roleEdits } from './gate/deployments'
 import type { Participant } from './participants'
 import { isLingeringStop } from './pending-commands'
 import { topologyChange } from './preflight'
@@ -141,6 +142,9 @@ export class Runner {
         skipped ??= { explanation: LEFT_AT_SAFE_POINT, isFinal: true }
     }
     const state = skipped === null ? 'done' : progress.isPaused ? 'halted' : 'failed'
+    if (state === 'done')
+      for (const result of roleEdits(this.#procedure, this.#session.snapshot))
+        this.#record({ type: 'reported', result })
     await this.#end(state, skipped?.explanation ?? null, skipped?.isFinal ? 'watch' : 'continue')
   }
 

@@ -225,15 +225,20 @@ function warningsOf(fate: Fate, verb: string): Translations[] {
   return warnings.filter((each) => each !== false)
 }
 
+/** The edits without which the next start of a container undoes the plan. */
+export function roleEdits(plan: Planned, cluster: ClusterSnapshot): Translations[] {
+  const edits = fatesOf(plan, cluster).flatMap(({ id, leaderId }) => roleEdit(cluster, id, leaderId) ?? [])
+  const fixed = t`The containers’ definitions hard-code their roles, so a restart or \`compose up\` would undo this change. Make these edits afterwards:`
+  return edits.length > 0 ? [fixed, ...edits] : []
+}
+
 /** What would not survive a recreation, each with its edit. A failover restores writes, so its harms only warn. */
 export function deploymentWarnings(plan: Planned, verb: string, cluster: ClusterSnapshot): Translations[] {
   const fates = fatesOf(plan, cluster)
   const harms = verb === 'failover' ? fates.flatMap((fate) => harmsOf(fate, cluster)) : []
-  const edits = fates.flatMap(({ id, leaderId }) => roleEdit(cluster, id, leaderId) ?? [])
-  const fixed = t`The containers’ definitions hard-code their roles, so a restart or \`compose up\` would undo this change. Make these edits afterwards:`
   return [
     ...harms.map(({ message, advice }) => joined(message, advice)),
     ...fates.flatMap((fate) => warningsOf(fate, verb)),
-    ...(edits.length > 0 ? [fixed, ...edits] : []),
+    ...roleEdits(plan, cluster),
   ]
 }
