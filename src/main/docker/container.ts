@@ -164,4 +164,11 @@ export const containerSchema = v.pipe(
 )
 export type Container = v.InferOutput<typeof containerSchema>
 
+/** The names that lead to it and outlast it. */
+export function lastingNamesOf(container: Container): string[] {
+  const { service, containerName, hostname, networks } = container
+  const names = new Set([service, containerName, hostname, ...networks.flatMap(({ Aliases }) => Aliases)])
+  return [...names].filter((each) => each !== container.id.slice(0, 12)).sort()
+}
+
 export const isRunning = ({ status }: Container): boolean => status === 'running' || status === 'paused'

@@ -51,7 +51,7 @@ export class MemberHosts {
     const address = parseContainerAddress(host)
     return daemon === undefined || address === null
       ? hostPlace(service, (name) => this.connect(name), this.#ports.state)
-      : new ContainerPlace(this.#ports.daemons.project({ daemon, sshConfig }, address.project), address.name)
+      : new ContainerPlace(this.#ports.daemons.project({ daemon, sshConfig }, address.project), address.name, service)
   }
 
   /** Empty without access. A member in a pod may also have an SSH host, which then comes first. */

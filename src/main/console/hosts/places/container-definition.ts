@@ -1,16 +1,16 @@
 /** Reads how a container is defined: its mounts, its policies, and what it runs at a start. */
 import path from 'node:path'
-import type { Readable } from 'node:stream'
 import type { Mount } from '#contract/deployment'
 import { ok, type Result } from '#core/base'
 import type { Container, Project } from '#main/docker'
+import { lastingNamesOf } from '#main/docker/container'
+import { readFile } from '#main/docker/files'
 import { repairVolumeOf } from '#main/docker/workshop'
 import type { Definition } from './place'
 
 /** Docker's default of 10 s is too short for a checkpoint or a snapshot. A failover waits 60 s for a stop. */
 const STOP_SECONDS_MIN = 45
-const SCRIPTS = { countMax: 4, bytesMax: 64 * 1024 }
-const TAR_HEADER_BYTES = 512
+const FILES = { countMax: 4, bytesMax: 64 * 1024 }
 
 export const stopSecondsOf = ({ stopSeconds }: Container): number => Math.max(stopSeconds, STOP_SECONDS_MIN)
 
@@ -29,26 +29,21 @@ function mountsOf({ containers }: Project, { name, mounts, memoryPaths }: Contai
   return [...kinds].map(([at, kind]) => ({ path: at, kind })).sort((one, other) => (one.path < other.path ? -1 : 1))
 }
 
-/** Returns the start of the only file in a tar archive, without comments. */
-async function scriptIn(archive: Readable): Promise<string> {
-  let bytes = Buffer.alloc(0)
-  for await (const chunk of archive as AsyncIterable<Buffer>) {
-    bytes = Buffer.concat([bytes, chunk])
-    if (bytes.length >= SCRIPTS.bytesMax) break
-  }
-  return bytes.toString('utf8', TAR_HEADER_BYTES, SCRIPTS.bytesMax).replace(/\0+|^[ \t]*#.*/gm, '')
-}
-
-/** Returns the command, followed by the shell scripts that it names by their paths. */
-async function readStartup({ client }: Project, { id, command, workingDirectory }: Container): Promise<Result<string>> {
+/** Returns the command, followed by the matching files that it names by their paths, without comments. */
+export async function readCommand(
+  { client }: Project,
+  { id, command, workingDirectory }: Container,
+  names: RegExp,
+  signal?: AbortSignal,
+): Promise<Result<string>> {
   const line = command.join(' ')
-  const files = [...new Set(line.split(/[\s;&|'"]+/))].filter((word) => word.includes('/') && word.endsWith('.sh'))
+  const words = [...new Set(line.split(/[\s;&|='"]+/))].filter((word) => word.includes('/') && names.test(word))
   const texts = [line]
-  for (const file of files.slice(0, SCRIPTS.countMax)) {
-    const query = `path=${encodeURIComponent(path.posix.resolve('/', workingDirectory, file))}`
-    const script = await client.stream({ path: `/containers/${id}/archive?${query}` }, scriptIn)
-    if (script.ok) texts.push(script.value)
-    else if (script.error.code === 'unreachable') return script
+  for (const word of words.slice(0, FILES.countMax)) {
+    const file = path.posix.resolve('/', workingDirectory, word)
+    const read = await readFile(client, id, { file, part: 'start', bytesMax: FILES.bytesMax, signal })
+    if (read.ok) texts.push(read.value.text.replace(/^[ \t]*#.*/gm, ''))
+    else if (read.error.code === 'unreachable') return read
   }
   return ok(texts.join('\n'))
 }
@@ -58,15 +53,14 @@ export async function readDefinition(
   container: Container,
   peerName: string | null,
 ): Promise<Result<Definition>> {
-  const startup = await readStartup(project, container)
+  const startup = await readCommand(project, container, /\.sh$/)
   if (!startup.ok) return startup
-  const { id, service, containerName, hostname, networks, labels, environment } = container
-  const aliases = new Set([service, containerName, hostname, ...networks.flatMap(({ Aliases }) => Aliases)])
+  const { service, labels, environment } = container
   return ok({
     name: service,
     file: container.project === '' ? null : (labels['com.docker.compose.project.config_files'] ?? 'compose.yaml'),
     peerName,
-    aliases: [...aliases].filter((each) => each !== id.slice(0, 12)).sort(),
+    aliases: lastingNamesOf(container),
     mounts: mountsOf(project, container),
     startsAtBoot: container.restartPolicy === 'always',
     isRemovedOnStop: container.isRemovedOnStop,

@@ -15,6 +15,7 @@ import { splitAddress } from '../detection/probe'
 import { runCommand } from './container-commands'
 import { readDefinition } from './container-definition'
 import { fateLines } from './container-fate'
+import { readLogFiles } from './container-log-files'
 import { shifted, unreadable, type RawLog } from './log-source'
 import { limitsOf, readTail } from './log-tail'
 import type { Command, Definition, LogRequest, Place } from './place'
@@ -52,10 +53,12 @@ export function containerServices(route: Route | null, members: readonly Expecte
 export class ContainerPlace implements Place {
   readonly project: Project
   readonly name: string
+  readonly #service: Service | undefined
 
-  constructor(project: Project, name: string) {
+  constructor(project: Project, name: string, service?: Service) {
     this.project = project
     this.name = name
+    this.#service = service
   }
 
   /** Inspects the member's present container. */
@@ -94,7 +97,8 @@ export class ContainerPlace implements Place {
     })
   }
 
-  async readLogs({ selection, offsetMs, signal }: LogRequest): Promise<RawLog[]> {
+  async readLogs(request: LogRequest): Promise<RawLog[]> {
+    const { selection, offsetMs, signal } = request
     const { project, name } = this
     const failed = (error: Failure): RawLog =>
       unreadable('container', name, { ...error, code: error.code === 'bad-answer' ? 'failed' : 'unreachable' })
@@ -111,7 +115,8 @@ export class ContainerPlace implements Place {
     const kept = await read(Readable.from([removed.map(({ text }) => text).join('')], { objectMode: false }))
     const tail = own ? (own.ok ? own.value : failed(own.error)) : { ...kept, lines: [] }
     const lines = [...(tail.isTruncated ? [] : kept.lines), ...tail.lines, ...fateLines(container, past)]
-    return [{ ...tail, kind: 'container', name, offsetMs, lines }]
+    const files = container ? await readLogFiles(project, container, this.#service, request) : []
+    return [{ ...tail, kind: 'container', name, offsetMs, lines }, ...files]
   }
 
   /** The name of a scaled service resolves to all of its replicas. */
