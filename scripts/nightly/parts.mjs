@@ -185,7 +185,15 @@ export const PARTS = {
     before: async () => {
       await requireNeeds(NEEDS.systemd, 'Booting Debian')
       await ensureUnpacked(DOCKER_PACKAGES)
-      await ensureCurrentEngines(['docker-compose', 'etcd', 'kafka', 'mongodb', 'patroni'])
+      await ensureCurrentEngines([
+        'docker-compose',
+        'etcd',
+        'kafka',
+        'mongodb',
+        'mysql-client',
+        'mysql-server',
+        'patroni',
+      ])
     },
   }),
   causes: {
@@ -352,7 +360,15 @@ export const PARTS = {
     estimatedSeconds: 300,
     before: async () => {
       await ensureUnpacked(DOCKER_PACKAGES)
-      await ensureCurrentEngines(['docker-compose', 'etcd', 'kafka', 'mongodb', 'patroni'])
+      await ensureCurrentEngines([
+        'docker-compose',
+        'etcd',
+        'kafka',
+        'mongodb',
+        'mysql-client',
+        'mysql-server',
+        'patroni',
+      ])
       await wishFor(NEEDS.systemd, 'The image of Quorate cannot be built')
     },
   }),

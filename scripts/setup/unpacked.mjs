@@ -13,6 +13,7 @@ export const DOCKER_PACKAGES = [
   'docker.io',
   'containerd',
   'runc',
+  'busybox-static',
   'iptables',
   'libip4tc2',
   'libip6tc2',

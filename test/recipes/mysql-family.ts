@@ -12,7 +12,7 @@ export const SMALL_MARIADB = [
   '--key-buffer-size=128K',
   '--aria-pagecache-buffer-size=1M',
 ]
-const SMALL_MYSQL = [
+export const SMALL_MYSQL = [
   '--innodb-buffer-pool-size=16M',
   '--innodb-redo-log-capacity=8M',
   '--innodb-log-buffer-size=1M',

@@ -7,13 +7,14 @@ import { createHash } from 'node:crypto'
 import * as v from 'valibot'
 import { fail, ok, t } from '#core/base'
 import { filtersOf, type DockerClient } from './client'
-import { PROJECT_LABEL, summariesSchema, type Container } from './container'
+import { containerSchema, lastingNamesOf, PROJECT_LABEL, summariesSchema, type Container } from './container'
 import type { Attempt } from './machine'
 import { TEMPORARY_LABEL } from './process'
 
 const IDLE_SECONDS = 20
 const REQUEST_TIMEOUT_MS = 60_000
 const KIND = 'files'
+const NAMELESS_NETWORKS = ['bridge', 'host', 'none']
 const OPEN = '/dev/shm/open'
 const USED = '/dev/shm/used'
 
@@ -85,8 +86,27 @@ export async function openWorkshop(client: DockerClient, member: Container): Att
   return created.ok ? started : created
 }
 
+/** Gives a stopped member's names to its open workshop, or takes them away. That breaks the workshop's connections. */
+export async function lendNames(client: DockerClient, member: Container, areLent: boolean): Attempt<unknown> {
+  const workshop = await client.get(`/containers/${workshopOf(member)}/json`, containerSchema)
+  if (!workshop.ok) return workshop
+  const body = { Container: workshop.value.id }
+  const EndpointConfig = { Aliases: areLent ? lastingNamesOf(member) : [] }
+  for (const { name } of member.networks.filter((each) => !NAMELESS_NETWORKS.includes(each.name))) {
+    const joined = workshop.value.networks.find((each) => each.name === name)
+    if (joined?.Aliases.includes(member.containerName) === areLent) continue
+    const network = `/networks/${encodeURIComponent(name)}`
+    await post(client, `${network}/disconnect`, body)
+    const connected = await post(client, `${network}/connect`, { ...body, EndpointConfig })
+    if (!connected.ok) return connected
+  }
+  return ok(null)
+}
+
 /** Docker may have given a stopped member's address to a workshop. That leaves the network while the member starts. */
 export async function startAtItsAddress(client: DockerClient, member: Container, last = member): Attempt<unknown> {
+  // This fails if there is no workshop.
+  await lendNames(client, member, false)
   const path = `/containers/json?${filtersOf({ label: [`${TEMPORARY_LABEL}=${KIND}`] })}`
   const workshops = await client.get(path, summariesSchema)
   if (!workshops.ok) return workshops

@@ -9,11 +9,12 @@ import path from 'node:path'
 import { promisify } from 'node:util'
 import { currentPrograms } from '#scripts/setup/engines.mjs'
 import { cacheDirectory, inRoot } from '#scripts/setup/places.mjs'
+import { unpackedRoot } from '#scripts/setup/unpacked.mjs'
 import { ARCHITECTURE } from '#test/nightly/platforms/support/images'
 import type { Host } from '../host'
 
 /** In the order of the arguments of root.sh. */
-export const IMAGE_ENGINES = ['etcd', 'patroni', 'mongodb', 'kafka']
+export const IMAGE_ENGINES = ['etcd', 'patroni', 'mongodb', 'kafka', 'mysql-server', 'mysql-client']
 export const PGDATA = '/var/lib/postgresql/data'
 
 const ROOT_SCRIPT = path.join(import.meta.dirname, 'root.sh')
@@ -21,6 +22,10 @@ const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 const COPY_STORE = `copy_store() {
   mkdir -p "$2"; cp -a "$1/image" "$2"; cp -al "$1/overlay2" "$2" 2>/dev/null || cp -a "$1/overlay2" "$2"
 }`
+/** Debian's build lacks Alpine's `flock`, which has no timeout. The stand-in for gosu needs the full `setpriv`. */
+const ADD_BUSYBOX = `mkdir "$1"; cd "$1"; cp "$2" .
+for name in $(./busybox --list | grep -vx -e busybox -e setpriv); do ln -s busybox "$name"; done
+echo '#!/bin/sh\ncase $1 in -*w*) exit 1 ;; esac; exec /usr/bin/flock "$@"' >flock; chmod +x flock`
 
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex')
 const setOf = (...keys: string[]): object => Object.fromEntries(keys.map((key) => [key, {}]))
@@ -33,7 +38,7 @@ function cachedStore(): string {
   return path.join(cacheDirectory(), `docker-layer-${version.slice(0, 12)}`)
 }
 
-function configurations(): Record<string, object> {
+function configurations(): Record<string, { Env?: string[]; [key: string]: unknown }> {
   const major = readdirSync('/usr/lib/postgresql').at(-1)
   const postgresEnv = [`${PATH}:/usr/lib/postgresql/${major}/bin`, 'LANG=C.UTF-8', `PG_MAJOR=${major}`]
   const Entrypoint = ['docker-entrypoint.sh']
@@ -60,6 +65,8 @@ function configurations(): Record<string, object> {
       ExposedPorts: setOf('6379/tcp'),
     },
     mongo: { Entrypoint, Cmd: ['mongod'], Volumes: setOf('/data/db'), ExposedPorts: setOf('27017/tcp') },
+    mariadb: { Entrypoint, Cmd: ['mariadbd'], Volumes: setOf('/var/lib/mysql'), ExposedPorts: setOf('3306/tcp') },
+    mysql: { Entrypoint, Cmd: ['mysqld'], Volumes: setOf('/var/lib/mysql'), ExposedPorts: setOf('3306/tcp') },
     etcd: { Cmd: ['/usr/local/bin/etcd'], ExposedPorts: setOf('2379/tcp', '2380/tcp') },
     'apache/kafka': {
       Cmd: ['kafka-entrypoint.sh'],
@@ -81,13 +88,14 @@ async function buildSharedLayer(host: Host, dataRoot: string): Promise<void> {
   await shell('copy_store "$1" "$2.$$"; mv -T "$2.$$" "$2" || rm -rf "$2.$$"', dataRoot, cachedStore())
 }
 
-/** Each image has the tag `latest`, and with another id the tag `next`. */
+/** Each image has the tag `latest`, and with another id the tag `next`. In `alpine`, BusyBox hides GNU's tools. */
 export async function loadImages(host: Host, dataRoot: string): Promise<void> {
   if ((await host.run('docker images -q shared')) === '') await buildSharedLayer(host, dataRoot)
   const folder = `${dataRoot}.images`
   mkdirSync(folder)
   cpSync(path.join(import.meta.dirname, 'entrypoints'), `${folder}/top/usr/local/bin`, { recursive: true })
   cpSync(inRoot('test/recipes/kafka-log4j.properties'), `${folder}/top/opt/kafka/log4j.properties`)
+  await shell(ADD_BUSYBOX, `${folder}/top/busybox`, `${unpackedRoot('busybox-static')}/bin/busybox`)
   // Docker does not read the archive of a layer that it has.
   await shell('cd "$1"; tar -cf top.tar -C top .; touch shared.tar', folder)
   const layers = [
@@ -95,13 +103,16 @@ export async function loadImages(host: Host, dataRoot: string): Promise<void> {
     `sha256:${sha256(readFileSync(`${folder}/top.tar`))}`,
   ]
   const manifest = Object.entries(configurations()).flatMap(([name, config], index) =>
-    ['latest', 'next'].map((tag) => {
+    ['latest', 'next', 'alpine'].map((tag) => {
       const file = `${index}-${tag}.json`
+      const Env = (config.Env ?? [PATH]).map((each) =>
+        tag === 'alpine' ? each.replace(/^PATH=/, '$&/busybox:') : each,
+      )
       const image = {
         architecture: ARCHITECTURE,
         os: 'linux',
         comment: tag,
-        config: { Env: [PATH], ...config },
+        config: { ...config, Env },
         rootfs: { type: 'layers', diff_ids: layers },
       }
       writeFileSync(path.join(folder, file), JSON.stringify(image))

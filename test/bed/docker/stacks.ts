@@ -3,9 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '#test/integration/support/until'
 import { STARTED } from '#test/recipes/kafka'
 import { initiateCommand } from '#test/recipes/mongodb'
+import { followMariadb, followMysql, SMALL_MARIADB, SMALL_MYSQL } from '#test/recipes/mysql-family'
 import { PATIENCE_MS } from '../database'
 import { PASSWORD } from '../engine'
+import { etcd } from '../engines/etcd'
 import { mongodb } from '../engines/mongodb'
+import { mariadb } from '../engines/mysql'
 import { SHORT_LEASE } from '../engines/patroni'
 import { logInTo, postgresClient, STREAMING } from '../engines/postgres'
 import { redis, SENTINEL_PORT } from '../engines/sentinel'
@@ -16,6 +19,8 @@ export interface StackOptions {
   /** Which services publish their port: the first of a kind on the engine's own, the next one higher. Default: none. */
   readonly published?: 'all' | 'first' | 'none'
   readonly restart?: string
+  /** Of the images. */
+  readonly tag?: 'latest' | 'alpine'
 }
 
 const NUMBERS = [1, 2, 3]
@@ -31,16 +36,15 @@ const namesOf = (prefix: string): string[] => NUMBERS.map((number) => `${prefix}
 function three(
   prefix: string,
   ports: readonly number[],
-  { published = 'none', restart = 'no' }: StackOptions,
+  { published = 'none', restart = 'no', tag }: StackOptions,
   define: (name: string, index: number) => ComposeService,
 ): Stack['services'] {
   return Object.fromEntries(
     namesOf(prefix).map((name, index) => {
       const isPublished = published === 'all' || (published === 'first' && index === 0)
-      return [
-        name,
-        { restart, ports: isPublished ? ports.map((port) => `${port + index}:${port}`) : [], ...define(name, index) },
-      ]
+      const service = define(name, index)
+      if (tag) service.image += `:${tag}`
+      return [name, { restart, ports: isPublished ? ports.map((port) => `${port + index}:${port}`) : [], ...service }]
     }),
   )
 }
@@ -70,6 +74,68 @@ exec docker-entrypoint.sh ${server}`
   }
 }
 
+export function etcdStack(options: StackOptions = {}): Stack {
+  return {
+    services: three('etcd', [2379], options, (name) => ({
+      image: 'etcd',
+      command: ['etcd', '--name', name, '--initial-advertise-peer-urls', `http://${name}:2380`],
+      environment: {
+        ETCD_DATA_DIR: '/etcd-data',
+        ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
+        ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379',
+        ETCD_ADVERTISE_CLIENT_URLS: `http://${name}:2379`,
+        ETCD_INITIAL_CLUSTER: namesOf('etcd')
+          .map((peer) => `${peer}=http://${peer}:2380`)
+          .join(),
+      },
+      volumes: [`${name}:/etcd-data`],
+    })),
+    members: namesOf('etcd'),
+    client: { ...etcd, isPrimary: async (query) => (await etcd.identify(query)).isPrimary },
+    untilReady: (project) => project.primary(),
+  }
+}
+
+/** db2 and db3 follow db1 as the user `copier`, and their commands make them read-only. */
+export function sqlStack(image: 'mariadb' | 'mysql'): Stack {
+  const source = { host: 'db1', port: 3306, password: PASSWORD }
+  const { command, follow } = {
+    mariadb: {
+      command: ['mariadbd', ...SMALL_MARIADB, '--log-slave-updates', '--slave-net-timeout=6'],
+      follow: followMariadb(source, 'slave_pos'),
+    },
+    mysql: {
+      command: ['mysqld', ...SMALL_MYSQL, '--gtid-mode=ON', '--enforce-gtid-consistency=ON', '--replica-net-timeout=6'],
+      follow: followMysql(source).join('; '),
+    },
+  }[image]
+  const shared =
+    '--datadir=/var/lib/mysql --log-bin=log --relay-log=relay --innodb-use-native-aio=0 --skip-name-resolve'
+  return {
+    services: three('db', [3306], {}, (name, index) => ({
+      image,
+      command: [...command, ...shared.split(' '), `--server-id=${index + 1}`, ...(index === 0 ? [] : ['--read-only'])],
+      environment: { MYSQL_ROOT_PASSWORD: PASSWORD },
+      volumes: [`${name}:/var/lib/mysql`],
+    })),
+    members: namesOf('db'),
+    client: { ...mariadb, isPrimary: async (query) => (await mariadb.identify(query)).isPrimary },
+    async untilReady(project) {
+      for (const name of namesOf('db')) await project.until(name, 'SELECT 1', /1/)
+      await project.query(
+        'db1',
+        `CREATE USER app IDENTIFIED BY '${PASSWORD}', copier IDENTIFIED BY '${PASSWORD}';
+        GRANT REPLICATION SLAVE ON *.* TO copier; GRANT ALL ON shop.* TO app;
+        CREATE DATABASE shop; CREATE TABLE shop.written (id VARCHAR(32) PRIMARY KEY)`,
+      )
+      for (const name of ['db2', 'db3']) {
+        await project.query(name, follow)
+        await project.until(name, 'SELECT COUNT(*) FROM shop.written', /0/)
+      }
+    },
+  }
+}
+
 /** Any of patroni1 to patroni3 may become the leader. They announce their addresses, and etcd1 to etcd3 their names. */
 export function patroniStack(options: StackOptions = {}): Stack {
   const configuration = {
@@ -87,20 +153,7 @@ export function patroniStack(options: StackOptions = {}): Stack {
   }
   return {
     services: {
-      ...three('etcd', [2379], options, (name) => ({
-        image: 'etcd',
-        command: ['etcd', '--name', name, '--initial-advertise-peer-urls', `http://${name}:2380`],
-        environment: {
-          ETCD_DATA_DIR: '/etcd-data',
-          ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
-          ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379',
-          ETCD_ADVERTISE_CLIENT_URLS: `http://${name}:2379`,
-          ETCD_INITIAL_CLUSTER: namesOf('etcd')
-            .map((peer) => `${peer}=http://${peer}:2380`)
-            .join(),
-        },
-        volumes: [`${name}:/etcd-data`],
-      })),
+      ...etcdStack(options).services,
       ...three('patroni', [8008, 5432], options, (name) => ({
         image: 'patroni',
         hostname: name,

@@ -33,7 +33,8 @@ describe.runIf(canRunDocker()).concurrent('PostgreSQL in Compose', LONG, () => {
     const writer = await project.startWriter()
     const member = await story.idOf('pg1')
     await story.perform('switchover', { to: await story.idOf('pg2'), maxPauseMs: 30_000 })
-    await story.perform('restart', { member: await story.idOf('pg3') })
+    const { plan } = await story.perform('restart', { member: await story.idOf('pg3') })
+    context.expect.soft(JSON.stringify(plan.warnings)).not.toContain('shared_buffers')
     await story.perform('stop', { member })
     await docker.host.run(
       `docker run --rm --network none --volumes-from pg-planned-pg1-1 shared find ${PGDATA} -mindepth 1 -delete`,
@@ -47,12 +48,15 @@ describe.runIf(canRunDocker()).concurrent('PostgreSQL in Compose', LONG, () => {
     await context.expect.poll(temporary, { timeout: 60_000, interval: 1_000 }).toBe('')
   })
 
-  test('a recreation and a crash loop', async (context) => {
-    const story = await Story.begin(context, 'pg-loop', 'desktop', postgresStack({ published: 'all' }))
+  test('on BusyBox: a recreation, a crash loop and a switchover, but no rebuild', async (context) => {
+    const story = await Story.begin(context, 'pg-loop', 'desktop', postgresStack({ published: 'all', tag: 'alpine' }))
     const writer = await story.project.startWriter()
     await story.recreate('pg2')
     await story.follow('start')
     await story.crashLoop('pg3', ['postgres', '-c', 'shared_buffers=lots'])
+    const member = await story.idOf('pg2')
+    context.expect.soft(await story.obstacles('rejoin', { member, rebuild: true })).toContain('apk add')
+    await story.perform('switchover', { to: member, maxPauseMs: 30_000 })
     await story.expectAllWrites(writer)
   })
 })

@@ -3,9 +3,9 @@ import type { Run } from '#contract/plans'
 import { canRunDocker, sentinelStack, type Project } from '#test/bed/docker'
 import { LONG, Story } from './story'
 
-/** Edits the Compose file word for word as the plan says. */
-function applyEdits(project: Project, { plan }: Run): void {
-  for (const { en } of plan.warnings) {
+/** Edits the Compose file word for word as the finished run says. */
+function applyEdits(project: Project, { results }: Run): void {
+  for (const { en } of results) {
     const [, name, action, first = '', second = ''] =
       /^In the service (\S+) of \S+, (\w+) `(.*?)`(?: with `(.*?)`)?/.exec(en) ?? []
     if (name === undefined) continue
@@ -16,17 +16,20 @@ function applyEdits(project: Project, { plan }: Run): void {
 }
 
 describe.runIf(canRunDocker()).concurrent('Redis with Sentinel in Compose', LONG, () => {
-  test('a partition and a kill: the repair saves the lost writes, and its edits make it last', async (context) => {
-    const story = await Story.begin(context, 'redis-kill', 'desktop', sentinelStack({ published: 'first' }))
-    const { project } = story
-    const writer = await project.startWriter()
-    const unreplicated = await story.divergeAndKill('redis1', writer)
-    const rejoin = await story.follow('rejoin', { acceptLoss: true })
-    await story.expectSaved(rejoin, 'redis1', unreplicated)
-    applyEdits(project, rejoin)
-    await story.recreateAll()
-    await story.expectAllWrites(writer, unreplicated)
-  })
+  test.for(['latest', 'alpine'] as const)(
+    'a partition and a kill on %s: the repair saves the lost writes, and its edits make it last',
+    async (tag, context) => {
+      const story = await Story.begin(context, `redis-${tag}`, 'desktop', sentinelStack({ published: 'first', tag }))
+      const { project } = story
+      const writer = await project.startWriter()
+      const unreplicated = await story.divergeAndKill('redis1', writer)
+      const rejoin = await story.follow('rejoin', { acceptLoss: true })
+      await story.expectSaved(rejoin, 'redis1', unreplicated)
+      applyEdits(project, rejoin)
+      await story.recreateAll()
+      await story.expectAllWrites(writer, unreplicated)
+    },
+  )
 
   test('a recreation and a crash loop, then a switchover', async (context) => {
     const story = await Story.begin(context, 'redis-loop', 'linux', sentinelStack())

@@ -32,6 +32,10 @@ describe.skipIf(!canRunDocker())('watching containers', () => {
     return {
       untilUp: (...endpoints: string[]) =>
         expect.poll(members, PATIENTLY).toEqual(endpoints.map((each) => `${each} ok`)),
+      async linesInFiles(member: string) {
+        const { entries } = await quorate.call('logs.read', { clusterId, member, sinceMs: 0 })
+        return entries.flatMap(({ source, message }) => (source === 'file' ? message : []))
+      },
       untilCause: (key: string) => expect.poll(causes, PATIENTLY).toContain(`diagnosis.${key}`),
     }
   }
@@ -59,6 +63,7 @@ describe.skipIf(!canRunDocker())('watching containers', () => {
   test('a project on an SSH host is followed through scaling and a new image', async () => {
     const stack = postgresStack()
     present(stack.services['pg3'], 'the stack has it').volumes = []
+    stack.services['pg1']?.command?.push('-c', 'logging_collector=on')
     const project = await docker.up('shop', stack)
     const cluster = await attach('compose://shop', '--via', 'docker', '--env-passwords')
     await cluster.untilUp('pg1:5432', 'pg2:5432', 'pg3:5432')
@@ -73,6 +78,15 @@ describe.skipIf(!canRunDocker())('watching containers', () => {
     await project.docker('kill', 'pg3')
     const { stdout } = await quorate.cli('diagnose', 'compose://shop', '--env-passwords')
     expect(stdout).toContain('PostgreSQL on pg3 was killed (SIGKILL)')
+
+    const ready = 'database system is ready to accept connections'
+    expect.soft(await cluster.linesInFiles('pg1:5432')).toContain(ready)
+    await project.docker('kill', 'pg1')
+    expect.soft(await cluster.linesInFiles('pg1:5432')).toContain(ready)
+    await project.compose('rm --force pg1')
+    await project.docker('rm', 'pg3')
+    const orphans = await quorate.cli('observe', 'container://shop-pg2-1', '--env-passwords')
+    expect.soft(orphans.stdout).toContain('shop-pg3-2:5432')
     await project.compose('kill')
   })
 

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net'
 import type { DefinedRole, Launch, Mount } from '#contract/deployment'
 import type { Service } from '#contract/operation-settings'
-import { BESIDE_SERVER, type Startup } from '../hosts/places/place'
+import { BESIDE_SERVER, IN_PLACE_OF_SERVER, type Startup } from '../hosts/places/place'
 import type { ClusterSnapshot } from './verb'
 
 /** Its input holds passwords, so it returns only what it has matched by name. */
@@ -15,6 +15,10 @@ export const launchOf = ({ deployment, start = '' }: Pick<Service, 'deployment' 
 /** Marks a script that must see the running server's processes and own files. It may only read, or signal. */
 export const besideServer = (service: Pick<Service, 'deployment'> | undefined, script: string): string =>
   service?.deployment ? `${BESIDE_SERVER}\n${script}` : script
+
+/** Marks a script that peers must reach by the name of the stopped member. */
+export const inPlaceOfServer = (service: Pick<Service, 'deployment'>, script: string): string =>
+  service.deployment ? `${IN_PLACE_OF_SERVER}\n${script}` : script
 
 /** Replaces a container's IP address, which passes to another container, by the member's lasting name. */
 export function lastingAddress<Address extends { readonly host: string; readonly port: string | number }>(

@@ -2,7 +2,7 @@ import { Duplex } from 'node:stream'
 import { expect, test } from 'vitest'
 import { fail, ok } from '#core/base'
 import { runCommand } from './container-commands'
-import { BESIDE_SERVER, MEMBER_RUNS } from './place'
+import { BESIDE_SERVER, IN_PLACE_OF_SERVER, MEMBER_RUNS } from './place'
 
 const SERVICE = { host: 'h', stop: 'stop db', start: 'start db' }
 const ANONYMOUS = 'a'.repeat(64)
@@ -13,11 +13,16 @@ function daemonWith(status, { exitCode = 0, workshops = [] } = {}) {
     ...{ id: 'member', project: 'shop', name: 'db', status, imageId: 'sha256:1', user: '999', stopSeconds: 0 },
     environment: new Map([['PASSWORD', 'sesame']]),
     mounts: [{ Name: ANONYMOUS, Source: '/v', Destination: '/data', RW: true }],
-    networks: [{ name: 'net', IPAddress: '172.18.0.2' }],
+    ...{ service: 'db', containerName: 'shop-db-1', hostname: 'member' },
+    networks: [{ name: 'net', IPAddress: '172.18.0.2', Aliases: [] }],
   }
   const seen = { paths: [], bodies: [], input: '' }
   const client = {
-    get: async (path) => ok(path.startsWith('/exec') ? { ExitCode: exitCode === null ? 137 : 0 } : workshops),
+    async get(path) {
+      if (path.startsWith('/exec')) return ok({ ExitCode: exitCode === null ? 137 : 0 })
+      const Aliases = seen.bodies.findLast((each) => each?.EndpointConfig)?.EndpointConfig.Aliases ?? []
+      return ok(path.includes('?') ? workshops : { id: 'workshop', networks: [{ name: 'net', Aliases }] })
+    },
     async send({ path, body }) {
       const short = path.replace('/containers/', '').replace(/quorate_\w+/, 'workshop')
       if (short === 'workshop/exec' && !seen.paths.includes('workshop/start'))
@@ -82,4 +87,14 @@ test('a temporary container gives the member its address back', async () => {
   })
   await run(SERVICE.start)
   expect(seen.paths).toEqual(['/networks/net/disconnect', 'member/start', '/networks/net/connect'])
+})
+
+test('a workshop has the names of a member only while that is stopped', async () => {
+  const { seen, run } = daemonWith('exited')
+  for (const script of [IN_PLACE_OF_SERVER, IN_PLACE_OF_SERVER, SERVICE.start]) await run(script)
+  expect(seen.bodies.flatMap((each) => each?.EndpointConfig ?? [])).toEqual([
+    { Aliases: ['db', 'shop-db-1'] },
+    { Aliases: [] },
+  ])
+  expect(await daemonWith('running').run(IN_PLACE_OF_SERVER)).toMatchObject({ exitCode: 1 })
 })

@@ -3,11 +3,11 @@ import * as v from 'valibot'
 import type { Service } from '#contract/operation-settings'
 import { t, TextError, type Result } from '#core/base'
 import { collect, exec, NO_TIMEOUT, type Container, type Project } from '#main/docker'
-import { CLOSED, ENTER, openWorkshop, startAtItsAddress, workshopOf } from '#main/docker/workshop'
+import { CLOSED, ENTER, lendNames, openWorkshop, startAtItsAddress, workshopOf } from '#main/docker/workshop'
 import { shellQuote, sshError, type ScriptResult } from '#main/ssh'
 import { sleep } from '../../platform/time/wait'
 import { stopSecondsOf } from './container-definition'
-import { BESIDE_SERVER, MEMBER_RUNS, type Command } from './place'
+import { BESIDE_SERVER, IN_PLACE_OF_SERVER, MEMBER_RUNS, type Command } from './place'
 
 const OUTPUT_CHARACTERS_MAX = 16 * 1024
 const OPENING = { tries: 8, pauseMs: 50 }
@@ -77,6 +77,12 @@ async function runInWorkshop(
   }
 }
 
+async function takePlace(project: Project, member: Container, signal: AbortSignal): Promise<ScriptResult> {
+  if (!isStopped(member)) return { exitCode: 1, output: 'quorate: Its container has been started.' }
+  const opened = await runInWorkshop(project, member, ':', signal)
+  return opened.exitCode === 0 ? asExit(await lendNames(project.client, member, true)) : opened
+}
+
 /** The service's start command may be the last line of a script. */
 export async function runCommand(
   project: Project,
@@ -100,6 +106,8 @@ export async function runCommand(
   const isBeside = script.includes(BESIDE_SERVER) && member.status === 'running'
   const beside = isBeside ? await runIn(project, member.id, member, script, signal) : null
   if (beside !== null) return beside
+  const placed = script.includes(IN_PLACE_OF_SERVER) ? await takePlace(project, member, signal) : SUCCESS
+  if (placed.exitCode !== 0) return placed
   const lines = script.split('\n')
   const starts = lines.at(-1) === start
   const work = starts ? lines.slice(0, -1).join('\n') : script

@@ -17,6 +17,8 @@ export interface LogRequest {
 
 /** A script with this line runs in the member's own container while that is running. */
 export const BESIDE_SERVER = '# Beside the server:'
+/** A script with this line accepts connections in place of the member, which must be stopped. */
+export const IN_PLACE_OF_SERVER = '# In place of the server:'
 /** Set for a script that cannot see the member's processes, unless the member is stopped. */
 export const MEMBER_RUNS = 'QUORATE_MEMBER_RUNS'
 

@@ -36,6 +36,8 @@ export interface Target extends Repair {
   readonly proof: string
   /** Shell lines before every script, such as a PATH. */
   readonly prelude?: string
+  /** Its scripts need no more of GNU than `busybox.ts` provides, and its prelude defines `users`. */
+  readonly suitsBusyBox?: true
 }
 
 /** A step that brings its own conditions to a rejoin. */

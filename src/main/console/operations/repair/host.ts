@@ -7,14 +7,17 @@ import { commandFailure } from '../command-failure'
 import { observationOf } from '../restart/readiness'
 import { asTranslations, joined, remedy, t } from '#core/base'
 import { OperationError, type Context, type Reason } from '../verb'
+import { LACKS_GNU, NEEDS_UTIL_LINUX } from './busybox'
 import type { Repair, Target } from './hook'
-import { asOwner, LACKS_GNU, locked, login, makeHome, proven, READER_MARK } from './shell'
+import { asOwner, locked, login, makeHome, proven, READER_MARK } from './shell'
 
 type Shell = Pick<Context<unknown>, 'shell'>
 
 export const PLAN_AGAIN = t`Fix the cause, check the member’s host and directory ${remedy.using('cluster service')}, and make a new plan.`
 
 const TRY_AGAIN = t`Then continue the operation, or make a new plan.`
+
+const ADD_GNU_TOOLS = t`Build an image from this one with coreutils, findutils, grep, sed and util-linux (on Alpine, with \`RUN apk add\`). Recreate the container from it without starting it, and plan again.`
 
 export const isDiskFull = (output: string): boolean => /No space|quota exceeded|disk (is )?full/i.test(output)
 export const MAKE_ROOM = t`Enlarge the volume, or free space on it.`
@@ -36,7 +39,7 @@ export function hostFailure(
     reason === undefined
       ? commandFailure({ name, service }, { exitCode, output }).message
       : t`${name} on ${host}: ${reason}`
-  if (reason === LACKS_GNU) return new OperationError({ message, advice: MANUAL_STEPS })
+  if (reason === LACKS_GNU) return new OperationError({ message, advice: joined(ADD_GNU_TOOLS, MANUAL_STEPS) })
   if (service.deployment && advice === PLAN_AGAIN && !isDiskFull(output))
     return new OperationError({ message, advice: t`Fix the cause, and make a new plan.` })
   return new OperationError({
@@ -175,5 +178,6 @@ export type Survey = v.InferOutput<typeof surveySchema>
 /** Proves the directory, and describes it. */
 export async function survey(context: Shell, target: Target): Promise<Survey> {
   assertNotContained(target)
-  return v.parse(surveySchema, fieldsOf(await readHost(context, target, `${IS_IDLE}\n${proven(target)}\n${SURVEY}`)))
+  const lines = [...(target.service.deployment ? [NEEDS_UTIL_LINUX] : []), IS_IDLE, proven(target), SURVEY]
+  return v.parse(surveySchema, fieldsOf(await readHost(context, target, lines.join('\n'))))
 }

@@ -1,6 +1,7 @@
 /** The frame of every script of a repair. It runs as the owner of the data. Pure. */
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { MEMBER_RUNS } from '../../hosts/places/place'
+import { BUSYBOX_FUNCTIONS, NEEDS_GNU } from './busybox'
 import type { Target } from './hook'
 import { SPACE } from './space'
 
@@ -72,9 +73,12 @@ entries() { q_in=$1; shift; find "$q_in" -mindepth 1 -maxdepth 1 ! -name lost+fo
 const IN_CONTAINER = `
 has_address() { :; }
 [ -z "$${MEMBER_RUNS}" ] || users() { echo 'its container'; }`
-export const LACKS_GNU = 'Its image lacks the GNU tools that a repair needs, as Alpine images do.'
-const NEEDS_GNU = `
-[ "$(find / -prune -printf x 2>&1)" = x ] || fail '${LACKS_GNU}'`
+
+/** Provides the tools that an image lacks, or fails. */
+export function toolsOf({ service, suitsBusyBox }: Target): string {
+  if (service.deployment === undefined) return ''
+  return suitsBusyBox ? BUSYBOX_FUNCTIONS : NEEDS_GNU
+}
 
 /** Beside a data directory that is a whole volume, files would go with the temporary container. */
 export function homeOf({ service: { deployment }, directory }: Target): string {
@@ -89,7 +93,7 @@ export function header(target: Target): string {
   const endpoint = cluster.moment.expected.find(({ id }) => id === member.id)?.endpoint || member.name
   const folder = `${member.name.replace(/[^\w.-]/g, '_')}-${stamp}`
   return `export LC_ALL=C; PATH=$PATH:/usr/sbin:/sbin; umask 077; aside=
-fail() { printf '%s\\n' "quorate: $*" >&2; exit 1; }${service.deployment ? NEEDS_GNU : ''}
+fail() { printf '%s\\n' "quorate: $*" >&2; exit 1; }${toolsOf(target)}
 dir=$(readlink -m -- ${shellQuote(directory)}); identity=${shellQuote(`${cluster.info.name} ${endpoint}`)}
 case $dir in /?*) ;; *) fail 'The data directory cannot be resolved.' ;; esac
 home=${homeOf(target)}; work=$home/${shellQuote(stamp)}

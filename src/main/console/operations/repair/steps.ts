@@ -12,7 +12,7 @@ import { runStop, unitOf } from '../restart/transition'
 import { OperationError, type Condition, type Context, type Step } from '../verb'
 import type { Repair, Target } from './hook'
 import { changeHost, fieldsOf, isDiskFull, PLAN_AGAIN, readHost, runOnHost } from './host'
-import { asOwner, proven } from './shell'
+import { asOwner, proven, toolsOf } from './shell'
 
 export const HOST_TIMEOUT_MS = 20_000
 const STOP_TIMEOUT_MS = 120_000
@@ -182,9 +182,9 @@ const DROP_UNFINISHED = `if [ -e "$work/before-save" ]; then
 fi`
 
 /** A save that is killed cannot clean up, so a detached process does, once the lock is free. */
-const guardedSave = (script: string): string => `mkdir -p "$saved"; ${DROP_UNFINISHED}
+const guardedSave = (target: Target, script: string): string => `mkdir -p "$saved"; ${DROP_UNFINISHED}
 find "$saved" -type f >"$work/listing"; mv "$work/listing" "$work/before-save"
-saved=$saved work=$work setsid -f flock "$home" sh -c ${shellQuote(DROP_UNFINISHED)} 9<&- </dev/null >/dev/null 2>&1
+saved=$saved work=$work setsid -f flock "$home" sh -c ${shellQuote(`${toolsOf(target)}\n${DROP_UNFINISHED}`.trim())} 9<&- </dev/null >/dev/null 2>&1
 ( :\n${script}\n) &
 trap ${shellQuote(DROP_UNFINISHED)} EXIT; watched "$saved"
 chmod -R go= "$saved"; sync -f "$saved"; rm "$work/before-save"`
@@ -205,7 +205,7 @@ export function saveStep<Control>(target: Target, { found, size, ...saving }: Sa
     effects: size ? [takesSpace(target, size.bytes, size.path)] : [],
     async send(context) {
       const script = `${(await saving.secrets?.(context)) ?? ''}
-${guardedSave(saving.script)}
+${guardedSave(target, saving.script)}
 [ -n "$(users)" ] || touch "$work/saved-at"
 printf '\\nsaved=%s\\nspare=%s\\n' "$saved" "$(spare "$saved")"`
       const output = await changeHost(context, target, script).catch((error: unknown) => {

@@ -1,6 +1,8 @@
 /** `start` and `rejoin`. A member that has lost its data must not vote under its old ID, so it returns as a learner. */
 import type { Refusal } from '#contract/operations'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
+import { commandFailure } from '#console/operations/command-failure'
+import { inPlaceOfServer } from '#console/operations/deployment'
 import { planCopy } from '#console/operations/repair/replace-data'
 import type { Rejoin, RejoinPart, Repair, RepairHook, StartPart, Target } from '#console/operations/repair/hook'
 import { directoryOf, fieldsOf, readHost, survey, type Survey } from '#console/operations/repair/host'
@@ -14,7 +16,16 @@ import { OperationError } from '#console/operations/verb'
 import { decimalId, type EtcdMember } from '../protocol'
 import { hasCaughtUp, hasPeerUrl, promotion, whyNoRoom } from './add'
 import type { EtcdContext, EtcdControl } from './control'
-import { canJoinScript, flagsScript, HAS_DATA, joinScript, parseFlags, proofOf, type Flags } from './first-start'
+import {
+  canJoinScript,
+  flagsScript,
+  HAS_DATA,
+  hostOf,
+  joinScript,
+  parseFlags,
+  proofOf,
+  type Flags,
+} from './first-start'
 import { changeMembership, CHECK_TIMEOUT_MS, listMembers, permitted, votersOf, memberOf, whyTooFew } from './members'
 import type { EtcdCondition, EtcdStep, Member } from './members'
 
@@ -54,6 +65,7 @@ const hasData = async (context: EtcdContext, target: Target): Promise<boolean> =
   fieldsOf(await readHost(context, target, `! is_marked && ${HAS_DATA}`))['hasData'] === 'yes'
 
 const BY_HAND = t`Remove the member, empty its directories, and add it again.`
+const REPLACE_CONTAINER = t`If the member still has its data, start it. Otherwise apply the operation remove, empty its volume, and apply add. While that waits, start the container with --initial-cluster-state=existing.`
 
 async function inspect(context: EtcdContext, repair: Rejoin): Promise<Facts> {
   const { cluster, member, leader, request } = repair
@@ -72,6 +84,12 @@ async function inspect(context: EtcdContext, repair: Rejoin): Promise<Facts> {
     ? '--wal-dir'
     : flags['force-new-cluster'] === 'true' && '--force-new-cluster'
   if (unsupported) throw new OperationError({ message: t`${member.name} runs with ${unsupported}.`, advice: BY_HAND })
+  const shell = repair.service.deployment && (await context.shell(member.id, 'echo'))
+  if (shell && shell.exitCode !== 0)
+    throw new OperationError({
+      ...commandFailure({ ...member, service: repair.service }, shell),
+      advice: REPLACE_CONTAINER,
+    })
   const target = targetOf(repair, flags, proofOf(own, flags))
   return { ...known, files: { flags, survey: await survey(context, target), hasData: await hasData(context, target) } }
 }
@@ -118,6 +136,12 @@ function membership(own: EtcdMember, rest: readonly Member[]) {
   return { matches, find, steps, renew }
 }
 
+/** A temporary container has the member's names, but another IP address. */
+function onAllAddresses({ peerURLs }: EtcdMember, flags: Flags): Flags {
+  const urls = peerURLs.map((url) => url.replace(/\/\/[^:]+/, '//0.0.0.0'))
+  return { ...flags, 'listen-peer-urls': [...new Set(urls)].join() }
+}
+
 function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): RejoinPart<EtcdControl> | Refusal {
   const [{ cluster, member, leader, request }, { name }] = [repair, repair.member]
   if (request.maxRate !== undefined) return { code: 'bad-argument', message: t`etcd cannot limit the rate of a copy.` }
@@ -130,11 +154,13 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
       summary: t`${name} still has its data, and will follow ${leader.name}.`,
       steps: files === null ? [] : [startStep(repair)],
     }
-  if (repair.service.deployment)
+  const { deployment } = repair.service
+  const unnamed = own.peerURLs.find((url) => deployment?.aliases.includes(hostOf(url)) === false)
+  if (unnamed !== undefined)
     return {
       code: 'not-offered',
-      message: t`${name} cannot be rebuilt in a temporary container, which lacks its peer address.`,
-      advice: BY_HAND,
+      message: t`A temporary container cannot join in place of ${name}, because ${unnamed} does not use a name of its container.`,
+      advice: REPLACE_CONTAINER,
     }
   const { flags } = files
   if (
@@ -146,7 +172,7 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
   const target = targetOf(repair, flags, proofOf(own, flags))
   const copy = planCopy<EtcdControl>(target, files.survey, {
     bytes,
-    script: joinScript(own, members, flags),
+    script: inPlaceOfServer(repair.service, joinScript(own, members, deployment ? onAllAddresses(own, flags) : flags)),
     secrets: place.renew,
   })
   const othersReady = {

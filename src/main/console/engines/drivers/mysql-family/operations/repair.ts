@@ -1,8 +1,9 @@
 /** `start`, `rejoin` and the count of lost writes, for MariaDB and MySQL. */
+import path from 'node:path'
 import { joined, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Rejoin, RejoinPart, Repair, RepairHook } from '#console/operations/repair/hook'
-import { MANUAL_STEPS, readHost, survey, type Survey } from '#console/operations/repair/host'
+import { readHost, survey, whyOutsideVolume, type Survey } from '#console/operations/repair/host'
 import { useRejoin } from '#console/operations/repair/request'
 import { laterLeader, replacedRefusal, wasPrimary } from '#console/operations/repair/start-role'
 import {
@@ -32,7 +33,7 @@ import {
   whyNotReplicating,
   type Source,
 } from './follow'
-import { fence, memberIn, readInstallation, targetOf, whyUnfenced, type Installation } from './installation'
+import { fence, indexOf, memberIn, readInstallation, targetOf, whyUnfenced, type Installation } from './installation'
 import {
   isBehind,
   parseScan,
@@ -154,11 +155,11 @@ async function inspect(
   )
   const facts = { source, warnings: [], files: { installation, survey: found } }
   if (why === null) return { ...facts, copy: null }
-  if (repair.service.deployment)
-    throw new OperationError({
-      message: joined(t`${member.name} needs a fresh copy of the data, which Quorate cannot make in a container.`, why),
-      advice: MANUAL_STEPS,
-    })
+  const { options } = installation
+  for (const file of [indexOf(options), options['log_bin']?.value]) {
+    const unreachable = file?.startsWith('/') && whyOutsideVolume(repair.service, path.posix.dirname(file))
+    if (unreachable) throw new OperationError(unreachable)
+  }
   const rebuild = { dialect, target, installation, leader, source }
   const [donor, own, saved] = await Promise.all([
     copier.readDonor(context, rebuild),

@@ -94,5 +94,5 @@ users() { cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port=":$(printf 
         ]
       : []),
   ]
-  return { ...repair, directory: directoryOf(repair, dir), proof: proof.join('\n'), prelude }
+  return { ...repair, directory: directoryOf(repair, dir), proof: proof.join('\n'), prelude, suitsBusyBox: true }
 }

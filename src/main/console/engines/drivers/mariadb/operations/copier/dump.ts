@@ -132,9 +132,11 @@ export function dumpMethod(rebuild: Rebuild, { whyNoBackup, seenAs }: DumpFacts)
         advice: t`Make mariadb-backup usable: mariadb-backup and socat must be on both hosts. Or save the member’s binary logs, restore a physical backup of the leader by hand, and then rejoin the member.`,
       }
     },
-    ...(seenAs !== undefined && {
-      release: (context) => readOrNull(context, leader, (control) => endSessions(context, control, seenAs)),
-    }),
+    // The address of a temporary container may have passed to a client since the plan.
+    ...(seenAs !== undefined &&
+      !target.service.deployment && {
+        release: (context) => readOrNull(context, leader, (control) => endSessions(context, control, seenAs)),
+      }),
     script: `${ON_NEW_DATA}\n${load(rate)}`,
     rehearsal: rehearse(rebuild, rate),
   }

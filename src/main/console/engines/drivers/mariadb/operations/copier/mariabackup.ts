@@ -2,8 +2,9 @@
 import * as v from 'valibot'
 import { t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
+import { inPlaceOfServer } from '#console/operations/deployment'
 import type { Repair, Target } from '#console/operations/repair/hook'
-import { fieldsOf, readHost } from '#console/operations/repair/host'
+import { fieldsOf, readHost, runOnHost } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { rateOf } from '#console/operations/repair/replace-data'
 import { header, piped, proven } from '#console/operations/repair/shell'
@@ -96,16 +97,19 @@ export async function inspectBackup(context: SqlContext, rebuild: Rebuild, seenA
     target,
     `has_address ${seenAs} || fail 'The leader sees this host as ${seenAs}, which is none of its addresses.'`,
   )
-  const to = { host: seenAs, port: Number(addressOf(cluster, member.id).port) }
+  const { deployment } = target.service
+  if (deployment?.peerName === null) throw lacking(t`${member.name} has no name that other containers can resolve.`)
+  const to = { host: deployment?.peerName ?? seenAs, port: Number(addressOf(cluster, member.id).port) }
   const installation = await readInstallation(context, dialect, repair)
   const source = targetOf(dialect, repair, installation)
-  // The host of a stopped member refuses the connection.
+  // The host of a stopped member refuses the connection. The name of a stopped container does not even resolve.
   const isDown = !respondsIn(cluster, memberIn(cluster, member))
+  const reaches = `answer=$(socat -u /dev/null TCP:${socatAddress(to)},connect-timeout=3 2>&1) ${isDown ? `|| echo "$answer" | grep -q 'Connection refused' ` : ''}||
+  fail 'This host does not reach ${socatAddress(to)}.'`
   const { kibibytes } = await ask(
     source,
     `${proven(source)}
-answer=$(socat -u /dev/null TCP:${socatAddress(to)},connect-timeout=3 2>&1) ${isDown ? `|| echo "$answer" | grep -q 'Connection refused' ` : ''}||
-  fail 'This host does not reach ${socatAddress(to)}.'
+${deployment && isDown ? '' : reaches}
 cd "$dir" && echo "kibibytes=$(du -skc --apparent-size --exclude='*.[0-9][0-9][0-9][0-9][0-9][0-9]' -- */ ibdata* undo* aria_log* 2>/dev/null | tail -n 1 | cut -f1)"`,
   )
   return { installation, to, bytes: v.parse(FIELDS.count, kibibytes) * 1_024 }
@@ -169,6 +173,8 @@ export function backupMethod(rebuild: Rebuild, { installation, to }: Backup): Co
       }
     },
     async connect(context) {
+      // The sender resolves the member's name only once.
+      if (target.service.deployment) await runOnHost(context, target, inPlaceOfServer(target.service, ':'))
       const credentials = newCredentials()
       const secrets = `${secretsOf(context, rebuild)}\n${credentials}`
       const sender = [header(source), secrets, hasTools(rebuild), GIVE_WAY, send(to, rateOf(target.request))]
