@@ -7,11 +7,13 @@ import { Story } from './story'
 export async function failOverAndBack(context: TestContext, image: 'mariadb' | 'mysql', tool: RegExp): Promise<void> {
   const story = await Story.begin(context, image, 'linux', sqlStack(image))
   const { project, quorate } = story
-  const { clusterId } = (await story.view()).moment
+  const { clusterId, expected } = (await story.view()).moment
+  context.expect.soft(expected.map(({ name }) => name)).toEqual(['db1:3306', 'db2:3306', 'db3:3306'])
   await quorate.call('operations.setLogins', { clusterId, replication: { user: 'copier', password: PASSWORD } })
   const writer = await project.startWriter()
   const member = await story.idOf('db1')
   const unreplicated = await story.divergeAndKill('db1', writer)
+  await story.untilJudged('an advised operation', Date.now(), ({ nextStep }) => nextStep?.action.kind === 'operation')
   await story.perform('failover', { acceptLoss: true })
 
   await context.expect

@@ -11,6 +11,8 @@ import { splitEndpoint } from './transport'
 
 /** How long a poll waits for Docker's list after a change. A slow daemon must not make a member time out. */
 const LIST_WAIT_MS = 300
+/** The default host name, which changes with each recreation. */
+const CONTAINER_ID = /^[\da-f]{12}$/
 
 export function withContainerAddresses(
   containers: ContainerTunnels,
@@ -42,10 +44,12 @@ export function withContainerAddresses(
     const addresses = allStable(member.addresses).filter(isAtHome)
     if (forgetsMembers && !isSelf && !before && member.addresses.length > 0 && addresses.length === 0) return []
     const notes = Object.entries(member.notes ?? {}).map(([name, value]) => [name, stable(value)] as const)
+    // Where an engine agrees on its members, or identifies them by name, commands need that name.
+    const isLabel = forgetsMembers && member.name !== member.id && CONTAINER_ID.test(member.name)
     return [
       {
         ...member,
-        name: isDialable(member.name) ? (home ?? stable(member.name)) : member.name,
+        name: isLabel || isDialable(member.name) ? (home ?? stable(member.name)) : member.name,
         addresses: addresses.length === 0 && home ? [home] : addresses,
         ...(member.notes && { notes: Object.fromEntries(notes) }),
       },

@@ -161,7 +161,7 @@ export function backupMethod(rebuild: Rebuild, { installation, to }: Backup): Co
   return {
     summary: t`mariadb-backup runs on ${host}, and sends the files to ${address} over TLS.`,
     warnings: [
-      ...(operatorUser === null ? [] : [sendsPassword(source, operatorUser)]),
+      ...(operatorUser === null || source.service.deployment ? [] : [sendsPassword(source, operatorUser)]),
       t`In its final phase, the backup briefly blocks schema changes and commits on ${leader.name}. It aborts if clients queue for over two seconds.`,
     ],
     async whyInexact(context) {
