@@ -91,6 +91,19 @@ async function readPage(
   }
 }
 
+/** What each audience sees of the payloads that are being sent. Names may change, so it lasts for one microtask. */
+const shownPayloads = new Map<unknown, Map<string, unknown>>()
+
+/** A frozen payload goes to many viewers. Those with the same clusters share one frozen copy, which is encoded once. */
+function oncePerAudience(payload: unknown, audience: string, narrow: () => unknown): unknown {
+  if (!Object.isFrozen(payload)) return narrow()
+  if (shownPayloads.size === 0) queueMicrotask(() => shownPayloads.clear())
+  const byAudience = shownPayloads.get(payload) ?? new Map<string, unknown>()
+  shownPayloads.set(payload, byAudience)
+  if (!byAudience.has(audience)) byAudience.set(audience, Object.freeze(narrow()))
+  return byAudience.get(audience)
+}
+
 /** Returns why a request is outside the caller's clusters, or null. */
 export function scopeRefusal({ name, definition, input, caller }: Request, ports: ScopePorts): Result<never> | null {
   const { scope } = definition
@@ -113,7 +126,7 @@ export function scopeRefusal({ name, definition, input, caller }: Request, ports
 
 /** Runs a request that has no `scopeRefusal`, and returns the part of its result that the caller may see. */
 export async function runInScope(
-  { definition, input, caller }: Request,
+  { name, definition, input, caller }: Request,
   run: (narrowing?: Narrowing) => Promise<Result<unknown>>,
   ports: ScopePorts,
 ): Promise<Result<unknown>> {
@@ -131,11 +144,13 @@ export async function runInScope(
       const on = definition.carriesViews ? ports.dependencyOf((item as ViewChange).clusterId) : undefined
       return on === undefined || (on !== null && !sees(on))
     }
+    const audience = JSON.stringify([name, input, caller.clusters.map(nameKey).sort()])
     return run({
-      item: (payload) => {
-        const shown = named.every(sees) ? show(payload) : undefined
-        return shown !== undefined && needsMask(shown) ? mask(shown, masking()) : shown
-      },
+      item: (payload) =>
+        oncePerAudience(payload, audience, () => {
+          const shown = named.every(sees) ? show(payload) : undefined
+          return shown !== undefined && needsMask(shown) ? mask(shown, masking()) : shown
+        }),
       end: (failure) => maskFailure(failure, masking()),
     })
   }

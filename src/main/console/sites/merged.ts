@@ -27,6 +27,17 @@ function alsoClosing<Code extends string>(opened: Opened<Code>, subscribe: () =>
   })
 }
 
+/** A frozen payload goes to many viewers. They get the same frozen result, so that it too is encoded once. */
+function sharingResult<Payload, Items>(merge: (payload: Payload, items: Items) => Payload): typeof merge {
+  let last: { readonly payload: Payload; readonly items: Items; readonly merged: Payload } | undefined
+  return (payload, items) => {
+    if (!Object.isFrozen(payload)) return merge(payload, items)
+    if (last === undefined || last.payload !== payload || diff(last.items, items) !== undefined)
+      last = { payload, items, merged: Object.freeze(merge(payload, items)) }
+    return last.merged
+  }
+}
+
 function statusRowsOf(sites: SitesView, site: OpenSite, atMs: number): ClusterStatus[] {
   const { link, mirror } = site
   const silences = link.isUp ? mirror.silences.filter((each) => isSilenceActive(each, atMs)) : []
@@ -61,21 +72,22 @@ export function mergedHandlers(sites: SitesView, own: Handlers<ConsoleContract>)
     sites.all().flatMap(({ mirror }) => pick(mirror))
 
   /** For a stream whose every item replaces the last. */
-  const withList =
-    <Payload, Item, Code extends string>(
-      open: OwnStream<Payload, Code>,
-      ofSites: () => readonly Item[],
-      merge: (payload: Payload, items: readonly Item[]) => Payload,
-    ): OwnStream<Payload, Code> =>
-    async (input, sink) => {
+  const withList = <Payload, Item, Code extends string>(
+    open: OwnStream<Payload, Code>,
+    ofSites: () => readonly Item[],
+    merge: (payload: Payload, items: readonly Item[]) => Payload,
+  ): OwnStream<Payload, Code> => {
+    const mergeOnce = sharingResult(merge)
+    return async (input, sink) => {
       let [last, items]: [Payload | null, readonly Item[]] = [null, ofSites()]
-      const push = (payload: Payload): void => sink.push(merge((last = payload), (items = ofSites())))
+      const push = (payload: Payload): void => sink.push(mergeOnce((last = payload), (items = ofSites())))
       return alsoClosing(await open(input, { ...sink, push }), () =>
         sites.changes.subscribe(() => {
           if (last !== null && diff(items, ofSites()) !== undefined) push(last)
         }),
       )
     }
+  }
   const concat = <Item>(first: readonly Item[], second: readonly Item[]): readonly Item[] => [...first, ...second]
 
   /** For a stream that starts with the current items, and then publishes each change. */
