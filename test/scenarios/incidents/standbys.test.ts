@@ -2,7 +2,7 @@
  * Incidents of a primary with standbys: what stays recorded, blindness, refused and lost writes, switchovers, and a
  * store that fails.
  */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { Incident } from '#contract/incidents'
 import { ok } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
@@ -56,6 +56,18 @@ describe('what was recorded stays', () => {
 
 describe('blindness', () => {
   const lost = { down: everyone('tunnel-down' as const), says: everyone({ unreachedHost: 'bastion' }) }
+
+  test('is neither judged nor saved while only time passes, and a restart loses none of its duration', () => {
+    const cluster = new Standbys().pass(12, lost)
+    const save = vi.spyOn(cluster.recorder.history.incidents, 'save')
+    const [card] = cluster.incidents()
+    expect(cluster.pass(3).incidents()[0]).toBe(card)
+    cluster.pass(28)
+    save.mockClear()
+    cluster.pass(12).restart(1_000)
+    expect(save).not.toHaveBeenCalled()
+    expect(cluster.incidents()[0]?.what).toContainEqual({ key: 'incident.not-observed', parameters: { forMs: 50_000 } })
+  })
 
   test('is one incident that names its cause, and no outage', () => {
     const cluster = new Standbys().pass(60, lost)

@@ -29,7 +29,10 @@ function describeRefusal({ refusal, head }: BaseIncidentRecord): (LocalizedMessa
   ]
 }
 
-function describeUnobservedTime({ blindness: unobserved, wellSinceMs }: BaseIncidentRecord): LocalizedMessage | null {
+export function describeUnobservedTime({
+  blindness: unobserved,
+  wellSinceMs,
+}: BaseIncidentRecord): LocalizedMessage | null {
   if (unobserved === undefined) return null
   const stepMs =
     wellSinceMs !== null
@@ -183,17 +186,6 @@ function changesOf({
     ...(omitted > 0 && { omittedChanges: omitted }),
     ...(uncompared.length > 0 && { uncompared }),
   }
-}
-
-/** Omits the times that advance at every step. The card shows only the unobserved time, and rounds that. */
-function withoutClocks(record: BaseIncidentRecord): unknown {
-  const { causeAtMs: _causeAtMs, graveAtMs: _graveAtMs, calmAtMs: _calmAtMs, blindness, ...others } = record
-  return [others, blindness?.isWhole, describeUnobservedTime(record)]
-}
-
-/** While this stays the same, so does the card, which costs much more to build. */
-export function cardInputsOf({ dependents = [], ...own }: IncidentRecord): string {
-  return JSON.stringify([withoutClocks(own), dependents.map((each) => ({ ...each, kept: withoutClocks(each.kept) }))])
 }
 
 export function toIncidentCard(record: IncidentRecord): Incident {

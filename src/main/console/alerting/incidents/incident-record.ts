@@ -153,8 +153,10 @@ const baseRecordSchema = v.object({
   isStartUnknown: flag,
   /** Its stop of writes can be neither seen nor ruled out now. */
   isOutOfSight: v.exactOptional(v.boolean()),
-  /** How long members were unobserved, and whether all of them were. */
-  blindness: v.exactOptional(v.object({ forMs: number, isWhole: v.boolean(), members: sentence.entries.parameters })),
+  /** How long members were unobserved, and whether all of them were. While they are, `forMs` is as of `atMs`. */
+  blindness: v.exactOptional(
+    v.object({ forMs: number, isWhole: v.boolean(), members: sentence.entries.parameters, atMs: v.optional(number) }),
+  ),
   /** The lost writes of each failover. `atMs` is when the new primary was first seen. */
   losses: v.exactOptional(v.array(loss)),
   /** The names of the first leader that was replaced, and of the latest one that took over. */

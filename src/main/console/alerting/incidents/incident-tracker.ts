@@ -48,7 +48,13 @@ import {
 } from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { describeOutcome, LeaderTermTracker, countWritableGroups } from './leader-terms'
-import { endOutage, endLeaderlessPeriod, recordUnobservedTime, recordWriteRefusal } from './outages'
+import {
+  endOutage,
+  endLeaderlessPeriod,
+  recordUnobservedTime,
+  recordWriteRefusal,
+  restoreUnobservedTime,
+} from './outages'
 import {
   findOutageSymptom,
   memberName,
@@ -125,6 +131,7 @@ export class IncidentTracker {
     this.downtime.resume(open)
     this.isResumed = open.length > 0
     this.lastStepMs = this.isResumed ? Math.max(seenUntilMs ?? 0, ...open.map(({ causeAtMs }) => causeAtMs)) : null
+    for (const record of open) restoreUnobservedTime(record, this.lastStepMs ?? 0)
   }
 
   /** Records that the user has changed the cluster through Quorate. */

@@ -22,7 +22,7 @@ import type { Handlers } from '#wire/handlers'
 import { createTopic } from '#wire/topic'
 import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
-import { cardInputsOf, toIncidentCard } from './card'
+import { cachedCardOf, cardOf, type CachedCard } from './card-cache'
 import { hasLostWrites, issueOfLoss } from './failovers'
 import { addPart, addUnique, incidentRecordSchema, type IncidentRecord } from './incident-record'
 import { ClusterContexts } from './judge/contexts'
@@ -41,7 +41,8 @@ export interface IncidentPorts {
   /** Null if there is no history. */
   readonly store: {
     open(): readonly unknown[]
-    list(query: Query): readonly unknown[]
+    /** May return the entries of `known` in place of their rows. */
+    list(query: Query, known: ReadonlyMap<string, IncidentRecord>): readonly unknown[]
     get?(id: string): unknown
     save(record: IncidentRecord): unknown
   } | null
@@ -107,8 +108,9 @@ export class Incidents {
   private readonly trackers = new Map<string, IncidentTracker>()
   /** The last published state of each incident, serialized. */
   private readonly lastPublished = new WeakMap<IncidentRecord, string>()
-  /** What each incident's card was last built from. */
-  private readonly cardInputs = new WeakMap<IncidentRecord, string>()
+  /** The card that was last compared with that, and the `state` of the one that was last saved. */
+  private readonly lastCompared = new WeakMap<IncidentRecord, CachedCard>()
+  private readonly lastSaved = new WeakMap<IncidentRecord, string>()
   private ended: IncidentRecord[] = []
   private readonly dependencies = new DependencyCorrelator()
   private readonly hosts = new HostCorrelator()
@@ -153,7 +155,7 @@ export class Incidents {
     'incidents.note': ({ incidentId, text }, { caller }) =>
       this.addNote(incidentId, { atMs: Date.now(), by: caller.name, text }),
     'incidents.watch': (_input, sink) => {
-      const viewer = (incident: Incident): void => void sink.push(Object.freeze(incident), incident.id)
+      const viewer = (incident: Incident): void => void sink.push(incident, incident.id)
       this.viewers.add(viewer)
       return ok(this.watch(viewer))
     },
@@ -161,8 +163,7 @@ export class Incidents {
 
   /** Sends the listener each open incident, then each change. Returns the unsubscribe function. */
   watch(listener: (incident: Incident) => void): () => void {
-    for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each)))
-      listener(toIncidentCard(record))
+    for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each))) listener(cardOf(record))
     this.listeners.add(listener)
     return () => {
       this.listeners.delete(listener)
@@ -181,7 +182,7 @@ export class Incidents {
     )
     return [...new Map(parentRecords.map((record) => [record.id, record])).values()]
       .filter((record) => clusterId === null || record.clusterId === clusterId || record.dependents !== undefined)
-      .map(toIncidentCard)
+      .map(cardOf)
       .filter(
         (card) =>
           (clusterId === null || affectedClusterIds(card).includes(clusterId)) &&
@@ -194,7 +195,7 @@ export class Incidents {
 
   find(id: string): Result<Incident, 'not-found'> {
     const record = this.recordOf(id)
-    return record ? ok(toIncidentCard(this.recordOf(record.partOf) ?? withoutParent(record))) : NO_INCIDENT
+    return record ? ok(cardOf(this.recordOf(record.partOf) ?? withoutParent(record))) : NO_INCIDENT
   }
 
   /** A note that the history cannot store is refused, so that its author knows. */
@@ -227,7 +228,7 @@ export class Incidents {
     const record = this.recordOf(id)
     if (record === undefined || JSON.stringify(record.diagnosis) === JSON.stringify(diagnosis)) return
     record.diagnosis = diagnosis
-    const incident = toIncidentCard(record)
+    const incident = cardOf(record)
     if (incident.untilMs === null) return this.saveAndPublish(record)
     this.ports.store?.save(record)
     for (const viewer of this.viewers) viewer(incident)
@@ -248,7 +249,9 @@ export class Incidents {
       this.saveAndPublish(this.parents.get(record) ?? record)
     if (record.untilMs === null) return
     this.saveAmended(record)
-    this.reconstructed.publish(toIncidentCard(record))
+    // The window drops the card of an incident that has become part of another.
+    if (record.partOf !== undefined) this.show(record)
+    this.reconstructed.publish(cardOf(record))
   }
 
   /** Never shortens the list: after a restart of the console, the journal may no longer reach back to the incident. */
@@ -391,7 +394,7 @@ export class Incidents {
 
   private show(record: IncidentRecord): void {
     if (this.viewers.size === 0) return
-    const incident = toIncidentCard(record)
+    const incident = cardOf(record)
     for (const viewer of this.viewers) viewer(incident)
   }
 
@@ -409,9 +412,17 @@ export class Incidents {
     }
   }
 
-  /** By id: the stored records that match, and all that are in memory. */
+  /** By id: the stored records that match, and those in memory that may concern the cluster. */
   private latestRecords(query: Query): Map<string, IncidentRecord> {
-    const records = [...parseRecords(this.ports.store?.list(query)), ...this.recordsInMemory()]
+    const inMemory = this.recordsInMemory().filter(
+      ({ clusterId, dependents, partOf }) =>
+        clusterId === (query.clusterId ?? clusterId) || (dependents ?? partOf) !== undefined,
+    )
+    const rows = this.ports.store?.list(query, new Map(inMemory.map((record) => [record.id, record]))) ?? []
+    const records = [
+      ...rows.flatMap((row) => inMemory.find((each) => each === row) ?? parseRecords([row])),
+      ...inMemory,
+    ]
     return new Map(records.map((record) => [record.id, record]))
   }
 
@@ -428,23 +439,25 @@ export class Incidents {
       this.unacknowledged.set(record.clusterId, alert.id)
       addUnique(record.alertIds, alert.id)
       addPart(record, { atMs: atMs ?? alert.sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
-      const incident = { ...toIncidentCard(record), untilMs: null }
+      const incident = { ...cardOf(record), untilMs: null }
       if (isFiringUnsilenced(alert) && this.ports.notifies(record.clusterId, alert.code))
         this.ports.notify(incident, notificationMessages(incident))
     }
   }
 
   private open(): IncidentRecord[] {
-    return [...this.trackers.values()].flatMap(({ incidents: trackedIncidents }) =>
-      trackedIncidents.flatMap(({ record }) =>
-        record.untilMs === null && this.lastPublished.has(record) ? [record] : [],
-      ),
-    )
+    const open: IncidentRecord[] = []
+    for (const { incidents } of this.trackers.values())
+      for (const { record } of incidents)
+        if (record.untilMs === null && this.lastPublished.has(record)) open.push(record)
+    return open
   }
 
   /** Of two records with the same id, the later in the list is the newer. */
   private recordsInMemory(): IncidentRecord[] {
-    return [...this.ended, ...this.open().flatMap((record) => [record, this.parents.get(record) ?? record])]
+    const records = [...this.ended]
+    for (const record of this.open()) records.push(record, this.parents.get(record) ?? record)
+    return records
   }
 
   private recordOf(id = ''): IncidentRecord | undefined {
@@ -545,16 +558,17 @@ export class Incidents {
    * ended.
    */
   private saveAndPublish(record: IncidentRecord, shouldNotify = false): void {
-    const inputs = cardInputsOf(record)
-    if (inputs === this.cardInputs.get(record)) return
-    const incident = toIncidentCard(record)
+    const card = cachedCardOf(record)
+    const { incident, state } = card
     const isOver = incident.untilMs !== null && record.isNotified
     if (isOver) record.isNotified = false
-    this.cardInputs.set(record, isOver ? cardInputsOf(record) : inputs)
+    if (card === this.lastCompared.get(record)) return
+    this.lastCompared.set(record, card)
     const text = JSON.stringify([incident, record.isNotified, record.hasReassured, record.keys.length, record.untilMs])
     if (text === this.lastPublished.get(record)) return
     this.lastPublished.set(record, text)
-    this.ports.store?.save(record)
+    if (state !== this.lastSaved.get(record)) this.ports.store?.save(record)
+    this.lastSaved.set(record, state)
     if (record.untilMs !== null)
       this.ended = [...this.ended.filter((each) => each !== record).slice(1 - INCIDENT_LIMITS.rememberedMax), record]
     for (const listener of this.listeners) listener(incident)

@@ -58,6 +58,8 @@ export const INCIDENT_LIMITS = {
   recoveryMs: 900_000,
   /** The values in the first message of an open incident are refreshed this often. Each time, it is saved. */
   refreshMs: 30_000,
+  /** An incident in which only the unobserved time grows is saved this often. The next console adds the rest. */
+  unsavedMs: 60_000,
   /** Limits per incident. */
   partsMax: 32,
   linkPartsMax: 6,

@@ -5,6 +5,7 @@
 import type { AlertState } from '#contract/health'
 import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
+import { prepared } from './statements'
 
 function alertsFrom(texts: readonly unknown[]): AlertState[] {
   return texts.flatMap((text): AlertState[] => {
@@ -39,10 +40,15 @@ export class AlertStore {
 
   save(alert: AlertState, atMs: number): void {
     const state = JSON.stringify(alert)
-    this.db
-      .prepare('INSERT OR REPLACE INTO alert (id, cluster_id, since_ms, resolved_at_ms, state) VALUES (?, ?, ?, ?, ?)')
-      .run(alert.id, alert.clusterId, alert.sinceMs, alert.resolvedAtMs, state)
-    this.db.prepare('INSERT INTO alert_transition (alert_id, at_ms, state) VALUES (?, ?, ?)').run(alert.id, atMs, state)
+    prepared(
+      this.db,
+      'INSERT OR REPLACE INTO alert (id, cluster_id, since_ms, resolved_at_ms, state) VALUES (?, ?, ?, ?, ?)',
+    ).run(alert.id, alert.clusterId, alert.sinceMs, alert.resolvedAtMs, state)
+    prepared(this.db, 'INSERT INTO alert_transition (alert_id, at_ms, state) VALUES (?, ?, ?)').run(
+      alert.id,
+      atMs,
+      state,
+    )
   }
 
   /** Returns the alerts resolved since `sinceMs`, newest first. Those that never fired are excluded. */

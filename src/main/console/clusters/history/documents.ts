@@ -1,6 +1,7 @@
 /** Small named documents, cached in memory with write-through. */
 import { fromJson, toJson } from '#core/base'
 import type { Sqlite } from './database'
+import { prepared } from './statements'
 
 /** The scope of incidents' captures. They are large, so they are not cached. */
 export const CAPTURES = 'capture'
@@ -71,15 +72,13 @@ export class DocumentCache {
 
 /** Reads past the cache. Returns null if the document is missing or damaged. */
 export function readDocument(db: Sqlite, scope: string, key: string): unknown {
-  const select = db.prepare<string[], string>(
-    'SELECT json(value) FROM document WHERE scope = ? AND key = ? AND json_valid(value)',
-  )
-  return JSON.parse(select.pluck().get(scope, key) ?? 'null')
+  const select = prepared(db, 'SELECT json(value) FROM document WHERE scope = ? AND key = ? AND json_valid(value)')
+  return JSON.parse((select.pluck().get(scope, key) as string | undefined) ?? 'null')
 }
 
 export function saveDocument(db: Sqlite, scope: string, key: string, value: string | null): void {
-  if (value === null) db.prepare('DELETE FROM document WHERE scope = ? AND key = ?').run(scope, key)
-  else db.prepare('INSERT OR REPLACE INTO document (scope, key, value) VALUES (?, ?, ?)').run(scope, key, value)
+  if (value === null) prepared(db, 'DELETE FROM document WHERE scope = ? AND key = ?').run(scope, key)
+  else prepared(db, 'INSERT OR REPLACE INTO document (scope, key, value) VALUES (?, ?, ?)').run(scope, key, value)
 }
 
 export { toJson as documentText }

@@ -120,7 +120,8 @@ export class History {
 
   readonly incidents = {
     open: () => this.readOr([], (stores) => stores.incidents.open()),
-    list: (query: IncidentQuery) => this.readOr([], (stores) => stores.incidents.list(query)),
+    list: (query: IncidentQuery, known?: ReadonlyMap<string, unknown>) =>
+      this.readOr([], (stores) => stores.incidents.list(query, known)),
     get: (id: string) => this.readOr(undefined, (stores) => stores.incidents.get(id)),
     save: (incident: StoredIncident) =>
       this.saveAll([incident], (stores) => {

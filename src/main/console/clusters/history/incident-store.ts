@@ -5,6 +5,7 @@ import type { Incident, incidentsContract } from '#contract/incidents'
 import { redactFields } from '#core/base'
 import type { Sqlite } from './database'
 import { CAPTURES, readDocument, REVISIONS, saveDocument } from './documents'
+import { prepared } from './statements'
 
 export type StoredIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'>
 export type IncidentQuery = InputOf<(typeof incidentsContract)['incidents.list']>
@@ -28,13 +29,18 @@ export class IncidentStore {
     return this.select('until_ms IS NULL ORDER BY since_ms', {})
   }
 
-  /** Returns the matching incidents, newest first. */
-  list(query: IncidentQuery): unknown[] {
-    return this.select(
-      `(@clusterId IS NULL OR cluster_id = @clusterId) AND (until_ms IS NULL OR until_ms >= @fromMs) AND (@toMs IS NULL OR since_ms <= @toMs)
-       ORDER BY since_ms DESC LIMIT @limit`,
-      query,
+  /** Returns the matching incidents, newest first. Those in `known` are taken from there, and not read. */
+  list(query: IncidentQuery, known?: ReadonlyMap<string, unknown>): unknown[] {
+    const select = prepared(
+      this.db,
+      `SELECT id FROM incident WHERE (@clusterId IS NULL OR cluster_id = @clusterId) AND (until_ms IS NULL OR until_ms >= @fromMs)
+       AND (@toMs IS NULL OR since_ms <= @toMs) ORDER BY since_ms DESC LIMIT @limit`,
     )
+    return select
+      .pluck()
+      .all(query)
+      .map(String)
+      .flatMap((id) => known?.get(id) ?? this.get(id) ?? [])
   }
 
   /** Returns the times of a cluster's incidents that overlap a range. */
@@ -51,9 +57,10 @@ export class IncidentStore {
   }
 
   save(incident: StoredIncident): void {
-    this.db
-      .prepare('INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)')
-      .run(incident.id, incident.clusterId, incident.sinceMs, incident.untilMs, JSON.stringify(incident))
+    prepared(
+      this.db,
+      'INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)',
+    ).run(incident.id, incident.clusterId, incident.sinceMs, incident.untilMs, JSON.stringify(incident))
   }
 
   /** Returns the evidence that was saved with an incident; undefined if it is missing or damaged. */
@@ -97,10 +104,10 @@ export class IncidentStore {
   }
 
   private revisionKeys(id: string): string[] {
-    return this.db
-      .prepare<string[], string>('SELECT key FROM document WHERE scope = ? AND key BETWEEN ? AND ? ORDER BY key')
+    return prepared(this.db, 'SELECT key FROM document WHERE scope = ? AND key BETWEEN ? AND ? ORDER BY key')
       .pluck()
       .all(REVISIONS, revisionKey(id, 0), revisionKey(id, Number.MAX_SAFE_INTEGER))
+      .map(String)
   }
 
   private readPacked(scope: string, key: string): unknown {
@@ -118,8 +125,7 @@ export class IncidentStore {
   }
 
   private select(where: string, parameters: object): unknown[] {
-    return this.db
-      .prepare(`SELECT json(state) FROM incident WHERE json_valid(state) AND ${where}`)
+    return prepared(this.db, `SELECT json(state) FROM incident WHERE json_valid(state) AND ${where}`)
       .pluck()
       .all(parameters)
       .map((text): unknown => redacted(JSON.parse(String(text))))
