@@ -10,6 +10,7 @@ export const OBSERVED_TEXTS = ['text', 'detail', 'error', 'reason', 'rejectsClie
 export function redactObservation(observation: NodeObservation): NodeObservation {
   let redacted = observation
   for (const name of PARTS) {
+    if (observation[name] === undefined) continue
     const part = { [name]: observation[name] }
     const shown = redactFields(part, OBSERVED_TEXTS)
     if (shown !== part) redacted = { ...redacted, ...shown }

@@ -143,7 +143,21 @@ function redactDeadlock(text: string, quoting: Quoting): string | null {
 /** A state, a short name, a position or an address, as most fields are. */
 const WORD = /^(?:[\w.-]{0,22}|[\d.:,/ -]+)$/
 
+/** A member that is down fails with the same text at each poll. Only texts with nothing to redact are remembered. */
+const harmless = new Set<string>()
+const HARMLESS_MAX = { entries: 8_192, characters: 300 } as const
+
+function rememberHarmless(text: string): void {
+  if (harmless.size >= HARMLESS_MAX.entries) harmless.clear()
+  // A copy, because a slice would keep the whole response in memory.
+  harmless.add(` ${text}`.slice(1))
+}
+
 export function redactMessage(text: string, quoting: Quoting = 'standard'): string {
   if (WORD.test(text)) return text
-  return (text.includes('\n') ? redactDeadlock(text, quoting) : null) ?? redactOne(text, quoting)
+  const isCacheable = quoting === 'standard' && text.length <= HARMLESS_MAX.characters
+  if (isCacheable && harmless.has(text)) return text
+  const redacted = (text.includes('\n') ? redactDeadlock(text, quoting) : null) ?? redactOne(text, quoting)
+  if (isCacheable && redacted === text) rememberHarmless(text)
+  return redacted
 }

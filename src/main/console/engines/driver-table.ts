@@ -20,7 +20,7 @@ import { REDIS } from './drivers/redis/description'
 import { VAULT } from './drivers/vault/description'
 import { ZOOKEEPER } from './drivers/zookeeper/description'
 
-export const ENGINES: readonly [Engine, ...Engine[]] = [
+const [DEFAULT_ENGINE, ...OTHER_ENGINES]: readonly [Engine, ...Engine[]] = [
   { ...ETCD, driver: () => import('./drivers/etcd') },
   { ...POSTGRES, driver: () => import('./drivers/postgres') },
   { ...REDIS, driver: () => import('./drivers/redis') },
@@ -39,6 +39,23 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...DOCKER, driver: () => import('./drivers/docker') },
   { ...KUBERNETES, driver: () => import('./drivers/k8s') },
 ]
+
+function once<Loaded>(load: () => Promise<Loaded>): () => Promise<Loaded> {
+  let loaded: Promise<Loaded> | undefined
+  return () => (loaded ??= load())
+}
+
+/** Even the `import()` of a loaded module is costly, and these are called for every member of a fleet. */
+const loadingOnce = (engine: Engine): Engine => ({
+  ...engine,
+  driver: once(engine.driver.bind(engine)),
+  ...(engine.loadLogs && { loadLogs: once(engine.loadLogs.bind(engine)) }),
+  ...(engine.loadCauses && { loadCauses: once(engine.loadCauses.bind(engine)) }),
+  ...(engine.loadOperations && { loadOperations: once(engine.loadOperations.bind(engine)) }),
+  ...(engine.loadReadiness && { loadReadiness: once(engine.loadReadiness.bind(engine)) }),
+})
+
+export const ENGINES: readonly [Engine, ...Engine[]] = [loadingOnce(DEFAULT_ENGINE), ...OTHER_ENGINES.map(loadingOnce)]
 
 const DESCRIPTION_FIELDS = [
   'id',

@@ -202,38 +202,46 @@ describe('live', () => {
     expect([settled.at(-1)?.derivation.state, viewsIn(9)]).toEqual(['unknown', 3])
   })
 
-  it('reuses the view of a rarely polled cluster that stays unreachable, until a member responds', () => {
-    const thresholds = thresholdsFor(10_000)
-    live.close()
-    live = createLive({
-      nowMs: Date.now,
-      delayMs: () => 0,
-      thresholds: () => thresholds,
-      onUpdate: (each) => settled.push(each),
-    })
-    const ids = ['n1', 'n2', 'n3']
-    live.expected(
-      'c',
-      ids.map((id) => ({ id, name: id, endpoint: id, voter: true })),
-    )
-    const derivationsInFailedRound = (): number => {
-      settled = []
-      for (const id of ids) {
-        const source = { endpoint: id, path: 'direct' }
-        live.observe(unreachableObservation({ ...says(id, 'n1', 1n), source }, 'timeout', ''))
+  it.each([
+    ['timeout', [7, 7, 1], 4],
+    ['refused', [7, 7, 7, 7, 7, 7, 1], 7],
+  ])(
+    'reuses the view of a rarely polled cluster whose polls all end in %s, until a member responds',
+    (failure, derivations, updates) => {
+      const thresholds = thresholdsFor(10_000)
+      live.close()
+      live = createLive({
+        nowMs: Date.now,
+        delayMs: () => 0,
+        thresholds: () => thresholds,
+        onUpdate: (each) => settled.push(each),
+      })
+      const ids = ['n1', 'n2', 'n3']
+      live.expected(
+        'c',
+        ids.map((id) => ({ id, name: id, endpoint: id, voter: true })),
+      )
+      const derivationsInFailedRound = (): number => {
+        settled = []
+        for (const id of ids) {
+          const source = { endpoint: id, path: 'direct' }
+          live.observe(unreachableObservation({ ...says(id, 'n1', 1n), source }, failure, ''))
+        }
+        for (let beat = 0; beat < 20; beat += 1) {
+          vi.advanceTimersByTime(500)
+          live.tick()
+        }
+        return new Set(settled.map(({ derivation }) => derivation.issues)).size
       }
-      for (let beat = 0; beat < 20; beat += 1) {
-        vi.advanceTimersByTime(500)
-        live.tick()
-      }
-      return new Set(settled.map(({ derivation }) => derivation.issues)).size
-    }
-    round('n1', 1n)
-    expect(Array.from({ length: 3 }, derivationsInFailedRound)).toEqual([7, 7, 1])
-    expect(settled.map(({ derivation }) => derivation.issues[0]?.severity)).toEqual(Array(4).fill('critical'))
-    round('n1', 1n)
-    expect(settled.at(-1)?.derivation.state).toBe('quorate')
-  })
+      round('n1', 1n)
+      expect(derivations.map(derivationsInFailedRound)).toEqual(derivations)
+      expect(
+        settled.map(({ derivation }) => derivation.issues.some(({ severity }) => severity === 'critical')),
+      ).toEqual(Array(updates).fill(true))
+      round('n1', 1n)
+      expect(settled.at(-1)?.derivation.state).toBe('quorate')
+    },
+  )
 
   it('sends a window nothing between the rounds of a calm cluster, while alerts still hear that it is watched; a new limit counts at once', () => {
     let thresholds = thresholdsFor(5_000)

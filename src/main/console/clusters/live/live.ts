@@ -34,6 +34,8 @@ const REFRESH_AFTER_MS = 1_050
 const STABLE_REFRESH_AFTER_MS = 2_600
 /** Up to this age, the view of such a cluster is passed to alerts and incidents unchanged. */
 const STABLE_REUSE_MS_MAX = 10_000
+/** After this long without a change, the summary and the issues of a cluster that is down have settled. */
+const DOWN_SETTLE_MS = 60_000
 /** A tick refreshes the oldest views first, and stops after this long, so that it does not itself delay the polls. */
 const TICK_MS_MAX = 100
 /** An observation dated further from now than this is from before the clock was set. */
@@ -72,6 +74,8 @@ interface Entry {
   hadObservations?: boolean
   /** When the cluster was last passed to `onUpdate`. */
   publishedAtMs: number
+  /** When a member's reachability or leader last changed. */
+  disturbedAtMs: number
   prior: DerivationState
   links?: LinkQuality
   /** By member id. */
@@ -90,6 +94,7 @@ const emptyEntry = (clusterId: string, atMs: number, isInDemand = (): boolean =>
   quiet: new Quiet(atMs, isInDemand),
   changed: false,
   publishedAtMs: atMs,
+  disturbedAtMs: atMs,
   prior: INITIAL_DERIVATION_STATE,
   responses: new Map(),
   view: null,
@@ -152,19 +157,32 @@ const staysUnreachable = ({ state, issues }: ClusterDerivation): boolean =>
   issues.length > 0 &&
   issues.every(({ code, severity }) => code === 'not-observed' && severity === 'critical')
 
+const staysFresh = ({ moment, thresholds }: ClusterView, nowMs: number): boolean =>
+  moment.observations.every((each) => nowMs + 2 * STABLE_REFRESH_AFTER_MS - each.atMs < thresholds.staleAfterMs)
+
 /**
  * Returns whether the passage of time can change only the view's ages: the cluster has no issues or stays unreachable,
  * and no observation is about to become stale.
  */
-function isStable({ moment, derivation, thresholds }: ClusterView, nowMs: number): boolean {
+function isStable(view: ClusterView, nowMs: number): boolean {
+  const { moment, derivation, thresholds } = view
   const { state, issues } = derivation
   // A large fleet waits seconds for its first polls.
   const isSilent = (moment.observations.length === 0 && issues.length === 0) || staysUnreachable(derivation)
   return (
     ((state === 'quorate' && issues.length === 0) || (isSilent && isRarelyPolled(thresholds))) &&
-    moment.observations.every((each) => nowMs + 2 * STABLE_REFRESH_AFTER_MS - each.atMs < thresholds.staleAfterMs)
+    staysFresh(view, nowMs)
   )
 }
+
+/** Between the rare polls of a cluster whose members have all been down for a while, only durations can change. */
+const staysDown = ({ disturbedAtMs }: Entry, view: ClusterView, nowMs: number): boolean =>
+  view.derivation.state === 'no-quorum' &&
+  view.moment.atMs - disturbedAtMs >= DOWN_SETTLE_MS &&
+  isRarelyPolled(view.thresholds) &&
+  // A planned stop becomes overdue with time alone.
+  view.moment.observations.every(({ reachability, plannedStop }) => reachability !== 'ok' && !plannedStop) &&
+  staysFresh(view, nowMs)
 
 function isDue({ view, hadObservations, publishedAtMs }: Entry, nowMs: number): boolean {
   if (view === null) return true
@@ -185,7 +203,8 @@ const holdsBack = ({ held, pending, changed }: Entry): boolean => held !== null 
 function reusableView(entry: Entry, { nowMs, thresholds }: LiveOptions): ClusterView | null {
   const { view, changed } = entry
   if (view === null || changed || holdsBack(entry) || view.thresholds !== thresholds(view.moment.clusterId)) return null
-  return isStable(view, nowMs()) && Math.abs(nowMs() - view.moment.atMs) < STABLE_REUSE_MS_MAX ? view : null
+  const holds = isStable(view, nowMs()) || staysDown(entry, view, nowMs())
+  return holds && Math.abs(nowMs() - view.moment.atMs) < STABLE_REUSE_MS_MAX ? view : null
 }
 
 /** Republishes the last view with the current time. Returns false if it cannot be reused. */
@@ -244,6 +263,7 @@ function shiftBack(entry: Entry, backMs: number): void {
   entry.pending = entry.pending.map(movedBack)
   entry.held &&= { ...movedBack(entry.held), observations: entry.held.observations.map(movedBack) }
   entry.publishedAtMs -= backMs
+  entry.disturbedAtMs -= backMs
   entry.quiet.confirmedAtMs -= backMs
   entry.prior = {
     ...INITIAL_DERIVATION_STATE,
@@ -417,6 +437,7 @@ export function createLive(options: LiveOptions) {
       quiet.judge(before, annotated, view)
       const pace = quiet.isOn ? cadence?.paceOf(observation.clusterId, true) : undefined
       const isUrgent = isUrgentChange(entry.moment, observation)
+      if (isUrgent) entry.disturbedAtMs = observation.atMs
       addObservation(entry, pace ? { ...annotated, graceMs: pace.restMs } : annotated)
       // History must have a record with a grace before any is left out.
       if (pace && view && !entry.changed && before?.graceMs === pace.restMs) closeRound(entry, view, pace)

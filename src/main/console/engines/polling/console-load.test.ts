@@ -4,9 +4,9 @@ import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 
 afterEach(() => void vi.restoreAllMocks().useRealTimers())
 
-function poll(outcome, active, idle) {
+function poll(outcome, active, idle, timeoutMs = 1_500) {
   vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue({ active, idle, utilization: active / (active + idle) })
-  return discountingOwnLoad(1_500, async () => outcome)
+  return discountingOwnLoad(timeoutMs, async () => outcome)
 }
 
 test.each([
@@ -37,7 +37,7 @@ test.each([
   [60, true],
 ])('a timeout after %i turns of a saturated event loop is evidence: %s', async (turns, is) => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
-  const polled = poll({ ok: false, connectionError: { reachability: 'timeout' } }, 7_500, 0)
+  const polled = poll({ ok: false, connectionError: { reachability: 'timeout' } }, 7_500, 0, 7_500)
   for (let turn = 0; turn < turns; turn += 1) vi.advanceTimersToNextTimer()
   expect([(await polled).isEvidence, vi.getTimerCount()]).toEqual([is, 0])
 })

@@ -55,7 +55,9 @@ export async function discountingOwnLoad(
 ): Promise<{ readonly outcome: PollResult; readonly isEvidence: boolean }> {
   const explains = watchOwnLoad()
   let turns = 0
-  const timer = setInterval(() => (turns += 1), ENOUGH_TURNS.everyMs).unref()
+  // A shorter timeout leaves no time for enough turns, and the timers of hundreds of hanging polls are costly.
+  const countsTurns = timeoutMs >= ENOUGH_TURNS.count * ENOUGH_TURNS.everyMs
+  const timer = countsTurns ? setInterval(() => (turns += 1), ENOUGH_TURNS.everyMs).unref() : undefined
   const outcome = await poll().finally(() => clearInterval(timer))
   if (!outcome.ok) {
     // The timeouts of a starved console are excused for a limited time, which discarding them would make endless.

@@ -158,7 +158,9 @@ export class QuickPolls {
     this.#schedule(0)
   }
 
+  /** Quick rounds ask only members that respond. Empty ones would use up the allowance of other clusters' failovers. */
   get #isQuick(): boolean {
+    if (![...this.#ports.latest.values()].some(responds)) return false
     return this.#lateLeaders.size > 0 || performance.now() < this.#untilMs
   }
 

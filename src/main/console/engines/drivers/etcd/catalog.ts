@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { t } from '#core/base'
 import { DeniedError } from '../../connection/denial'
 import type { ControlConfig } from '../../engine'
+import { matchingLines } from '../../polling/text'
 import type { MemberSource, Sheet } from '../../readiness'
 import { ACCESS, listingOf, type CatalogObject } from '../../readiness/catalog'
 import { DENIED, isRejection, rootGrantFor, type EtcdControl } from './operations/control'
@@ -12,6 +13,7 @@ const NAMES_MAX = 25
 const AUTH_REVISION = 'auth revision'
 const AUTH_CHANGES = `AuthEnable AuthDisable UserDelete UserChangePassword UserRevokeRole RoleDelete RoleGrantPermission
   RoleRevokePermission`.split(/\s+/)
+const AUTH_SERIES = /(?:etcd_debugging_auth_revision |grpc_server_handled_total\{grpc_code="OK",).*/y
 
 const namesSchema = v.object({ names: v.array(v.string()) })
 const roleSchema = v.object({
@@ -19,7 +21,8 @@ const roleSchema = v.object({
 })
 
 export function noteAuthMetrics(metrics: string, sheet: Sheet): void {
-  const valueOf = (series: string): number => Number(new RegExp(`^${series} (\\S+)`, 'm').exec(metrics)?.[1] ?? 0)
+  const lines = matchingLines(metrics, AUTH_SERIES).join('\n')
+  const valueOf = (series: string): number => Number(new RegExp(`^${series} (\\S+)`, 'm').exec(lines)?.[1] ?? 0)
   sheet.note(AUTH_REVISION, valueOf('etcd_debugging_auth_revision'))
   for (const method of AUTH_CHANGES)
     sheet.commands.set(method, valueOf(`grpc_server_handled_total\\{grpc_code="OK",grpc_method="${method}",\\S+`))

@@ -56,7 +56,7 @@ export interface Metrics extends Readonly<Partial<Record<ScalarMetricName, numbe
 
 /** These select the successful writes, and the errors that have occurred, among hundreds of series. */
 const CONFIRMED_WRITES = String.raw`(?=\{grpc_code="OK",grpc_method="(?:Put|Txn|DeleteRange|LeaseGrant|LeaseRevoke|Lock|Unlock|Campaign|Proclaim)")`
-const OCCURRED_ERRORS = String.raw`(?=\{grpc_code="(?!OK")[^\n}]{0,512}\} [1-9])`
+const OCCURRED_ERRORS = String.raw`(?=\{grpc_code="(?!OK"))(?![^\n}]*\} 0)`
 const ERROR_LABELS = /^\{grpc_code="(?!OK")(\w{1,32})",grpc_method="(\w{1,32})"/
 const NAMES = [...Object.values(SCALAR_METRICS), ...Object.keys(LABELS), WAL_FSYNC, BACKEND_COMMIT].map((name) =>
   name === SCALAR_METRICS.confirmed ? `${name}(?:${CONFIRMED_WRITES}|${OCCURRED_ERRORS})` : name,
