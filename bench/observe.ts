@@ -7,8 +7,9 @@
  * - past: the longest pause while a past moment of `--partitions` is read, after `--warm-up` seconds.
  * - redis, etcd: `--real` real clusters beside Prometheus.
  * - viewers: the CPU time of `quorate serve` with 20 viewers, for each of `--sizes`, polled every `--interval` seconds.
- * - server: the same at a larger size, for its missed polls, memory and incidents. It ends with a restart.
- * - unreachable: like server, but a third of the clusters stop responding.
+ * - server: the same at a larger size, for its missed polls, memory and incidents. It ends with a restart,
+ *   unless `--no-restart` is given. `--kills` primaries die meanwhile, and their pages are timed.
+ * - unreachable: like server, but a third of the clusters stop responding. After server, the two are compared.
  * The last five measure for `--minutes`, after `--warm-up` seconds. `--against COMMIT` applies to past, redis, etcd and
  * viewers. `--profile` prints the CPU time by stage, and writes the profiles into out/bench/profiles; it distorts the
  * figures. `--built` measures out/ as it is.
@@ -16,14 +17,14 @@
  */
 import { parseArgs } from 'node:util'
 import { say } from './commit/clients'
-import { asJson, judged } from './fleet/stage'
+import { asJson, judged, type Figure } from './fleet/stage'
 import { manyClusters } from './observe/clusters'
 import { largeCluster } from './observe/large-cluster'
 import { manyPartitions, pastMoment } from './observe/partitions'
 import { besidePrometheus } from './observe/prometheus'
 import { manyQueues } from './observe/queues'
 import { buildApp } from './observe/serve-process'
-import { forEachSize, sharedServer, type FleetOptions } from './observe/server'
+import { costOfOutage, forEachSize, sharedServer, type FleetOptions } from './observe/server'
 import { withViewers } from './observe/viewers'
 
 const { values } = parseArgs({
@@ -39,6 +40,8 @@ const { values } = parseArgs({
     interval: { type: 'string' },
     minutes: { type: 'string' },
     'warm-up': { type: 'string', default: '60' },
+    kills: { type: 'string', default: '0' },
+    'no-restart': { type: 'boolean', default: false },
     built: { type: 'boolean', default: false },
     profile: { type: 'boolean', default: false },
   },
@@ -54,8 +57,19 @@ const optionsOr = ({ minutes = 1, intervalS = 5 } = {}): FleetOptions => ({
 const sizesOr = (...sizes: number[]): number[] => values.sizes?.split(',').map(Number) ?? sizes
 const largeFleet = (silentShare: number) =>
   forEachSize(sizesOr(1_000), (recording, count) =>
-    sharedServer(recording, count, optionsOr({ minutes: 10, intervalS: 10 }), Math.round(silentShare * count)),
+    sharedServer(recording, count, optionsOr({ minutes: 10, intervalS: 10 }), {
+      silent: Math.round(silentShare * count),
+      kills: Number(values.kills),
+      endsWithRestart: silentShare === 0 && !values['no-restart'],
+    }),
   )
+
+let withoutOutage: readonly Figure[] | undefined
+
+async function largeOutage(): Promise<readonly Figure[]> {
+  const figures = await largeFleet(1 / 3)
+  return withoutOutage ? [...figures, ...costOfOutage(withoutOutage, figures)] : figures
+}
 
 const PARTS = new Map<string, () => unknown>([
   [
@@ -81,8 +95,8 @@ const PARTS = new Map<string, () => unknown>([
     () =>
       judged(() => forEachSize(sizesOr(100, 400), (recording, count) => withViewers(recording, count, optionsOr()))),
   ],
-  ['server', () => judged(() => largeFleet(0))],
-  ['unreachable', () => judged(() => largeFleet(1 / 3))],
+  ['server', () => judged(async () => (withoutOutage = await largeFleet(0)))],
+  ['unreachable', () => judged(largeOutage)],
 ])
 
 const asked = values.only?.split(',') ?? [...PARTS.keys()]

@@ -24,10 +24,16 @@ export interface Silence {
   readonly silent: number
 }
 
-export type Order = Plan | Deaths | Rounds | Silence
+/** Kills the primary of the cluster at this position, or starts it again. */
+export interface PrimaryFate {
+  readonly primaryOf: number
+  readonly isUp: boolean
+}
+
+export type Order = Plan | Deaths | Rounds | Silence | PrimaryFate
 
 export interface RoundsSeen {
-  /** Polls that did not come, of the members that respond. One round is allowed for the edges of the period. */
+  /** Polls that did not come, in the clusters without a fault. One round is allowed for the edges of the period. */
   readonly missed: number
   readonly longestGapMs: number
 }
@@ -50,6 +56,8 @@ function roundsSeen({ intervalMs }: Rounds): RoundsSeen {
 
 /** The last member of each cluster: what waits for the next question to it, and how it dies. */
 const doomed: { onAsked: (() => void) | null; readonly die: () => void }[] = []
+
+const primaries: Readonly<Record<'die' | 'start', () => unknown>>[] = []
 
 async function serve({ recording, clusters }: Plan): Promise<void> {
   for (const [cluster, { engine, ports }] of clusters.entries()) {
@@ -78,7 +86,9 @@ async function serve({ recording, clusters }: Plan): Promise<void> {
         if (seat.isSilent()) socket.resume()
         else answer(socket)
       })
-      await once(server.listen(port, '127.0.0.1'), 'listening')
+      const start = () => once(server.listen(port, '127.0.0.1'), 'listening')
+      await start()
+      primaries[cluster] ??= { die: fate.die, start }
       doomed[cluster] = fate
     }
   }
@@ -112,7 +122,13 @@ function silence({ silent }: Silence): void {
   polls = polls.filter(({ cluster }) => cluster >= silent)
 }
 
+function setPrimary({ primaryOf, isUp }: PrimaryFate): unknown {
+  polls = polls.filter(({ cluster }) => cluster !== primaryOf)
+  return isUp ? primaries[primaryOf]?.start() : primaries[primaryOf]?.die()
+}
+
 function obey(order: Order): unknown {
+  if ('primaryOf' in order) return setPrimary(order)
   if ('deaths' in order) return kill(order)
   if ('silent' in order) return silence(order)
   return 'clusters' in order ? serve(order) : roundsSeen(order)

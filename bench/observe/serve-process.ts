@@ -102,7 +102,7 @@ export async function startServe(
   folder: string,
   addresses: readonly string[],
   intervalMs: number | null,
-  { build = CURRENT, role = 'viewer', isProfiled = false, measuresPauses = false } = {},
+  { build = CURRENT, role = 'viewer', isProfiled = false, measuresPauses = false, webhookUrl = '' } = {},
 ) {
   const entry = isProfiled ? await bundleForProfile(build) : path.join(build.root, 'out/main/cli.js')
   const preloads = [...(isProfiled ? ['profiler'] : []), ...(measuresPauses ? ['pauses'] : [])]
@@ -111,6 +111,7 @@ export async function startServe(
   writeFileSync(path.join(folder, 'token'), token, { mode: 0o600 })
   const config = {
     ...(intervalMs !== null && { settings: { pollInterval: `${intervalMs}ms` } }),
+    ...(webhookUrl !== '' && { receivers: [{ name: 'pager', kind: 'webhook', url: webhookUrl }] }),
     users: [{ name: 'bench', role, tokenFile: 'token' }],
     clusters: addresses.map((address, at) => ({ name: `${address.replace(/:.*/, '')} ${at}`, address })),
   }

@@ -15,12 +15,23 @@ import type { Build } from '../compare/builds'
 import { atEnd, cleanUp, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import { ENGINES, INTERVAL_MS, startReal } from './clusters'
 import type { Plan, RoundsSeen } from './members-process'
+import { startWebhook, timePages, victimsAmong } from './pages'
 import { ask, openPageSocket, startServe, temporaryFolder, usageOf, type RunOptions, type Serve } from './serve-process'
 
 export interface FleetOptions extends RunOptions {
   readonly intervalMs: number
 }
 
+export interface Faults {
+  /** So many clusters, from the first on, become unreachable after the warm-up. */
+  readonly silent: number
+  /** So many primaries of other clusters are killed, one at a time. With any, a webhook receives all alerts. */
+  readonly kills: number
+  readonly endsWithRestart: boolean
+}
+
+const CPU_TIME = 'processor time, % of a core'
+const PAGE_TIME = 'slowest page for a killed primary, s'
 const VIEWERS = 20
 /** What a window on the overview may follow, depending on its release. */
 const STREAMS = [
@@ -93,12 +104,15 @@ export function startViewers(serve: Serve, count = VIEWERS) {
   return Array.from({ length: count }, () => startViewer(serve, streams))
 }
 
-/** The clusters that have had an incident, by whether they are among the first `silent`. */
-async function countWithIncident({ client }: Serve, silent: number): Promise<Record<'rightly' | 'falsely', number>> {
+/** The clusters that have had an incident, by whether they were given a fault. */
+async function countWithIncident(
+  { client }: Serve,
+  hasFault: (position: number) => boolean,
+): Promise<Record<'rightly' | 'falsely', number>> {
   const query = { clusterId: null, fromMs: 0, toMs: null, limit: INCIDENTS_LISTED_MAX }
   const ids = new Set(value(await client.call('incidents.list', query)).flatMap(affectedClusterIds))
   const affected = value(await client.call('clusters.list', {})).filter(({ id }) => ids.has(id))
-  const rightly = affected.filter(({ name }) => Number(name.split(' ')[1]) < silent).length
+  const rightly = affected.filter(({ name }) => hasFault(Number(name.split(' ')[1]))).length
   return { rightly, falsely: affected.length - rightly }
 }
 
@@ -135,16 +149,21 @@ async function restart(start: () => Promise<Serve>, count: number): Promise<Figu
   ]
 }
 
-/** After the warm-up, the first `silent` clusters become unreachable. Without any, the run ends with a restart. */
 export async function sharedServer(
   recording: Plan['recording'],
   count: number,
   { intervalMs, warmUpMs, forMs, isProfiled }: FleetOptions,
-  silent = 0,
+  { silent, kills, endsWithRestart }: Faults,
 ): Promise<Figure[]> {
   const folder = temporaryFolder()
   const { members, addresses } = await startMembers(recording, count)
-  const serve = await startServe(folder, addresses, intervalMs, { isProfiled, measuresPauses: true })
+  const victims = victimsAmong(count, kills)
+  const webhook = kills > 0 ? await startWebhook() : null
+  const serve = await startServe(folder, addresses, intervalMs, {
+    isProfiled,
+    measuresPauses: true,
+    webhookUrl: webhook?.url ?? '',
+  })
   const { child, stop, client, countWell } = serve
   const { pid } = child
   const viewers = startViewers(serve)
@@ -155,10 +174,12 @@ export async function sharedServer(
   await ask(members, { intervalMs })
   await ask(child, 0)
   const [before, beganMs, residentMb] = [usageOf(pid), performance.now(), [] as number[]]
-  await serve.profiled(`server-${count}`, async () => {
+  const paged = webhook && timePages(members, webhook.pages, victims, forMs)
+  await serve.profiled(`${silent > 0 ? 'unreachable' : 'server'}-${count}`, async () => {
     while (performance.now() - beganMs < forMs) residentMb.push(await pause(1_000, usageOf(pid).residentMb))
   })
   const coreShare = (usageOf(pid).cpuMs - before.cpuMs) / (performance.now() - beganMs)
+  const pagesS = await paged
   const rounds = await ask<RoundsSeen>(members, { intervalMs })
   const pauses = await orElse(ask<Record<'wallMs' | 'cpuMs', number>>(child, 0), {
     wallMs: Number.NaN,
@@ -170,14 +191,15 @@ export async function sharedServer(
   )
   for (const [code, { length }] of Map.groupBy(alerts, (alert) => `${alert.code} ${alert.phase}`))
     say(`Alerts ${code}: ${length}`)
-  const incidents = await orElse(countWithIncident(serve, silent), { rightly: Number.NaN, falsely: Number.NaN })
+  const hasFault = (position: number): boolean => position < silent || victims.includes(position)
+  const incidents = await orElse(countWithIncident(serve, hasFault), { rightly: Number.NaN, falsely: Number.NaN })
   const fifth = Math.ceil(residentMb.length / 5)
   const fifthsMb = [0, 1, 2, 3, 4].map((at) => percentile(residentMb.slice(at * fifth, (at + 1) * fifth), 0.5))
   say(`Median memory in each fifth of the run, MB: ${fifthsMb.map(Math.round).join(' ')}`)
   const figures: Figure[] = [
-    { what: 'clusters that are well', value: await orElse(countWell(), Number.NaN), atLeast: count - silent },
+    { what: 'clusters that are well', value: await orElse(countWell(), Number.NaN), atLeast: count - silent - kills },
     { what: 'clusters with a false incident', value: incidents.falsely, atMost: 0, from: incidents },
-    { what: 'processor time, % of a core', value: 100 * coreShare, atMost: 100 },
+    { what: CPU_TIME, value: 100 * coreShare, atMost: 100 },
     { what: 'most memory, MB', value: usageOf(pid).peakMb, atMost: 1_000 },
     { what: 'longest pause, ms', value: pauses.wallMs, atMost: 250, from: { inCpuTimeMs: pauses.cpuMs } },
     {
@@ -185,7 +207,12 @@ export async function sharedServer(
       value: 100 * (percentile(residentMb.slice(-fifth), 0.5) / (fifthsMb[1] ?? Number.NaN) - 1),
       atMost: 5,
     },
-    { what: 'missed polls', value: rounds.missed, atMost: 0, from: { longestGapMs: rounds.longestGapMs } },
+    {
+      what: 'missed polls of healthy clusters',
+      value: rounds.missed,
+      atMost: 0,
+      from: { longestGapMs: rounds.longestGapMs },
+    },
     {
       what: 'viewers that lost an item or their connection',
       value: viewers.filter(({ interruptions }) => interruptions > 0).length,
@@ -193,12 +220,23 @@ export async function sharedServer(
       from: { fewestItems: Math.min(...viewers.map(({ items }) => items)) },
     },
   ]
-  if (silent > 0) return figures
+  if (pagesS) figures.push({ what: PAGE_TIME, value: Math.max(...pagesS), from: Object.fromEntries(pagesS.entries()) })
+  if (!endsWithRestart) return figures
   say(`Before the restart: ${JSON.stringify(figures)}`)
   await stop()
   const failed: Figure[] = [{ what: 'failed restarts', value: 1, atMost: 0 }]
   const restarted = restart(() => startServe(folder, addresses, intervalMs), count)
   return [...figures, ...(await orElse(restarted, failed))]
+}
+
+/** Compares the figures of two runs that differ only in the outage. */
+export function costOfOutage(healthy: readonly Figure[], unreachable: readonly Figure[]): Figure[] {
+  return unreachable.flatMap(({ what, value: during }) => {
+    const without = healthy.find((each) => each.what === what)?.value ?? Number.NaN
+    if (what.endsWith(CPU_TIME))
+      return { what: `${what}, as a ratio to no outage`, value: during / without, atMost: 1.1 }
+    return what.endsWith(PAGE_TIME) ? { what: `${what}, added by the outage`, value: during - without, atMost: 2 } : []
+  })
 }
 
 export async function forEachSize(

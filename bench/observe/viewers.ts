@@ -43,7 +43,7 @@ export async function withViewers(
     { what: 'missed polls', ...inBoth('missed') },
     { what: 'viewers that lost an item or their connection', ...inBoth('interrupted') },
     { what: 'processor time, % of a core', value: current.corePercent },
-    ...ratioOf('processor time', measured, ({ corePercent }) => corePercent, 0.6),
-    ...ratioOf('anonymous memory', measured, ({ anonymousMb }) => anonymousMb),
+    ...ratioOf('processor time', measured, ({ corePercent }) => corePercent, 1.05),
+    ...ratioOf('anonymous memory', measured, ({ anonymousMb }) => anonymousMb, 1.05),
   ]
 }
