@@ -1,18 +1,7 @@
-/**
- * Initial state of the fake console: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`, `?fake=thirty`, and so on.
- */
+/** Initial states of the fake console. `?fake=NAME` selects one, and the default is `fleet`. */
 import type { Outage } from './cluster'
 
-export type SceneName =
-  | 'fleet'
-  | 'one'
-  | 'empty'
-  | 'thirty'
-  | 'hundred'
-  | 'hundreds'
-  | 'thousand'
-  | 'chronicle'
-  | 'queues'
+export type SceneName = 'fleet' | 'one' | 'empty' | 'hundred' | 'thousand' | 'chronicle' | 'queues'
 
 export interface FakeClusterSpec {
   readonly id: string
@@ -71,8 +60,6 @@ export const SCENES: Readonly<
   Record<SceneName, { readonly clusters: readonly FakeClusterSpec[]; readonly pastMinutes: number }>
 > = {
   empty: { clusters: [], pastMinutes: 0 },
-  thirty: { clusters: manyClusters(30), pastMinutes: 400 },
-  hundreds: { clusters: manyClusters(300), pastMinutes: 400 },
   hundred: {
     clusters: manyClusters(100).map((each) => ({
       ...each,

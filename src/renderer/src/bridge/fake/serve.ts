@@ -1,6 +1,6 @@
 /** The fake console: the real server with handlers that respond from a scene. Calls without a handler are refused. */
 import { dailyAvailability } from '#contract/availability'
-import { fail, ok, toJson, toPublicJson, type Result } from '#core/base'
+import { fail, ok, toJson, type Result } from '#core/base'
 import { LOOPBACK_TIMING } from '#contract/agent'
 import { viewChanges, type ClusterInfo, type ClusterView } from '#contract/clusters'
 import { consoleContract, type ConsoleContract } from '#contract/console'
@@ -38,7 +38,7 @@ const MINUTE_MS = 60_000
 const DIRECTORY = '/home/user/.local/share/quorate'
 
 interface ClusterEntry {
-  info: ClusterInfo
+  readonly info: ClusterInfo
   readonly cluster: FakeCluster
 }
 
@@ -61,8 +61,6 @@ class FakeState {
   members: ClusterEntry[] = []
   settings = SETTINGS_DEFAULTS
   silences: readonly Silence[] = []
-  /** Changes made to alerts by calls, by alert id. */
-  readonly alertOverrides = new Map<string, Partial<AlertState>>()
   readonly listeners = new Set<() => void>()
   private readonly views = new Map<FakeCluster, ClusterView>()
 
@@ -123,7 +121,6 @@ class FakeState {
     return member ? ok(work(member)) : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
   }
 
-  /** Publishes the current state to all streams, including changes made by calls. */
   /** The streams share one view in each tick, since deriving thousands of groups takes much of it. */
   publishedViewOf(cluster: FakeCluster): ClusterView {
     const view = this.views.get(cluster) ?? viewOf(cluster, Date.now())
@@ -131,6 +128,7 @@ class FakeState {
     return view
   }
 
+  /** Publishes the current state to all streams, including changes made by calls. */
   publish(): void {
     this.views.clear()
     for (const listener of this.listeners) listener()
@@ -142,7 +140,6 @@ class FakeState {
       .flatMap(({ cluster }) => alertsAt(cluster, atMs))
     return found.map((alert) => ({
       ...alert,
-      ...this.alertOverrides.get(alert.id),
       silencedUntilMs: silenceEndMs(
         this.silences.filter((each) => isSilenceActive(each, atMs)),
         alert,
@@ -186,7 +183,7 @@ function managedClusterState({ info, cluster }: ClusterEntry): ManagedClusterSta
   return {
     clusterId: info.id,
     protocol: cluster.protocol,
-    phase: info.paused ? 'stopped' : 'running',
+    phase: 'running',
     options,
     timing: LOOPBACK_TIMING,
     operation: null,
@@ -244,20 +241,7 @@ const summariesHandler =
 
 function clusterHandlers(fakeState: FakeState): PartialHandlers {
   const infos = (): readonly ClusterInfo[] => fakeState.members.map(({ info }) => info)
-  const run = (clusterId: string, paused: boolean) =>
-    fakeState.withCluster(clusterId, (member) => {
-      member.info = { ...member.info, paused }
-      for (const nodeId of idsOf(member.cluster)) setOutage(member, nodeId, paused ? 'stopped' : null)
-      return null
-    })
   return {
-    'clusters.list': () => ok(infos()),
-    'clusters.rename': ({ clusterId, name }) =>
-      fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, name }), null)),
-    'clusters.group': ({ clusterId, group }) =>
-      fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, group }), null)),
-    'clusters.mark': ({ clusterId, critical }) =>
-      fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, critical }), null)),
     'clusters.view': ({ clusterId }) => fakeState.withCluster(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
     'groups.list': ({ clusterId, atMs, ...query }) =>
       fakeState.withCluster(clusterId, ({ cluster }) => {
@@ -288,14 +272,11 @@ function clusterHandlers(fakeState: FakeState): PartialHandlers {
           protocol,
         ),
       ),
-    'sandbox.start': ({ clusterId }) => run(clusterId, false),
-    'sandbox.stop': ({ clusterId }) => run(clusterId, true),
     'sandbox.delete': ({ clusterId }) =>
       fakeState.withCluster(
         clusterId,
         (member) => ((fakeState.members = fakeState.members.filter((each) => each !== member)), null),
       ),
-    'sandbox.state': ({ clusterId }) => fakeState.withCluster(clusterId, managedClusterState),
     'sandbox.node': ({ clusterId, nodeId, action }) =>
       fakeState.withCluster(clusterId, (member) => setOutage(member, nodeId, OUTAGE_BY_ACTION[action])),
     'sandbox.watch': ({ clusterId }, sink) =>
@@ -323,10 +304,6 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
       .flatMap(({ cluster }) => eventsOf(cluster, Date.now()))
       .filter((event) => matchesEventFilter(event, filter))
       .sort((one, other) => other.atMs - one.atMs)
-  const overrideAlert = (alertId: string, part: Partial<AlertState>): Result<null, never> => {
-    fakeState.alertOverrides.set(alertId, { ...fakeState.alertOverrides.get(alertId), ...part })
-    return ok(null)
-  }
   return {
     'history.extent': ({ clusterId }) => {
       const born = fakeState.members
@@ -368,14 +345,6 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
       ]
       return ok({ events: found.slice(0, limit), more: found.length > limit })
     },
-    'history.exportEvents': ({ filter }) =>
-      ok({
-        text: events(filter)
-          .map((event) => toPublicJson(event))
-          .join('\n'),
-        rows: events(filter).length,
-        truncated: false,
-      }),
     'history.tail': ({ filter }, sink) => {
       let lastPublishedMs = Date.now()
       return fakeState.subscribe(() => {
@@ -386,9 +355,7 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
         lastPublishedMs = Date.now()
       })
     },
-    'health.list': ({ clusterId }) => ok(fakeState.alerts(clusterId, Date.now())),
     'health.at': ({ clusterId, atMs }) => ok(fakeState.alerts(clusterId, atMs)),
-    'health.acknowledge': ({ alertId, note }) => overrideAlert(alertId, { acknowledged: { atMs: Date.now(), note } }),
     'silences.add': (wanted) => {
       const silence = {
         ...wanted,
@@ -399,23 +366,7 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
       fakeState.silences = [silence, ...fakeState.silences.filter(({ id }) => id !== wanted.replaces)]
       return ok(silence)
     },
-    'silences.end': ({ silenceId }) => {
-      fakeState.silences = fakeState.silences.filter(({ id }) => id !== silenceId)
-      return ok(null)
-    },
     'silences.watch': (_input, sink) => fakeState.watch(sink, () => fakeState.silences),
-    'backups.get': () =>
-      ok({
-        source: null,
-        tools: ['job'],
-        newest: null,
-        recoverableUntil: null,
-        lastRestore: null,
-        isOverdue: false,
-        checkedAtMs: null,
-        findings: [],
-        unchecked: [],
-      }),
     'maintenance.watch': (_input, sink) => fakeState.watch(sink, () => []),
     'receivers.watch': (_input, sink) => fakeState.watch(sink, () => []),
     'functions.watch': (_input, sink) =>
@@ -426,7 +377,6 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
         missingVetoes: [],
       })),
     'functions.runs': () => ok([]),
-    'functions.usage': () => ok([]),
     'health.ruleSet': () => ok(null),
     'health.rules': () => ok([]),
     'health.watch': (_input, sink) =>
