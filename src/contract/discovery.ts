@@ -22,7 +22,7 @@ export const serviceName = label
 export const isServiceRole = (text: string): text is ServiceRole => SERVICE_ROLES.some((each) => each === text)
 export const serviceTag = v.pipe(
   label,
-  v.check((tag) => !isServiceRole(tag), saying(t`primary, replica and any are roles, not tags.`)),
+  v.check((tag) => !isServiceRole(tag), saying(t`The names primary, replica and any are roles, not tags.`)),
 )
 
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/
@@ -58,7 +58,7 @@ export const instanceAddress = marked(
   'text',
 )
 
-export const HTTP_URL_RULE = t`Specify an http:// or https:// address without a login.`
+export const HTTP_URL_RULE = t`Specify an http:// or https:// address without a user name or password.`
 export const httpUrl = marked(
   v.pipe(
     v.string(),
@@ -161,7 +161,7 @@ export function parseInstance(draft: InstanceDraft): Result<Instance, 'invalid-i
   const field = path === 'check.address' ? 'check' : (/^(?:check\.)?(\w+)/.exec(path)?.[1] ?? '')
   const hint =
     field === 'url'
-      ? t`Specify an http:// or https:// address without a login, tcp://HOST:PORT, or none.`
+      ? t`Specify an http:// or https:// address (without a user name or password), tcp://HOST:PORT, or none.`
       : issueText(issue)
   return fail('invalid-input', t`The ${FIELD_NAMES[field] ?? field} is not valid.`, hint)
 }

@@ -82,6 +82,6 @@ export function deriveView(
       ? t`Did you mean ${listed(similar, 'choices')}?`
       : any.length > 0
         ? t`The cluster’s groups include ${listed(any)}.`
-        : t`The cluster has a single group. Do not specify one.`
+        : t`The cluster has a single group, so omit the group name.`
   return fail('not-found', t`The cluster has no group called ${name}.`, hint)
 }

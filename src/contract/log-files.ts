@@ -48,15 +48,17 @@ export function caveatsOf(report: LogFilesReport): Text[] {
       t`These logs appear to be from ${likelierEngine}, not ${engine.name}, so the result may be wrong.`,
     t`This diagnosis comes from the logs alone. The cluster’s current state is unknown.`,
     assumedTimeZone === null
-      ? undated.length < members.length && t`The time zone was taken from the lines that state a zone or a Unix time.`
+      ? undated.length < members.length &&
+        t`The time zone was inferred from log lines that include a zone or a Unix timestamp.`
       : t`Times without a zone were read as ${assumedTimeZone}.`,
     assumedYear !== null && t`Dates without a year were read as ${String(assumedYear)}.`,
     undated.length > 0 && t`The log lines from ${listed(undated)} have no timestamps, so only their order is known.`,
     truncated.length > 0 &&
-      t`There are too many distinct messages from ${listed(truncated)} to keep, so older ones were skipped.`,
-    ignored.length > 0 && t`Skipped, because they are not ${engine.name} logs: ${listed(ignored)}.`,
-    emptyFiles.length > 0 && t`Skipped as empty: ${listed(emptyFiles)}.`,
-    members.length === 1 && t`Only one member’s log was read. Add the others to see failovers and lost writes.`,
+      t`The log from ${listed(truncated)} has too many distinct messages, so older ones were skipped.`,
+    ignored.length > 0 && t`These files were skipped because they are not ${engine.name} logs: ${listed(ignored)}.`,
+    emptyFiles.length > 0 && t`These files were skipped because they are empty: ${listed(emptyFiles)}.`,
+    members.length === 1 &&
+      t`Only one member’s log was read. Add the other members’ logs to see failovers and lost writes.`,
   ].filter((each) => each !== false)
 }
 

@@ -26,7 +26,7 @@ export const managerSettingSchema = marked(
     ),
     v.check(
       (name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name),
-      saying(t`Specify a manager’s name (on one line), none or auto.`),
+      saying(t`Specify the manager’s name on a single line, or use none or auto.`),
     ),
     v.transform((name) => (/^(auto|none)$/i.test(name) ? name.toLowerCase() : name)),
   ),
@@ -45,7 +45,10 @@ const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
 export const LOG_FILES_MAX = 16
 export const SERVICES_MAX = 1_000
 const hostPath = v.pipe(line, v.regex(/^\/\P{Cc}*$/u, saying(t`Specify an absolute path on the host.`)))
-const unitName = v.pipe(line, v.regex(/^\w[\w.:@\\-]{0,255}$/, saying(t`Specify the name of a unit or a container.`)))
+const unitName = v.pipe(
+  line,
+  v.regex(/^\w[\w.:@\\-]{0,255}$/, saying(t`Specify the name of a systemd unit or a container.`)),
+)
 
 /** Where a member runs, and how it is stopped and started. It permits Quorate to connect to that SSH host. */
 export const serviceSchema = marked(

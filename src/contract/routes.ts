@@ -115,7 +115,9 @@ export function whyInconsistent(
   if (route.to !== 'replica' && route.fallback === true) return t`Only a route to replicas can have a fallback.`
   if ((isService || (route.to ?? 'primary') === 'primary') && route.maxLag !== undefined)
     return t`Only a route to replicas or to any member can have a lag limit.`
-  return route.sshConfig !== undefined && route.host === undefined ? t`An SSH configuration needs a host.` : null
+  return route.sshConfig !== undefined && route.host === undefined
+    ? t`An SSH configuration can be used only when a host is specified.`
+    : null
 }
 
 /** A request that a proxy repeats. All texts are Latin-1 bytes. */

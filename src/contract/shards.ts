@@ -55,7 +55,7 @@ export function checkShards({
     return refused(t`A cluster cannot have this number of shards.`, t`Set shards to a number from 1 to ${SHARDS_MAX}.`)
   if (PROTOCOLS[protocol].mayShard !== true)
     return refused(
-      t`A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`,
+      t`A ${PROTOCOLS[protocol].title} cluster cannot have shards, because each shard is a Raft group.`,
       t`Choose the raft protocol, or omit the shards.`,
     )
   if (!Number.isInteger(nodes) || nodes < SHARD_NODES_MIN || nodes > SHARD_NODES_MAX) {
@@ -67,7 +67,7 @@ export function checkShards({
   if (commit === 'three-phase' && isOnHosts)
     return refused(
       t`${THREE_PHASE_RISK} It is therefore available only in local clusters.`,
-      t`Choose two-phase, or omit the hosts.`,
+      t`Choose two-phase commit, or omit the hosts.`,
     )
   return checkShardOptions(options)
 }

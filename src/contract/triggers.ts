@@ -32,9 +32,9 @@ export const TRIGGERS = {
   'alert.acknowledged': trigger(t`An alert was acknowledged`, 'alert-acknowledged'),
   'incident.opened': trigger(t`An incident has begun`),
   'incident.resolved': trigger(t`An incident has ended`),
-  'operation.before': trigger(t`The first step of an operation; failing vetoes the operation`),
-  'operation.paused': trigger(t`A step during the write pause, within its time limit`),
-  'operation.after': trigger(t`The last step of an operation, whatever its outcome`),
+  'operation.before': trigger(t`Runs before an operation; a failure vetoes the operation`),
+  'operation.paused': trigger(t`Runs while writes are paused, within the pause limit`),
+  'operation.after': trigger(t`Runs at the end of an operation, whatever its outcome`),
   'operation.started': trigger(t`An operation has started (non-blocking)`),
   'operation.ended': trigger(t`An operation has ended (non-blocking)`, 'operation-ended'),
   'route.changed': trigger(

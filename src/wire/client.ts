@@ -287,7 +287,7 @@ export function createClient<C extends Contract>(connector: Connector): ClientOf
 const UNKNOWN_CALL = 'There is no call of this name.'
 
 export const outdatedServer = (version: string): Result<never> =>
-  fail('not-found', t`The server runs Quorate ${version}, which does not support this.`, t`Upgrade the server.`)
+  fail('not-found', t`The server runs Quorate ${version}, which does not support this request.`, t`Upgrade the server.`)
 
 /** A client that ends with its one connection. `outdated` is the result of a call that the other end lacks. */
 export function clientOver(channel: Channel, outdated?: Result<never>): ConsoleClient {

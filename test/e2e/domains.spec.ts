@@ -51,7 +51,9 @@ test('two of three members share a zone', async ({ quorate }) => {
     expect((await accessibilityOf(page)).violations).toEqual([])
 
     await etcd.kill(third)
-    await expect(page.getByRole('article')).toContainText('Too few members are left for a quorum.', { timeout: 20_000 })
+    await expect(page.getByRole('article')).toContainText('Too few members would be left for a quorum.', {
+      timeout: 20_000,
+    })
     expect(await impact('db3')).toMatchObject({ code: 0 })
   } finally {
     await etcd.close()

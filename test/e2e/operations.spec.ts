@@ -43,7 +43,7 @@ test('a switchover is planned, allowed, applied and audited', async ({ quorate }
     await inBothThemes(page, 'operation-plan')
 
     await apply.press('Enter')
-    await expect(dialog).toContainText('The effect of every step was observed.', { timeout: 45_000 })
+    await expect(dialog).toContainText('Quorate confirmed that every step took effect.', { timeout: 45_000 })
     await expect(dialog).toContainText('Writes were paused for')
     expect(await redis.primary()).toBe(candidate)
     await page.keyboard.press('Escape')

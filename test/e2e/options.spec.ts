@@ -95,7 +95,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await expect(page.getByText('The new options are in effect on all running members.')).toBeVisible()
   await expect(
     page.getByText(
-      /^Options are being changed: snapshot-after 5000 → 20000\. Members are restarted one at a time: n\d, n\d and n\d\.$/,
+      /^Options are being changed: snapshot-after 5000 → 20000\. Members are being restarted one at a time: n\d, n\d and n\d\.$/,
     ),
   ).toBeVisible()
   await inBothThemes(page, `options-events-${transport}`)
@@ -142,7 +142,7 @@ test(
 
     await progress(page).getByRole('button', { name: 'Cancel' }).click()
     await expect(page.getByText('Changing the options: cancelled', { exact: true })).toBeVisible(RESTARTS)
-    await expect(panel(page).getByText(/^Still on the old values: /)).toContainText(last)
+    await expect(panel(page).getByText(/^Members still using the old values: /)).toContainText(last)
     await inBothThemes(page, `options-cancelled-${transport}`)
     await actions.getByRole('button', { name: 'Resume' }).click()
     await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
@@ -151,7 +151,7 @@ test(
     await inBothThemes(page, `options-go-on-${transport}`)
     await dialog.getByRole('button', { name: 'Resume' }).click()
     await expect(rowOf(page, 'Forwarding').getByRole('cell').first()).toHaveText('Ondefault Off', RESTARTS)
-    await expect(panel(page).getByText(/^Still on the old values: /)).toBeHidden()
+    await expect(panel(page).getByText(/^Members still using the old values: /)).toBeHidden()
     await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
   },
 )
@@ -179,7 +179,9 @@ test(
     await expect(page.getByRole('button', { name: 'Start the cluster' })).toBeVisible({ timeout: 30_000 })
     await panel(page).getByRole('button', { name: 'Change…' }).click()
     await dialog.getByRole('radio', { name: 'Lease' }).click()
-    await expect(dialog.getByText('Nothing is restarted. The values apply from the next start.')).toBeVisible()
+    await expect(
+      dialog.getByText('Nothing will be restarted. The new values will apply the next time the cluster starts.'),
+    ).toBeVisible()
     await dialog.getByRole('button', { name: 'Change the options' }).click()
     await expect(rowOf(page, 'Reads')).toContainText('Lease after the next start')
     await panel(page).scrollIntoViewIfNeeded()

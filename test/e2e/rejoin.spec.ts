@@ -36,7 +36,7 @@ test('a former primary is rejoined from its incident', { tag: '@variant' }, asyn
     await dialog.getByRole('button', { name: 'Apply' }).click()
     await expect(dialog).toContainText(/Copied [\d.]+ MiB of about/, { timeout: 30_000 })
     await inBothThemes(page, 'rejoin-copy')
-    await expect(dialog).toContainText('The effect of every step was observed.', { timeout: 90_000 })
+    await expect(dialog).toContainText('Quorate confirmed that every step took effect.', { timeout: 90_000 })
     await expect(dialog).toContainText('Saved 3 transactions')
     expect((await accessibilityOf(page)).violations).toEqual([])
     await page.keyboard.press('Escape')

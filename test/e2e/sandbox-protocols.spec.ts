@@ -22,7 +22,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   test.setTimeout(180_000)
   const { page } = quorate
   await page.getByRole('radio', { name: 'PBFT' }).click()
-  await expect(page.getByText('Four replicas: one may crash or be Byzantine.')).toBeVisible()
+  await expect(page.getByText('Four replicas: tolerates one crashed or Byzantine replica.')).toBeVisible()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(4, 'view'), { timeout: 60_000 })
   await goTo(page, 'Consensus')

@@ -54,7 +54,7 @@ test(
       await inBothThemes(page, 'stack-suggested')
       await page.getByRole('button', { name: 'Include in fault tolerance' }).click()
       await expect(sentence(page)).toContainText(
-        'Losing one member of dcs, which this cluster depends on, stops writes.',
+        'This cluster depends on dcs. Losing one member of dcs would stop writes.',
       )
 
       await cluster.sql(leader, CREATE_CANARY.join('\n'))
@@ -70,7 +70,7 @@ test(
       await dialog.getByLabel('User').fill('quorate_canary')
       await dialog.getByLabel('Password').fill('change-me-too')
       await page.keyboard.press('Enter')
-      await expect(sentence(page)).toContainText(/A test write was confirmed .* ago, in \d/)
+      await expect(sentence(page)).toContainText(/A test write was confirmed .* ago and took \d/)
       await goTo(page, 'Health')
       await expect(page.getByRole('rowheader', { name: /^Transactions/ })).toBeVisible()
       await picturesOf(page, 'healthy')

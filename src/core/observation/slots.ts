@@ -64,7 +64,7 @@ export function parseSlots(text: string): Result<readonly number[], 'bad-slots'>
       return fail(
         'bad-slots',
         t`"${range.slice(0, 40)}" is not a slot or a range of slots.`,
-        t`Slots range from 0 to ${SLOTS - 1}. Specify them as in 0-41,300.`,
+        t`Slots range from 0 to ${SLOTS - 1}. Specify single slots or ranges, such as 0-41,300.`,
       )
     }
     isNamed.fill(1, first, last + 1)

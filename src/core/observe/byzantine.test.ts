@@ -92,7 +92,7 @@ describe('a group in which members may lie', () => {
   test('more liars than the group tolerates are no matter of margin', () => {
     const accused = { accuses: ['n1', 'n2'] }
     expect(spoken(group(FOUR, { n3: accused, n4: accused }))).toBe(
-      'Do not trust this cluster. n1 and n2 have violated the protocol, according to other members, and the group tolerates only 1.',
+      'Do not trust this cluster. n1 and n2 have violated the protocol, according to other members, and the number of faulty members that the group can tolerate is only 1.',
     )
   })
 

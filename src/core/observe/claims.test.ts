@@ -226,7 +226,7 @@ describe('the margin', () => {
       { writes: 'accepted', canLose: 0 },
       false,
       0,
-      'Losing one member of dcs, which this cluster depends on, stops writes.',
+      'This cluster depends on dcs. Losing one member of dcs would stop writes.',
     ],
     [{ writes: 'accepted', canLose: 1 }, false, 1, 'Can lose 1, limited by dcs'],
     [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode keeps the primary'],

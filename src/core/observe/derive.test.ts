@@ -613,7 +613,7 @@ describe('acknowledged data that is lost', () => {
     expect(found).toMatchObject({ state: 'at-risk', margin: { canLose: 0 } })
     expect(
       found.issues.filter(({ code }) => code === 'data-lost').map((issue) => renderMessage(issue.sentence)),
-    ).toEqual(['Acknowledged writes were lost. n1 has committed entries that n2, a later leader, lacks.'])
+    ).toEqual(['Acknowledged writes were lost. n1 has committed entries that are missing on n2, a later leader.'])
     const codesWith = (n1: NodeObservation) =>
       derive(momentOf([n1, leader('n2'), responding('n3')]), NOW, undefined, [told]).issues.map(({ code }) => code)
     expect(codesWith(unreachable('n1', 'ended'))).toContain('data-lost')

@@ -32,5 +32,5 @@ export const DIAGNOSIS_MESSAGES = {
   'cause.stands-still': t`The member is not merely slow: its replication has stalled.`,
   'advice.stands-still': t`Read the member’s log, and check what its replication is waiting for. Do not promote it meanwhile.`,
   'cause.view-not-formed': t`All known members are responding, but have not formed a membership view.`,
-  'advice.form-view': t`Check the network between the members first. Only if it works and no view forms, bootstrap a view on exactly one member: the one with the most committed transactions.`,
+  'advice.form-view': t`Check the network between the members first. Bootstrap a membership view only if the network works and still no view forms. Do so on exactly one member: the one with the most committed transactions.`,
 } satisfies Readonly<Record<keyof typeof DIAGNOSIS_MESSAGE_PARAMETERS, Translations>>

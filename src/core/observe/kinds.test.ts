@@ -255,7 +255,7 @@ describe('without a leader', () => {
   test('what a member held alone is still told after its death', () => {
     expect(
       renderMessage(derive(leaderless(1, 1, { down: ['n3'] }), NOW, undefined, [leaderless(1, 1, {}, ALONE)]).sentence),
-    ).toContain('When last seen, n3 alone held 27 acknowledged updates.')
+    ).toContain('When last seen, n3 held 27 acknowledged updates that no other member had.')
   })
 
   test('after a disk is lost, nobody knows what is on one disk only', () => {

@@ -274,7 +274,7 @@ describe('groups that take no writes', () => {
     expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), unreachable('s3')))).toEqual([
       'at-risk',
       'watch',
-      `${own} 2 of 3 sentinels agree; losing one more stops failovers. s3 is unreachable.`,
+      `${own} 2 of 3 sentinels agree; losing one more would prevent failovers. s3 is unreachable.`,
       'node-failed:s3',
     ])
     expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), unreachable('s3')))).toEqual([

@@ -46,7 +46,7 @@ test('every member takes writes, none leads, and each tells its own backlog', ()
 
 test('a silent member holds up commits only while it may be in the view', () => {
   expect(seen(member('n1', 3), member('n2', 3), unreachable('n3')).text).toMatch(
-    /^Writes may be blocked: if n3 hangs, every commit waits until it is out of the view\./,
+    /^Writes may be blocked: if n3 is hung, every commit will wait until it is removed from the membership view\./,
   )
   expect(seen(member('n1', 4, 2), member('n2', 4, 2), unreachable('n3'))).toMatchObject({
     state: 'at-risk',

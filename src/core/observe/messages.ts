@@ -34,7 +34,7 @@ type Parameters = LocalizedMessage['parameters']
 
 export const MESSAGES = {
   'writes.go-on': t.context('writes')`Writes go on.`,
-  'writes.unless-hung': t`Writes may be blocked: if {names} hangs, every commit waits until it is out of the view. | Writes may be blocked: if {names} hang, every commit waits until they are out of the view.`,
+  'writes.unless-hung': t`Writes may be blocked: if {names} is hung, every commit will wait until it is removed from the membership view. | Writes may be blocked: if {names} are hung, every commit will wait until they are removed from the membership view.`,
   'writes.stopped': t`Writes have stopped.`,
   'writes.stopped-for': t`Writes have stopped for {forMs}.`,
   'writes.unread': t`Reads and strong writes have stopped.`,
@@ -61,15 +61,15 @@ export const MESSAGES = {
   'waits.change': t`Every write is waiting for {names}, or for a new configuration.`,
   'waits.stuck': t`Every write is waiting for {names}, and no member can be removed: {needed} of {voters} must agree on the membership.`,
   'waits.last': t`Only {names} is known to hold all writes. | Only {names} are known to hold all writes.`,
-  'waits.quorums': t`A write needs {write} of {voters} members and a read needs {read}, but a request reaches only {agreeing}.`,
+  'waits.quorums': t`A write needs {write} of {voters} members and a read needs {read}, but requests can reach only {agreeing}.`,
   'waits.view': t`No responding member is in contact with a majority of the last membership view.`,
-  'waits.standbys': t`Every commit on {leader} waits for {count} {standbyTerm}, with {present} available to confirm. | Every commit on {leader} waits for {count} {standbyTerm}s, with {present} available to confirm.`,
+  'waits.standbys': t`Every commit on {leader} needs confirmation from {count} {standbyTerm}, with {present} currently available. | Every commit on {leader} needs confirmation from {count} {standbyTerm}s, with {present} currently available.`,
   'waits.primary.manual': t`No member is primary, and Quorate sees no automatic failover.`,
   'waits.primary.automatic': t`No member is primary, and none has taken over yet.`,
-  'waits.primary.unattached': t`No attached member is primary. {name} is receiving nothing from its source {source}, which is not attached: add the address at which Quorate can reach it.`,
+  'waits.primary.unattached': t`No attached member is primary. {name} is receiving nothing from its source {source}, which is not attached. Add an address at which Quorate can reach that source.`,
   'waits.nobody': t`No member is responding.`,
   'store.on-one-disk': t`{count} acknowledged update exists on only one disk. | {count} acknowledged updates exist on only one disk.`,
-  'store.stranded': t`When last seen, {names} alone held {count} acknowledged update. | When last seen, {names} alone held {count} acknowledged updates.`,
+  'store.stranded': t`When last seen, {names} held {count} acknowledged update that no other member had. | When last seen, {names} held {count} acknowledged updates that no other member had.`,
   'store.conflicts': t`{count} key has conflicting versions (siblings) to merge. | {count} keys have conflicting versions (siblings) to merge.`,
   'margin.votes.more': t`Can lose {canLose} more: {needed} of {voters} must agree on the membership.`,
   'margin.votes.none': t`Losing one more stops writes: {needed} of {voters} must agree on the membership.`,
@@ -123,7 +123,7 @@ export const MESSAGES = {
   'trouble.not-ready': t`{names} is not ready | {names} are not ready`,
   'trouble.mute': t`{names} is sending nothing to the others | {names} are sending nothing to the others`,
   'trouble.misbehaves': t`{names} has violated the protocol, according to other members | {names} have violated the protocol, according to other members`,
-  'state.overrun': t`Do not trust this cluster. {names} have violated the protocol, according to other members, and the group tolerates only {most}.`,
+  'state.overrun': t`Do not trust this cluster. {names} have violated the protocol, according to other members, and the number of faulty members that the group can tolerate is only {most}.`,
   'state.starting': t`Starting. {answering} of {voters} voters is responding; no leader has been elected yet. | Starting. {answering} of {voters} voters are responding; no leader has been elected yet.`,
   'state.stopped': t`Stopped. The only voter was stopped. | Stopped. All {voters} voters were stopped.`,
   'state.unknown.never': t`Unknown. No data has been received yet.`,
@@ -210,12 +210,12 @@ export const MESSAGES = {
   'advice.check-clock': t`Check that the time service is running on the host and on this computer.`,
   'advice.check-network': t`Check the load on the hosts, and the network between them: routes, firewalls and packet loss.`,
   'advice.restore-members': t`Bring the missing members back before you change anything else.`,
-  'advice.restore-votes': t`Bring a missing member back. Adding witnesses lets a cluster exclude more failed members.`,
+  'advice.restore-votes': t`Bring a missing member back. With additional witnesses, the cluster could remove more failed members from its configuration.`,
   'advice.attach-source': bySurface(
-    t`Check that the replication source is running. Then choose “Add a member’s address”, or specify the addresses of both on the command line.`,
+    t`Check that the replication source is running. Then choose “Add a member’s address”, or specify both the replica’s and the source’s address on the command line.`,
     t`Check that the replication source is running. Then choose “Add a member’s address” in the cluster’s Settings.`,
   ),
-  'advice.restore-view': t`Bring the missing members back. If they are lost and stay down, bootstrap a new view on exactly one member: the one with the most committed transactions.`,
+  'advice.restore-view': t`Bring the missing members back. If they are lost and will stay down, bootstrap a new membership view on exactly one member: the one with the most committed transactions.`,
 
   'event.leader-elected': t`{leader} was elected leader in {fenceKey} {fence}.`,
   'event.new-primary': t`{leader} is now the primary, in {fenceKey} {fence}.`,
@@ -258,15 +258,15 @@ export const MESSAGES = {
   'notice.history.set-aside-newer': t`The history was written by a newer version of Quorate (format {version}) and was moved to {file}. A new one was started.`,
   'notice.history.removed': t`The history file {file} was removed while it was in use. A new one was started.`,
   'notice.history.capped': bySurface(
-    t`The history has reached its size limit of {size}: metrics are kept for {keptMs}, although retention is {days} d. Raise historySize, or lower retention.`,
-    t`The history has reached its size limit of {size}: metrics are kept for {keptMs}, although retention is {days} d. Raise the size limit, or lower retention.`,
+    t`The history has reached its size limit of {size}: metrics are kept for only {keptMs}, although retention is set to {days} d. Raise historySize, or lower retention.`,
+    t`The history has reached its size limit of {size}: metrics are kept for only {keptMs}, although retention is set to {days} d. Raise the size limit, or lower retention.`,
   ),
-  'notice.history.low-space': t`The history is about to fill its disk: metrics are kept for {keptMs}, although retention is {days} d. Add space, or lower retention.`,
+  'notice.history.low-space': t`The history is about to fill its disk: metrics are kept for only {keptMs}, although retention is set to {days} d. Add space, or lower retention.`,
   'notice.history.over-size': bySurface(
     t`Events, alerts, incidents and the latest metrics exceed the history’s size limit of {size}. Older metrics are being deleted before their retention ends. Raise historySize.`,
     t`Events, alerts, incidents and the latest metrics exceed the history’s size limit of {size}. Older metrics are being deleted before their retention ends. Raise the size limit.`,
   ),
-  'notice.history.disk-full': t`The disk is full: history is not being recorded. Recording resumes once there is space.`,
+  'notice.history.disk-full': t`The disk is full: history is not being recorded. Recording will resume once there is space.`,
   'notice.history.not-writable': t`The history file {file} cannot be written: history is not being recorded.`,
   'notice.history.no-database': t`The database module cannot be loaded here: history is not being recorded.`,
 } satisfies Readonly<Record<MessageKey, Translations>>
@@ -293,11 +293,12 @@ export function formatBytes(bytes: number): string {
 /** Formats a time in the local time zone: "11:36:48". */
 export const formatTimeOfDay = (atMs: number): string => new Date(atMs).toTimeString().slice(0, 8)
 
-/** The first of these parameters that a message has selects singular or plural. */
+/** The first of these parameters that a message has selects singular or plural. Otherwise its names do. */
 const PLURAL_PARAMETERS = ['count', 'answering', 'agreeing', 'voters'] as const
 
 const pluralCount = (parameters: Parameters): number | undefined =>
-  PLURAL_PARAMETERS.map((name) => parameters[name]).find((value) => typeof value === 'number')
+  PLURAL_PARAMETERS.map((name) => parameters[name]).find((value) => typeof value === 'number') ??
+  parameters['names']?.toString().split(', ').length
 
 /** Parameters that count groups, of which there may be thousands. */
 const LARGE_COUNT_PARAMETERS = ['count', 'going', 'total', 'more', 'slots']

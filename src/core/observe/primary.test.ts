@@ -75,7 +75,7 @@ test('synchronous standbys bound the margin, and stop writes when too few can co
   expect(seen([waiting(), unreachable('n2'), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'quorum-lost'],
-    text: 'Writes have stopped. Every commit on n1 waits for 1 standby, with 0 available to confirm. n2 is unreachable.',
+    text: 'Writes have stopped. Every commit on n1 needs confirmation from 1 standby, with 0 currently available. n2 is unreachable.',
   })
 })
 
@@ -106,7 +106,7 @@ test('members that ask for credentials are not said to have given no answer', ()
 test('an old primary that takes writes again is named, although a standby still follows it', () => {
   const { text, codes } = seen([{ ...member('n1', 'n1', 1), rivalOf: 'n2' }, member('n2', 'n2'), member('n3', 'n1', 1)])
   expect(text).toBe(
-    'Split brain. n1 and n2 are each accepting writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
+    'Split brain. n1 and n2 are each accepting writes as primary. n1 is still in timeline 1, which has been superseded by timeline 2.',
   )
   expect(codes).toEqual(['two-primaries', 'standby-astray'])
 })

@@ -17,7 +17,7 @@ test.each([
     writes: 'partial',
     need: 'needs-you',
     codes: ['route-down'],
-    text: expect.stringContaining(`A route does not reach the primary. ${text}`),
+    text: expect.stringContaining(`A route is not reaching the primary. ${text}`),
   }),
 )
 

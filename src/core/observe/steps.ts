@@ -37,7 +37,7 @@ export const STEPS = {
   },
   freeMemory: {
     code: 'free-memory',
-    text: t`Free memory on {name}’s host, or lower its memory settings.`,
+    text: t`Free up memory on {name}’s host, or lower the member’s memory settings.`,
     opens: 'hosts',
     isUnverifiable: true,
     isPreventive: true,
@@ -68,7 +68,7 @@ export const STEPS = {
   },
   freeConnections: {
     code: 'free-connections',
-    text: t`Shrink the pool of the client that holds the most connections to {name}.`,
+    text: t`Find the client that holds the most connections to {name}, and shrink its connection pool.`,
     opens: 'sessions',
     freesLeader: true,
   },
@@ -99,25 +99,25 @@ export const STEPS = {
   },
   correctTls: {
     code: 'correct-tls',
-    text: t`Correct the certificate or TLS setting reported in {name}’s log.`,
+    text: t`Correct the certificate or TLS setting reported in the log on {name}.`,
     opens: 'logs',
     isUnverifiable: true,
   },
   correctSetting: {
     code: 'correct-setting',
-    text: t`Correct the setting named in {name}’s log.`,
+    text: t`Correct the setting named in the log on {name}.`,
     opens: 'logs',
     isUnverifiable: true,
   },
   freePort: {
     code: 'free-port',
-    text: t`Find the process that is using {name}’s port.`,
+    text: t`Find the process that is using the port on {name}.`,
     opens: 'logs',
     isUnverifiable: true,
   },
   correctPermissions: {
     code: 'correct-permissions',
-    text: t`Correct the owner and mode of the files named in {name}’s log.`,
+    text: t`Correct the owner and mode of the files named in the log on {name}.`,
     opens: 'logs',
     isUnverifiable: true,
   },
@@ -129,7 +129,7 @@ export const STEPS = {
   },
   raiseSetting: {
     code: 'raise-setting',
-    text: t`Raise the setting named in {name}’s log, and restart the member.`,
+    text: t`Raise the setting named in the log on {name}, and restart the member.`,
     opens: 'logs',
   },
   raiseBufferLimit: {
@@ -139,12 +139,12 @@ export const STEPS = {
   },
   correctLogin: {
     code: 'correct-login',
-    text: t`Correct {name}’s replication login, or the access rules on its source.`,
+    text: t`Correct the replication login on {name}, or the access rules on the replication source.`,
     opens: 'logs',
   },
   resolveConflict: {
     code: 'resolve-conflict',
-    text: t`Repair the data identified in {name}’s log, and resume its replication.`,
+    text: t`Repair the data identified in the log on {name}, and resume replication.`,
     opens: 'logs',
   },
   repairNetwork: {
@@ -237,7 +237,7 @@ export const STEPS = {
   },
   checkRoute: {
     code: 'check-route',
-    text: t`Check the address of {name}, and the route to it from Quorate.`,
+    text: t`Check the address of {name}, and the network path to it from Quorate.`,
     opens: 'credentials',
   },
   mapAddress: {

@@ -15,7 +15,7 @@ export interface BackupCommandOptions {
 }
 
 const LEFT_OUT =
-  "Not included: the data and logs of managed clusters' members, sessions of `quorate data`, the configuration file, and the password and certificate files that the console refers to."
+  "A backup does not include the data and logs of managed clusters' members, `quorate data` sessions, the configuration file, or the password and certificate files that the console refers to."
 const HELP = `
 ${LEFT_OUT}
 

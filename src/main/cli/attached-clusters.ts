@@ -73,7 +73,7 @@ async function dbLoginWarning({ attempt }: Context, target: Target): Promise<str
 
 /** Formats a detected dependency, with the command that records it. */
 export const formatDependencySuggestion = (cluster: AttachedCluster, store: AttachedCluster): string =>
-  `${cluster.name} stores its leader lock in ${store.name}. To include that cluster in its fault tolerance: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
+  `${cluster.name} stores its leader lock in ${store.name}. To include that cluster in ${cluster.name}'s fault tolerance, run: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
 
 /** Lists the detected dependencies that involve the new cluster, in either direction. */
 async function dependencySuggestions({ attempt }: Context, newId: string): Promise<string> {
@@ -225,7 +225,7 @@ export async function detach(
   }
   const routes = await attempt('routes.list', {})
   for (const { name } of routes.ok ? routes.value.filter(({ clusterId }) => clusterId === cluster.id) : [])
-    lines.push(`The route ${name} no longer follows failovers. To stop it: quorate route remove ${name}`)
+    lines.push(`The route ${name} no longer follows failovers. To stop the route, run: quorate route remove ${name}`)
   await call('engines.detach', { clusterId: cluster.id, deleteHistory })
   return clusterOutcome(lines.join('\n'), cluster, { history: deleteHistory ? 'deleted' : 'kept' })
 }

@@ -38,7 +38,9 @@ function formatCanaryStatus(name: string, { isOn, target, isInMemory, result }: 
   return [
     `The canary of ${name} is on, and writes ${target}.`,
     last,
-    ...(isInMemory ? ['This console has no secret store. After a restart, switch the canary on again.'] : []),
+    ...(isInMemory
+      ? ['This console has no secret store, so you will need to switch the canary on again after the console restarts.']
+      : []),
   ].join('\n')
 }
 
@@ -125,7 +127,7 @@ export function attachedSettingCommands(environment: NodeJS.ProcessEnv): Command
       run: (context: Context<Flags>, name: string, state?: string) => runCanary(context, name, state, environment),
     })
       .argument(...CLUSTER)
-      .argument('[on|off]', "default: show the canary's state")
+      .argument('[on|off]', "omit to show the canary's current state")
       .option('--user <name>', 'dedicated canary user, with write access to the key or table below')
       .option('--password-file <file>', "file containing the user's password; default: QUORATE_PASSWORD")
       .addOption(tokenFileOption("file containing the canary's token, for engines that use tokens"))
@@ -149,6 +151,6 @@ export function attachedSettingCommands(environment: NodeJS.ProcessEnv): Command
       run: addAddress,
     })
       .argument(...CLUSTER)
-      .argument('<address>', "host:port; polled with the cluster's credentials"),
+      .argument('<address>', "the member's host:port; Quorate polls it with the cluster's credentials"),
   ]
 }

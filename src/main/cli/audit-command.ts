@@ -104,7 +104,7 @@ export function auditCommand(): Command {
     console: 'history',
     run: list,
   })
-    .argument('[cluster]', 'name or id; default: all clusters, and the console itself')
+    .argument('[cluster]', 'cluster name or id; default: all clusters, and the console itself')
     .option('--limit <count>', 'how many of the newest entries to list', '1000')
     .addCommand(verifyCommand)
 }

@@ -115,18 +115,20 @@ export const backupsCommand = (): Command =>
   })
     .argument('<cluster>', 'name or id of the cluster')
     .addOption(
-      new Option('--report <result>', 'record a backup, its failure, or a tested restore').choices(BACKUP_REPORTS),
+      new Option('--report <result>', 'record a successful backup, a failed backup, or a tested restore').choices(
+        BACKUP_REPORTS,
+      ),
     )
     .option('--note <text>', "with --report: the backup's label, or why it failed")
     .addOption(
-      new Option('--tool <tool>', 'the backup tool, or job for a script that reports its own backups').choices([
+      new Option('--tool <tool>', 'the backup tool; use "job" for a script that reports its own backups').choices([
         ...BACKUP_TOOLS,
         'none',
       ]),
     )
     .option('--max-age <duration>', 'alert if the newest backup is older than this; default: 26h')
     .option('--host <host>', 'the SSH host on which the tool runs')
-    .option('--stanza <name>', "pgBackRest's stanza, or Barman's server")
+    .option('--stanza <name>', 'the pgBackRest stanza or Barman server name')
     .option('--run-as <user>', 'the system user that runs the tool')
     .option('--tool-config <path>', "the tool's configuration file on the SSH host")
     .option('--ssh-config <file>', 'use this SSH configuration instead of yours')

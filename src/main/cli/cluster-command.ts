@@ -130,7 +130,7 @@ function upCommand(options: ClusterCommandOptions): Command {
   const command = defineCommand({
     name: 'up',
     description:
-      'create a managed cluster, or start an existing one; for a local cluster, runs a console in the foreground if none is running',
+      'create a managed cluster, or start an existing one; if the cluster is local and no console is running, also run a console in the foreground',
     options: hostOptions,
     async run({ flags }: Context<CreateFlags>, name?: string) {
       const outcome = await createFromFlags(name, flags, options)
@@ -144,7 +144,7 @@ function upCommand(options: ClusterCommandOptions): Command {
     .addOption(new Option('--protocol <protocol>', 'replication protocol (default: raft)').choices(PROTOCOL_NAMES))
     .option(
       '--hosts <list>',
-      'run the cluster on these hosts from your SSH configuration, where it needs no console; db2=10.0.0.5 sets the address that the other hosts connect to',
+      'run the cluster on these hosts from your SSH configuration, where it keeps running without a console; use the form db2=10.0.0.5 to set the address that the other hosts connect to',
     )
     .option(
       '--port <port>',
@@ -162,12 +162,12 @@ function upCommand(options: ClusterCommandOptions): Command {
     .addOption(
       new Option(
         '--commit <protocol>',
-        'with --shards: how transactions commit; three-phase is for local clusters (default: two-phase)',
+        'with --shards: the transaction commit protocol; three-phase is for local clusters (default: two-phase)',
       ).choices(COMMIT_PROTOCOLS),
     )
     .option(
       '--witnesses <count>',
-      'primary-backup, chain: additional members that only vote on membership (default: 0)',
+      'for primary-backup and chain clusters: the number of additional members that only vote on membership (default: 0)',
     )
     .addOption(new Option('--name <name>').hideHelp())
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
@@ -262,7 +262,7 @@ const lifeCycleCommands = (): Command[] => [
   }).argument('[cluster]'),
   defineCommand({
     name: 'upgrade',
-    description: 'rolling upgrade of members on SSH hosts to this version, the leader last',
+    description: 'upgrade members on SSH hosts to this version one by one, the leader last',
     ...ON_HOSTS,
     run: upgradeCluster,
   }).argument('[cluster]'),
@@ -312,7 +312,7 @@ const attachCommands = (environment: NodeJS.ProcessEnv): Command[] => [
     }),
   )
     .arguments('<address> [cluster]')
-    .option('--allow-down', 'attach even if no member responds; requires the engine and every member’s address')
+    .option('--allow-down', 'attach even if no member responds; you must specify the engine and every member’s address')
     .addHelpText('after', `\n${ADDRESSES_HELP}`),
   defineCommand({
     name: 'detach',

@@ -89,7 +89,10 @@ export function configCommand(environment: NodeJS.ProcessEnv, finish: Finish): C
           const exported = await call('config.export', {})
           const { text, variables, files } = exported
           if (variables.length > 0) warn(`Secrets are not exported. Set ${variables.join(', ')}.`)
-          if (files.length > 0) warn(`Secrets are not exported. Create ${files.join(', ')} beside the file.`)
+          if (files.length > 0)
+            warn(
+              `Secrets are not exported. Create ${files.join(', ')} in the same directory as the configuration file.`,
+            )
           return printed(verbatim(text), EXIT.ok, exported)
         },
       }),
@@ -110,7 +113,7 @@ export function configCommand(environment: NodeJS.ProcessEnv, finish: Finish): C
         console: 'history',
         intent: (_flags, [interval]) => (interval === undefined ? 'reads' : 'adds'),
         run: pollInterval,
-      }).argument('[interval]', 'auto, or from 200ms to 1min', parseInterval),
+      }).argument('[interval]', 'auto, or an interval from 200ms to 1min', parseInterval),
     )
     .addCommand(
       new Command('schema').description("print the configuration file's JSON Schema, for editors").action(async () => {

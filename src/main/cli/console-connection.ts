@@ -47,7 +47,7 @@ export interface EmbeddedConsoleOptions extends Pick<ConsoleOptions, 'onlyReads'
 const SHARE_TIMEOUT_MS = 30_000
 const SHARE_POLL_MS = 20
 const AUDIT_WARNING =
-  '! This command is missing from the audit log, which cannot be written. Check the free space and the permissions of the data directory.\n'
+  '! This command is missing from the audit log, because the log cannot be written. Check the free space and the permissions of the data directory.\n'
 
 export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Promise<Result<ConsoleConnection>> {
   const buildPaths = findBuildPaths()

@@ -91,7 +91,7 @@ function requireOne(flag: string, targets: readonly Target[]): void {
     abort(
       'usage',
       `${flag} accepts only one cluster.`,
-      `Select the cluster by one of its services: ${addresses.join(' or ')}`,
+      `Select the cluster by naming one of its services: ${addresses.join(' or ')}`,
     )
 }
 

@@ -45,7 +45,7 @@ test('of 1,200 queues the JSON holds the 100 worst, and the table ten', () => {
   const { lines, json } = printed(null)
   expect(json).toEqual(['at-risk', 1_200, 100, 'shop/q900', [100, 100, 99]])
   expect(lines[6]).toMatch(/^shop\/q900 +queue +at-risk +mq1 +0 +mq3 is not following the leader\.$/)
-  expect(lines[16]).toBe('… and 1,190 more, none worse. --group NAME shows one.')
+  expect(lines[16]).toBe('… and 1,190 more, none in a worse state. Use --group NAME to show one.')
   expect(lines[19]).toMatch(/^mq1 +mq1:1 +ok +1\.0 ms +1,200 +400 +1 /)
 })
 

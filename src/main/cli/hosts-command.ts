@@ -118,9 +118,12 @@ export function hostsCommand(environment: NodeJS.ProcessEnv): Command {
         : runHosts(name, context.flags, environment)
     },
   })
-    .argument('[host]', 'only this host, as `ssh` resolves it; or k8s://CONTEXT[/NAMESPACE]')
+    .argument(
+      '[host]',
+      'show only this host, as `ssh` resolves it, or a Kubernetes context as k8s://CONTEXT[/NAMESPACE]',
+    )
 
-    .option('--members', "list the members of all clusters by host instead, and each host's metrics")
+    .option('--members', "instead, list the members of all clusters grouped by host, with each host's metrics")
     .option(
       '--what-runs',
       'connect and detect the engines on the host (by process, port and configuration file) or in pods',

@@ -54,7 +54,7 @@ async function noSuchDomain({ attempt }: Calls, names: readonly string[]): Promi
     message: `No member is in a host, rack, zone or region called ${names.join(' or ')}.`,
     hint:
       known.length === 0
-        ? 'No member has a known location. Use: quorate cluster place CLUSTER MEMBER --host H --zone Z'
+        ? 'No member has a known location. To set one, run: quorate cluster place CLUSTER MEMBER --host H --zone Z'
         : `Specify one of: ${known.slice(0, DOMAINS_HINTED_MAX).join(', ')}${known.length > DOMAINS_HINTED_MAX ? ', …' : '.'}`,
   })
 }

@@ -175,7 +175,7 @@ async function showLogs(
   const exitCode = exitCodeOf(whole)
   const notes = notesOf(page)
   if (!filterOf(flags).showsUnrelated && whole.entries.some((entry) => entry.isUnrelated))
-    notes.push('Unrelated kernel lines are hidden. --kernel shows them.\n')
+    notes.push('Unrelated kernel lines are hidden. Use --kernel to show them.\n')
   if (exitCode === EXIT.ok && page.entries.length === 0)
     notes.push(
       `The logs that were read have no ${flags.grep || flags.level ? 'matching ' : ''}entry in the range from ${localTime(startMs)}.\n`,
@@ -192,14 +192,14 @@ export const logsCommand = (watcher: () => Watcher): Command =>
       showLogs(context, member, context.flags, watcher),
   })
     .argument('<cluster>', 'name or id of a cluster')
-    .argument('[member]', 'only this member')
+    .argument('[member]', 'show logs from this member only')
     .option('--since <time>', 'start time: 5m, 03:12 or "2030-01-31 13:00" (default: an hour before the end)')
     .option('--until <time>', 'end time (default: now)')
-    .option('--grep <text>', 'only entries containing this text (case-insensitive)')
+    .option('--grep <text>', 'show only entries containing this text (case-insensitive)')
     .addOption(
       new Option('--level <level>', 'minimum log level; lines without a level are included').choices(LOG_SEVERITIES),
     )
-    .option('--kernel', 'also show kernel lines unrelated to the member and its disks, memory or network link')
+    .option('--kernel', 'also show kernel lines that do not concern the member or its disks, memory or network link')
     .option('--limit <count>', 'how many of the newest entries to print', String(LOG_LIMITS.entriesMax))
     .addOption(new Option('-f, --follow', 'keep printing new entries, until Ctrl-C').conflicts('until'))
     .addHelpText(

@@ -27,7 +27,7 @@ Examples:
 export async function warnIfNoConsole({ connect, warn }: Context): Promise<void> {
   if ((await connect()).isEmbedded)
     warn(
-      'No console is running, so a route follows a change only if its proxy checks the engine directly. Routes declared in a configuration file are not listed.',
+      'No console is running, so a route will follow changes in its cluster only if its proxy checks the engine directly. Routes declared in a configuration file are not listed.',
     )
 }
 
@@ -119,11 +119,15 @@ export function meshCommands(): Command[] {
       return changed(context, await context.call('mesh.setRule', rule, SLOW), text, { rule }, [from, to])
     }).addHelpText('after', RULES_HELP)
   return [
-    setRule('allow', 'allow one mesh identity to call another', 'only exempt these calls from audit rules'),
+    setRule(
+      'allow',
+      'allow one mesh identity to call another',
+      'exempt these calls from audit rules, without changing what is enforced',
+    ),
     setRule(
       'deny',
       'deny calls from one identity to another, and close their connections',
-      'only record what the rule would deny',
+      'only record what the rule would deny, without enforcing it',
     ),
     ruleCommand(
       'forget',

@@ -53,7 +53,7 @@ export function observeCommand(environment: NodeJS.ProcessEnv, watcher: () => Wa
       '--watch',
       'keep polling until Ctrl-C, and print a line at each change (with --json: one document per line)',
     )
-    .option('--group <name>', 'show one queue, shard or stream only, as a cluster of its own')
+    .option('--group <name>', 'show only this queue, shard or stream, as if it were a separate cluster')
     .option('--timeout <time>', 'response timeout per member: 5s, or milliseconds', '1500')
   return withTargetOptions(command).addHelpText(
     'after',

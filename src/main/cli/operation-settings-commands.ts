@@ -130,7 +130,7 @@ function loginsOutcome(cluster: ClusterInfo, settings: OperationSettings): Outco
     lacksSecret
       ? 'A password is unavailable. Provide it again with --password-file or --replication-password-file.'
       : isInMemory &&
-        'This console has no secret store, and loses the password when it stops. Provide the password in a regular file, which the next console reads again.',
+        'This console has no secret store, so it will lose the password when it stops. Provide the password in a regular file, which the console can read again after a restart.',
   ]
   return clusterOutcome(lines.filter(Boolean).join('\n'), cluster, {
     operator: { user: operatorUser, replicationUser, lacksSecret, isInMemory },
@@ -279,7 +279,7 @@ async function runService(
   const detect = commandLine(['quorate', 'cluster', 'service', cluster.name, member.name, '--detect'])
   return {
     ...outcome,
-    stderr: `Only the host is saved. To find its logs and commands, and approve them: ${pasteable(detect)}\n`,
+    stderr: `Only the host is saved. To detect and approve its logs and commands, run: ${pasteable(detect)}\n`,
   }
 }
 
@@ -301,7 +301,7 @@ export function operationSettingsCommands(environment: NodeJS.ProcessEnv): Comma
       .addArgument(new Argument('[mode]', 'default: show it').choices(MODES)),
     defineCommand({
       name: 'manager',
-      description: 'show or declare the operator, failover manager or hosted service that decides the roles',
+      description: 'show or declare which operator, failover manager or hosted service assigns member roles',
       intent: savesIfGiven,
       run: runManager,
     })
@@ -312,7 +312,8 @@ export function operationSettingsCommands(environment: NodeJS.ProcessEnv): Comma
       ),
     defineCommand({
       name: 'critical',
-      description: "show or set whether `apply` requires the cluster's name to confirm a write pause or data loss",
+      description:
+        "show or set whether you must type the cluster's name to apply a plan that pauses writes or loses data",
       intent: (flags, words) => (flags.approval === undefined ? savesIfGiven(flags, words) : 'saves'),
       run: runCritical,
     })
@@ -346,7 +347,7 @@ export function operationSettingsCommands(environment: NodeJS.ProcessEnv): Comma
       .option('--start <command>', 'command that starts the member in the background, and exits')
       .option(
         '--detect',
-        'detect and propose the hosts, and then the unit or container, data directory and log files on each',
+        "detect and propose each member's host, then its unit or container, data directory and log files",
       )
       .option('--yes', 'with --detect: approve the hosts and the detected settings without a prompt')
       .option('--unit <unit>', "the member's systemd unit")

@@ -33,7 +33,7 @@ async function showOutlook({ call, scope, warn, flags: { all = false, at } }: Co
     ]),
     isComplete
       ? 'No member reports a limit that could be forecast.'
-      : 'Nothing is expected to run out. --all also lists forecasts that need more history.',
+      : 'Nothing is expected to run out. Use --all to also list forecasts that need more history.',
     { outlook, isLive },
   )
 }
@@ -46,6 +46,9 @@ export const outlookCommand = (): Command =>
     run: showOutlook,
   })
     .addOption(clusterOption('name or id of the cluster (default: all)'))
-    .option('--all', 'also list forecasts that need more history or reach no limit; the default for a single cluster')
+    .option(
+      '--all',
+      'also list forecasts that need more history or never reach a limit (default when you specify a cluster)',
+    )
     .option('--at <time>', 'show the forecasts as of this time: 2h, 23:00 or 2030-01-31')
     .addHelpText('after', '\nExamples:\n  $ quorate outlook\n  $ quorate outlook orders --json')

@@ -167,7 +167,9 @@ async function remove({ scope, call }: Context, text: string): Promise<Outcome> 
   const { isStopped } = removed
   return {
     ...printed(`Removed route ${name}.`, EXIT.ok, { removed: name, isStopped }),
-    ...(!isStopped && { stderr: "! The route's proxy could not be stopped yet. A running console keeps trying.\n" }),
+    ...(!isStopped && {
+      stderr: "! The route's proxy could not be stopped yet. The console will keep trying as long as it is running.\n",
+    }),
   }
 }
 
@@ -191,7 +193,9 @@ function parseLag(text: string): string {
 function parseShares(text: string, before: Route['split'] = {}): Route['split'] {
   const split = parseSplit([...Object.entries(before).map((each) => each.join('=')), text].join())
   if (split !== null) return split
-  throw new InvalidArgumentError('Specify each tag once, with a whole percentage, totalling at most 100: v2=5')
+  throw new InvalidArgumentError(
+    'Specify each tag once, with a whole-number percentage. The total must not exceed 100. For example: v2=5',
+  )
 }
 
 export function routeCommand(): Command {
@@ -209,19 +213,23 @@ export function routeCommand(): Command {
         .requiredOption('--listen <address>', 'the port, or IP:PORT; a port alone listens on 127.0.0.1', parseAddress)
         .addOption(new Option('--to <role>', 'the members to route to; default: primary').choices(SERVICE_ROLES))
         .option('--name <name>', "the route's name; default: TARGET-ROLE", parseName)
-        .option('--group <id>', 'the shard, queue or stream, in a cluster with several groups')
+        .option('--group <id>', 'the shard, queue or stream to route to, if the cluster has several groups')
         .option('--max-lag <lag>', 'exclude replicas that lag more than this: 5s, 16MB or 1000entries', parseLag)
         .option('--fallback', 'with --to replica: fall back to the primary when no replica qualifies')
         .option(
           '--split <tag=percent>',
-          "the percentage of traffic for a service's instances with this tag; may be repeated",
+          'send this percentage of traffic to service instances with this tag; may be repeated',
           parseShares,
         )
         .option('--http', 'balance HTTP requests instead of TCP connections')
         .option('--copy-key', "with --host: copy the cluster's client key to that host, for the proxy's checks")
         .option('--no-check', "disable HAProxy's own health checks of the members")
         .option('--serve-as <identity>', 'accept only callers in the mesh, using mutual TLS', parseIdentity)
-        .option('--call-as <identity>', 'call through the mesh; the target is the identity to call', parseIdentity)
+        .option(
+          '--call-as <identity>',
+          'make calls through the mesh as this identity; the target is then the identity to call',
+          parseIdentity,
+        )
         .option('--host <host>', "run the proxy on this SSH host instead of the console's machine")
         .option('--ssh-config <file>', 'use this SSH configuration instead of yours, like `ssh -F`')
         .addOption(acceptNewOption())

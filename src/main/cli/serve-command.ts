@@ -44,10 +44,10 @@ export function serveCommand({ dataDirectory, serve }: ServeCommandOptions, fini
       '--listen <address>',
       'IP:PORT to listen on (default: 127.0.0.1); a non-loopback address requires TLS or a proxy',
     )
-    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain; a renewed file is picked up')
+    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain; the file is reloaded when it is renewed')
     .option('--tls-key <file>', 'the private key of the certificate')
     .option('--url <url>', 'the URL that users open, including any sub-path')
-    .option('--behind-proxy', 'a reverse proxy terminates TLS; needs --url')
+    .option('--behind-proxy', 'run behind a reverse proxy that terminates TLS; needs --url')
     .option('--trusted-proxy <network...>', 'trust X-Forwarded-For from these addresses (default: loopback)')
     .option('--dns-port <port>', 'serve the "quorate" DNS zone on this port of 127.0.0.1, or on IP:PORT')
     .option('--check-port <port>', 'serve HTTP health checks (200 or 503) for load balancers on this port or address')

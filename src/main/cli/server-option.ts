@@ -26,7 +26,10 @@ const hasOwnTokenFile = (command: Command): boolean =>
 /** A local command accepts `--server` too, in order to explain that it cannot use it. */
 export function acceptServer(command: Command): void {
   if (!command.options.some(({ long }) => long === '--data')) return
-  const server = new Option('--server <url>', 'use this server instead, with QUORATE_TOKEN; see `quorate help --all`')
+  const server = new Option(
+    '--server <url>',
+    'connect to this server instead, authenticating with QUORATE_TOKEN; see `quorate help --all`',
+  )
   command.addOption(server.hideHelp(!worksRemotely(command)))
   if (!worksRemotely(command)) return
   if (!hasOwnTokenFile(command)) command.addOption(new Option('--token-file <file>').hideHelp())

@@ -73,7 +73,7 @@ async function add(context: Context<AddFlags>, name: string, url: string): Promi
     return {
       ...printed(text, EXIT.ok, { site: publicSite(added) }),
       ...(!isTokenSaved && {
-        stderr: `! The token is not saved, and is lost when the console stops. ${isRemote() ? 'Set QUORATE_SECRET_KEY_FILE for the server, and provide the token again.' : 'Provide the token in a regular file that stays in place.'}\n`,
+        stderr: `! The token is not saved, and will be lost when the console stops. ${isRemote() ? 'Set QUORATE_SECRET_KEY_FILE for the server, and provide the token again.' : 'Provide the token in a regular file, and do not move or delete that file.'}\n`,
       }),
     }
   }
@@ -121,7 +121,7 @@ export function siteCommand(): Command {
     .addCommand(
       defineCommand({
         name: 'add',
-        description: "connect to a server; given an existing site's name and URL, replace its token",
+        description: 'connect to a server, or replace the token of an existing site with the same name and URL',
         console: 'embedded',
         intent: 'saves',
         run: add,

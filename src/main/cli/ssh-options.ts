@@ -34,7 +34,7 @@ export const hostOptions = (): Option[] => [
   ...sshConnectOptions(),
   new Option(
     '--node-file <file>',
-    'upload this Node binary or archive to hosts without one, instead of downloading it; saved until you specify ""',
+    'upload this Node binary or archive to hosts that lack Node, instead of downloading it; the path is saved, and "" clears it',
   ).argParser((file) => file && path.resolve(file)),
 ]
 

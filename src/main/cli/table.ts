@@ -125,7 +125,7 @@ function groupLines(
       [['GROUP', 'KIND', 'STATE', 'LEADER', ...(hasIsr ? ['IN SYNC'] : []), 'CAN LOSE', 'ISSUE'], ...rows],
       ['KIND'],
     ),
-    ...(more > 0 ? [`… and ${formatCount(more)} more, none worse. --group NAME shows one.`] : []),
+    ...(more > 0 ? [`… and ${formatCount(more)} more, none in a worse state. Use --group NAME to show one.`] : []),
     '',
   ]
 }

@@ -221,7 +221,7 @@ export const withTargetOptions = (command: Command): Command =>
     .option('--ca <file>', "the cluster's CA certificate (PEM)")
     .option('--cert <file>', 'client certificate (PEM)')
     .option('--key <file>', "the client certificate's private key (PEM)")
-    .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
+    .option('--server-name <name>', "the name to verify in the members' certificates, if it differs from the host name")
     .option('--user <name>', 'user to log in to the cluster as')
     .option('--password-file <file>', 'file containing the password; default: QUORATE_PASSWORD')
     .addOption(tokenFileOption())
@@ -231,7 +231,7 @@ export const withTargetOptions = (command: Command): Command =>
     )
     .option(
       '--db-user <name>',
-      `user for the databases that the members manage, which are then queried too (${WITH_DATABASES})`,
+      `also query the databases that the members manage, logging in as this user (${WITH_DATABASES})`,
     )
     .option('--db-password-file <file>', "file containing the database user's password")
     .option(
@@ -242,7 +242,7 @@ export const withTargetOptions = (command: Command): Command =>
     .option('--daemon <address>', 'with compose://: the Docker daemon; default: DOCKER_HOST, or the current context')
     .option(
       '--relay <image>',
-      "with compose://: allow temporary relay containers from this local image, to reach the members' ports",
+      "with compose://: allow Quorate to start temporary relay containers from this local image to reach the members' ports",
     )
     .option(
       '--map <announced=reachable>',
@@ -302,6 +302,6 @@ export async function readTarget(
     environmentSecret(engine, environment),
   )
   if (target.ok && target.value.kind === 'address' && target.value.ignored)
-    processTerminal().printLine(`! Ignored in the address: ${target.value.ignored.join(', ')}.`)
+    processTerminal().printLine(`! These parts of the address were ignored: ${target.value.ignored.join(', ')}.`)
   return target
 }

@@ -59,7 +59,7 @@ async function create({ flags, call }: Context<CreateFlags>, name: string): Prom
       find(text) || isAtSite(text) ? [] : [`! No cluster is named ${text} yet. Check the spelling.`],
     ),
     ...(sites && given && !given.some(isAtSite)
-      ? ["! The token cannot see any site's clusters without --cluster SITE/NAME."]
+      ? ["! The token will not see any site's clusters unless you list them with --cluster SITE/NAME."]
       : []),
     ...(sites && !info.sites ? ['! The server is too old to grant access to sites.'] : []),
     `Token ${info.id} for ${name}: ${role}; clusters: ${clustersOf(info)}; expires: ${expiryOf(info)}. It is shown only once.`,

@@ -39,7 +39,7 @@ export const unlockCommand = (): Command =>
       if (flags.new && status.passphrase === 'locked' && !flags.discard)
         return failed({
           code: 'usage',
-          message: 'A new passphrase would discard the locked passwords.',
+          message: 'Setting a new passphrase would discard the locked passwords.',
           hint: 'Unlock the passwords first, or add --discard.',
         })
       const passphrase = await readPassphrase(flags)

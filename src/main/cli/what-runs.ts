@@ -30,7 +30,7 @@ function formatHost(host: string, engines: readonly Finding[]): string {
     return [alike.length > 1 ? `${name} (${alike.length})` : name, ...cells]
   })
   const containers = engines.some(({ address, hasProcess }) => address === null && hasProcess)
-    ? `\n\nFor containers without a published port: quorate cluster attach compose://PROJECT --via ${host}`
+    ? `\n\nTo attach containers without a published port: quorate cluster attach compose://PROJECT --via ${host}`
     : ''
   const advice = engines.some(({ address }) => address !== null)
     ? `\n\nTo attach one: quorate cluster attach ADDRESS --via ${host}`

@@ -107,7 +107,7 @@ setings: {}
       '12 clusters[2].address: This key is required.',
       '14 clusters[2].canary.user: Specify a string: put the value in quotes.',
       '16 rules.node-faild: There is no such rule. Did you mean node-failed?',
-      '17 rules.no-leader.limit: This rule has no limit.',
+      '17 rules.no-leader.limit: This rule has no configurable limit.',
       expect.stringMatching(/^17 rules.no-leader.pendingFor: soon is not a valid duration/),
       '18 setings: Unknown key. Did you mean settings?',
     ]))

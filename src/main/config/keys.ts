@@ -26,7 +26,7 @@ const isSecretKey = (key: string, known: readonly string[]): boolean =>
   known.includes(`${key}File`) && known.includes(`${key}Env`)
 
 function unknownKey(key: string, known: readonly string[]): Text {
-  if (!isPlainKey(key)) return t`Unknown key. Put a space after each colon, and quotes around a value with a comma.`
+  if (!isPlainKey(key)) return t`Unknown key. Put a space after each colon, and quote any value that contains a comma.`
   if (isSecretKey(key, known)) return t`Do not put a secret in this file. Use ${key}File or ${key}Env.`
   const stem = closestName(
     key,

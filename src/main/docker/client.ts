@@ -102,7 +102,7 @@ export class DockerClient {
     return fail(
       'unreachable',
       t`Docker is unreachable at ${this.endpoint} (${reason}).`,
-      t`Check that Docker is running, and that this user can open its socket, for example as a member of the docker group.`,
+      t`Check that Docker is running, and that this user has access to its socket (for example, by being in the docker group).`,
     )
   }
 

@@ -138,7 +138,7 @@ export class ContainerTunnels {
       const slow =
         isSlow && this.#whyDown(to) === null
           ? noWay(
-              t`Docker is slow to open a connection.`,
+              t`Docker is taking a long time to open a connection.`,
               t`Publish the member’s port, or reduce the load on the Docker host.`,
             )
           : null
@@ -190,12 +190,12 @@ export class ContainerTunnels {
     const ended = whyDown(this.project, name)
     if (ended) return ended
     if (dialled === 'refused' || now?.startedAtMs !== container?.startedAtMs)
-      return down(t`Nothing is listening on port ${port} in the container of ${name}.`)
-    if (dialled === 'silent') return down(t`Port ${port} of ${name} is not responding.`, false)
+      return down(t`Nothing is listening on port ${port} in ${name}’s container.`)
+    if (dialled === 'silent') return down(t`Port ${port} on ${name} is not responding.`, false)
     const { relayFailure } = this.#dialer
     return noWay(
       joined(
-        t`Port ${port} of ${name} is not reachable from here.`,
+        t`Port ${port} on ${name} is not reachable from here.`,
         relayFailure ? textOf(relayFailure, 'message') : '',
       ),
       joined(
@@ -210,7 +210,7 @@ export class ContainerTunnels {
     if ('host' in to && /^(?!localhost$)[\w-]+$/.test(to.host)) return down(t`${to.host} has no container.`)
     return noWay(
       t`No container of ${this.#via} has the address ${'path' in to ? to.path : endpointOf(to)}.`,
-      t`If the cluster has members elsewhere, attach it by their addresses.`,
+      t`If the cluster has members outside these containers, attach it using the members’ addresses.`,
     )
   }
 }

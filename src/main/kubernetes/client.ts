@@ -93,7 +93,7 @@ export class ApiClient {
     const message = t`${this.#subject} did not send a valid Kubernetes response.`
     return {
       ok: false,
-      error: { code: 'bad-answer', ...localize({ message, hint: t`Check the server in the kubeconfig.` }) },
+      error: { code: 'bad-answer', ...localize({ message, hint: t`Check the server address in the kubeconfig.` }) },
     }
   }
 
@@ -171,7 +171,7 @@ export class ApiClient {
         code: 'auth-failed',
         ...localize({
           message: t`${this.#subject} rejected the credentials: the token or certificate has expired or was revoked.`,
-          hint: t`Log in again, or renew the credentials in the kubeconfig, until \`kubectl --context ${context} version\` works. Quorate reloads them automatically.`,
+          hint: t`Log in again, or renew the credentials in the kubeconfig, then check that \`kubectl --context ${context} version\` works. Quorate reloads the credentials automatically.`,
         }),
       }
     if (status === 403)
@@ -216,7 +216,7 @@ export class ApiClient {
   #socketFailure(cause: NodeJS.ErrnoException): ApiFailure {
     const reason = mapText(errorText(cause) || String(cause.code), quote)
     if (cause instanceof ProxyError) {
-      const hint = t`Check proxy-url in the kubeconfig, or else HTTPS_PROXY and NO_PROXY.`
+      const hint = t`Check proxy-url in the kubeconfig or, if it is not set, HTTPS_PROXY and NO_PROXY.`
       return {
         cause,
         code: 'unreachable',
@@ -238,7 +238,7 @@ export class ApiClient {
             message: english(reason).includes('ECONNREFUSED')
               ? t`${this.#subject} is refusing connections.`
               : t`${this.#subject} is unreachable: ${reason}.`,
-            hint: t`Check the network and the VPN, and that the server is running.`,
+            hint: t`Check your network and VPN connection, and make sure that the server is running.`,
           }),
         }
   }

@@ -155,7 +155,7 @@ export async function runPlugin(
   if (!(await options.mayRun({ host: `${KUBERNETES_SCHEME}${context.name}`, commands: [command] })))
     return fail(
       'commands-refused',
-      t`Context ${context.name} runs a command on this computer, which has not been allowed: ${command.text} (${file}, line ${line}).`,
+      t`Context ${context.name} needs to run a command on this computer, but the command has not been allowed: ${command.text} (${file}, line ${line}).`,
       bySurface(
         'Read it. If it is yours, allow it in the window, with --allow-commands, or with allowCommands in the configuration file.',
         t`Review the command. If it is yours, allow it when the desktop app prompts you. On a server, set allowCommands in the configuration file.`,

@@ -95,7 +95,7 @@ export interface Kubeconfig {
   readonly current: string
 }
 
-const invalid = (message: Text, hint: Text = t`Correct the kubeconfig; \`kubectl config view\` shows it.`) =>
+const invalid = (message: Text, hint: Text = t`Correct the kubeconfig. To inspect it, run \`kubectl config view\`.`) =>
   fail('bad-kubeconfig', message, hint)
 
 /** Returns null for a missing file. No message quotes the content, which holds secrets. */
@@ -235,9 +235,9 @@ export async function resolveContext(config: Kubeconfig, given: string): Promise
   if (context === undefined) return unknownContext(name, config)
   const clusterEntry = findEntry(config, (file) => file.clusters, context.cluster)
   const userEntry = findEntry(config, (file) => file.users, context.user)
-  if (clusterEntry === null) return invalid(t`The cluster of context ${name} is not in the kubeconfig.`)
+  if (clusterEntry === null) return invalid(t`Context ${name} refers to a cluster that is not in the kubeconfig.`)
   if (userEntry === null && context.user !== '')
-    return invalid(t`The user of context ${name} is not in the kubeconfig.`)
+    return invalid(t`Context ${name} refers to a user that is not in the kubeconfig.`)
   const [{ cluster }, user] = [clusterEntry.entry, userEntry?.entry.user ?? v.parse(userSchema, {})]
   const [server, proxy] = [parseUrl(cluster.server), parseProxy(cluster['proxy-url'], 'https')]
   if (server === null) return invalid(t`The server of context ${name} is not an https:// address.`)

@@ -162,7 +162,11 @@ export class PodTunnels {
     let timer: NodeJS.Timeout | undefined
     const silence = new Promise<Attempt<null>>((resolve) => {
       const message = t`${KUBERNETES_SCHEME}${this.#scope?.context ?? ''} did not respond within ${Math.round(ms)} ms.`
-      timer = setTimeout(resolve, ms, fail('unreachable', message, t`Check the API server, and the route to it.`))
+      timer = setTimeout(
+        resolve,
+        ms,
+        fail('unreachable', message, t`Check the API server, and the network path to it.`),
+      )
     })
     const pinged = this.#routeFailure === null && cluster ? await Promise.race([cluster.ping(ms), silence]) : null
     clearTimeout(timer)
@@ -245,7 +249,7 @@ export class PodTunnels {
     const hint = t`See \`kubectl --context ${this.#scope?.context ?? ''} -n ${pod.namespace} describe pod ${pod.name}\`.`
     const deleted = behindHost(
       t`The pod ${pod.name} was deleted.`,
-      t`Check the workload that should recreate it.`,
+      t`Check the workload that should recreate the pod.`,
       true,
     )
     if (isGone || this.#scope === null) return deleted

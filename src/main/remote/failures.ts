@@ -93,7 +93,11 @@ export function handshakeFailure(
   )
   if (status === 401) return fail('unauthorized', t`${server} did not accept the token.`, hint)
   if (status === 429)
-    return fail('rate-limited', t`${server} did not accept the token, after too many failed sign-ins.`, hint)
+    return fail(
+      'rate-limited',
+      t`${server} did not accept the token, and there have been too many failed sign-ins.`,
+      hint,
+    )
   return fail(
     'not-a-server',
     t`${server} refused the address ${url.href} (HTTP ${status}).`,

@@ -276,8 +276,8 @@ export class SshConnectionPool {
           'host-key',
           ok(null),
           added === 1
-            ? t`The host proved that it owns ${added} more key, which is now a known host key.`
-            : t`The host proved that it owns ${added} more keys, which are now known host keys.`,
+            ? t`The host proved that it owns ${added} more key, which has been added to the known host keys.`
+            : t`The host proved that it owns ${added} more keys, which have been added to the known host keys.`,
         ),
         'ssh2',
       )
@@ -360,8 +360,8 @@ const notFoundHint = ({ name, address }: HostSettings, hint: Text): Text =>
     : hint
 
 const HINT: Readonly<Record<string, Text>> = {
-  ECONNREFUSED: t`The host responds, but nothing is listening on this port: check the port, and that the SSH server is running.`,
-  ENOTFOUND: t`Check the spelling of HostName in your SSH configuration, and your name server.`,
+  ECONNREFUSED: t`The host is reachable, but nothing is listening on this port: check the port, and make sure that the SSH server is running.`,
+  ENOTFOUND: t`Check the spelling of HostName in your SSH configuration, and check your DNS server.`,
   EAI_AGAIN: t`The name server did not respond: check the network.`,
   ...(process.platform === 'darwin' && {
     EHOSTUNREACH: t`Check the network, and allow Quorate in System Settings > Privacy & Security > Local Network.`,

@@ -23,7 +23,7 @@ export async function authorizeCommands(
   const list = commands.map(({ option, text, file, line }) => `${option} ${text} (${file}, line ${line})`).join('; ')
   return fail(
     'commands-refused',
-    t`To reach ${host}, your SSH configuration runs commands on this computer, which have not been allowed: ${list}.`,
+    t`To reach ${host}, your SSH configuration needs to run commands on this computer, but they have not been allowed: ${list}.`,
     bySurface(
       'Read them. If they are yours, allow them in the window, or with --allow-commands.',
       t`Review the commands. If they are yours, allow them when the desktop app prompts you. On a server, they can be allowed only on the command line or in the configuration file.`,

@@ -35,7 +35,7 @@ export const unknownKeyFailure = (name: string, presented: string): Refused =>
     'host-unknown',
     t`The host key of ${name} is unknown: ${presented}.`,
     joined(
-      t`Compare it with the fingerprint from the host's owner, or with \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the host.`,
+      t`Compare this fingerprint with one from the host's owner, or with the output of \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the host.`,
       bySurface(
         t`Then connect once with \`ssh ${name}\`, or use --accept-new.`,
         t`Then check ${name} on the Hosts page, and accept the key.`,
@@ -47,7 +47,7 @@ export const revokedKeyFailure = (name: string, presented: string, where: string
   fail(
     'host-key-revoked',
     t`The key of ${name} (${presented}) was revoked: ${where}.`,
-    t`Do not connect. Ask the owner of the host.`,
+    t`Do not connect. Contact the host’s owner.`,
   )
 
 export function changedKeyFailure(name: string, presented: string, known: string, where: string): Refused {
@@ -55,7 +55,7 @@ export function changedKeyFailure(name: string, presented: string, known: string
     code: 'host-key-changed',
     ...localize({
       message: t`The host key of ${name} has changed. Known: ${known} (${where}). Presented: ${presented}.`,
-      hint: t`Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Remove that line only if the new key is correct.`,
+      hint: t`Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Remove the old key’s line only if the new key is correct.`,
     }),
     keyChange: { known, presented, where },
   }

@@ -151,7 +151,7 @@ export function listenOnSocketFile(
     return fail(
       'no-socket-files',
       t`Cannot create a socket file in ${directory}: ${(error as Error).message}.`,
-      t`Free space there, or set TMPDIR to another directory.`,
+      t`Free up space in that directory, or set TMPDIR to another directory.`,
     )
   }
 }

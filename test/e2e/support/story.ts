@@ -113,7 +113,7 @@ export async function operate(page: Page, title: string): Promise<void> {
 export async function applyPlan(page: Page): Promise<void> {
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('button', { name: 'Apply' }).click()
-  await expect(dialog).toContainText('The effect of every step was observed.', { timeout: 60_000 })
+  await expect(dialog).toContainText('Quorate confirmed that every step took effect.', { timeout: 60_000 })
   await page.keyboard.press('Escape')
   await expect(dialog).toBeHidden()
 }

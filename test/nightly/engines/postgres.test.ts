@@ -89,7 +89,9 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
 
   cluster.servers.pause('p2')
   const committed = cluster.sql('p1', WRITE)
-  await watched.untilSaid(/^Writes have stopped.*Every commit on p1 waits for 1 standby, with 0 available to confirm/)
+  await watched.untilSaid(
+    /^Writes have stopped.*Every commit on p1 needs confirmation from 1 standby, with 0 currently available/,
+  )
   await cluster.set('p1', { wal_sender_timeout: '2s' })
   await committed
   await cluster.set('p1', { wal_sender_timeout: '0' })
@@ -129,7 +131,7 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   const id = planned.ok && 'plan' in planned.value ? planned.value.plan.id : ''
   expect(await client.call('operations.apply', { id })).toHaveProperty('value.run')
   await watched.untilSaid(
-    /p1 and p2 are each accepting writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
+    /p1 and p2 are each accepting writes as primary\. p1 is still in timeline 1, which has been superseded by timeline 2/,
   )
   await untilIssue(watched, /^Commits on p2 are not waiting for any standby.*p1: FIRST 1 \(p2, p3\)/)
   await untilIssue(watched, /^p3 was left behind in timeline 1/)

@@ -7,7 +7,7 @@ export const FAILURES = [
   {
     kind: 'stopped',
     ending: 'plain',
-    text: t`{names} was stopped by a shutdown request.`,
+    text: t`{names} was stopped by a shutdown request. | {names} were stopped by a shutdown request.`,
     variants: { on: { text: t`{program} on {hosts} was stopped by a shutdown request.` } },
     background: t`Find out who stopped the member, and why, before you start it.`,
   },
@@ -20,7 +20,7 @@ export const FAILURES = [
       on: { text: t`{program} on {hosts} was killed.` },
       signal: { text: t`{program} on {hosts} was killed ({signal}).` },
       child: { text: t`A {program} process on {hosts} was killed ({signal}).`, step: STEPS.checkStatement },
-      'silently.on': { text: t`{program} on {hosts} exited abruptly, probably killed.` },
+      'silently.on': { text: t`{program} on {hosts} exited abruptly and was probably killed.` },
     },
   },
   {
@@ -42,7 +42,7 @@ export const FAILURES = [
       heap: { text: t`{names} ran out of heap memory.` },
     },
     step: STEPS.freeMemory,
-    background: t`Free memory on the host or lower the memory settings, or the process will be killed again.`,
+    background: t`Free up memory on the host or lower the memory settings, so that the process is not killed again.`,
   },
   {
     kind: 'watchdog',
@@ -54,7 +54,7 @@ export const FAILURES = [
     kind: 'start-timeout',
     ending: 'imposed',
     prevents: 'start',
-    text: t`{names} started too slowly, and systemd terminated it.`,
+    text: t`{names} took too long to start, and systemd terminated it.`,
     step: STEPS.raiseStartTimeout,
   },
   {
@@ -73,7 +73,7 @@ export const FAILURES = [
   {
     kind: 'probe-failed',
     ending: 'imposed',
-    text: t`The kubelet restarted {names}, because its probe had failed.`,
+    text: t`The kubelet restarted {names} after a failed probe.`,
     step: STEPS.readLog,
   },
   {
@@ -87,18 +87,18 @@ export const FAILURES = [
   },
   { kind: 'removed', ending: 'imposed', text: t`The container for {names} was removed.` },
   { kind: 'unhealthy', text: t`The container for {names} failed its health check.`, step: STEPS.readLog },
-  { kind: 'crash-loop', text: t`{names} entered a crash loop, and has been restarted {count} times.` },
+  { kind: 'crash-loop', text: t`{names} entered a crash loop, and restarted {count} times.` },
   {
     kind: 'bad-setting',
     prevents: 'start',
-    text: t`{names} could not start because of an invalid setting in its configuration.`,
+    text: t`{names} could not start because of an invalid setting in its configuration. | {names} could not start because of an invalid setting in their configuration.`,
     step: STEPS.correctSetting,
     background: t`The server cannot start until the setting is valid.`,
   },
   {
     kind: 'port-in-use',
     prevents: 'start',
-    text: t`{names} could not start because its port is in use.`,
+    text: t`{names} could not start because its port is in use. | {names} could not start because their ports are in use.`,
     step: STEPS.freePort,
     background: t`The process using the port may be a healthy server. Stop it only if it is not needed; otherwise change the port.`,
   },

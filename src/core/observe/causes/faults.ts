@@ -18,7 +18,7 @@ export const FAULTS = [
       inodes: { text: t`The disk on {names} was full: no inodes left on {mount}.` },
     },
     step: STEPS.freeDisk,
-    background: t`Free space on the volume, or enlarge it. Never delete the engine’s data or write-ahead log by hand.`,
+    background: t`Free up space on the volume, or enlarge it. Never delete the engine’s data or write-ahead log by hand.`,
   },
   {
     kind: 'disk-error',
@@ -34,7 +34,7 @@ export const FAULTS = [
     leadsTo: ['disk'],
     evidence: 'current',
     prevents: 'start',
-    text: t`{names} was denied permission to access its files.`,
+    text: t`{names} was denied permission to access its files. | {names} were denied permission to access their files.`,
     step: STEPS.correctPermissions,
     background: t`Correct the owner and mode of the files named in the member’s log.`,
   },
@@ -42,7 +42,7 @@ export const FAULTS = [
     kind: 'quota',
     leadsTo: ['quota'],
     evidence: 'current',
-    text: t`{names} reached its storage quota.`,
+    text: t`{names} reached its storage quota. | {names} reached their storage quota.`,
     step: STEPS.raiseQuota,
   },
   {
@@ -83,7 +83,7 @@ export const FAULTS = [
     leadsTo: ['replication'],
     evidence: 'logged-once',
     leaves: 'not-replicating',
-    text: t`{names} needs log entries that its replication source has already removed.`,
+    text: t`{names} needs log entries that its replication source has already removed. | {names} need log entries that their replication source has already removed.`,
     background: t`The member cannot catch up by itself: restore the missing log from an archive, or rebuild the member.`,
   },
   {
@@ -91,7 +91,7 @@ export const FAULTS = [
     leadsTo: ['replication'],
     evidence: 'current',
     leaves: 'diverged',
-    text: t`{names} has diverged from its replication source.`,
+    text: t`{names} has diverged from its replication source. | {names} have diverged from their replication source.`,
   },
   {
     kind: 'setting-too-low',
@@ -144,7 +144,7 @@ export const FAULTS = [
     kind: 'memory-limit',
     leadsTo: ['memory'],
     evidence: 'current',
-    text: t`{names} reached its memory limit.`,
+    text: t`{names} reached its memory limit. | {names} reached their memory limit.`,
     step: STEPS.raiseMemoryLimit,
   },
   {

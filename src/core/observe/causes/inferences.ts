@@ -6,12 +6,16 @@ import type { Cause } from './cause'
 export const INFERENCES = [
   {
     kind: 'frozen',
-    text: t`{names} was frozen: its process was suspended.`,
+    text: t`{names} was frozen: its process was suspended. | {names} were frozen: their processes were suspended.`,
     variants: { on: { text: t`{program} on {hosts} was suspended.` } },
     step: STEPS.resumeProcess,
     background: t`Find out what suspended the process. A leader that has been replaced may accept writes when it resumes.`,
   },
-  { kind: 'host-shutdown', text: t`{names} was stopped, and its host went down.`, step: STEPS.startHost },
+  {
+    kind: 'host-shutdown',
+    text: t`{names} was stopped, and its host went down. | {names} were stopped, and their hosts went down.`,
+    step: STEPS.startHost,
+  },
   {
     kind: 'shutdown-held',
     text: t`Open sessions delayed the shutdown of {names}, which was rejecting new connections.`,

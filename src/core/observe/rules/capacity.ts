@@ -76,8 +76,8 @@ export const CAPACITY_RULES = [
       'issue.quota.share': t`The database on {name} is using {share} % of its quota (warning at {limit} %).`,
       'issue.quota.disk-full': t`The disk on {name} is full.`,
       'cause.database-grows': CAUSE_NOT_SHOWN,
-      'advice.compact': t`Raise the quota, or compact the revisions that no client needs and defragment one member at a time. Writes stop when the database is full.`,
-      'advice.free-disk-and-start': t`Free space on that disk, then start the member again.`,
+      'advice.compact': t`Raise the quota, or compact the revisions that no client needs and defragment one member at a time. Writes will stop when the database is full.`,
+      'advice.free-disk-and-start': t`Free up space on the member’s disk, then start the member again.`,
     },
   },
   {
@@ -89,7 +89,7 @@ export const CAPACITY_RULES = [
     shows: [],
     needsNoEvidence: true,
     title: t`Backup overdue`,
-    description: t`The newest known backup exceeds the maximum age set for its source.`,
+    description: t`The newest known backup is older than the maximum age configured for its backup source.`,
     messages: {
       'issue.backup-overdue': t`There is no known backup from the last {age}.`,
       'issue.repository-overdue': t`There is no known backup from the last {age} in {repository}.`,
@@ -108,7 +108,7 @@ export const CAPACITY_RULES = [
     shows: [],
     needsNoEvidence: true,
     title: t`Forecast to run out`,
-    description: t`A quota, memory, a slot, transaction IDs or a disk will run out within the set number of days.`,
+    description: t`A quota, memory, a slot’s WAL retention, transaction IDs or disk space will run out within the configured number of days.`,
     messages: {
       'cause.runs-out': t`The recorded usage keeps growing.`,
       'advice.runs-out.quota': t`Compact and defragment the database, delete data, or raise the quota.`,
@@ -132,7 +132,7 @@ export const CAPACITY_RULES = [
     notify: true,
     shows: [],
     title: t`Readiness finding`,
-    description: t`A readiness finding more severe than info is open. Off by default.`,
+    description: t`There is an open readiness finding with a severity above info. This rule is off by default.`,
     messages: {
       'issue.not-ready': t`The readiness finding {finding} is open ({names}).`,
       'cause.not-ready': t`A setting would cause problems at the next failover or restart.`,
@@ -181,7 +181,7 @@ export const CAPACITY_RULES = [
     needsNoEvidence: true,
     states: 'cause',
     title: t`Certificate expiring`,
-    description: t`Clients cannot connect once the certificate expires.`,
+    description: t`Clients will be unable to connect once the certificate expires.`,
     messages: {
       'issue.certificate-expiry.soon': t`The certificate for {name} expires in {spanMs}.`,
       'issue.certificate-expiry.over': t`The certificate for {name} expired {spanMs} ago.`,

@@ -67,7 +67,7 @@ export const CLIENT_RULES = [
     description: t`The canary has an authentication, privilege or connection error.`,
     messages: {
       'issue.canary.failed': t`The canary cannot write to {name}: {error}.`,
-      'cause.canary.failed': t`The canary has a login, privilege or connection error. This says nothing about other writes.`,
+      'cause.canary.failed': t`The canary has a login, privilege or connection error. This does not indicate whether other writes are succeeding.`,
       'advice.canary.failed': t`Check the canary’s login and its key or table, then enable it again.`,
     },
   },
@@ -113,10 +113,10 @@ export const CLIENT_RULES = [
       'cause.route-down.astray': t`The primary has changed, and the console could not repoint the proxy.`,
       'advice.route.empty': t`Check the primary, and the network path from the proxy’s host. ${remedy.see('route', 'list')}`,
       'advice.route.failed': bySurface(
-        t`Read the error on the Services page, or with: quorate route list`,
+        t`Read the error on the Services page, or run: quorate route list`,
         t`Read the error on the Services page.`,
       ),
-      'advice.route.astray': t`Restore the connection from the console to the proxy’s host. The route then updates automatically.`,
+      'advice.route.astray': t`Restore the connection from the console to the proxy’s host. The route will then update automatically.`,
     },
   },
   {
@@ -133,9 +133,9 @@ export const CLIENT_RULES = [
     description: t`A cluster that this one depends on is not accepting writes.`,
     messages: {
       'issue.dependency-down.plain': t`{name}, which this cluster depends on, is not accepting writes.`,
-      'issue.dependency-down.failsafe': t`{name}, which this cluster depends on, is not accepting writes. Failsafe mode keeps the primary until one more member fails.`,
+      'issue.dependency-down.failsafe': t`{name}, which this cluster depends on, is not accepting writes. Failsafe mode will keep the primary in its role until one more member fails.`,
       'cause.dependency-down': t`Without the coordination store, no member can take over, and a leader lock cannot be renewed.`,
-      'advice.dependency-down': t`Restore the dependency first; this cluster then recovers automatically.`,
+      'advice.dependency-down': t`Restore the dependency first; this cluster will then recover automatically.`,
     },
   },
 ] as const satisfies readonly SharedRule[]

@@ -36,7 +36,7 @@ export const DEGRADATION_RULES = [
     description: t`A member is receiving no messages from another member.`,
     messages: {
       'issue.partition': t`{names} is isolated from {others}. | {names} are isolated from {others}.`,
-      'issue.partitions': t`The members are split into {sides} sides that cannot reach each other in time: {names}, separated from {others}.`,
+      'issue.partitions': t`The members are split into {sides} sides, and messages between the sides are not arriving in time: {names}, separated from {others}.`,
       'issue.link-cut': t`{from} and {to} cannot reach each other.`,
       'issue.link-failed': t`{to} is receiving nothing from {from}.`,
       'cause.network-cut-both': CAUSE_NOT_SHOWN,
@@ -81,7 +81,7 @@ export const DEGRADATION_RULES = [
       'cause.other-build': t`A member is running a different version, or has a different member list.`,
       'cause.engine-says': t`The engine itself reports this problem.`,
       'advice.alarm.still-armed': t`Disarm the alarm (alarm disarm). No further compaction is needed.`,
-      'advice.alarm.nospace': t`Compact, then defragment one member at a time, or raise the quota. Once all members are below the quota, disarm the alarm, and writes resume.`,
+      'advice.alarm.nospace': t`Compact, then defragment one member at a time, or raise the quota. Once all members are below the quota, disarm the alarm to resume writes.`,
       'advice.alarm.corrupt': t`Compare the hashes of all members, since the leader may be the one that differs. Stop the member that differs, keep a copy of its data, and replace it. Then disarm the alarm.`,
       'advice.compare-members': t`Compare the members’ versions and member lists.`,
       'advice.see-engine': t`Follow the engine’s manual for this alarm.`,
@@ -102,8 +102,8 @@ export const DEGRADATION_RULES = [
     description: t`Members have proof that another member violated the protocol.`,
     messages: {
       'issue.misbehaviour': t`{name} violated the protocol, according to {by}. {text}`,
-      'cause.lies': t`The member does not follow the protocol, its key is compromised, or its accuser is Byzantine.`,
-      'advice.replace-liar': t`Stop the member, and do not trust its data. If only one member accuses it, suspect the accuser too. After a repair, trust the member again in the Lab.`,
+      'cause.lies': t`Either the member is not following the protocol, its key is compromised, or the member that accused it is Byzantine.`,
+      'advice.replace-liar': t`Stop the member, and do not trust its data. If only one member accuses it, suspect the accuser too. Once the member is repaired, mark it as trusted again in the Lab.`,
     },
   },
   {
@@ -213,11 +213,11 @@ export const DEGRADATION_RULES = [
     family: 'effect',
     shows: ['down'],
     title: t`Repeated short failures`,
-    description: t`The same failure keeps recurring, but clears before its own alert fires. Counted over 10 minutes.`,
+    description: t`The same failure keeps recurring, but clears before its own alert fires. Failures are counted over 10 minutes.`,
     messages: {
       'issue.repeated-failure': t`A short failure has occurred {count} times within {withinMs}.`,
       'cause.repeated-failure': CAUSE_NOT_SHOWN,
-      'advice.repeated-failure': t`Read the member’s log at those times, and check its memory, disk and network.`,
+      'advice.repeated-failure': t`Read the member’s log around the time of each failure, and check its memory, disk and network.`,
     },
   },
 ] as const satisfies readonly SharedRule[]

@@ -63,11 +63,11 @@ export const HOST_RULES = [
     shows: ['disk'],
     steps: { 'advice.free-disk': STEPS.freeDisk },
     title: t`Host disk nearly full`,
-    description: t`Members stop when they cannot write.`,
+    description: t`Members will stop if they cannot write to disk.`,
     messages: {
       'issue.host-disk': t`The disk on {name} is {share} % full; the limit is {limit} %.`,
       'issue.host-volume': t`The volume {mount} on {name} is {share} % full; the limit is {limit} %.`,
-      'advice.free-disk': t`Free some space on the host: a member stops when it cannot write.`,
+      'advice.free-disk': t`Free some space on the host: a member will stop once it can no longer write to disk.`,
     },
   },
   {
@@ -82,7 +82,7 @@ export const HOST_RULES = [
     detectOnHost: onVolume('inodeShare', 'issue.host-inodes', 'cause.host-inodes', 'advice.free-inodes'),
     shows: ['disk'],
     title: t`Host inodes low`,
-    description: t`Members stop when they cannot create a file.`,
+    description: t`Members will stop if they cannot create a file.`,
     messages: {
       'issue.host-inodes': t`The volume {mount} on {name} is using {share} % of its inodes; the limit is {limit} %.`,
       'cause.host-inodes': t`The volume holds many small files.`,
@@ -158,7 +158,7 @@ export const HOST_RULES = [
     detectOnHost: exhausted('cpuShare', 'issue.host-cpu', 'cause.host-busy', 'advice.relieve-host'),
     shows: [],
     title: t`Host CPU saturated`,
-    description: t`Delayed heartbeats trigger elections.`,
+    description: t`High CPU load can delay heartbeats, which triggers elections.`,
     messages: { 'issue.host-cpu': t`{name} is using {share} % of its CPU; the limit is {limit} %.` },
   },
   {

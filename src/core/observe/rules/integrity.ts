@@ -20,7 +20,7 @@ export const INTEGRITY_RULES = [
     description: t`A failover lost writes, or a member’s state proves that committed entries are missing.`,
     messages: {
       'issue.data-lost.leader': t`Acknowledged writes were lost. {name} has {had} committed entries, but {leader}, a later leader, has only {has}.`,
-      'issue.data-lost.told': t`Acknowledged writes were lost. {name} has committed entries that {leader}, a later leader, lacks.`,
+      'issue.data-lost.told': t`Acknowledged writes were lost. {name} has committed entries that are missing on {leader}, a later leader.`,
       'issue.data-lost.own': t`{name} has lost data: it had {had} committed entries on its disk, and has only {has} now.`,
       'cause.data-lost': CAUSE_NOT_SHOWN,
       'advice.save-data': t`Stop writing to the cluster and copy this member’s data directory before anything else: it still holds what the others lost. Then replace the member.`,
@@ -62,11 +62,11 @@ export const INTEGRITY_RULES = [
     title: t`Member damaged`,
     description: t`A member’s data is corrupt or incomplete.`,
     messages: {
-      'issue.member-damaged': t`The data on {name} is damaged. The member does not vote until it is rebuilt.`,
+      'issue.member-damaged': t`The data on {name} is damaged. The member will not vote until it is rebuilt.`,
       'cause.damaged': CAUSE_NOT_SHOWN,
       'advice.refill': bySurface(
-        t`Rebuild the member from the others, in the Lab or with the command quorate cluster member refill. If too few members are left for that, quorate cluster recover shows the options.`,
-        t`Rebuild the member from the others. If too few members are left for that, the recovery plan shows the options.`,
+        t`Rebuild the member from the others, in the Lab or with the command quorate cluster member refill. If too few members are left for a rebuild, see the options with quorate cluster recover.`,
+        t`Rebuild the member from the others. If too few members are left for a rebuild, see the recovery plan for your options.`,
       ),
     },
   },

@@ -20,7 +20,7 @@ export const PROGRESS_RULES = [
       'rule.writes-stalled': t`Writes are waiting, and none is completing`,
       'progress.finding.stalled': t`{writesKey} on {name}, and none has completed for {forMs}`,
       'cause.progress.stalled': t`Something that every commit depends on is not responding.`,
-      'advice.progress.stalled': t`Start with what the writes are waiting for, if the alert shows it. Otherwise check the member’s log, its disk, and the members that must confirm commits. Find the cause before a restart or failover: waiting writes may still commit.`,
+      'advice.progress.stalled': t`If the alert shows what the writes are waiting for, check that first. Otherwise check the member’s log, its disk, and the members that must confirm commits. Find the cause before a restart or failover: waiting writes may still commit.`,
     },
   },
   {
@@ -65,10 +65,10 @@ export const PROGRESS_RULES = [
       'advice.progress.commit': t`Check what the writes are waiting for. A write that is cancelled now may still commit.`,
       'progress.finding.table-lock': t`{writesKey} for a table lock on {name}; writes have been queuing for {forMs}`,
       'cause.progress.table-lock': t`A session holds a lock on the table, or is waiting for one ahead of the blocked writes.`,
-      'advice.progress.table-lock': t`If a schema change is waiting in the queue, cancelling it unblocks the writes behind it. Otherwise ask the blocking transaction’s owner to finish it; terminating its session rolls it back.`,
+      'advice.progress.table-lock': t`If a schema change is waiting in the queue, cancelling it will unblock the writes behind it. Otherwise ask the blocking transaction’s owner to finish it; terminating the session will roll the transaction back.`,
       'progress.finding.row-lock': t`{writesKey} for a row lock on {name}; writes have been queuing for {forMs}`,
       'cause.progress.row-lock': t`An open transaction has locked rows that the blocked writes need.`,
-      'advice.progress.row-lock': t`Ask the blocking transaction’s owner to finish it. Terminating its session rolls it back.`,
+      'advice.progress.row-lock': t`Ask the blocking transaction’s owner to finish it. Terminating the session will roll the transaction back.`,
       'progress.finding.uncertain': t`Requests are waiting on {name}, and no write has completed for {forMs}`,
       'cause.progress.uncertain': t`The engine does not report whether the waiting requests are writes.`,
       'advice.progress.uncertain': t`Check whether applications can write.`,
@@ -88,7 +88,7 @@ export const PROGRESS_RULES = [
       'rule.writes-unconfirmed': t`Writes stopped, and no successful write has been observed since`,
       'progress.finding.unconfirmed': t`Writes stopped on {name} {forMs} ago, and no successful write has been observed since`,
       'cause.progress.unconfirmed': CAUSE_NOT_SHOWN,
-      'advice.progress.unconfirmed': t`Try a write. The first commit resolves this alert.`,
+      'advice.progress.unconfirmed': t`Try a write. The first successful commit will resolve this alert.`,
     },
   },
   {
@@ -106,7 +106,7 @@ export const PROGRESS_RULES = [
     messages: {
       'progress.finding.connect': t`New connections to {name} have been failing for {forMs}`,
       'cause.progress.connect': t`The member is serving existing connections, but rejecting some new ones.`,
-      'advice.progress.connect': t`Fix the problem that the error describes. For a connection limit, first find the client with the most connections. Clients that are restarted meanwhile may be unable to reconnect.`,
+      'advice.progress.connect': t`Fix the problem that the error describes. When the error is about a connection limit, first find the client with the most connections. Clients that are restarted meanwhile may be unable to reconnect.`,
     },
   },
   {
@@ -145,7 +145,7 @@ export const PROGRESS_RULES = [
     messages: {
       'progress.finding.contents': t`{name} holds different data from its peers at the same log position`,
       'cause.progress.contents': t`Data was changed or lost outside replication.`,
-      'advice.progress.contents': t`Do not promote the member. Compare the data, and back up both sides, before you rebuild either.`,
+      'advice.progress.contents': t`Do not promote the member. Compare its data with its peers’ data, and back up both copies before you rebuild either.`,
     },
   },
   {
@@ -178,7 +178,7 @@ export const PROGRESS_RULES = [
     description: t`A health check, or a request that used to succeed, keeps failing.`,
     messages: {
       'progress.finding.request': t`A request to {name} has been failing for {forMs}`,
-      'cause.progress.request': t`The member is responding to other requests. The values that this request returns are unknown until it succeeds.`,
+      'cause.progress.request': t`The member is responding to other requests. The values that the failing request provides will be unknown until it succeeds.`,
       'advice.progress.request': t`Look up the error in the member’s log. If it is a permission error, restore the monitoring login’s permissions.`,
       'progress.finding.health': t`The health check on {name} has been failing for {forMs}`,
       'cause.progress.health': t`The engine itself reports a fault.`,

@@ -18,7 +18,7 @@ export const SHARD_RULES = [
     messages: {
       'issue.transaction-in-doubt': t`{count} transaction is in doubt and is waiting for group {group}. | {count} transactions are in doubt; the first is waiting for group {group}.`,
       'cause.undecided': t`The transaction’s client exited during the commit, or the groups cannot reach each other.`,
-      'advice.await-coordinator': t`Wait: the coordinator resolves the transaction automatically. If it stays in doubt, check the links between the members.`,
+      'advice.await-coordinator': t`Wait for the coordinator to resolve the transaction automatically. If it stays in doubt, check the links between the members.`,
     },
   },
   {
@@ -33,7 +33,7 @@ export const SHARD_RULES = [
     messages: {
       'issue.saga-stuck': t`A saga ({id}) is waiting for {waitsKey}. | {count} sagas are stuck; the first ({id}) is waiting for {waitsKey}.`,
       'cause.undo-refused': t`Another client changed the key after the saga step had completed.`,
-      'advice.allow-undo': t`Set the key to the value that the compensation expects. The saga then resumes automatically.`,
+      'advice.allow-undo': t`Set the key to the value that the compensating step expects. The saga will then resume automatically.`,
     },
   },
   {
@@ -44,7 +44,7 @@ export const SHARD_RULES = [
     needs: 'engine',
     shows: [],
     title: t`Migration blocked`,
-    description: t`Slots are waiting for a group or a transaction.`,
+    description: t`A slot migration is waiting for a group or a transaction.`,
     messages: {
       'issue.move-waits': t`The move of {count} slot from group {from} to group {to} is waiting for {waitsKey}. | The move of {count} slots from group {from} to group {to} is waiting for {waitsKey}.`,
     },
@@ -61,7 +61,7 @@ export const SHARD_RULES = [
     description: t`A slot migration failed.`,
     messages: {
       'cause.move-failed': t`The move could not be finished. The slots stay with their old group, and nothing is lost.`,
-      'advice.continue-move': t`Fix the cause, then continue on the Shards page.`,
+      'advice.continue-move': t`Fix the cause, then continue the migration on the Shards page.`,
     },
   },
   {
@@ -73,7 +73,7 @@ export const SHARD_RULES = [
     needs: 'engine',
     shows: [],
     title: t`Group over its slot limit`,
-    description: t`A group has over 10 % more slots than the mean.`,
+    description: t`A group’s slot count is more than 10 % above the average.`,
     messages: {
       'issue.group-over-bound': t`Group {group} has {slots} slots; the limit is {limit}.`,
       'cause.uneven': t`Slots were moved by hand, or a move was cancelled.`,

@@ -148,7 +148,7 @@ export function formatIncident(
 
 export const formatLostCommits = ({ commits, total, member, host }: LostCommits): string =>
   [
-    oneLine(`Commits that exist only on ${member}, read on ${host}: ${total}.`),
+    oneLine(`Commits that exist only on ${member} (read on host ${host}): ${total}.`),
     formatTable([
       ['TRANSACTION', 'COMMITTED', 'TABLES'],
       ...commits.map(({ id, atMs, tables }) => [id, atMs === null ? '?' : localTime(atMs), tables.join(', ') || '?']),

@@ -43,7 +43,7 @@ async function report(context: Context<Period>): Promise<Outcome> {
   const heading = [
     `Incidents from ${localTime(fromMs)} to ${localTime(toMs)}: ${all.length}. Still open: ${open.length}.`,
     ...(truncated ? ['Only the newest incidents are included.'] : []),
-    ...(isLive ? [] : ['No console is running: this data was recorded before it stopped.']),
+    ...(isLive ? [] : ['No console is running. This data was recorded before the console stopped.']),
   ].join(' ')
   const text = [heading, ...all.map((each) => `---\n${formatIncident(each, nameOf)}`)].join('\n\n')
   return printed(text, EXIT.ok, {

@@ -142,7 +142,7 @@ export async function listSince(name: string, read: ListReader, context: Context
   const { headings, optional, rows, entries, truncated } = await read(context, start)
   const { isLive } = await context.scope()
   const notes = [
-    ...(isLive ? [] : ['No console is running: this data was recorded before it stopped.']),
+    ...(isLive ? [] : ['No console is running. This data was recorded before the console stopped.']),
     ...(truncated ? [`Only the newest ${rows.length} are listed.`] : []),
   ]
   return {
@@ -167,7 +167,7 @@ const listCommand = (name: string, description: string, read: ListReader): Comma
     .addHelpText(
       'after',
       `
-Newest first. Without a running console the data directory is read; no cluster is started.
+The newest are listed first. If no console is running, this command reads the data directory; no cluster is started.
 
 Examples:
   $ quorate ${name}

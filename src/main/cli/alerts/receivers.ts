@@ -113,7 +113,7 @@ function serviceOf(flags: AddFlags): Result<Service> {
     return fail(
       'usage',
       'A receiver needs a URL or a command.',
-      'Specify --url, --url-file or --url-env, or a program after --.',
+      'Specify --url, --url-file or --url-env, or "--" followed by a program.',
     )
   const headers = headersOf(flags)
   if (!headers.ok) return headers
@@ -140,7 +140,7 @@ function targetOf(flags: AddFlags, [program = '', ...args]: readonly string[]): 
     return fail(
       'usage',
       'A receiver must be either a service or a command.',
-      'Specify a URL with its options, or a program after --.',
+      'Specify either a URL with its options, or "--" followed by a program.',
     )
   return ok({
     kind: 'command',
@@ -172,7 +172,7 @@ const serviceOptions = (): Option[] => [
   new Option('--kind <kind>', 'type of service; default: webhook').choices(SERVICE_KINDS),
   new Option('--url <url>', "the service's URL; for e-mail, smtp://HOST:PORT or smtps://HOST:PORT"),
   new Option('--url-file <file>', 'file containing the URL, read at each delivery').conflicts('url'),
-  new Option('--url-env <name>', 'environment variable of the console that contains the URL').conflicts([
+  new Option('--url-env <name>', "read the URL from this variable in the console's environment").conflicts([
     'url',
     'urlFile',
   ]),
@@ -182,10 +182,10 @@ const serviceOptions = (): Option[] => [
     '--secret-file <file>',
     "file containing the user's password, a bearer token, a routing key or a signing secret",
   ),
-  new Option('--secret-env <name>', 'environment variable of the console that contains the secret').conflicts(
+  new Option('--secret-env <name>', "read the secret from this variable in the console's environment").conflicts(
     'secretFile',
   ),
-  repeatable('--header <name:value>', 'an HTTP header'),
+  repeatable('--header <name:value>', 'an HTTP header to send with each request'),
   repeatable('--header-file <name:file>', 'a header whose value is read from a file'),
   repeatable('--header-env <name:variable>', "a header whose value is read from the console's environment"),
   new Option('--ca-file <file>', 'CA certificate for verifying the service (PEM)'),
@@ -213,10 +213,10 @@ export function receiversCommand(): Command {
     intent: 'adds',
     run: add,
   })
-    .argument('[command...]', 'after --: a program and its arguments; they are not passed to a shell')
+    .argument('[command...]', 'the program to run and its arguments, placed after --; they are not passed to a shell')
     .option('--name <name>', 'a name for the receiver, used in lists and commands')
-    .option('--cluster <name>', 'only the alerts of this cluster')
-    .option('--skip-sandbox', 'without --cluster: exclude the managed clusters on this machine')
+    .option('--cluster <name>', "send only this cluster's alerts")
+    .option('--skip-sandbox', 'exclude the managed clusters on this machine; applies only without --cluster')
     .addOption(new Option('--severity <level>', 'minimum severity of the alerts to send').choices(SEVERITIES))
     .addOption(new Option('--lang <language>', 'the language of messages; default: en').choices(REPORT_LANGUAGES))
   for (const option of serviceOptions()) addSubcommand.addOption(option)
@@ -226,7 +226,7 @@ export function receiversCommand(): Command {
     console: 'history',
     run: list,
   })
-    .option('--cluster <name>', 'only the receivers of this cluster')
+    .option('--cluster <name>', "list only this cluster's receivers")
     .addCommand(addSubcommand)
     .addCommand(receiverSubcommand('test', 'send a test alert', 'The test was delivered.'))
     .addCommand(receiverSubcommand('remove', 'remove a receiver', 'The receiver was removed.'))

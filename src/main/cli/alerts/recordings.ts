@@ -50,7 +50,7 @@ async function exportIncident(context: Context<ExportFlags>, typed: string, name
   await writeRecordingFile(file, bytes, force)
   const note = anonymize
     ? 'The recording is anonymized.'
-    : 'The recording contains names and addresses; for a bug report, add --anonymize.'
+    : 'The recording contains names and addresses. To remove them for a bug report, add --anonymize.'
   return messageOutcome(`The recording was saved to ${file} (${formatBytes(bytes.length)}). ${note}`, {
     file,
     bytes: bytes.length,

@@ -30,7 +30,8 @@ async function show(context: Context<Flags>, typed?: string): Promise<Outcome> {
   const recording =
     recordingId === null ? undefined : (await call('recordings.list', {})).find(({ id }) => id === recordingId)
   const nameOf = recording ? recordedNames(recording) : liveNameOf
-  if (!isLive && typed === undefined) context.warn('No console is running: this data was recorded before it stopped.')
+  if (!isLive && typed === undefined)
+    context.warn('No console is running. This data was recorded before the console stopped.')
   const found =
     typed === undefined ? (await currentIncidents(context, clusterId))[0] : await findIncident(context, typed)
   if (found === undefined) {

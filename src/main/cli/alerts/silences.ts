@@ -123,13 +123,13 @@ export const silenceCommands = (): Command[] => [
     .requiredOption('--for <span>', 'how long: 30m, 2h, 7d')
     .requiredOption('--reason <text>', 'why the alerts are silenced')
     .option('--from <time>', 'start later: after a duration (3h), or at a time (23:00, "2030-01-31 13:00 UTC")')
-    .option('--cluster <name>', 'only this cluster')
+    .option('--cluster <name>', "silence only this cluster's alerts")
     .option(
       '--member <id>',
-      'only this member, by id or name; may be repeated',
+      'silence only the alerts for this member (id or name); may be repeated',
       (text, before: readonly string[] = []) => [...before, ...text.split(',')],
     )
-    .option('--rule <code>', 'only this rule, by its name in `quorate alerts`')
+    .option('--rule <code>', 'silence only this rule, named as in `quorate alerts`')
     .addHelpText(
       'after',
       `

@@ -98,7 +98,7 @@ function run(context: Context<Flags>, file?: string): Promise<Outcome> | Outcome
     return failed({
       code: 'usage',
       message: `--${misplaced.name()} ${file === undefined ? 'needs a file' : 'does not apply to a file'}.`,
-      hint: 'Specify either a CSV file, or --cluster and --since for the anomalies that the console has found.',
+      hint: 'Specify a CSV file to analyse, or use --cluster and --since to list the anomalies that the console has found.',
     })
   return file === undefined ? listSince('findings', readAnomalies, context) : showAnomalies(file, flags)
 }
@@ -114,12 +114,12 @@ export const anomaliesCommand = (): Command =>
       '[file]',
       'CSV file with a time column and value columns, such as an export from Grafana; - for standard input',
     )
-    .addOption(clusterOption('without a file: name or id of the cluster (default: all)'))
-    .option('--since <time>', 'without a file: start of the period, as a duration (30m, 2h, 7d) or a time', '24h')
+    .addOption(clusterOption('name or id of the cluster, if no file is specified (default: all)'))
+    .option('--since <time>', 'start of the period, if no file is specified: a duration (30m, 2h, 7d) or a time', '24h')
     .option('--column <name>', 'read only this column of values')
     .option('--time-column <name>', 'the time column, if it is ambiguous')
     .option('--series-by <names>', 'the columns that identify a series, such as host,device; or none')
-    .option('--time-zone <zone>', 'time zone for timestamps without one', 'UTC')
+    .option('--time-zone <zone>', 'time zone to assume for timestamps that have none', 'UTC')
     .addOption(
       new Option('--date-order <order>', 'order of day and month, if the dates are ambiguous').choices(['dmy', 'mdy']),
     )

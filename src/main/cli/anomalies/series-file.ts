@@ -123,7 +123,7 @@ function readSeries(text: string, options: SeriesFileOptions): SeriesFile {
       )
       if (options.seriesBy !== 'none' && conflicts > rows.length / 4)
         throw new Unreadable(
-          `The times in ${quoted(layout.time[0].name)} repeat, with different values of ${quoted(name)}.`,
+          `The column ${quoted(layout.time[0].name)} has duplicate timestamps with different values of ${quoted(name)}.`,
           SERIES_HINT,
         )
       const words =

@@ -51,7 +51,7 @@ function checkSize(values: number): void {
   if (values > VALUES_MAX)
     throw new Unreadable(
       `The input has more than ${VALUES_MAX.toLocaleString('en')} values.`,
-      'Choose one column with --column, or export a shorter time range or a longer step.',
+      'Choose one column with --column, or export the data again with a shorter time range or a longer step.',
     )
 }
 
@@ -107,7 +107,7 @@ function readValue({ line, cells }: Row, profile: Profile, delimiter: string): n
   const refuse = (what: string, hint: string) => new Unreadable(`Line ${line}: ${quoted(cell)} ${what}.`, hint)
   if (profile.mark === undefined && (delimiter === ';' ? /^\D*\d+[.,]\d/ : /^\D*\d+,\d/).test(cell))
     throw refuse(
-      'may be a fraction or a number in the thousands',
+      'may contain either a decimal separator or a thousands separator',
       'Specify the decimal separator with --decimal . or --decimal ,',
     )
   const parsed = parseValueCell(cell, profile.mark ?? '.')

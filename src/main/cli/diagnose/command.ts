@@ -52,15 +52,27 @@ export function diagnoseCommand({ environment, simulator, write, version }: Opti
       }
     },
   })
-    .argument('[target...]', 'HOST:PORT, an address or an attached cluster; with --logs, each FILE or MEMBER=FILE')
-    .option('--hosts <names>', 'the SSH hosts on which Quorate may find the members and read their logs: db1,db2,db3')
+    .argument(
+      '[target...]',
+      'HOST:PORT, an address or an attached cluster; with --logs, the log files, each as FILE or MEMBER=FILE',
+    )
+    .option(
+      '--hosts <names>',
+      'the SSH hosts on which Quorate may look for members and read their logs, such as db1,db2,db3',
+    )
     .option('--config <file>', 'the configuration file that declares the cluster, if `quorate serve` is not running')
-    .option('--since <time>', 'how far to look back: 2h, or a date and time; default: 24h, or the entire logs')
+    .option(
+      '--since <time>',
+      'how far to look back: a duration such as 2h, or a date and time; default: 24h, or the entire logs',
+    )
     .addOption(new Option('--for <time>', 'how long to watch the members').default('10s'))
     .option('--save <file>', 'also save a recording, to play with `quorate open`')
     .option('--logs', 'read log files, or standard input, instead of contacting the cluster')
     .option('--engine <name>', 'with --logs: the engine that wrote the logs; default: detected')
-    .option('--timezone <zone>', 'with --logs: time zone for timestamps without one; default: this machine’s')
+    .option(
+      '--timezone <zone>',
+      'with --logs: time zone to assume for timestamps that have none; default: this machine’s',
+    )
   return withTargetOptions(command).addHelpText(
     'after',
     `

@@ -16,7 +16,12 @@ export async function readDeclared(
   const clusters = declaredClusters(loaded.value)
   const index = clusters.findIndex((each) => isSameName(each.name, name))
   const missing = loaded.value.unavailable?.find(({ path }) => path.slice(0, -1).join() === `clusters,${index}`)
-  if (missing) abort('usage', `${file}: ${missing.reason}`, 'Run the command with the server’s user and environment.')
+  if (missing)
+    abort(
+      'usage',
+      `${file}: ${missing.reason}`,
+      'Run the command as the same user as the server, and with the same environment.',
+    )
   const names = clusters.map((each) => each.name).join(', ')
   return (
     clusters[index] ??

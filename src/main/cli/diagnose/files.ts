@@ -47,7 +47,9 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
     ...notes(`Read as ${engine.name} logs; times are shown in ${localZone}`, [
       ...members.map(formatMember),
       ...caveatsOf(report).map(english),
-      ...(report.assumedTimeZone && !context.flags.timezone ? ['For another time zone, add --timezone.'] : []),
+      ...(report.assumedTimeZone && !context.flags.timezone
+        ? ['If the logs use another time zone, specify it with --timezone.']
+        : []),
       ...(recording ? [`The recording was saved to ${recording}.`] : []),
     ]),
   ]

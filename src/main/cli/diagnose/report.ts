@@ -34,7 +34,7 @@ const HINTS: Readonly<Record<string, string>> = {
     'To read the logs, specify the SSH hosts: --hosts HOST,HOST [--ssh-config FILE]. Or copy the logs and run: quorate diagnose --logs FILE',
   'no-source': 'Check the port, or copy the log and run: quorate diagnose --logs FILE',
 }
-const TO_OPERATE = 'Quorate can plan and run this repair once the cluster is attached, with a console running.'
+const TO_OPERATE = 'Quorate can plan and run this repair once the cluster is attached to a running console.'
 
 const urgencyOf = ({ untilMs, judgement }: Incident): number =>
   2 * Number(untilMs === null) + Number(judgement.severity === 'critical')

@@ -57,7 +57,7 @@ export function formatIncidents(
   const rows = all
     .slice(IN_FULL_MAX)
     .map(({ incident }) => ['', briefTime(incident.sinceMs), formatInEnglish(incident.judgement.title)])
-  return [...inFull, ...paragraph('Other incidents (in full with --json)', columnLines(rows))]
+  return [...inFull, ...paragraph('Other incidents (use --json for full details)', columnLines(rows))]
 }
 
 export function checkSavable(file: string): void {

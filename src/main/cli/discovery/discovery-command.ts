@@ -69,11 +69,13 @@ async function run({ call, attempt, scope, warn }: Context, changes: Changes): P
   const names = await call('discovery.names', {})
   const { dns, checks, consul } = status
   if (!isLive && (dns ?? checks ?? consul) !== null)
-    warn('No console is running. Nothing is served until a console starts.')
+    warn('No console is running. Nothing will be served until a console starts.')
   if (changes.consul?.token !== undefined) {
     const system = await attempt('system.status', {})
     if (!isLive || (system.ok && system.value.secretStore !== 'system'))
-      warn('The token is not stored, and is lost when the console stops. Declare it in the configuration file instead.')
+      warn(
+        'The token is not stored, and will be lost when the console stops. Declare it in the configuration file instead.',
+      )
   }
   const listed = names.map(({ label, name, clusterId }) => ({ label, name, clusterId }))
   return printed(report(status, names), EXIT.ok, { ...status, names: listed })
@@ -87,9 +89,9 @@ export const discoveryCommand = (): Command =>
     intent: ({ dns, checks, consul }) => ((dns ?? checks ?? consul) === undefined ? 'reads' : 'adds'),
     run: async (context: Context<Flags>) => run(context, must(await changesOf(context.flags))),
   })
-    .option('--dns <address>', 'serve DNS on this port of 127.0.0.1, or on IP:PORT; or off')
-    .option('--checks <address>', 'serve HTTP health checks (200 or 503) on this port or address; or off')
-    .option('--consul <url>', "publish into this Consul's catalog; off removes the entries")
+    .option('--dns <address>', 'serve DNS on this port of 127.0.0.1, or on IP:PORT; "off" disables DNS')
+    .option('--checks <address>', 'serve HTTP health checks (200 or 503) on this port or address; "off" disables them')
+    .option('--consul <url>', 'publish to the Consul catalog at this address; "off" removes the entries')
     .option('--consul-node <name>', `the external Consul node to register the entries under (default: ${CONSUL_NODE})`)
     .option('--consul-token-file <file>', 'file containing the Consul ACL token')
     .addHelpText('after', '\nExamples:\n  $ quorate discovery\n  $ quorate discovery --dns 8600 --checks 8601')

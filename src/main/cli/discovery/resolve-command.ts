@@ -101,7 +101,7 @@ function outcomeOf(answer: Answer, explains: boolean): Outcome {
       ({ name, isRival, isAbandoned }) =>
         isRival === true &&
         !isAbandoned &&
-        `! ${name} claims to be the primary. If it should be, add: --confirm ${name}`,
+        `! ${name} claims to be the primary. If that is correct, repeat this command with --confirm ${name}`,
     ),
   ]
   return {
@@ -177,15 +177,20 @@ export const resolveCommand = (watcher: () => Watcher): Command =>
     .argument('<cluster>', 'name or id of a cluster, or the name of a service')
     .addOption(new Option('--role <role>', 'role of the members to return (default: primary)').choices(SERVICE_ROLES))
     .option('--group <name>', 'the queue, shard or stream, in a cluster with several groups')
-    .option('--max-lag <limit>', 'only replicas known to be within this lag: 5s, 16MB or 1000entries')
-    .option('--tag <tag>', 'only the instances of a service with this tag')
+    .option(
+      '--max-lag <limit>',
+      'return only replicas whose lag is known to be within this limit, such as 5s, 16MB or 1000entries',
+    )
+    .option('--tag <tag>', 'return only the service instances that have this tag')
     .option('--explain', 'show every member, and why it is included or excluded')
-    .addOption(new Option('--watch', 'print a line at each change, until Ctrl-C').conflicts('at'))
+    .addOption(
+      new Option('--watch', 'print a line whenever the result changes, until you press Ctrl-C').conflicts('at'),
+    )
     .option('--at <time>', 'resolve as of a past time: 03:12, "2030-01-31 13:00", 2h')
     .addOption(
       new Option(
         '--confirm <member>',
-        'point routes and names to this member, which claims to be the primary',
+        "confirm this member's claim to be the primary, and point routes and names to it",
       ).conflicts(['role', 'group', 'maxLag', 'tag', 'explain', 'watch', 'at']),
     )
     .option('--reason <text>', 'with --confirm: the reason, for the audit log')

@@ -52,7 +52,7 @@ async function register(
   if (!isLive) warn('No console is running. The instance will be checked and served once a console starts.')
   const next =
     status.check.kind === 'ttl' && status.health === 'pending' && status.enabled !== false
-      ? ' The instance becomes healthy at its first heartbeat.'
+      ? ' The instance will become healthy when it sends its first heartbeat.'
       : ''
   return messageOutcome(`Registered ${status.name} at ${status.address}: ${healthText(status)}.${next}`, {
     instance: publicInstance(status),
@@ -91,7 +91,7 @@ async function heartbeat({ call, scope }: Context, name: string, address: string
 
 export const serviceCommand = (): Command =>
   new Command('service')
-    .description('register your own services, whose healthy instances resolve like members')
+    .description('register your own services, so that their healthy instances can be resolved')
     .addCommand(
       defineCommand({
         name: 'register',
@@ -102,12 +102,19 @@ export const serviceCommand = (): Command =>
       })
         .argument('<name>', 'service name: letters, digits and hyphens')
         .argument('<address>', 'the HOST:PORT that clients connect to')
-        .option('--check <target>', 'an HTTP address, tcp://HOST:PORT or none (default: a TCP check of the address)')
-        .option('--ttl <duration>', 'instead of a check: the maximum time between heartbeats')
-        .option('--tag <tag>', 'a label for queries and routes; may be repeated', (tag, all: string[] = []) => [
-          ...all,
-          ...tag.split(','),
-        ])
+        .option(
+          '--check <target>',
+          'the health check: an HTTP address, tcp://HOST:PORT or none (default: a TCP check of the address)',
+        )
+        .option(
+          '--ttl <duration>',
+          'use heartbeats instead of a health check, and allow at most this long between them',
+        )
+        .option(
+          '--tag <tag>',
+          'a tag that queries and routes can use to select this instance; may be repeated',
+          (tag, all: string[] = []) => [...all, ...tag.split(',')],
+        )
         .option('--interval <duration>', 'time between checks (default: 2s)')
         .option('--timeout <duration>', 'how long a check may take (default: 2s)')
         .option('--rise <count>', 'consecutive successes before the instance is healthy again (default: 2)')

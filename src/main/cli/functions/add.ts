@@ -42,25 +42,30 @@ export const withAddOptions = (command: Command): Command =>
     .argument('<name>', 'a name for the function')
     .argument(
       '<command...>',
-      'after --: a program or a JavaScript module, and its arguments; they are not passed to a shell',
+      'the program or JavaScript module to run and its arguments, placed after --; they are not passed to a shell',
     )
     .addOption(repeatable('--on <trigger>', 'the trigger, from `quorate function triggers`'))
     .option('--schedule <cron>', 'also run the function on this cron schedule, such as "0 3 * * *"')
-    .option('--cluster <name>', 'only the events of this cluster')
-    .option('--skip-sandbox', 'without --cluster: exclude the managed clusters on this machine')
-    .addOption(repeatable('--operation <verb>', 'only this operation, such as switchover'))
+    .option('--cluster <name>', "run only for this cluster's events")
+    .option('--skip-sandbox', 'exclude the managed clusters on this machine; applies only without --cluster')
+    .addOption(repeatable('--operation <verb>', 'run only for this operation, such as switchover'))
     .addOption(
       new Option('--on-failure <policy>', 'whether a failed run stops or fails the operation; default: stop').choices(
         FAILURE_POLICIES,
       ),
     )
-    .option('--newest-only', 'a new event replaces earlier events of the same kind that have not succeeded')
+    .option(
+      '--newest-only',
+      'let a new event replace earlier events of the same kind that have not yet been processed successfully',
+    )
     .option('--host <host>', 'run the function on this SSH host, where the program must be installed')
     .option('--ssh-config <file>', 'the SSH configuration that defines the host')
-    .addOption(repeatable('--env <name=value>', 'an environment variable'))
-    .addOption(repeatable('--secret-file <name=file>', 'an environment variable read from a file on each run'))
+    .addOption(repeatable('--env <name=value>', 'set an environment variable for the function'))
     .addOption(
-      repeatable('--secret-env <name[=variable]>', "an environment variable copied from the console's environment"),
+      repeatable('--secret-file <name=file>', 'set an environment variable from a file, which is read on each run'),
+    )
+    .addOption(
+      repeatable('--secret-env <name[=variable]>', "copy an environment variable from the console's environment"),
     )
     .option('--timeout <duration>', 'time limit per run; default: 30s')
     .option('--memory <size>', 'memory limit per run; default: 512M')

@@ -41,7 +41,7 @@ const list: Action<object> = async ({ call, scope, warn }) => {
     warn(isLive ? 'This console is not the one that runs functions.' : NO_CONSOLE)
   for (const { name, server } of missingVetoes)
     warn(
-      `The veto function ${name} from server ${server} is missing here, so the operations that it guards are refused.`,
+      `The veto function ${name} from server ${server} is missing on this server, so the operations that it guards will be refused.`,
     )
   return tableOutcome(
     FUNCTION_HEADINGS,
@@ -92,7 +92,7 @@ const runs: Action<RunsFlags> = async (context, flags, [name]) => {
     ...(flags.failed ? { only: 'failed' } : flags.repeats && { only: 'repeats' }),
   })
   const truncated = listed.length === limit
-  if (truncated) warn(`These are the latest ${limit} runs. --limit shows more.`)
+  if (truncated) warn(`These are the latest ${limit} runs. Use --limit to show more.`)
   const rows = listed.map((run) => runRow(run, nameOf(run.clusterId)))
   return tableOutcome(RUN_HEADINGS, rows, 'No matching runs were found.', { runs: listed, truncated }, [
     'EVENT',
@@ -172,7 +172,7 @@ const remove: Action<{ readonly ofServer?: string }> = async ({ call }, { ofServ
   const message =
     server === undefined
       ? `The function ${name} was removed.`
-      : `The veto function ${name} from ${server} has been forgotten. It applies again if that server returns.`
+      : `The veto function ${name} from ${server} has been forgotten. It will apply again if that server comes back.`
   return messageOutcome(message, { removed: name })
 }
 
@@ -203,7 +203,7 @@ export function functionCommand(environment: NodeJS.ProcessEnv): Command {
     withAddOptions(subcommand('add', 'run a program or a JavaScript module on events', add, 'adds')),
     subcommand('list', 'list the functions, with their backlogs', list).option(
       '--cluster <name>',
-      'only the functions of this cluster',
+      "list only this cluster's functions",
     ),
     defineCommand({
       name: 'triggers',
@@ -211,12 +211,12 @@ export function functionCommand(environment: NodeJS.ProcessEnv): Command {
       run: () => tableOutcome(['TRIGGER', 'WHEN'], triggers.map(Object.values), '', { triggers }),
     }),
     subcommand('runs', 'list runs, newest first, or show one', runs)
-      .argument('[name]', 'only this function')
+      .argument('[name]', "list only this function's runs")
       .option('--run <id>', 'show this run, with its input and output')
-      .option('--cluster <name>', 'only the events of this cluster')
-      .option('--incident <id>', 'only the runs that this incident triggered')
-      .addOption(new Option('--failed', 'only the events that have failed permanently').conflicts('repeats'))
-      .option('--repeats', 'only the runs that retried an event')
+      .option('--cluster <name>', "list only the runs for this cluster's events")
+      .option('--incident <id>', 'list only the runs that this incident triggered')
+      .addOption(new Option('--failed', 'list only the events that have failed permanently').conflicts('repeats'))
+      .option('--repeats', 'list only the runs that retried an event')
       .option('--limit <count>', 'maximum number of runs to list', '100'),
     subcommand(
       'test',
@@ -225,7 +225,7 @@ export function functionCommand(environment: NodeJS.ProcessEnv): Command {
       'saves',
     )
       .argument('<name>', 'the function')
-      .option('--event <id>', 'replay this event, from `function runs` or `events --json`')
+      .option('--event <id>', 'replay this event, as listed by `function runs` or `events --json`')
       .addOption(new Option('--on <trigger>', 'use an event from this trigger').conflicts('event'))
       .option('--cluster <name>', 'use an event from this cluster'),
     subcommand('call', 'queue an event for a function that has the http trigger', store, 'saves')
@@ -238,7 +238,7 @@ export function functionCommand(environment: NodeJS.ProcessEnv): Command {
         .argument('[event]', 'the id of one event; default: all'),
     ),
     subcommand('usage', 'show runs, CPU time, peak memory and cost by function and day', usage)
-      .argument('[name]', 'only this function')
+      .argument('[name]', 'show only this function')
       .option('--days <count>', 'number of days to show', '31'),
     subcommand('settings', 'show or set the overall concurrency limit and the prices', settings, 'adds')
       .option('--concurrency <count>', 'maximum concurrent runs across all functions; default: 16')
@@ -250,7 +250,7 @@ export function functionCommand(environment: NodeJS.ProcessEnv): Command {
       .argument('<name>', 'the function')
       .option(
         '--of-server <name>',
-        'with high availability: forget the veto function of this server, which no longer exists',
+        'in a high-availability setup, forget the veto function registered by the named server, which no longer exists',
       ),
   ]
   const command = new Command('function')

@@ -57,7 +57,7 @@ function chooseContext(contexts: readonly GuardedContext[], given: string | unde
   const hint =
     contexts.length > 0
       ? `Specify one of: ${contexts.map(({ context }) => context).join(', ')}.`
-      : 'Attach a cluster with --via k8s://CONTEXT/NAMESPACE. For the required permissions: --only rbac --namespace NAMESPACE'
+      : 'Attach a cluster with --via k8s://CONTEXT/NAMESPACE. To print the required permissions, run this command with --only rbac --namespace NAMESPACE'
   return found === undefined
     ? fail(
         'usage',
@@ -146,7 +146,7 @@ export const k8sCommand = (): Command =>
         return printed(verbatim(formatManifest(items)), EXIT.ok, { items })
       },
     })
-      .argument('[context]', 'the Kubernetes context, if clusters are attached through several')
+      .argument('[context]', 'the Kubernetes context to use, if clusters are attached through more than one')
       .addOption(new Option('--only <part>', 'print only this part of the manifest').choices(['rbac', 'webhook']))
       .option(
         '--namespace <name>',

@@ -99,7 +99,7 @@ export function colocationWarnings(
   return [...new Set(voters.flatMap(({ host }) => host ?? []))].flatMap((name) => {
     const { length } = voters.filter(({ host }) => host === name)
     return length > Math.max(spare, 1)
-      ? [`Warning: losing ${name} stops writes: it runs ${String(length)} of ${String(voters.length)} voters.`]
+      ? [`Warning: losing ${name} would stop writes: it runs ${String(length)} of ${String(voters.length)} voters.`]
       : []
   })
 }
@@ -116,7 +116,7 @@ function describeState(info: ClusterInfo, state: ManagedClusterState): string {
   const left =
     state.formerHosts?.map(
       (host) =>
-        `Warning: ${host} was unreachable, so a former member may still be on that host. Removing the cluster removes that member, if the host is back.`,
+        `Warning: ${host} was unreachable, so a former member may still be on that host. Removing the cluster will also remove that member, provided the host is reachable by then.`,
     ) ?? []
   const unsafe = state.shards?.commit === 'three-phase' ? [`Warning: ${THREE_PHASE_WARNING}`] : []
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)

@@ -84,7 +84,7 @@ async function trustMember(context: Context, _cluster: string, nodeId: string): 
 
 function memberCommand(): Command {
   const member = new Command('member').description(
-    'add, remove, replace, rebuild or promote a member; with fixed membership, only rebuild',
+    'add, remove, replace, rebuild or promote a member; if membership is fixed, only rebuild is available',
   )
   const subcommand = <Flags, Arguments extends unknown[]>(definition: Definition<Flags, Arguments>): Command => {
     const command = defineCommand({ ...ON_HOSTS, options: () => [clusterOption(), ...hostOptions()], ...definition })
@@ -102,7 +102,11 @@ function memberCommand(): Command {
         ...hostField(context.flags),
       }),
   })
-    .addOption(new Option('--learner', 'the new member does not vote until it is promoted').conflicts('witness'))
+    .addOption(
+      new Option('--learner', 'add the member as a learner, which does not vote until it is promoted').conflicts(
+        'witness',
+      ),
+    )
     .addOption(new Option('--witness', 'Raft, primary-backup, chain: the new member votes, but stores no data'))
     .addOption(hostOption())
   subcommand({
@@ -240,7 +244,10 @@ function transferCommand(): Command {
   })
     .usage('[options] [cluster] [node]')
     .argument('[node]')
-    .option('--group <group>', 'in this group of a sharded cluster (default: 0, the configuration group)')
+    .option(
+      '--group <group>',
+      'transfer leadership in this group of a sharded cluster (default: 0, the configuration group)',
+    )
     .addOption(clusterOption())
     .addHelpText(
       'after',
@@ -279,7 +286,7 @@ function recoverCommand(): Command {
     .option('--accept-loss', 'accept the loss of writes that exist only on the lost members')
     .option(
       '--restart-terms',
-      'only reset exhausted terms that prevent elections; loses no data, and requires all members',
+      'only reset the terms, if they have run out and block elections; loses no data, and requires all members',
     )
     .addHelpText(
       'after',

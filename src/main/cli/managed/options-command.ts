@@ -152,8 +152,8 @@ export function describePlan({ changes, restarts, later, canLose, refused }: Opt
           ({ option, from, to }) => `${OPTIONS[option].notation}: ${formatValue(from)} → ${formatValue(to)}`,
         )),
     restarts.length === 0
-      ? 'No member is restarted.'
-      : `Restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (transfers leadership first)` : nodeId)).join(', ')}.`,
+      ? 'No member will be restarted.'
+      : `Members will be restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (transfers leadership first)` : nodeId)).join(', ')}.`,
     ...(canLose === null
       ? []
       : [
@@ -161,7 +161,9 @@ export function describePlan({ changes, restarts, later, canLose, refused }: Opt
             ? 'Writes have stopped: there is no quorum.'
             : `Voters that can fail now: ${String(canLose)}; ${canLose === 0 ? 'none may be restarted' : `while one is restarted: ${String(canLose - 1)}`}.`,
         ]),
-    ...(later.length === 0 ? [] : [`Currently down, and will use the new values when started: ${later.join(', ')}.`]),
+    ...(later.length === 0
+      ? []
+      : [`Members that are down will use the new values when they start: ${later.join(', ')}.`]),
     ...(refused === null
       ? []
       : [`The change would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),

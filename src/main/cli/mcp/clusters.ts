@@ -41,7 +41,7 @@ const state = defineTool({
   input: v.strictObject({
     cluster: clusterField,
     at: v.optional(textField('How long ago (15m), or when (2030-01-31T13:00Z). Default: now.')),
-    group: v.optional(textField('Only this partition, shard, queue or stream.')),
+    group: v.optional(textField('Limit the result to this partition, shard, queue or stream.')),
   }),
   async answer(reader, { cluster, at, group: groupId = null }) {
     const { id: clusterId, name, engine, kind } = await clusterNamed(reader, cluster)

@@ -9,7 +9,7 @@ import { clusterField, clusterNamed, defineTool, isoTime, pastTime, textField } 
 
 const DEFAULT_RANGE_MS = 15 * 60_000
 
-const memberField = v.optional(textField('Only this member.'))
+const memberField = v.optional(textField('Limit the result to this member.'))
 
 export const logLine = (line: QuotedLine): string =>
   [isoTime(line.atMs), line.member, line.program, line.severity, entryText(line), line.detail].filter(Boolean).join(' ')
@@ -67,7 +67,7 @@ const logs = defineTool({
     ),
     until: v.optional(textField('End of the period. Default: now.')),
     level: v.optional(v.pipe(v.picklist(LOG_SEVERITIES), v.description('The minimum log level.'))),
-    grep: v.optional(textField('Only lines with this text.')),
+    grep: v.optional(textField('Return only lines that contain this text.')),
   }),
   isEvidence: true,
   async answer(reader, { cluster, member, since, until, level, grep }) {

@@ -161,7 +161,7 @@ async function plan(context: Context<PlanFlags>, _cluster: string, typed?: strin
   if (unknown !== undefined)
     return usageError(`${unknown} is not a known verb or condition.`, 'List the verbs with: quorate plan CLUSTER')
   if (verb === undefined && Object.keys(input.output).length + waive.length > 0)
-    return usageError('These options need a verb.', 'List the verbs with: quorate plan CLUSTER')
+    return usageError('These options need a verb, such as switchover.', 'List the verbs with: quorate plan CLUSTER')
   const { id: clusterId } = await context.cluster()
   if (verb === undefined) {
     const verbs = await context.call('operations.verbs', { clusterId }, SLOW_CALL)
@@ -311,14 +311,14 @@ export const planCommand = (): Command =>
     .option('--max-pause <duration>', 'roll back if writes pause for longer than this; default: 5s')
     .option(
       '--waive <code>',
-      'proceed even if this condition is unknown; repeatable',
+      'proceed even if this condition cannot be verified; repeatable',
       (codes: string, earlier: readonly string[] = []) => [...earlier, ...codes.split(',').map((code) => code.trim())],
     )
     .option('--accept-loss', 'accept the data loss stated in the plan')
     .option('--for <duration>', 'stop: send a warning if the member is down for longer than this; default: 24h')
     .option('--rebuild', 'rejoin: rebuild the member from the leader')
     .option('--max-rate <rate>', 'rejoin: maximum copy rate in bytes per second, such as 50M')
-    .option('--save-to <directory>', "where lost writes are saved on the member's host")
+    .option('--save-to <directory>', "directory on the member's host in which to save lost writes")
     .option('--peer-url <url>', 'the peer URL of a new member')
     .option('--slot <name>', 'a replication slot')
     .option('--session <id>', 'cancel, terminate: a session ID from `quorate sessions`')

@@ -200,7 +200,7 @@ export function formatNextCommand({ id, canApply, expiresAtMs, needsConfirmation
   const apply = pasteable(`quorate apply ${id}${needsConfirmation ? ' --confirm NAME' : ''}`)
   return [
     `Nothing was changed. To run this plan (valid until ${briefTime(expiresAtMs)}): ${apply}`,
-    ...(needsConfirmation ? ['The cluster is marked critical, so NAME must be its name.'] : []),
+    ...(needsConfirmation ? ["The cluster is marked critical: replace NAME with the cluster's name to confirm."] : []),
     ...(needsApproval ? [`Someone other than the plan's author must approve it first: quorate approve ${id}`] : []),
   ].join('\n')
 }

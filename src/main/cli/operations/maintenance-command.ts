@@ -234,7 +234,7 @@ export function maintenanceCommand(): Command {
       .argument('<host>', 'host name or address')
       .option(
         '--waive <code>',
-        'proceed even if this condition is unknown; repeatable',
+        'proceed even if this condition cannot be verified; repeatable',
         (codes: string, earlier: string[] = []) => [...earlier, ...codes.split(',').map((code) => code.trim())],
       )
   return listing('maintenance', 'take a host out of all its clusters for a reboot, and bring it back')
@@ -242,11 +242,14 @@ export function maintenanceCommand(): Command {
       onHost('start', 'reserve a host, move its leaders, and drain and silence its members', startHost)
         .option('--for <duration>', "how long the host's members are silenced; default: 2h")
         .option('--stop', "also stop the host's members")
-        .option('--wait', 'wait until the clusters can spare the host, and for any approval')
+        .option(
+          '--wait',
+          'wait until the clusters can tolerate losing the host, and until any required approval is given',
+        )
         .option('-y, --yes', 'approve the plan and its commands without a prompt')
         .option(
           '--confirm <cluster>',
-          'the name of a critical cluster on the host; repeatable',
+          'confirm a critical cluster on the host by specifying its name; repeatable',
           (name: string, earlier: string[] = []) => [...earlier, name],
         )
         .option('--reason <text>', 'the reason, recorded in the audit log')

@@ -66,7 +66,7 @@ async function accept(context: Context<{ readonly reason: string }>, _cluster: s
     ? context.call('resources.change', { kind, name: accepted.id, spec: { reason } })
     : context.call('resources.add', { kind, spec: { cluster: name, code, fingerprint, reason } }))
   return printed(
-    `Accepted ${code} in ${name}, until its values change. To undo it: quorate resource remove acceptance ${saved.id}`,
+    `Accepted ${code} in ${name} for as long as its values stay the same. To undo it: quorate resource remove acceptance ${saved.id}`,
     EXIT.ok,
     { acceptance: { id: saved.id, ...saved.spec } },
   )

@@ -41,7 +41,7 @@ function failoverLines({ leader, headline, duration, candidates }: Failover): st
     differences.join(', ') || '-',
   ])
   const time =
-    duration && ` Writes stop for ${duration.minMs / 1_000} to ${duration.maxMs / 1_000} s (${duration.basis}).`
+    duration && ` Writes would stop for ${duration.minMs / 1_000} to ${duration.maxMs / 1_000} s (${duration.basis}).`
   return [
     oneLine(`If ${leader} failed now: ${headline.en}.${time ?? ''}`),
     ...(rows.length === 0
@@ -121,8 +121,10 @@ export function formatParameters({ members, rows }: Parameters, isComplete: bool
       ? table
       : [rows.length > 0 ? 'No significant differences were found.' : 'No parameters were read.']),
     ...(shown.length < rows.length
-      ? [`${rows.length - shown.length} more parameters are equal or differ by design. --all lists them.`]
+      ? [`${rows.length - shown.length} more parameters are equal or differ by design. Use --all to list them.`]
       : []),
-    ...members.flatMap(({ name, error }) => (error === null ? [] : oneLine(`Not read on ${name}: ${error}`))),
+    ...members.flatMap(({ name, error }) =>
+      error === null ? [] : oneLine(`Could not read the parameters of ${name}: ${error}`),
+    ),
   ].join('\n')
 }

@@ -29,7 +29,7 @@ const stateOf = ({ enabled, isDeclared }: ResourceItem): string =>
 
 function withItem(text: string, item: SavedResource): Outcome {
   const [outcome, keys] = [printed(text, EXIT.ok, publicResource(item)), item.unsavedSecrets?.join(', ')]
-  const stderr = `! Without a secret store, a restart loses ${keys}. Set QUORATE_SECRET_KEY_FILE for the console, and provide the secret again.\n`
+  const stderr = `! There is no secret store, so ${keys} will be lost when the console restarts. Set QUORATE_SECRET_KEY_FILE for the console, and provide the secret again.\n`
   return keys === undefined ? outcome : { ...outcome, stderr }
 }
 

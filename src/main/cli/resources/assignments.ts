@@ -66,7 +66,11 @@ const withValue = (spec: unknown, [key, ...below]: readonly string[], value: unk
 function split(assignment: string): Result<readonly [path: string[], text: string]> {
   const [, key, text = ''] = /^([^=\s]+)=(.*)$/s.exec(assignment) ?? []
   return key === undefined
-    ? fail('usage', 'An argument is not of the form KEY=VALUE.', 'KEY= removes a key. See --help for the keys.')
+    ? fail(
+        'usage',
+        'An argument is not of the form KEY=VALUE.',
+        'To remove a key, use KEY= with no value. See --help for the keys.',
+      )
     : ok([key.split(/(?<!\\)\./).map((each) => each.replaceAll('\\.', '.')), text])
 }
 

@@ -18,7 +18,7 @@ const KINDS = RESOURCES.map(({ kind }) => kind).join(', ')
 const NAME = ['<name>', 'name or id of the resource'] as const
 const REVISION = [
   '--revision <revision>',
-  'refuse if the resource has changed since `show` printed this revision',
+  'make the change only if the resource is still at this revision, as printed by `show`',
 ] as const
 
 function parseKind(text: string): Resource {
@@ -43,7 +43,7 @@ const withSpec = (command: Command, own: Resource | undefined): Command =>
   command
     .argument(
       '[KEY=VALUE...]',
-      'as in the configuration file; a.b=1 sets a nested key, a=x,y a list, and a= removes one',
+      'keys to set, named as in the configuration file; a.b=1 sets a nested key, a=x,y sets a list, and a= removes a key',
     )
     .option(
       '--file <file>',

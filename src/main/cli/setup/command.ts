@@ -26,7 +26,7 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
   )
     .argument('<target>', 'an SSH host, an address, compose://PROJECT, k8s://CONTEXT, or an attached cluster')
     .argument('[name]', 'name of a new cluster')
-    .option('--operations', 'also allow operations, with a login for changes')
+    .option('--operations', 'also allow operations, and set up a separate login for them')
     .option('--canary', 'also turn on the canary, with its own login')
     .option('--yes', 'approve the hosts, the findings and the plan without asking')
     .option('--skip-hosts', 'do not inspect further hosts; their logs and commands will be unavailable')
@@ -39,7 +39,7 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
     .option('--login-prefix <name>', 'prefix for the names of new logins', parsePrefix, DEFAULT_LOGIN_PREFIX)
     .option(
       '--password-dir <directory>',
-      'store a password file for each new login in this directory; an existing file supplies the password',
+      'store a password file for each new login in this directory; if the file already exists, its password is used',
     )
     .addOption(
       new Option('--script', 'print the grants script instead of applying anything').conflicts(['json', 'yaml']),

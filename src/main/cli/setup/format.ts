@@ -29,7 +29,9 @@ export const formatHosts = ({ hosts }: Setup): string =>
   formatColumns(
     hosts.map(({ host, members, presumed }) => [
       `  ${host}`,
-      [...members, ...presumed.map((each) => `possibly ${each}, where the monitoring login will be tried`)].join(', '),
+      [...members, ...presumed.map((each) => `possibly ${each} (Quorate will try the monitoring login there)`)].join(
+        ', ',
+      ),
     ]),
   )
 

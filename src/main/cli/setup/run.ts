@@ -183,7 +183,7 @@ class SetupRun {
     for (const { message } of setup.problems) warn(message)
     warn(
       script === ''
-        ? 'There is nothing for a script to grant.'
+        ? 'No script is needed: there are no privileges to grant.'
         : 'Run the script, and repeat this command without --script.',
     )
     return { exitCode: EXIT.ok, stdout: script, isData: true }
@@ -204,7 +204,7 @@ class SetupRun {
       this.#passwordDirectory !== undefined && `The passwords for new logins are in ${this.#passwordDirectory}.`,
       isComplete
         ? off.length > 0 && `To turn on the remaining features: ${again}`
-        : 'To continue, repeat this command. With --script, it prints the grants script.',
+        : 'To continue, repeat this command. Add --script to print the grants script.',
     )
     if (flags.script) return { exitCode, stderr: `${text}\n` }
     if (!flags.yaml) return printed(text, exitCode, publicSetup(setup, isComplete))

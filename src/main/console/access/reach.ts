@@ -29,7 +29,7 @@ export function whyOutOfReach(
   if (local !== undefined)
     return [
       t`"${local.path.join('.').slice(0, 79)}" refers to a file or a command on the server, which a signed-in user may not specify.`,
-      t`Use the configuration file or the command line on the server. A certificate can be given as PEM text.`,
+      t`Use the configuration file or the command line on the server. For a certificate, you can supply the PEM text instead of a file.`,
     ]
   if (caller.access === 'admin' && !caller.clusters) return null
   return fields.filter(({ marks }) => marks.includes('address')).some(isNew)

@@ -28,7 +28,7 @@ const SCANNED_MAX = 100_000
 const NOT_FOUND = fail(
   'not-found',
   t`There is no such item in the clusters that you can access.`,
-  t`It may have been removed.`,
+  t`The item may have been removed.`,
 )
 
 /** Returns the clusters that an input refers to, its own first. Null: something unknown, or about all clusters. */

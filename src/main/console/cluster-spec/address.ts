@@ -30,7 +30,7 @@ export interface ClusterAddress {
 function parse(text: string): ClusterAddress | Error {
   if (isContainerAddress(text))
     return new TextError(
-      t`List the services in the address, as in ENGINE://SERVICE:PORT, and specify the project under compose.`,
+      t`List the services in the address, as in ENGINE://SERVICE:PORT, and specify the project in the compose key.`,
     )
   const address = parseAddress(text, ENGINES)
   if (address === null)
@@ -51,7 +51,8 @@ function parse(text: string): ClusterAddress | Error {
   const { endpoints = [], ignored = [], password } = draft.value
   if (password !== undefined) return new TextError(HAS_SECRET)
   const invalid = endpoints.findIndex((endpoint) => !v.is(givenEndpointSchema, endpoint))
-  if (invalid >= 0) return new TextError(t`Host ${invalid + 1} in the address is not in the form HOST or HOST:PORT.`)
+  if (invalid >= 0)
+    return new TextError(t`Host number ${invalid + 1} in the address is not in the form HOST or HOST:PORT.`)
   if (endpoints.length === 0 || endpoints.length > MEMBERS_MAX)
     return new TextError(t`Specify 1 to ${MEMBERS_MAX} hosts.`)
   if (ignored.length === 0) return { engine, draft: draft.value }

@@ -42,7 +42,7 @@ export const certificateText = (key: string) =>
   v.pipe(
     marked(v.string(), 'text'),
     v.maxLength(PEM_BYTES_MAX),
-    v.check(hasPem, saying(t`Specify PEM text, or a file with ${key}File.`)),
+    v.check(hasPem, saying(t`Specify PEM text, or use ${key}File to refer to a file.`)),
     v.check(
       (text) => !text.includes('PRIVATE KEY'),
       saying(t`Do not put a private key in this file. Use keyFile or keyEnv.`),
@@ -134,7 +134,7 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
   if (address === null) return
   const { engine, draft } = address
   if (draft.via && (entries['via'] ?? draft.via) !== draft.via)
-    yield ['via', t`The address already specifies a different route.`]
+    yield ['via', t`The address already specifies a different way to reach the cluster.`]
   if (
     given('addressMap') &&
     (given('compose') || !takesAddressMap({ engine: engine.id, via: draft.via ?? String(entries['via']) }))

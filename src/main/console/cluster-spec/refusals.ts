@@ -42,7 +42,7 @@ function whyOnlyListed({ name, isManaged }: ClusterEntry, { changes }: ChangeCon
       : t`${name} was stored by another version of Quorate, so only these keys can be changed here: ${keys}.`,
     isManaged
       ? joined(
-          t`Use the dedicated commands to change its members, options and mode.`,
+          t`Use the dedicated commands to change the cluster’s members, options and mode.`,
           bySurface('See: quorate cluster --help', ''),
         )
       : undefined,

@@ -79,7 +79,7 @@ export class SettingsChange {
     if (!saved.ok) {
       if (undo.filter((restore) => !restore().ok).length === 0) return saved
       const message = t`${textOf(saved.error, 'message')} Part of the change was saved, and could not be undone.`
-      return fail('internal', message, t`Check the disk, and then the cluster’s settings.`)
+      return fail('internal', message, t`Check the disk, then review the cluster’s settings.`)
     }
     const { changes, spec, cluster } = this.#request
     if ('manager' in changes && spec.manager === 'auto') this.#modules.operations.settings.managers.redetect(cluster.id)

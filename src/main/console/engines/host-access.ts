@@ -60,7 +60,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
       ? ok(clusters.placements.membersOf(clusterId))
       : fail(
           'invalid-input',
-          t`A managed cluster needs no logins, host commands or manager.`,
+          t`Logins, host commands and a manager do not apply to a managed cluster.`,
           t`Specify an attached cluster.`,
         )
   }

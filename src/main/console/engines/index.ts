@@ -136,7 +136,7 @@ export class Engines {
               t`Changing the address, tunnel or TLS setting could expose the cluster's other stored logins to someone else.`,
               bySurface(
                 'Make that change with `quorate cluster set`, which asks about them.',
-                t`Make that change under Edit connection in the cluster’s Settings tab, where you are asked about those logins.`,
+                t`Make that change under Edit connection in the cluster’s Settings tab, where you will be asked what to do with those logins.`,
               ),
             )
           : this.#reconnect(clusterId, withPassword, allowedFiles(passwordFiles, context))
@@ -311,7 +311,11 @@ export class Engines {
     )
     if (same === undefined) return isNew ? this.#whyNoRoom(info.name) : null
     const { name } = this.#listed(same)
-    return fail('already-attached', t`This cluster is already attached, as ${name}.`, t`Open it from the cluster list.`)
+    return fail(
+      'already-attached',
+      t`This cluster is already attached, as ${name}.`,
+      t`Open the existing cluster from the cluster list.`,
+    )
   }
 
   /** Switches to a prepared connection if `save` succeeds, without yielding in between. Then it polls the members. */
@@ -463,7 +467,7 @@ export class Engines {
     return fail(
       'too-large',
       t`${STORED_CLUSTERS_MAX} clusters are already attached.`,
-      t`Detach one that is no longer needed, or declare the clusters in a configuration file.`,
+      t`Detach a cluster that is no longer needed, or declare the clusters in a configuration file.`,
     )
   }
 

@@ -13,7 +13,7 @@ export const refusedIfUntested = (verb: Verb<unknown>): Verb<unknown> => ({
     const product = untestedIn(cluster.moment)?.name
     if (product === undefined || OFFERED.includes(verb.id)) return verb.whyNot?.(cluster) ?? null
     return {
-      message: t`${product} is untested, so Quorate cannot tell whether this operation is safe.`,
+      message: t`Quorate has not been tested with ${product}, so it cannot tell whether this operation is safe.`,
       advice: t`Use the ${product} tools instead.`,
     }
   },

@@ -18,7 +18,9 @@ export function untestedVersionWarnings(
   const [product, tested] = products.find(([name]) => info.engine.includes(name)) ?? products[0] ?? ['', '0']
   const relative = untestedIn(moment)?.name
   if (relative !== undefined || tested === '')
-    return [t`Quorate was not tested with a real ${relative ?? product}. Try this operation on a test cluster first.`]
+    return [
+      t`Quorate was not tested with a real ${relative ?? product} deployment. Try this operation on a test cluster first.`,
+    ]
   const seriesOf = (version: string): string =>
     (version.match(/\d+/g) ?? []).slice(0, tested.split('.').length).join('.')
   const newer = moment.observations.flatMap(({ version }) =>

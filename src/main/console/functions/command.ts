@@ -31,7 +31,7 @@ export const resolveCommand = (command: readonly string[], directory: string): s
 /** Returns why a command cannot be one of an SSH host, or null. */
 export const remoteMistake = ([program = '']: readonly string[]): Text | null =>
   (program.includes('/') || isModule(program)) && !program.startsWith('/')
-    ? t`For an SSH host, specify the file’s absolute path on that host.`
+    ? t`If the function runs on an SSH host, specify the file’s absolute path on that host.`
     : null
 
 /** Returns why a resolved command cannot run on this machine, or null. */
@@ -39,7 +39,7 @@ export function localMistake([program = '']: readonly string[]): Text | null {
   if (!path.isAbsolute(program)) {
     const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((each) => path.isAbsolute(each))
     if (folders.some((folder) => isFile(path.join(folder, program), constants.X_OK))) return null
-    return t`There is no program ${program} in the console's PATH. For a file, specify its path, such as ./${program}.`
+    return t`There is no program ${program} in the console's PATH. To run a file, specify its path, such as ./${program}.`
   }
   if (!isFile(program, constants.F_OK)) return t`There is no file ${program}.`
   return isModule(program) || isFile(program, constants.X_OK) ? null : t`${program} is not executable.`

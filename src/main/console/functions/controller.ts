@@ -22,7 +22,7 @@ type Code = CommonErrorCode | 'needs-consent'
 const PROMPT_CHARACTERS_MAX = 2_000
 const USE_TERMINAL = bySurface(
   "Use `quorate function add` or `set` in a terminal on the console's machine.",
-  t`Approve the function when the desktop app prompts you. On a server, it can be set only on the command line or in the configuration file.`,
+  t`Approve the function when the desktop app prompts you. On a server, functions can be defined only on the command line or in the configuration file.`,
 )
 const NO_CONSENT = fail('needs-consent', t`The function was not approved.`, USE_TERMINAL)
 
@@ -31,7 +31,9 @@ function mistakeIn(definition: Definition): Text | null {
   return (
     triggerMistake(definition)?.[1] ??
     (host === undefined ? localMistake : remoteMistake)(command) ??
-    (host === undefined && sshConfig !== undefined ? t`An SSH configuration needs a host.` : null) ??
+    (host === undefined && sshConfig !== undefined
+      ? t`An SSH configuration can be used only when a host is specified.`
+      : null) ??
     (schedule === undefined ? null : scheduleMistake(schedule))
   )
 }
@@ -75,7 +77,7 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
         return fail(
           'invalid-input',
           t`The function ${previous.name} cannot be renamed.`,
-          t`Add a new one, and remove this one.`,
+          t`Add a function with the new name, and remove this one.`,
         )
       const { changes, caller } = context
       if (needsConsent(changes) && caller.channel !== 'terminal' && caller.channel !== 'window')
@@ -110,7 +112,7 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
       ? fail(
           'invalid-input',
           t`A function named ${requested.name} already exists.`,
-          t`Choose another name, or edit the existing one.`,
+          t`Choose another name, or edit the existing function.`,
         )
       : failAs(code, saved.error)
   }

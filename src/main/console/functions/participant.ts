@@ -81,8 +81,8 @@ export const createParticipant = ({ definitions, vetoes, nowMs, run }: Participa
           ? t`The function ${name} vetoed the operation: ${why}`
           : t`The function ${name} failed: ${why}`,
       advice: bySurface(
-        t`See its output: quorate function runs --run ${result.id}`,
-        t`See its output on the Functions page.`,
+        t`To see the function’s output, run: quorate function runs --run ${result.id}`,
+        t`See the function’s output on the Functions page.`,
       ),
     })
   },

@@ -189,7 +189,8 @@ function* findMistakes(entries: Readonly<Record<string, unknown>>): Iterable<Key
   if (mistake !== null) yield [mistake[0] in entries ? mistake[0] : null, mistake[1]]
   const remote = host !== undefined && isTexts(command) ? remoteMistake(command) : null
   if (remote !== null) yield ['command', remote]
-  if (sshConfig !== undefined && host === undefined) yield ['sshConfig', t`An SSH configuration needs a host.`]
+  if (sshConfig !== undefined && host === undefined)
+    yield ['sshConfig', t`An SSH configuration can be used only when a host is specified.`]
 }
 
 function toDefinition(

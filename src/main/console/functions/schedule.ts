@@ -3,11 +3,11 @@ import { Cron } from 'croner'
 import { t, type Text } from '#core/base'
 
 export function scheduleMistake(pattern: string): Text | null {
-  const example = t`Specify five fields, such as "0 3 * * *", or six with seconds first.`
+  const example = t`Specify five fields, such as "0 3 * * *", or six fields, where the first is seconds.`
   try {
     // The library takes a text with a colon for a single date.
     if (!pattern.includes(':') && new Cron(pattern).nextRun() !== null) return null
-    return t`This schedule has no future run. ${example}`
+    return t`This schedule has no future run times. ${example}`
   } catch {
     return t`This is not a cron schedule. ${example}`
   }

@@ -68,7 +68,7 @@ export function explainMissing(vetoes: readonly MissingVeto[]): Explanation {
           t`The function ${name} on the server ${server} may veto this operation, but here it is missing, disabled or different.`,
       ),
     ),
-    advice: t`Add the same function here, or remove it there. If that server is gone, an admin can run: ${commands}`,
+    advice: t`Add the same function on this server, or remove it from the other server. If that server no longer exists, an admin can run: ${commands}`,
   }
 }
 

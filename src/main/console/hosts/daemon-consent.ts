@@ -40,10 +40,10 @@ export function openDaemonConsent(open: OpenDocument, confirm: Confirm | undefin
       if (isApproved) return ok(null)
       return fail(
         'not-approved',
-        t`Access to Docker was not approved. It amounts to root access on the Docker host.`,
+        t`Access to Docker was not approved. This access is equivalent to root access on the Docker host.`,
         bySurface(
           'Run the command on the server itself, or use its configuration file.',
-          t`Approve the access when the desktop app prompts you. On a server, it can be allowed only on the command line or in the configuration file.`,
+          t`Approve the access when the desktop app prompts you. On a server, access can be allowed only on the command line or in the configuration file.`,
         ),
       )
     },

@@ -33,7 +33,7 @@ export function hostHandlers({
         return fail(
           'forbidden',
           t`A signed-in user cannot allow commands on the server.`,
-          t`Allow them with --allow-commands on the server’s command line.`,
+          t`To allow commands, use --allow-commands on the server’s command line.`,
         )
       return prompts.answer(questionId, answer, keep)
         ? ok(null)

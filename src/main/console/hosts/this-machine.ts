@@ -32,7 +32,7 @@ const NOT_ALLOWED = fail(
   t`Access to this machine’s processes and logs was not approved.`,
   bySurface(
     'Run the command on the server itself, or use its configuration file.',
-    t`Approve the access when the desktop app prompts you. On a server, it can be allowed only on the command line or in the configuration file.`,
+    t`Approve the access when the desktop app prompts you. On a server, access can be allowed only on the command line or in the configuration file.`,
   ),
 )
 

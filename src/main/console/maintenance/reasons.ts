@@ -20,7 +20,7 @@ const HOSTS_LISTED_MAX = 20
 
 export const INTERRUPTED: Explanation = {
   message: t`The console that was running the maintenance has stopped, or is no longer active.`,
-  advice: t`Start or end the maintenance again: both actions resume from this point.`,
+  advice: t`Either start or end the maintenance again. Both actions will resume from where it stopped.`,
 }
 export const SUPERSEDED: Explanation = { message: t`The maintenance is being ended.` }
 export const TIMED_OUT: Explanation = { message: t`The host did not come back in time.` }
@@ -35,7 +35,7 @@ export const explain = (error: unknown): Explanation =>
     : { message: error instanceof TextError ? t`Error: ${error.text}` : asTranslations(String(error)) }
 
 export const endAgain = (host: string): Translations =>
-  t`End the maintenance again later. If ${host} will not return, release it by force (--force).`
+  t`Try to end the maintenance again later. If ${host} is not coming back, use --force to release its reservation.`
 
 export function noSuchHost(name: string, known: readonly string[]): Refusal {
   const names = known.slice(0, HOSTS_LISTED_MAX).join(', ')
@@ -49,7 +49,7 @@ export function noSuchHost(name: string, known: readonly string[]): Refusal {
 export const busyWith = (host: string): Refusal => ({
   code: 'busy',
   message: t`Maintenance on ${host} is currently starting or ending.`,
-  advice: t`Wait until that has finished.`,
+  advice: t`Wait until the maintenance has finished starting or ending.`,
 })
 
 export const notStored = (why: Text): Refusal => ({

@@ -17,7 +17,7 @@ const RELEASED_MAX = 20
 /** These take their member out without a step that stops it. */
 const TAKES_MEMBER_OUT = ['defragment', 'rebuild', 'reinitialize', 'remove', 'replace']
 const EXPECTED_EFFECTS = ['absence', 'catch-up', 'reboot'] as const
-const HONOURED = t`Quorum holds without the hosts that are in maintenance`
+const HONOURED = t`The cluster keeps its quorum without the hosts that are in maintenance`
 
 type Ports = Pick<MaintenancePorts, 'cluster' | 'membersOf' | 'subjectOf' | 'evictedIn' | 'nowMs'> & {
   readonly ha: Pick<MaintenancePorts['ha'], 'idOf'>

@@ -161,7 +161,7 @@ export class StartPlan {
           .every((other) => out.some((each) => each.name === other.name)),
       )
     const names = namesOf(onlyHere([...routes, ...reserved.flatMap((each) => each?.routes ?? [])]))
-    const unrouted = t`${name} runs the only proxy for ${listedNames(names)}. While the host is down, the proxy’s clients cannot connect.`
+    const unrouted = t`${name} runs the only proxy for ${listedNames(names)}. While the host is down, the proxy’s clients will be unable to connect.`
     this.#require('proxy-elsewhere', t`Every route has a proxy on another host`, names ? { message: unrouted } : null, {
       canWaive: true,
       mayPass: onlyHere(routes).length === 0,
@@ -224,7 +224,7 @@ export class StartPlan {
     const electing = namesOf(
       share.members.filter((each) => ledBy(each) > 0 && !leaders.some(({ id }) => id === each.id)),
     )
-    const election = t`Writes to groups led by ${listedNames(electing)} will wait for an election when their leader stops.`
+    const election = t`Writes to groups led by ${listedNames(electing)} will pause when their leader stops, until a new one is elected.`
     if (electing && !share.isWhole) this.#warnings.push(about(info.name, election))
     const successors: Record<string, string | null> = {}
     for (const leader of leaders) {

@@ -104,7 +104,7 @@ export class Cluster {
         t`Try again once the connection is back.`,
         bySurface(
           '`quorate ssh-debug HOST` shows where it fails.',
-          t`The Hosts page shows where the connection fails.`,
+          t`See the Hosts page to find out where the connection is failing.`,
         ),
       ),
     )
@@ -290,7 +290,7 @@ export class Cluster {
       return fail(
         'too-many',
         t`${MANAGED_LIMITS.faultsMax} link faults are already active.`,
-        t`Clear some of them first.`,
+        t`Clear some of the faults first.`,
       )
     }
     const unknownNode = nodesInFault(fault).find((each) => !this.nodes.has(each))

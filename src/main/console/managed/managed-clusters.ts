@@ -77,7 +77,11 @@ export type NotManagedCode = 'not-a-sandbox'
 function notManagedError(clusterId: string, unreadable: FoundClusters['unreadable']): Result<never, NotManagedCode> {
   const found = unreadable.find(({ directory }) => path.basename(directory) === clusterId)
   return found
-    ? fail('not-a-sandbox', found.reason, t`Use a console that can read ${found.directory}. Nothing there was changed.`)
+    ? fail(
+        'not-a-sandbox',
+        found.reason,
+        t`Use a console that can read ${found.directory}. Nothing in that directory was changed.`,
+      )
     : fail('not-a-sandbox', t`This is not a local cluster.`)
 }
 

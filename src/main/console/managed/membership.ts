@@ -65,12 +65,12 @@ async function checkQuorum(cluster: Cluster): Promise<Result<null, MemberCode>> 
 const restoreQuorumHint = ({ protocol }: Cluster): Text =>
   joined(
     hasConfigurationGroup(protocol)
-      ? t`Bring members back until a majority responds, including one member that was not excluded.`
+      ? t`Bring members back until a majority is responding. At least one of them must be a member that was not excluded.`
       : t`Bring members back until a majority responds.`,
     supported(protocol, 'recover').ok
       ? bySurface(
           'If they are lost permanently, `quorate cluster recover NAME --accept-loss` recovers from the remaining members.',
-          t`If they are lost permanently, recover the cluster from the remaining members, which may lose writes.`,
+          t`If the members are permanently lost, recover the cluster from the remaining members. Recovery may lose writes.`,
         )
       : undefined,
   )
@@ -84,7 +84,7 @@ const writeLossError = (holders: readonly string[]) =>
           t`Bring that member back first.`,
           bySurface(
             'If it cannot come back, repeat this with --accept-loss.',
-            t`If it cannot be brought back, repeat the request and accept the loss.`,
+            t`If the member cannot be brought back, repeat the request and accept the loss.`,
           ),
         ),
       )
@@ -95,14 +95,18 @@ const writeLossError = (holders: readonly string[]) =>
           t`First bring one of them back with its data intact.`,
           bySurface(
             'If none can be, repeat this with --accept-loss.',
-            t`If none can be brought back, repeat the request and accept the loss.`,
+            t`If none of those members can be brought back, repeat the request and accept the loss.`,
           ),
         ),
       )
 
 const isDamaged = (cluster: Cluster, nodeId: string): boolean => cluster.node(nodeId)?.state === 'damaged'
 const notDamagedError = (nodeId: string) =>
-  fail('wrong-state', t`${nodeId} is not damaged.`, t`To swap it for a new member anyway, replace it.`)
+  fail(
+    'wrong-state',
+    t`${nodeId} is not damaged.`,
+    t`If you still want a new member in its place, replace the member instead.`,
+  )
 
 /**
  * Checks that a member can be rebuilt. The group adds the new node and removes the damaged one, which needs a quorum
@@ -135,7 +139,7 @@ export async function promoteMember(cluster: Cluster, nodeId: string): Promise<M
     return fail(
       'not-caught-up',
       t`${nodeId} has not caught up yet. It stays a learner.`,
-      t`Check its replication lag, and promote it once it has caught up.`,
+      t`Check the learner’s replication lag, and promote it once it has caught up.`,
     )
   }
   const promoted = await cluster.control({

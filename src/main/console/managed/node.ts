@@ -336,7 +336,7 @@ export class Node {
   }
 
   private stoppedEarly(): Result<null, LifecycleCode> {
-    return fail('start-failed', t`Node ${this.nodeId} was stopped before it had started.`)
+    return fail('start-failed', t`Node ${this.nodeId} was stopped before it had finished starting.`)
   }
 
   private async waitToRetry(waitMs: number): Promise<void> {
@@ -355,7 +355,7 @@ export class Node {
     this.isStuck = false
     const [{ host }, name] = [this.options, `${this.startedWith.clusterId}/${this.nodeId}`]
     const forked = await (this.intent === 'look'
-      ? (host.find?.(name) ?? fail('start-failed', t`The process exited when its console did.`))
+      ? (host.find?.(name) ?? fail('start-failed', t`The process exited when the console that started it exited.`))
       : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error

@@ -104,7 +104,7 @@ function unknownMembersRefusal({ file }: Cluster, requested: ProtocolOptions): F
         unknownMembers.length === 1
           ? t`${unknownMembers.join()} is not a member of this cluster.`
           : t`${unknownMembers.join(' and ')} are not members of this cluster.`,
-        t`Its members are: ${listed(members)}.`,
+        t`The cluster’s members are: ${listed(members)}.`,
       )
 }
 
@@ -138,7 +138,7 @@ function refusalOf(
   if (cluster.file.options?.reads === 'lease' && changes.some(({ option }) => option === 'electionTimeoutMs'))
     return refused(
       'needs-stop',
-      t`With lease reads, the election timeout must be changed on all members together, while all are stopped: a lease must not outlast the timeout of any voter.`,
+      t`When lease reads are enabled, the election timeout must be changed on all members together, while all are stopped: a lease must not outlast the timeout of any voter.`,
       STOP_FIRST_HINT,
     )
   if (together !== undefined)
@@ -162,7 +162,7 @@ export function quorumRefusal(
     return refused(
       'would-lose-quorum',
       voters === 1
-        ? t`With only one voter, there is no quorum while it restarts.`
+        ? t`The cluster has only one voter, so there will be no quorum while that voter restarts.`
         : t`With ${voters} voters there is no quorum while one of them restarts.`,
       STOP_FIRST_HINT,
     )

@@ -43,7 +43,7 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
   if (state !== 'no-quorum') {
     return fail(
       'still-quorate',
-      t`It is not certain that the majority is lost: enough members are responding, or there is too little data.`,
+      t`Cannot confirm that the majority is lost: either enough members are responding, or there is not enough monitoring data to tell.`,
       t`Use a normal membership change, or check again in a moment.`,
     )
   }
@@ -61,7 +61,7 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
   if (configuration && !responding.some(({ nodeId }) => configuration.members.includes(nodeId))) {
     return fail(
       'no-leader',
-      t`The responding members were excluded, and cannot continue on their own.`,
+      t`The responding members were excluded from the group earlier, and cannot continue on their own.`,
       t`Bring back ${configuration.members.join(' or ')}. Eventually consistent reads still return the other members’ data.`,
     )
   }

@@ -213,7 +213,7 @@ describe('a member that is replaced', () => {
     expect(stateOf(clusterId).operation?.failure).toEqual({
       code: 'not-caught-up',
       message: 'n4 has not caught up within 0.4 s. n4 is still a learner, and n2 is still a member.',
-      hint: 'Check its status and network links. Once it has caught up, promote n4 and then remove n2; or remove n4 and start again.',
+      hint: 'Check the new member’s status and network links. Once it has caught up, promote n4 and then remove n2; or remove n4 and start again.',
     })
     expect(told.at(-1)).toMatchObject({
       phase: 'failed',

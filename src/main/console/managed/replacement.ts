@@ -50,7 +50,7 @@ export function successorCatchUp(cluster: Cluster, swap: Swap): Poll {
     return fail(
       'not-caught-up',
       t`${by} has not caught up within ${MANAGED_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${unchangedMessage(swap)}`,
-      t`Check its status and network links. Once it has caught up, ${manualStepsHint(swap)}`,
+      t`Check the new member’s status and network links. Once it has caught up, ${manualStepsHint(swap)}`,
     )
   }
 }
@@ -92,7 +92,7 @@ export function swapMembers(cluster: Cluster, swap: Swap, isResumed: boolean): P
       return fail(
         'unknown-outcome',
         t`It is not known whether ${by} has replaced ${old}. ${message}`,
-        t`Check the member list. If ${old} is no longer in it, remove it: only its process and directory are deleted. Otherwise ${manualStepsHint(swap)}`,
+        t`Check the member list. If ${old} is no longer listed, remove it, which deletes only its process and directory. Otherwise ${manualStepsHint(swap)}`,
       )
     if (kind !== 'witness')
       return fail(

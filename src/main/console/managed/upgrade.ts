@@ -12,7 +12,7 @@ export function checkNotNewer(cluster: Cluster): Result<null, 'wrong-state'> {
     : fail(
         'wrong-state',
         t`Members are running a newer Quorate than this console: ${newer}.`,
-        t`Update this console. To downgrade, stop the cluster and start it from here.`,
+        t`Update this console. To downgrade the members instead, stop the cluster and start it from this console.`,
       )
 }
 

@@ -52,7 +52,7 @@ export class Approvals {
           t`No request with the id ${id} is awaiting approval.`,
           bySurface(
             'A request expires after 15 minutes. List them: quorate approve',
-            t`A request expires after 15 minutes.`,
+            t`Approval requests expire after 15 minutes.`,
           ),
         )
       if (isSamePerson(request.author, caller.name))

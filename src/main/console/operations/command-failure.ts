@@ -7,7 +7,7 @@ import type { ShellResult } from './verb'
 const OUTPUT_CHARACTERS_MAX = 400
 
 export const CHECK_COMMANDS = bySurface(
-  t`Check the member’s log, and its host commands: quorate cluster service.`,
+  t`Check the member’s log, then review its host commands with quorate cluster service.`,
   t`Check the member’s log, and its host commands ${remedy.using('cluster service')}.`,
 )
 

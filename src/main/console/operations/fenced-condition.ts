@@ -25,7 +25,7 @@ export const fencedCondition = <Control>(
     if (reason === null) return null
     throw new OperationError({
       message: joined(t`Quorate cannot tell whether clients are still writing to ${name}.`, reason),
-      advice: t`Make sure that the member is down and stays down, and confirm that with ${remedy.flag('--waive', FENCED)}. Or set its stop command ${remedy.with('cluster service')}`,
+      advice: t`Make sure that the member is down and stays down, then confirm this with ${remedy.flag('--waive', FENCED)}. Alternatively, set its stop command ${remedy.with('cluster service')}`,
     })
   },
 })

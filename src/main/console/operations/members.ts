@@ -73,7 +73,10 @@ export const bystandersCondition = <Control>(
     if (names === '') return null
     throw new OperationError({
       message: describe?.(names) ?? t`No response from ${listedNames(names)}.`,
-      advice: joined(consequence, t`Bring those members back, or continue without them: ${remedy.waive(BYSTANDERS)}`),
+      advice: joined(
+        consequence,
+        t`Bring those members back. To continue without them, skip this check: ${remedy.waive(BYSTANDERS)}`,
+      ),
     })
   },
 })

@@ -86,7 +86,7 @@ export function whyNotAllowed(
     return {
       message: t`${name} is read-only in Quorate.`,
       advice: bySurface(
-        t`Allow operations in its Settings tab, or with: quorate cluster mode ${argumentFor({ id, name })} operate`,
+        t`Allow operations in the cluster’s Settings tab, or with: quorate cluster mode ${argumentFor({ id, name })} operate`,
         t`Allow operations ${remedy.with('cluster mode')}`,
       ),
     }
@@ -97,8 +97,8 @@ function passwordMissing(cluster: Named): Explanation {
   return {
     message: t`The password for operations was not stored.`,
     advice: bySurface(
-      t`Enter it again in the Settings tab, or with: quorate cluster operator ${argumentFor(cluster)}`,
-      t`Enter it again ${remedy.with('cluster operator')}`,
+      t`Enter the password again in the Settings tab, or with: quorate cluster operator ${argumentFor(cluster)}`,
+      t`Enter the password again ${remedy.with('cluster operator')}`,
     ),
   }
 }
@@ -151,7 +151,8 @@ export interface Draft {
   readonly passing?: readonly string[]
 }
 
-const cancelsWarning = ({ id, verb }: Plan): Translations => t`Applying this plan cancels operation ${id} (${verb}).`
+const cancelsWarning = ({ id, verb }: Plan): Translations =>
+  t`Applying this plan will cancel operation ${id} (${verb}).`
 
 export async function makePlan(
   { cluster, verb, input: given, waive, author, whyBusy, yielding }: PlanRequest,
@@ -234,7 +235,9 @@ export async function makePlan(
     )
     const unwaivable = conditions
       .filter(({ code, status }) => status === 'not-met' && waive.includes(code))
-      .map(({ code }) => t`Waiving ${code} has no effect: a waiver covers only what Quorate cannot check.`)
+      .map(
+        ({ code }) => t`Waiving ${code} has no effect: a waiver applies only when Quorate cannot check the condition.`,
+      )
     const described = {
       ...procedure,
       ...statedLoss(procedure, losses),
@@ -302,7 +305,7 @@ function describePlan(
   const { summary, candidate = null, risk = verb.risk, pause, loss = null, undo, warnings = [] } = procedure
   const budgetMs = Math.min(input.maxPauseMs ?? PAUSE_BUDGET_MS, pause?.capMs ?? Infinity)
   const capped = t`The write pause is limited to ${budgetMs} ms, below the engine's own failure timeout.`
-  const tooShort = t`The pause budget is shorter than the expected write pause, so the operation is likely to roll back.`
+  const tooShort = t`The maximum allowed pause is shorter than the expected write pause, so the operation is likely to roll back.`
   const canRollBack = pauseRollsBack(procedure)
   const atLeastZero = (count: number | null): number | null => count && Math.max(0, count)
   return {

@@ -116,7 +116,7 @@ export function conditionsNotMet(plan: Plan): Refusal {
   const blocking = plan.conditions.find(({ status, isWaived }) => status !== 'met' && !isWaived)
   return {
     code: blocking?.code === 'operate-mode' ? 'read-only' : 'conditions-not-met',
-    message: t`A condition is not met.`,
+    message: t`One of the plan’s conditions is not met.`,
     ...blocking?.reason,
     plan,
   }
@@ -137,7 +137,7 @@ export function whyBlocking(run: Run | null, nextVerb: string, writes: Writes): 
   if (nextVerb === 'failover') {
     const advice = joined(
       bySurface(t`See quorate operations show ${id}.`, t`See the Operations tab.`),
-      t`To abandon that operation and fail over: ${remedy.waive(NO_OTHER_OPERATION)}`,
+      t`To abandon that operation and fail over, skip this check: ${remedy.waive(NO_OTHER_OPERATION)}`,
     )
     return { message, advice, canWaive: true }
   }

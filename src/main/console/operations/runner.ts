@@ -448,10 +448,10 @@ export class Runner {
   ): Explanation {
     const budget = formatDuration(this.#progress.plan.pause?.budgetMs ?? 0)
     const what = isOverBudget
-      ? t`The write pause exceeded its budget of ${budget} at "${title}".`
+      ? t`The write pause exceeded its budget of ${budget} during the step "${title}".`
       : t`"${title}" did not complete.`
     const usual = isOverBudget
-      ? t`Check the members, and plan the operation again when there are fewer writes, or with a larger ${remedy.flag('--max-pause')}.`
+      ? t`Check the members. Then plan the operation again at a quieter time, or allow a longer pause with ${remedy.flag('--max-pause')}.`
       : t`Check the member and its log.`
     return { message: joined(what, detail), advice: advice ?? usual }
   }

@@ -104,7 +104,8 @@ export class Session {
       shell: async (memberId, script) => {
         throwIfOver()
         const service = this.snapshot.services[memberId]
-        if (service === undefined) throw new TextError(t`${memberName(this.snapshot, memberId)} has no host commands.`)
+        if (service === undefined)
+          throw new TextError(t`No host commands are configured for ${memberName(this.snapshot, memberId)}.`)
         if (tracking === undefined) return this.#shell(service, script, signal)
         let tracked: Awaited<ReturnType<Tracking['script']>> | undefined
         const result = await this.#shell(service, script, signal, async () => {

@@ -31,7 +31,7 @@ const ELECTING: Explanation = { message: t`No server is active at the moment.`, 
 export const TERM_ENDED: Refusal = {
   code: 'standby',
   message: t`This server ceased to be the active server just as the run began.`,
-  advice: t`The next active server may take over the run. Check its status ${remedy.with('operations')}`,
+  advice: t`The next active server may take over the run. Check the run’s status ${remedy.with('operations')}`,
 }
 
 const isolated = (reason: Text | null): Explanation => ({
@@ -52,8 +52,8 @@ export function whyNotActive(ha: Coordinator): Refusal | null {
     code: 'standby',
     message: t`This server is a standby. The active one is ${server}.`,
     advice: bySurface(
-      t`Repeat the request on the active server, where the plan has the same id: open its address, or add ${flag}`,
-      t`Repeat the request on the active server, where the plan has the same id: open its address.`,
+      t`Repeat the request on the active server, where the plan has the same id. Either open that server’s address, or rerun the command with ${flag}`,
+      t`Open the active server’s address and repeat the request there. The plan has the same id on that server.`,
     ),
   }
 }

@@ -22,7 +22,7 @@ export function noSpareReason(groupIds: readonly string[]): Explanation | null {
   // The waiver also covers the groups that are not named.
   const total = sorted.length > NAMES_MAX ? t` (${sorted.length} in all)` : ''
   return {
-    message: t`No spare replica: ${names}${total}. Writes to such a group stop while one replica is down.`,
+    message: t`No spare replica: ${names}${total}. Writes to a group without a spare will stop while any of its replicas is down.`,
     advice: t`Add replicas, or accept the risk with ${remedy.flag('--waive', 'spare-replicas')}`,
   }
 }

@@ -58,7 +58,7 @@ const successorStays = <Control>(name: string, host: string): Condition<Control>
   code: SUCCESSOR_STAYS,
   text: t`The successor's host is not in maintenance`,
   check: () => ({
-    message: t`${name} is on ${host}, which may go down at any moment.`,
+    message: t`${name} is on ${host}, which is in maintenance and may go down at any moment.`,
     advice: t`Switch over to another member, or end the maintenance first.`,
   }),
 })
@@ -99,13 +99,13 @@ export function successorConditions<Control>(
     if (!stall.isStalled) return { message, advice: t`Rebuild the member first, or choose another member.` }
     throw new OperationError({
       message,
-      advice: t`Fix the cause, or choose another member. As the leader, this member may be unable to accept writes; to take that risk: ${remedy.waive(CODE)}`,
+      advice: t`Fix the cause, or choose another member. If this member becomes the leader, it may be unable to accept writes. To take that risk, skip this check: ${remedy.waive(CODE)}`,
     })
   }
   return [
     {
       code: CODE,
-      text: t`The successor is making progress, and has the same data`,
+      text: t`The successor is making progress, and its data matches the other members’`,
       canWaive: true,
       timeoutMs: CHECK_TIMEOUT_MS,
       check,

@@ -76,7 +76,9 @@ const NO_SETTINGS: Unchecked = {
 
 const unjudgedSettings = (product: string): Unchecked => ({
   ...NO_SETTINGS,
-  ...localize({ reason: t`${product} is untested, so the checks and fixes for this engine may not apply.` }),
+  ...localize({
+    reason: t`Quorate has not been tested with ${product}, so the checks and fixes for this engine may not apply.`,
+  }),
 })
 
 const withFingerprint = (finding: ReadinessFinding): ReviewedFinding => ({

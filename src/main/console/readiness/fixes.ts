@@ -4,12 +4,12 @@ import type { ReadinessFinding } from '#contract/readiness'
 import { identityOf, isShared, linesOf, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
 import { referenceOf } from '../engines/readiness/members'
 
-const UNKNOWN_SIDE = t`Quorate cannot tell which value is right, or what another host would need to support it.`
+const UNKNOWN_SIDE = t`Quorate cannot tell which value is right, or what another host would need in order to support that value.`
 const NO_MAJORITY = t`The members’ values differ from the leader’s, or no value has a majority. Decide which value is right.`
-const UNSAVED_SOURCE = t`The other value is not saved, and may be temporary. Save or revert it first.`
-const EXCLUDED = t`The member takes no part in failovers, so its value may be deliberate.`
-const LOWERS = t`Lowering a limit can cause requests that now succeed to be rejected. Consider raising it on the other members.`
-export const UNKNOWN_INTENT = t`Quorate cannot tell which value is intended. Save the running one, or check the saved one and apply it.`
+const UNSAVED_SOURCE = t`The other value has not been saved to the configuration, and may be temporary. Save or revert it first.`
+const EXCLUDED = t`The member does not take part in failovers, so its different value may be intentional.`
+const LOWERS = t`Lowering a limit can cause requests that currently succeed to be rejected. Consider raising the limit on the other members instead.`
+export const UNKNOWN_INTENT = t`Quorate cannot tell which value is intended. Either save the running value, or review the saved value and apply it.`
 
 const needsOf = (rules: ReadinessRules, name: string): Translations[] =>
   rules.needs?.flatMap(([names, words]) => (names.test(name) ? words : [])) ?? []

@@ -12,9 +12,9 @@ const WORDS = {
   unset: t`{name} is not set on {members}`,
   differs: t`{name} differs on {members}`,
   instead: t`{name} is {value} on {members}, not {other}`,
-  applies: t`Clients will see different behaviour once that member serves them`,
+  applies: t`Clients will see different behaviour once that member starts serving them`,
   harmless: t`Clients are unlikely to notice`,
-  unsaved: t`The running {name} differs from the saved value on {members}`,
+  unsaved: t`The running value of {name} differs from the saved value on {members}`,
   restart: t`The value will change at the next restart`,
 } as const satisfies Record<string, Translations>
 

@@ -25,7 +25,7 @@ function mixedVersions({ observations }: ClusterMoment, { groups }: Prospects): 
       title: t`The version is not ${String(usual)} on ${namesOf(others)}`,
       consequence: t`A failover would change the leader’s version, and an older member may be unable to follow a newer one`,
       values: known.map(({ name, version }) => ({ member: name, name: 'version', value: version })),
-      ...printed(t`Install the same version on all members, the leader last.`),
+      ...printed(t`Install the same version on all members, leaving the leader until last.`),
       onPromotion: 'differs',
     },
   ]
@@ -44,8 +44,8 @@ function voterCounts({ groups }: Prospects): ReadinessFinding[] {
       title: count === 1 ? t`A quorum has a single voter` : t`A quorum has an even number of voters: ${count}`,
       consequence:
         count < 3
-          ? t`Losing any one voter breaks the quorum`
-          : t`The quorum tolerates no more failures than with ${count - 1} voters, and cannot survive an even split`,
+          ? t`Losing any one voter would break the quorum`
+          : t`The quorum tolerates no more failures than it would with ${count - 1} voters, and cannot survive an even split`,
       values: [{ member: '', name: 'voters', value: String(count) }],
       ...printed(t`Add voters on other hosts, for a total of ${Math.max(3, count + 1)}.`),
     }))
@@ -87,7 +87,9 @@ export const sharedDomains = ({ domains }: Prospects, store?: string): Readiness
     area: 'placement',
     members: store ? [] : members,
     title: t`${members.length} members${store ? t` of ${store}` : ''} share the ${level} ${name}`,
-    consequence: store ? t`Without ${name}, no member can take the leader key` : t`Losing ${name} stops writes`,
+    consequence: store
+      ? t`If ${name} is lost, no member will be able to acquire the leader key`
+      : t`Losing ${name} would stop writes`,
     values: members.map((member) => ({ member, name: level, value: name })),
     ...printed(t`Move a member to another ${level}.`),
   }))

@@ -25,7 +25,7 @@ const OBSTACLES: Readonly<Partial<Record<GroupProspect['effect'], Translations>>
   'isr-frozen': t`No quorum would be left to elect new leaders`,
   'fixed-roles': t`The cluster’s manager does not promote members`,
   'manager-inactive': t`No failover would happen: the manager is not active`,
-  standbys: t`The successor would lack synchronous standbys`,
+  standbys: t`The new primary would have too few synchronous standbys`,
   'elects-stalled': t`A stalled member would be elected`,
   'no-successor': t`No member could take over`,
   primaries: t`Too few primaries would be left to vote`,

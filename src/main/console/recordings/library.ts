@@ -27,7 +27,7 @@ const TOO_WIDE = fail('too-large', t`This recording has too many clusters or mem
 const LOADED_BYTES_MAX = 512 * 1024 * 1024
 const NO_ROOM = fail(
   'too-large',
-  t`The open recordings leave too little memory for this one.`,
+  t`There is not enough memory to open this recording while the others are open.`,
   t`Close a recording first.`,
 )
 

@@ -75,7 +75,7 @@ export class RecordingsModule implements Module {
     const { platform, clusters, hosts, operations, diagnosis, alerting } = this.#modules
     const { history } = clusters.recorder
     if (history === null)
-      return fail('unavailable', t`No history is being recorded.`, t`See the notices for the cause.`)
+      return fail('unavailable', t`No history is being recorded.`, t`Check the console’s notices to find the cause.`)
     const { exportIncident } = await import('./export')
     try {
       const file = await exportIncident(input, context, {

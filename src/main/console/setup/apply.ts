@@ -80,7 +80,7 @@ export async function apply(
   if (unprepared.length > 0) {
     const message = t`On ${listed(unprepared)}, repairs cannot create the directory in which they save lost writes.`
     failures.push(
-      fail('no-permission', message, t`Run the host part of the grants script as root, and check again.`).error,
+      fail('no-permission', message, t`Run the host section of the grants script as root, then check again.`).error,
     )
   }
   return failures

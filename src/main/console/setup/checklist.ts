@@ -31,7 +31,7 @@ async function membersStatus({ engine, observed, target }: Attachment): Promise<
 function databaseStatus({ record, secretsHeld }: Attachment): Status {
   const user = record.target.dbAuth?.user
   if (user === undefined)
-    return { state: 'missing', text: t`Would let Quorate show sessions, locks and the database’s settings.` }
+    return { state: 'missing', text: t`Set this up to let Quorate show sessions, locks and the database’s settings.` }
   return secretsHeld === 'missing' ? PASSWORD_MISSING : { state: 'done', text: t`Logs in as ${user}.` }
 }
 
@@ -54,13 +54,13 @@ function hostStatus(
 async function operationsStatus({ operations }: Needs, { info, record, engine }: Attachment): Promise<Status> {
   const { mode, operatorUser, lacksSecret } = operations.settings.settings(info.id)
   if (mode !== 'operate')
-    return { state: 'off', text: t`Would allow switchovers, restarts and repairs, each previewed as a plan.` }
+    return { state: 'off', text: t`Set this up to allow switchovers, restarts and repairs, each previewed as a plan.` }
   if (lacksSecret) return PASSWORD_MISSING
   const user = record.target.auth?.user
   if (operatorUser === null && user !== undefined)
     return {
       state: 'partial',
-      text: t`Allowed, but with the monitoring login ${user}, which may lack the required privileges.`,
+      text: t`Operations are allowed, but they use the monitoring login ${user}, which may lack the required privileges.`,
     }
   const allowed = operatorUser === null ? t`Allowed.` : t`Allowed, using the login ${operatorUser}.`
   return { state: 'done', text: joined(allowed, (await setupOf(engine))?.operationsNote) }
@@ -73,7 +73,7 @@ function canaryStatus({ engines }: Needs, clusterId: string): Status | null {
   if (!isOn)
     return {
       state: 'off',
-      text: t`Would confirm with a test write that writes succeed, even when the cluster is idle.`,
+      text: t`Set this up to confirm with a test write that writes succeed, even when the cluster is idle.`,
     }
   return result?.outcome === 'failed'
     ? { state: 'partial', text: t`The canary cannot write: ${mapText(textOf(result, 'error'), asSentence)}` }
@@ -85,7 +85,7 @@ async function storeStatus({ engines: { dependencies } }: Needs, clusterId: stri
   return dependencies.dependencyOf(clusterId) === null
     ? {
         state: 'missing',
-        text: t`Would let Quorate show the true fault tolerance, and explain outages caused by the coordination store.`,
+        text: t`Set this up to let Quorate show the true fault tolerance, and explain outages caused by the coordination store.`,
       }
     : { state: 'done', text: t`Attached, and included in the fault tolerance calculation.` }
 }
@@ -104,9 +104,14 @@ export async function checklistOf(needs: Needs, clusterId: string): Promise<Chec
         needs,
         attachment,
         hasLogs,
-        t`Would let Quorate show the causes of incidents, and exact counts of lost writes.`,
+        t`Set this up to let Quorate show the causes of incidents, and exact counts of lost writes.`,
       )
-  const commands = hostStatus(needs, attachment, isControlled, t`Would let operations stop, start and repair members.`)
+  const commands = hostStatus(
+    needs,
+    attachment,
+    isControlled,
+    t`Set this up to let operations stop, start and repair members.`,
+  )
   const items = [
     ['members', t`Members`, await membersStatus(attachment)],
     ['database', t`Database login`, attachment.engine.takesDbAuth ? databaseStatus(attachment) : null],

@@ -96,7 +96,7 @@ export async function connectWithNewLogin(
     return fail(
       'auth-failed',
       t`The cluster needs a monitoring login.`,
-      t`The guide’s page on privileges describes this login.`,
+      t`For details of this login, see the guide’s page on privileges.`,
     )
   const created = admin ? await createLogins(step, chosen, wanted, admin) : ok()
   if (!created.ok) return created

@@ -34,13 +34,13 @@ const MEMBER_TIMEOUT_MS = 20_000
 export const REPLICATION_WAIT = { timeoutMs: 5_000, intervalMs: 1_000 }
 
 export const RUN_THE_SCRIPT = bySurface(
-  t`Run the grants script, which --script prints, or specify --admin-user and --admin-password-file.`,
+  t`Print the grants script with --script and run it yourself, or specify --admin-user and --admin-password-file.`,
   t`Run the grants script, or enter an administrator’s login.`,
 )
 
 export const KEPT_PASSWORD = bySurface(
-  t`A login already existed, and its password was not changed. Put that password in the login’s file in --password-dir, or choose other names with --login-prefix.`,
-  t`A login already existed, and its password was not changed. Enter that login yourself, or choose another prefix for the login names.`,
+  t`One of the logins already existed, and its password was not changed. Save the existing password in that login’s file under --password-dir, or choose other names with --login-prefix.`,
+  t`One of the logins already existed, and its password was not changed. Enter that login’s credentials yourself, or choose another prefix for the login names.`,
 )
 
 /** Opens a connection to a member, works on it, and closes it. The failure has only the reason. */
@@ -55,7 +55,7 @@ async function onMember<Connection extends { close(): void }>(
   if (access === null)
     return fail(
       'no-rights',
-      t`Quorate will not send the password to ${endpoint} until you add it to the cluster’s addresses.`,
+      t`Quorate will not send the password to ${endpoint} until you add that address to the cluster’s addresses.`,
     )
   const opening = open({ endpoint, clientAddress }, access)
   const inTime = async <Value>(promise: Promise<Value>): Promise<Value> => {
@@ -100,7 +100,7 @@ function recipientsOf({ observed }: Attachment, isPerMember: boolean): Result<re
   return leader === null
     ? fail(
         'unreachable',
-        t`Quorate sees no primary that accepts writes.`,
+        t`Quorate cannot find a primary that accepts writes.`,
         t`Repeat the setup once a primary accepts writes.`,
       )
     : ok([leader])

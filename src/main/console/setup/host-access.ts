@@ -157,8 +157,8 @@ export function findingsOf(step: Step): SetupFinding[] {
 export function hostProblems({ session: { readings } }: Step): Failure[] {
   const scripted = fail(
     'no-permission',
-    t`The SSH user lacks permissions for logs or host commands.`,
-    t`Run the host part of the grants script as root, and check again.`,
+    t`The SSH user lacks permission to read logs or run host commands.`,
+    t`Run the host section of the grants script as root, then check again.`,
   ).error
   const found = readings.flatMap(({ host, problems, permissions }) => {
     const isScripted = permissions !== null && permissions.sudoers.length + permissions.groups.length > 0

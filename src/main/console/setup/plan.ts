@@ -80,7 +80,13 @@ function stepsOf({ setup, roles }: Wanted, prefix: string): GrantsPlan['steps'] 
   }))
   const saving = setup.perMember?.saving
   return saving
-    ? [...steps, { title: t`Persist each member’s users, with whichever command applies`, command: saving }]
+    ? [
+        ...steps,
+        {
+          title: t`Save each member’s user accounts to disk, using the command that applies to that member`,
+          command: saving,
+        },
+      ]
     : steps
 }
 

@@ -9,7 +9,7 @@ import type { Sites } from './sites'
 const TOKEN_STAYS = fail(
   'forbidden',
   t`A site's stored token belongs to the user that runs this console, and is not carried over to a new address.`,
-  t`Specify a token along with the change.`,
+  t`Specify a token as part of the same change.`,
 )
 
 export const siteController = (sites: Sites): Partial<Controller<SiteSpec, SiteEntry>> => ({

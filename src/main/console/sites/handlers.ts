@@ -107,7 +107,7 @@ function resourceHandlers(sites: SitesView, own: Handlers<ConsoleContract>): Par
         ? fail(
             'invalid-input',
             t`This item belongs to the site ${site.name}, which manages its own resources.`,
-            bySurface(`Use its page, or add --server ${site.url}`, t`Use the site’s own page.`),
+            bySurface(`Use its page, or add --server ${site.url}`, t`Manage this item on the site’s own page.`),
           )
         : result
     }

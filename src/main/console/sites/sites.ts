@@ -34,7 +34,7 @@ const STATES: Readonly<Record<string, SiteState>> = {
   'upgrade-server': 'upgrade-server',
   'upgrade-client': 'upgrade-client',
 }
-const TOKEN_MISSING = fail('token-missing', t`The token is not stored, or cannot be read.`, t`Enter it again.`)
+const TOKEN_MISSING = fail('token-missing', t`The token is not stored, or cannot be read.`, t`Enter the token again.`)
 export const noSuchSite = (name: string): Result<never, 'not-found'> =>
   fail('not-found', t`There is no site called ${name}.`, bySurface('`quorate site list` lists them.', ''))
 
@@ -153,7 +153,7 @@ export class Sites {
       : fail(
           'site-not-connected',
           t`Site ${name} is disabled.`,
-          bySurface(`Enable it with: quorate site enable ${name}`, t`Enable it in Settings, under Sites.`),
+          bySurface(`Enable it with: quorate site enable ${name}`, t`Enable the site in Settings, under Sites.`),
         )
   }
 
@@ -243,7 +243,7 @@ export class Sites {
       return fail(
         'invalid-input',
         t`The site ${previous.name} cannot be renamed.`,
-        t`Add a new one, and remove this one.`,
+        t`Add a site with the new name, and remove this one.`,
       )
     if (!current && this.#open.size >= SITE_LIMITS.sitesMax)
       return fail('too-many', t`A console can have at most ${SITE_LIMITS.sitesMax} sites.`)

@@ -65,7 +65,7 @@ export function configFiles(uid: number): ConfigFiles {
     // OpenSSH treats a folder, like /dev/null, as an empty file.
     if (found.isDirectory() || file === '/dev/null') return []
     if (!found.isFile() || found.size > FILE_BYTES_MAX)
-      return reportProblem(t`${file} is not a regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
+      return reportProblem(t`${file} is not a regular file, or is larger than ${FILE_BYTES_MAX / 1024} KiB.`)
     // Windows reports every writable file as writable by all.
     if (
       isOwn &&

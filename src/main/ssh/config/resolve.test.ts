@@ -200,7 +200,7 @@ test('what is wrong with a file is told with its line', async () => {
     [write('value', '\nUser\n'), `${home}/value, line 2: User has no value.`],
     [write('circle', `Include ${home}/circle\n`), `${home}/circle includes itself.`],
     [path.join(home, 'missing'), `${home}/missing cannot be read.`],
-    ['/dev/zero', '/dev/zero is not a regular file of at most 1024 KiB.'],
+    ['/dev/zero', '/dev/zero is not a regular file, or is larger than 1024 KiB.'],
   ]
   for (const [configFile, message] of problems) {
     for (const result of [

@@ -61,7 +61,7 @@ export async function querySshOptions(
   return fail(
     'ssh-failed',
     t`ssh could not look up ${host}: ${reason}.`,
-    t`Correct the configuration until "ssh -G ${host}" prints settings.`,
+    t`Correct the SSH configuration, then check that "ssh -G ${host}" prints the host’s settings.`,
   )
 }
 

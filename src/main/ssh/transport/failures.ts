@@ -87,7 +87,7 @@ export const notAnSshServer = ({ name }: Host, reason: Text): ConnectionFailure 
   code: 'no-ssh',
   ...localize({
     message: t`${name} did not respond like an SSH server (${reason}).`,
-    hint: t`Check the port. A server that has too many connections closes new ones immediately: try again in a moment.`,
+    hint: t`Check the port. If the server has too many connections, it closes new ones immediately, so try again in a moment.`,
   }),
 })
 
@@ -124,7 +124,7 @@ export const channelRefused = ({ name }: Host, reason: Text): ConnectionFailure 
   code: 'refused',
   ...localize({
     message: t`${name} did not open a channel: ${reason}.`,
-    hint: t`The server may forbid it: check AllowTcpForwarding, PermitOpen and MaxSessions in its sshd_config.`,
+    hint: t`The server may not allow this channel: check AllowTcpForwarding, PermitOpen and MaxSessions in its sshd_config.`,
   }),
 })
 
@@ -132,6 +132,6 @@ export const destinationUnreachable = ({ name }: Host, reason: Text): Connection
   code: 'not-reached',
   ...localize({
     message: t`${reason} Nothing is responding at this address.`,
-    hint: t`Check that something is listening there, and that ${name} can reach it.`,
+    hint: t`Check that a service is listening at that address, and that ${name} can reach it.`,
   }),
 })

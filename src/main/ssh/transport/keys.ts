@@ -142,7 +142,7 @@ async function loadIdentityFile(
         onSkipped(t`${file} does not exist.`, true),
       null
     )
-  if (found.size > SSH_LIMITS.keyFileBytesMax) return (onSkipped(t`${file} is too large for a key.`), null)
+  if (found.size > SSH_LIMITS.keyFileBytesMax) return (onSkipped(t`${file} is too large to be a key file.`), null)
   if (process.platform !== 'win32' && (found.mode & 0o077) !== 0)
     return (onSkipped(t`${file} can be read by users other than its owner. Run: chmod 600 ${file}`), null)
   const text = await readTextFile(file, KEY_FILE)

@@ -145,7 +145,7 @@ class Ssh2Session {
       this.abort({
         code: 'no-ssh',
         ...localize({
-          message: t`${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before its key.`,
+          message: t`${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before presenting its host key.`,
           hint: t`Check that an SSH server is listening on this address and port.`,
         }),
       })

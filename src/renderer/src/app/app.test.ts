@@ -118,7 +118,7 @@ describe('the window', () => {
       await wrapper.find(`main [role=checkbox][aria-label="${name}"]`).trigger('click')
     await pass(500)
     expect(wrapper.find('main [aria-label="Impact of losing rack b, db1 now"] article').text()).toMatch(
-      /Stops writes.*Too few members are left for a quorum\. n2 has no known location\.$/,
+      /Stops writes.*Too few members would be left for a quorum\. n2 has no known location\.$/,
     )
   })
 

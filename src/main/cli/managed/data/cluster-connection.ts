@@ -62,7 +62,7 @@ export async function withDataConnection(
     return failed({
       code: 'wrong-state',
       message: `A client of ${name} cannot authenticate: ${credentials.error.message}`,
-      hint: 'Stop the cluster and start it again: that creates the missing keys.',
+      hint: 'Stop the cluster and start it again to create the missing keys.',
     })
   }
   const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)

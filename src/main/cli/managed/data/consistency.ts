@@ -63,7 +63,7 @@ async function openSession(
   if (cluster.id === currentCluster.cluster.id)
     return fail(
       'session-before-recovery',
-      `Session ${name} is from before a forced recovery of ${currentCluster.cluster.name}: its writes may be lost.`,
+      `Session ${name} is from before a forced recovery of ${currentCluster.cluster.name}, so its writes may have been lost.`,
       resetSessionHint(name),
     )
   if (await exists(cluster.id))
@@ -136,7 +136,7 @@ function withLossHint(
     ? response
     : {
         ...response,
-        hint: `The session has seen writes from ${removedMember}, which was removed. If this persists, they are lost. ${resetSessionHint(session.name)}`,
+        hint: `The session has seen writes from ${removedMember}, which was removed. If this error persists, those writes are lost. ${resetSessionHint(session.name)}`,
       }
 }
 

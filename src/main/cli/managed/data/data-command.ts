@@ -56,7 +56,7 @@ Exit codes:
 const VALUE_HELP = 'text; - for standard input'
 const CONTEXT_OPTION = [
   '--context <context>',
-  'replace exactly the siblings returned by the get that produced this context',
+  'replace only the siblings that an earlier get returned with this context',
 ] as const
 
 /** The dependencies that all data commands share. */
@@ -202,7 +202,7 @@ function keyValueCommands(subcommand: AddSubcommand): void {
     },
   })
     .argument('[from]', 'the key to start from', '')
-    .option('--prefix <prefix>', 'only keys with this prefix', '')
+    .option('--prefix <prefix>', 'list only keys with this prefix', '')
     .option('--limit <count>', 'maximum number of keys', SCAN_LIMIT_DEFAULT)
 }
 
@@ -279,7 +279,7 @@ function transactionCommands(data: Command, dependencies: DataCommandDependencie
   const subcommand = addingTo(data)
   const SESSION_OPTION = [
     '--session <name>',
-    'session whose later read-your-writes reads must see these writes',
+    'record these writes in this session, so that its later read-your-writes reads see them',
   ] as const
   subcommand({
     name: 'transact',

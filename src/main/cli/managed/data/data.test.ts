@@ -157,7 +157,7 @@ describe('what the members are asked', () => {
     expect([keysOf(some), some.fields?.['more'], some.remark]).toEqual([
       ['k/2'],
       true,
-      'There are more keys after k/2; see --limit.',
+      'There are more keys after k/2; raise --limit to see them.',
     ])
     expect(await said(scan(demo, 'z', '', 1))).toBe('done: No keys were found.')
   })

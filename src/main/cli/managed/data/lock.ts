@@ -90,7 +90,7 @@ export async function lockAndRun(connection: DataConnection, request: LockReques
         session.close(client.nowMs() + timeoutMs, resolve)
       }))
     if (!isClosed)
-      request.writeError(`✗ The release of ${request.lock} was not confirmed; it expires within a minute.\n`)
+      request.writeError(`✗ The release of ${request.lock} was not confirmed; the lock will expire within a minute.\n`)
     return outcome
   } finally {
     signals.close()

@@ -220,7 +220,7 @@ export const dequeue = (connection: DataConnection, queue: string): Promise<Data
       return reply.kind === 'value' ? done(valueText(reply.value), valueFields(reply.value)) : null
     },
     `a value was removed from ${queue}`,
-    'A value may have been dequeued without being delivered, or may still be. The producer must track which values were processed.',
+    'A value may have been dequeued without being delivered, or may still be dequeued later. The producer must track which values were processed.',
   )
 
 export const add = (connection: DataConnection, counter: string, delta: number): Promise<DataResult> =>
@@ -358,7 +358,7 @@ export async function scan(
   if (missing !== null) {
     return ok({
       outcome: 'partial',
-      text: `Keys are missing. ${missing.message}`,
+      text: `Keys are missing from this list. ${missing.message}`,
       hint: 'See the groups with `quorate cluster shards NAME`.',
       fields,
       ...(pairs.length > 0 && { found: text }),
@@ -366,7 +366,9 @@ export async function scan(
   }
   const remark = [
     ...(isSharded ? [NO_SNAPSHOT_NOTE] : []),
-    ...(more ? [`There are more keys after ${escapeControlCharacters(pairs.at(-1)?.key ?? '')}; see --limit.`] : []),
+    ...(more
+      ? [`There are more keys after ${escapeControlCharacters(pairs.at(-1)?.key ?? '')}; raise --limit to see them.`]
+      : []),
   ].join(' ')
   return ok({ outcome: 'done', text, fields, ...(remark !== '' && { remark }) })
 }

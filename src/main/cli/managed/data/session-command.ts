@@ -29,7 +29,7 @@ async function list(sessionStore: SessionStore): Promise<Outcome> {
   )
   return printed(
     rows.length === 0
-      ? 'There are no sessions. --session NAME starts one.'
+      ? 'There are no sessions. Use --session NAME to start one.'
       : formatTable([['SESSION', 'CLUSTER', 'LAST USED'], ...rows]),
     EXIT.ok,
     { sessions },

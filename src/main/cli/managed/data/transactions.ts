@@ -56,7 +56,7 @@ export async function executeTransaction(
         outcome: 'unknown',
         text: `It is unknown whether ${outcome.id === null ? 'the transaction' : `transaction ${outcome.id}`} was committed: ${outcome.message}`,
         fields: { id: outcome.id },
-        hint: `The transaction takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run the transaction again.' : TRANSACTIONS_HINT}`,
+        hint: `The transaction is atomic: it takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run the transaction again.' : TRANSACTIONS_HINT}`,
       })
   }
 }

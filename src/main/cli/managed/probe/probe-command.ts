@@ -188,7 +188,7 @@ export function probeCommand(): Command {
       `faults to inject: one or more of ${CONSISTENCY_TEST_FAULTS.join(',')}; or none`,
       CONSISTENCY_TEST_DEFAULTS.faults.join(','),
     )
-    .option('--out <file>', 'write the history to this file, and the smallest failing part beside it')
+    .option('--out <file>', 'write the history to this file, and its smallest failing part to a second file next to it')
     .option('--yes', 'confirm fault injection on SSH hosts')
     .addOption(new Option(WATCHDOG_FLAG).hideHelp())
     .addHelpText(

@@ -46,7 +46,10 @@ export function shardsCommand(): Command {
   })
     .argument('[cluster]', 'name or id of the cluster (required if there are several, and before an action)')
     .argument('[action]', `what to change: ${ACTIONS.join(', ')}`)
-    .argument('[what]', `remove: the group; move: slots from 0 to ${SLOTS - 1}, as in 0-41,300`)
+    .argument(
+      '[what]',
+      `for remove, the group to remove; for move, the slots to move (0 to ${SLOTS - 1}), such as 0-41,300`,
+    )
     .option('--to <group>', 'move: the destination group')
     .option('--dry-run', 'show what would move, how much, and how long it is likely to take; change nothing')
     .addOption(
@@ -211,7 +214,7 @@ async function waitAndShowShards(context: Calls, info: ClusterInfo, isCancelling
     if (!state.ok)
       return failed({
         ...state.error,
-        hint: `The members will continue the change; local members do so at their next start. See \`quorate cluster shards ${info.name}\`.`,
+        hint: `The members will continue the change; local members will resume it the next time they start. See \`quorate cluster shards ${info.name}\`.`,
       })
     const operation = state.value.operation?.kind === 'shards' ? state.value.operation : null
     if (operation === null || !isOperationInProgress(operation)) {

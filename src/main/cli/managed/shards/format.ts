@@ -170,7 +170,7 @@ export function describeLosses({ groups, halfDone, hasMore }: RecoveryLosses): r
     ),
     ...(hasMore
       ? [
-          'More transactions are in doubt than are listed here. `quorate data transactions` lists them all before the recovery.',
+          'More transactions are in doubt than are listed here. To list them all before the recovery, run `quorate data transactions`.',
         ]
       : []),
     ...(groups.length > 0 && halfDone.length === 0 && !hasMore

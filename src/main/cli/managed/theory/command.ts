@@ -121,7 +121,7 @@ function realModeUnsupported(scenario: Scenario, half: Half): Outcome {
       })
     : failed({
         code: 'usage',
-        message: `The "${half}" variant of ${scenario.id} needs the simulator.`,
+        message: `The "${half}" variant of ${scenario.id} can only run in the simulator.`,
         hint: 'Omit --real or --breaks.',
       })
 }

@@ -72,7 +72,7 @@ export class Tokens {
         return fail(
           'declared',
           t`${name} is declared in the configuration file.`,
-          t`Remove the user from that file, and reload. Revoke other tokens with that name by id.`,
+          t`Remove the user from that file, and reload the server. To revoke other tokens with the same name, specify their ids.`,
         )
       const removed = this.#tokens.remove(...matching)
       return removed.ok ? ok(this.#infosOf(matching)) : removed

@@ -120,7 +120,7 @@ const toOverride = ({ pendingFor, resolveAfter, ...rest }: v.InferOutput<typeof 
 
 function* limitMistakes(code: string, given: unknown, above: readonly string[]): Iterable<KeyMistake> {
   const [limit, own] = [isMapping(given) ? given['limit'] : undefined, RULES.get(code)?.limit]
-  if (limit !== undefined && own === null) yield [[...above, 'limit'], t`This rule has no limit.`]
+  if (limit !== undefined && own === null) yield [[...above, 'limit'], t`This rule has no configurable limit.`]
   else if (own?.unit === 'share' && own.value <= 1 && Number(limit) > 1)
     yield [[...above, 'limit'], t`Specify a fraction from 0 to 1.`]
 }

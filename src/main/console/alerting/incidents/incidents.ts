@@ -64,7 +64,10 @@ export interface IncidentPorts {
 export const NO_INCIDENT = fail(
   'not-found',
   t`There is no incident with this id.`,
-  joined(bySurface('`quorate incidents` lists them.', ''), t`Old incidents expire with the history.`),
+  joined(
+    bySurface('`quorate incidents` lists them.', ''),
+    t`Old incidents are deleted when the history’s retention period ends.`,
+  ),
 )
 
 /** Skips corrupt rows. */

@@ -25,7 +25,7 @@ export async function readCatalog(
   const gap = sheet.gaps[unread]
   if (gap) sheet.gaps[unread] = { ...gap, title: t`Roles, grants and schema` }
   if ([...sheet.catalog.values()].some(({ isTruncated }) => isTruncated)) {
-    const reason = t`The catalog is large, so only its first objects are compared in detail.`
+    const reason = t`The catalog is large, so only the first objects in it are compared in detail.`
     sheet.gaps.push({ code: 'truncated', title: t`Other objects`, grant: null, ...localize({ reason }) })
   }
   return sheet

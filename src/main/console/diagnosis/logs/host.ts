@@ -48,7 +48,7 @@ function problemOf(name: string, marks: ReadonlyMap<string, string>, errors: str
   if (marks.has('missing')) return { code: 'missing', ...localize({ message: t`${name} does not exist on the host.` }) }
   if (marks.has('irregular')) return { code: 'missing', ...localize({ message: t`${name} is not a regular file.` }) }
   if (marks.has('late'))
-    return { code: 'failed', ...localize({ message: t`Reading ${name} timed out before reaching the end.` }) }
+    return { code: 'failed', ...localize({ message: t`Quorate timed out before it could read ${name} to the end.` }) }
   if (!marks.has('failed') && errors === '') return null
   return { code: 'failed', ...localize({ message: t`Reading ${name} failed.` }), ...(errors && { hint: errors }) }
 }

@@ -51,7 +51,7 @@ const NO_SOURCE: LogProblem = {
   code: 'no-source',
   ...localize({
     message: t`No log source is known for this member.`,
-    hint: t`Add the member’s unit, container or log file to its host access settings.`,
+    hint: t`Add the member’s systemd unit, container or log file to its host access settings.`,
   }),
 }
 const MANAGED: LogProblem = {

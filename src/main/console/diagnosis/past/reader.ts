@@ -21,7 +21,7 @@ const LIMITS = {
 const TOO_LONG = {
   source: 'log',
   code: 'truncated',
-  ...localize({ message: t`The log is too long to search back to the start of the period.` }),
+  ...localize({ message: t`The log is too long to be searched all the way back to the start of the period.` }),
 }
 
 export type PastReaders = Pick<Readers, 'nowMs' | 'logs' | 'hostState'>

@@ -163,13 +163,17 @@ export function parseAddress(typed: string, engines: readonly EngineSpec[]): Add
     hosts: hosts.length === 0 && engine?.defaultSocket !== undefined ? [engine.defaultSocket] : hosts,
     parameters: parseQuery(query),
     ...(HOST_AFTER_QUERY.test(query) && {
-      conflict: fail('usage', t`The address lists a host after its parameters.`, t`List all hosts before the ?.`).error,
+      conflict: fail(
+        'usage',
+        t`The address lists a host after its parameters.`,
+        t`List all hosts before the question mark (?).`,
+      ).error,
     }),
     ...(differing && {
       conflict: fail(
         'usage',
         t`The addresses differ in their ${differing}.`,
-        t`List the members of one cluster: they may differ only in host and port.`,
+        t`List the members of a single cluster. Their addresses may differ only in host and port.`,
       ).error,
     }),
   }

@@ -54,7 +54,7 @@ export async function detectEngineAtHost(
     : fail(
         'unreachable',
         t`No supported engine is responding at its default port on ${host}.`,
-        t`Specify the port too, or a host to connect through.`,
+        t`Add the port to the address, or specify a host to connect through.`,
       )
 }
 

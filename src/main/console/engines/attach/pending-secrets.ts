@@ -65,7 +65,7 @@ export class PendingSecrets {
     if (id === undefined || target.auth === null) return ok(target)
     const password = (await this.get(id))?.password ?? null
     return password === null
-      ? fail('auth-failed', t`The pasted password has expired.`, t`Enter it again.`)
+      ? fail('auth-failed', t`The pasted password has expired.`, t`Enter the password again.`)
       : ok({ ...target, auth: { ...target.auth, password } })
   }
 }

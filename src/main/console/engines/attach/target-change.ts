@@ -23,7 +23,7 @@ export interface TargetChange {
 export const ANOTHER_CLUSTER = fail(
   'different-clusters',
   t`These endpoints belong to another cluster.`,
-  t`Attach it as a separate cluster.`,
+  t`Attach them as a separate cluster.`,
 )
 
 const unconfirmed = (reason: Text) =>

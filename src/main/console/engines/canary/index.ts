@@ -117,7 +117,7 @@ export class Canaries {
         t`Check the canary’s login, and that it has permission to write to ${cluster.engine.canaryTarget}.`,
         bySurface(
           `docs/reference/engines/${cluster.engine.id}.md has the commands that set both up.`,
-          t`The guide’s page on privileges links to the setup commands for both.`,
+          t`For the commands that set up the login and its permission, see the links on the guide’s privileges page.`,
         ),
       ),
     )
@@ -170,7 +170,7 @@ export class Canaries {
       const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)
       if (!openCanary || !access)
         throw new TextError(
-          t`Quorate will not send the password to ${endpoint} until you add it to the cluster’s addresses.`,
+          t`Quorate will not send the password to ${endpoint} until you add that address to the cluster’s addresses.`,
         )
       try {
         const connection = await openCanary({ endpoint, clientAddress }, access)

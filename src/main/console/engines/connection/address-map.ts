@@ -7,7 +7,7 @@ import { canonicalEndpoint, canonicalHost, joinHostPort, splitHostPort } from '.
 
 export const MAPPING_HINT = bySurface(
   'To reach every member, list their published ports in the address, or add --map ANNOUNCED=REACHABLE for each (addressMap in `quorate cluster set`). For a Compose project, use compose://PROJECT.',
-  t`To reach every member, list their published ports in the address, or fill in the address map. For a Compose project, attach the project instead.`,
+  t`To reach every member, list their published ports in the address, or fill in the address map. If the members run in a Compose project, attach the project instead.`,
 )
 
 /** Returns undefined if no entry applies. An entry with a port takes precedence over one for the whole host. */

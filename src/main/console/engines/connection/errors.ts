@@ -110,7 +110,7 @@ export const connectionRefusedError = (endpoint: string): ConnectionError =>
     'refused',
     'tcp',
     t`${endpoint} is refusing connections.`,
-    t`Nothing is listening there. Check that the member is running, and that it listens for clients on this host and port.`,
+    t`Nothing is listening at that address. Check that the member is running, and that it listens for clients on this host and port.`,
   )
 
 const TRY_SSH = bySurface('Try the same host with `quorate ssh-debug`.', t`Check the host on the Hosts page.`)
@@ -213,7 +213,7 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unknown',
         'tcp',
         t`The connection to ${endpoint} failed: ${errorText(error)}.`,
-        t`Check that the member is running there and is reachable from this machine.`,
+        t`Check that the member is running at that address and is reachable from this machine.`,
       )
   }
 }
@@ -263,8 +263,8 @@ export function fromTlsError(
   if (SELF_SIGNED.includes(code) || (UNKNOWN_ISSUER.includes(code) && !given.ca)) {
     return serverCertificateError(
       given.ca
-        ? t`The certificate of ${endpoint} is signed by an authority that was not provided.`
-        : t`The certificate of ${endpoint} is signed by an authority that was not provided, and that the system does not trust.`,
+        ? t`The certificate of ${endpoint} is signed by a CA whose certificate was not provided.`
+        : t`The certificate of ${endpoint} is signed by a CA that the system does not trust, and whose certificate was not provided.`,
       t`Specify the CA file that the cluster was set up with, or the self-signed certificate itself.`,
     )
   }
@@ -414,7 +414,7 @@ export const untrustedHostError = (endpoint: string): ConnectionError =>
     'auth-failed',
     'auth-failed',
     'auth',
-    t`${endpoint} requires a password, but Quorate did not send one, because any client of the cluster could have announced this address.`,
+    t`${endpoint} requires a password, but Quorate did not send one. The address is not trusted, because any client of the cluster could have announced it.`,
     t`If this server is a member, add its address to the cluster’s addresses.`,
   )
 
@@ -448,7 +448,7 @@ export const badResponseError = (endpoint: string, { name }: EngineDescription, 
     'unknown',
     'status',
     t`The response from ${endpoint} cannot be read: ${reason}.`,
-    t`Check that ${name} is running there, and read its log.`,
+    t`Check that ${name} is running at that address, and read its log.`,
   )
 
 export const responseTooLargeError = (endpoint: string, bytesMax: number): ConnectionError =>

@@ -80,7 +80,7 @@ function checkKeyPair(certificate: X509Certificate, keyPem: string): PemResult<u
     return fail(
       'bad-certificate',
       t`The key is not an unencrypted private key in PEM format.`,
-      t`Remove its passphrase with: openssl pkey -in key.pem -out plain.pem`,
+      t`Remove the key’s passphrase with: openssl pkey -in key.pem -out plain.pem`,
     )
   }
   return fail(
@@ -100,7 +100,7 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
       tls.key === null
         ? t`A client certificate was given without its key.`
         : t`A client key was given without its certificate.`
-    return fail('bad-certificate', message, t`Specify both, or neither.`)
+    return fail('bad-certificate', message, t`Specify both the certificate and the key, or neither.`)
   }
   const parts: { ca: string | null; certificate: string | null; key: string | null } = {
     ca: null,

@@ -181,7 +181,7 @@ export async function scanContainers(
     return fail(
       'not-found',
       t`No supported engine was found in ${request.address}.`,
-      t`If its servers are still starting, try again.`,
+      t`If the servers are still starting, try again in a moment.`,
     )
   return ok(
     groups.map((group) => {

@@ -34,7 +34,7 @@ export async function succeedSession(
         'unknown',
         'status',
         t`${endpoint} is running, but a status query is hanging in session ${pid}.`,
-        t`Find out what that session is waiting for. Polling resumes when it ends.`,
+        t`Find out what that session is waiting for. Polling will resume when the session ends.`,
       ),
     )
   LAST_SESSIONS.set(access, session)

@@ -609,7 +609,7 @@ export class ObservedCluster {
         outcome.connectionError.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
           ? {
               reachability: 'unknown' as const,
-              hint: t`The other members report it as running. Open that port, specify its address, or connect through an SSH host.`,
+              hint: t`The other members report this member as running. Open its port, specify its address, or connect through an SSH host.`,
             }
           : { reachability: outcome.connectionError.reachability, hint: textOf(outcome.connectionError, 'hint') }
       const { members, untested } = this.#membership
@@ -638,7 +638,7 @@ export class ObservedCluster {
     const hasOtherId = own !== null && clusterId !== null && own !== clusterId
     if (hasOtherId || hasSeceded(target.nodeId, outcome.response, this.#latest)) {
       const why = hasOtherId ? t`${clusterId}, not ${own}` : t`it is the leader of a separate group`
-      const reason = t`${target.endpoint} belongs to another cluster (${why}). Detach the cluster and attach it again if that is intended.`
+      const reason = t`${target.endpoint} belongs to another cluster (${why}). If that is intended, detach the cluster and attach it again.`
       return { ...unreachableObservation(about, 'unknown', reason), isOtherCluster: true }
     }
     if (memberId === null) {

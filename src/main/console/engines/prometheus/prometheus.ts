@@ -50,7 +50,7 @@ const NO_SECRET = fail(
   t`No token or password is stored for this server.`,
   bySurface(
     'Enter it in the menu of the cluster, under Prometheus.',
-    t`Enter it in the cluster’s Settings tab, under Older history.`,
+    t`Enter the token or password in the cluster’s Settings tab, under Older history.`,
   ),
 )
 const NOT_EXPORTED = fail(

@@ -120,10 +120,10 @@ export const ALL_SETTINGS = { code: 'settings', title: t`Settings`, isUnread: tr
 
 export const HARMS = {
   logins: t`Clients may be rejected after a promotion`,
-  capacity: t`Load that the cluster handles now may be rejected after a promotion`,
+  capacity: t`After a promotion, the cluster may reject load that it currently handles`,
   results: t`The same request can return a different result after a promotion`,
-  timeouts: t`Requests or sessions time out differently after a promotion`,
-  durability: t`A promotion changes which writes survive a crash`,
+  timeouts: t`Requests or sessions will time out differently after a promotion`,
+  durability: t`A promotion would change which writes survive a crash`,
   crash: t`A host crash would lose acknowledged writes`,
   corruption: t`A power loss or kernel crash can corrupt the member’s data`,
   readOnly: t`The member would reject writes after its promotion`,
@@ -155,7 +155,7 @@ export const CANNOT_TERMINATE = {
   isClusterWide: true,
   title: t`No configured login has {value}`,
   harm: t`Quorate cannot terminate another user’s session that blocks writes`,
-  fix: t`Set an operator login that has this privilege.`,
+  fix: t`Configure an operator login that has this privilege.`,
 } as const satisfies Omit<Check, 'source'>
 
 export const listOf = (value = '', separator = ', '): string[] => value.split(separator).filter(Boolean)

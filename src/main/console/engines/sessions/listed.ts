@@ -21,7 +21,7 @@ export function whyRefused(verb: SessionVerb, session: RawSession): Translations
     return t`The session’s commit may be waiting for a standby. Terminating it would leave a write that no standby has confirmed.`
   if (isEnding) return t`The session has already been terminated, and is rolling back.`
   return verb === 'cancel' && !isBusy(session)
-    ? t`No query is running, so cancelling has no effect. Terminate the session instead.`
+    ? t`No query is running, so cancelling would have no effect. Terminate the session instead.`
     : null
 }
 

@@ -14,7 +14,7 @@ const LASTING_MS = 1_000
 
 const OPERATOR_LOGIN = { kind: 'command', name: 'cluster operator' } as const
 const SET_OPERATOR = bySurface(
-  t`Keep the monitoring login read-only. Enter a login with that privilege in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE`,
+  t`Keep the monitoring login read-only. Enter a separate login with that privilege in the Settings tab, or run: quorate cluster operator CLUSTER --user USER --password-file FILE`,
   t`Keep the monitoring login read-only. Enter a separate login with that privilege.`,
   OPERATOR_LOGIN,
 )
@@ -102,7 +102,7 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
       summary: t`${title}.`,
       tolerates: { during: canLose, after: canLose },
       ...(verb === 'terminate' && { loss: lossOf(target) }),
-      undo: t`None. The client gets an error, and may try again.`,
+      undo: t`None. The client will get an error, and may try again.`,
       conditions: [
         {
           code: 'same-session',
@@ -150,7 +150,7 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
                 message: t`Session ${id} was signalled, but Quorate could not confirm that it stopped.`,
                 advice: LOOK_AGAIN,
               })
-            if (after?.isEnding) context.report(t`The session holds its locks until its rollback finishes.`)
+            if (after?.isEnding) context.report(t`The session will hold its locks until its rollback finishes.`)
           },
         },
       ],

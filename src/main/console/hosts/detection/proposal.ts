@@ -38,7 +38,7 @@ function withoutProcess(service: Service, { finding, probe, sought: { endpoint }
         fail(
           'other-program',
           t`On ${host}, no visible process of this engine is listening on ${endpoint}.`,
-          t`If a pooler or a proxy is listening there, enter the member’s host and files manually.`,
+          t`If a pooler or a proxy is listening on that port, enter the member’s host and files manually.`,
         ),
       )
     case 'hidden':
@@ -54,11 +54,13 @@ function withoutProcess(service: Service, { finding, probe, sought: { endpoint }
         fail(
           'not-running',
           t`On ${host}, nothing is listening on ${endpoint}.`,
-          t`Check the port. If it is correct, specify the member’s unit, container or log file manually.`,
+          t`Check the port. If it is correct, specify the member’s systemd unit, container or log file manually.`,
         ),
       )
     default:
-      return keep(fail('unsupported', t`Detection needs Linux, and a member with a TCP port.`))
+      return keep(
+        fail('unsupported', t`Automatic detection requires a Linux host and a member that listens on a TCP port.`),
+      )
   }
 }
 
@@ -120,7 +122,7 @@ export async function propose(
       fail(
         'no-commands',
         t`The member has no systemd unit or container.`,
-        t`To enable restarts, enter its stop and start commands manually.`,
+        t`To enable restarts, enter the member’s stop and start commands manually.`,
       ),
     )
   if (finding.kind !== 'found')

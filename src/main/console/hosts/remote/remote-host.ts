@@ -83,7 +83,7 @@ const DAEMON_TOO_OLD: FromAgent = {
   code: 'bad-start',
   ...localize({
     message: t`An older Quorate manages the members on this host, and it does not support shards.`,
-    hint: t`Stop the clusters on this host and close their consoles. Wait a minute for the host daemon to exit, then start them again.`,
+    hint: t`Stop the clusters on this host and close their consoles. Wait a minute for the host daemon to exit, then start the clusters again.`,
   }),
 }
 const startedSchema = v.object({

@@ -22,7 +22,7 @@ export interface ConflictsOptions {
 }
 
 const noResponse = (who: Text) =>
-  fail('not-running', t`${who} did not respond.`, t`See the Topology page for the running members.`)
+  fail('not-running', t`${who} did not respond.`, t`See the Topology page to check which members are running.`)
 
 function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
   const state = managed.state(clusterId)
@@ -90,7 +90,7 @@ async function valueOf(client: OperationClient, nodeId: string, key: string, cho
   if (reply?.kind !== 'versions') return noResponse(nodeId)
   const chosen = reply.versions.find(({ dot }) => dotText(dot) === choice.keep)
   return chosen === undefined
-    ? fail('not-found', t`Another write has replaced this version.`, t`Check the versions again.`)
+    ? fail('not-found', t`Another write has replaced this version.`, t`Check the key’s current versions again.`)
     : ok(chosen.value)
 }
 
@@ -128,12 +128,12 @@ export const conflictHandlers = (options: ConflictsOptions): Handlers<typeof con
         client.nowMs() + TIMEOUTS_MS.write,
       )
       if (outcome.kind === 'unknown')
-        return fail('unknown-outcome', outcome.message, t`Check the versions before you write again.`)
+        return fail('unknown-outcome', outcome.message, t`Check the key’s current versions before you write again.`)
       if (outcome.kind === 'answered' && ['done', 'not-found'].includes(outcome.reply.kind)) return ok(null)
       return fail(
         'group-refused',
         outcome.kind === 'failed' ? outcome.message : t`${where.nodeId} refused the write (${outcome.reply.kind}).`,
-        t`Nothing was changed. Check the versions again.`,
+        t`Nothing was changed. Check the key’s current versions again.`,
       )
     }),
 })

@@ -90,8 +90,8 @@ export class ConsistencyTests {
     if (settings.model !== 'kv' && settings.consistency !== 'strong')
       return fail(
         'level-refused',
-        t`Transactions are tested at the strong consistency level.`,
-        t`Choose that level, or the kv model.`,
+        t`Transactions can be tested only at the strong consistency level.`,
+        t`Choose the strong consistency level, or use the kv model.`,
       )
     const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
     if (!offered.ok) return offered
@@ -112,7 +112,7 @@ export class ConsistencyTests {
         t`The consistency test would disrupt members on ${listed(hosts)}.`,
         bySurface(
           'Confirm with --yes, or test with --faults none.',
-          t`Confirm the disruption, or test without faults.`,
+          t`Confirm that you accept the disruption, or run the test without faults.`,
         ),
       )
     }

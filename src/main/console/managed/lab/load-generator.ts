@@ -92,7 +92,8 @@ export class LoadGenerator {
   }
 
   adjust(settings: LoadSettings): Result<null, 'not-running'> {
-    if (!this.process) return fail('not-running', t`No test load is running on this cluster.`, t`Start it first.`)
+    if (!this.process)
+      return fail('not-running', t`No test load is running on this cluster.`, t`Start the test load first.`)
     this.process.post({ kind: 'load-settings', settings })
     this.update({ settings })
     return ok(null)

@@ -118,7 +118,11 @@ export function watchPlan(cluster: Cluster, { planId, replicas }: WatchedPlan): 
       )
     const placement = placementIn(observations)
     if ((currentTable(observations)?.plan.id ?? planId) < planId)
-      return fail('unknown-outcome', t`The change is not in the slot table.`, t`Request the change again.`)
+      return fail(
+        'unknown-outcome',
+        t`The requested change was not recorded in the slot table.`,
+        t`Request the change again.`,
+      )
     if (placement === null || placement.table.plan.id < planId)
       return ok({ slots: 0, slotsMoved: 0, groupsLeft: [], leftMs: null, waitsFor: { group: CONFIGURATION_GROUP } })
     const { table } = placement

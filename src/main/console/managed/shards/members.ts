@@ -59,7 +59,7 @@ export async function checkShardMemberChange(
     return fail(
       'group-refused',
       t`Fewer than ${REPLICAS} other nodes are responding, and every group needs ${REPLICAS}.`,
-      t`Bring the others back, or replace them first.`,
+      t`First bring the other nodes back, or replace them.`,
     )
   }
   return ok(null)
@@ -83,7 +83,7 @@ export function tableCatchUp(cluster: Cluster, nodeId: string): Poll {
     return fail(
       'not-caught-up',
       t`${nodeId} has not caught up, and has no replicas.`,
-      t`Check its status and network links. Then remove ${nodeId} and try again.`,
+      t`Check the new member’s status and network links. Then remove ${nodeId} and try again.`,
     )
   }
 }

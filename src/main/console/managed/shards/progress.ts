@@ -47,7 +47,7 @@ const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, Text>> = {
   'no-space': t`Free space on the target group’s members.`,
   'too-fast': t`Lower the rate of writes to these slots.`,
   differs: t`Check the disks of both groups.`,
-  'group-lost': t`Check the groups.`,
+  'group-lost': t`Check the status of the groups.`,
 }
 
 /** Returns the outcome of a plan whose moves have all finished. */

@@ -53,7 +53,7 @@ const unknownTimeout = (reason: TuningAdvice['text']): TuningAdvice => ({
 })
 const NO_GUIDANCE = unknownTimeout(t`Quorate has no timeout recommendations for this kind of cluster.`)
 const NOT_RUN = unknownTimeout(t`Tuning advice for a managed cluster is available only from the console that runs it.`)
-const ALONE = unknownTimeout(t`A single voter has no elections to tune.`)
+const ALONE = unknownTimeout(t`This cluster has a single voter, so there are no elections to tune.`)
 
 function settledGroups({ managed, live }: Sources, clusterId: string): readonly LoadedGroup[] | null {
   const [state, view] = [managed.cluster(clusterId)?.state(), live.lastPublishedView(clusterId)]

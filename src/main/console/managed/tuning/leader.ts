@@ -47,7 +47,7 @@ export function leaderAdvice(
     : {
         topic,
         verdict: 'change',
-        text: t`Make ${name} the leader: a commit would take about ${latency(best)}${basis}, instead of ${latency(leader)} under ${leader.name}.`,
+        text: t`Make ${name} the leader: a commit would take about ${latency(best)}${basis}, compared with ${latency(leader)} while ${leader.name} is the leader.`,
         action: { kind: 'switchover', to: best.id },
       }
 }

@@ -47,7 +47,7 @@ export function spreadAdvice(groups: readonly LoadedGroup[] | null, mayMoveSlots
     verdict: 'fine',
     text:
       skew === undefined
-        ? t`Leaders are spread evenly. There are too few writes to compare.`
+        ? t`Leaders are spread evenly. There are too few writes to compare the groups’ write load.`
         : t`Leaders and writes are spread evenly: the busiest group receives ${skew} times the mean write load.`,
   }
 }

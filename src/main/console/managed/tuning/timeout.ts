@@ -20,7 +20,7 @@ const topic = 'election-timeout'
 /** The longest that a replay holds the console's thread. */
 const SLICE_MS = 5
 
-export const TOO_EARLY = t`Too early to tell: ${TUNING_SAMPLES_MIN} samples of member latency from the last hour are needed.`
+export const TOO_EARLY = t`Too early to tell: Quorate needs ${TUNING_SAMPLES_MIN} samples of member latency from the last hour.`
 
 const known = (delays: readonly (Delay | null)[]): Delay[] => delays.filter((each) => each !== null)
 
@@ -54,7 +54,7 @@ function replayText({ durationMs, current, advised }: NonNullable<TuningAdvice['
   return t`Replayed for ${minutes} minutes in the simulator with a timeout of ${ms(advised.timeoutMs)}: ${elections}, and ${failover}.`
 }
 
-const MARGIN_ONLY = t`The change only adds a margin: the replay had no unnecessary elections with the current timeout.`
+const MARGIN_ONLY = t`The change only adds a safety margin: the simulation showed no unnecessary elections with the current timeout.`
 
 async function inSlices<Value>(steps: Generator<undefined, Value>): Promise<Value> {
   for (;;) {

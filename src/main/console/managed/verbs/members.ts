@@ -253,7 +253,7 @@ function replacement(
   return {
     ...common(target, snapshot, facts, change, newId),
     summary: t`Replaces ${nodeId} with ${newId}${where}.`,
-    undo: t`Cancel the operation while ${newId} is catching up. After the swap, ${nodeId}’s directory is deleted.`,
+    undo: t`To undo, cancel the operation while ${newId} is still catching up. After the swap, ${nodeId}’s directory will be deleted.`,
     steps: new MemberSteps(target, { change, newId, direct: facts.direct }).replace(nodeId, newId, kind),
   }
 }
@@ -261,7 +261,7 @@ function replacement(
 const replace = (target: Target): ManagedVerb<Facts> => ({
   id: 'replace',
   title: t`Replace a member`,
-  description: t`Swaps a member, which may be down, for a new one that has caught up.`,
+  description: t`Adds a new member and, once it has caught up, removes the old one, which may be down.`,
   ...leaving(target, hostInput(target.cluster())),
   whyNot: () => whyUnavailable(target.cluster(), 'change-members'),
   plan: (snapshot, { member: nodeId = '', host }, facts) =>

@@ -110,7 +110,7 @@ export const changeOptions = (target: Target): ManagedVerb<Facts | Failure> => (
     const procedure = restartProcedure(target, snapshot, facts.restart, summary)
     return {
       ...procedure,
-      undo: t`Restore the previous values. A cancelled run restarts no more members, but the new values remain saved.`,
+      undo: t`Restore the previous values. If you cancel the run, no more members will be restarted, but the new values will remain saved.`,
       conditions: [isPossible(target, set, facts)],
       steps: [save(target, facts), ...procedure.steps],
     }

@@ -74,11 +74,14 @@ export const recover = (target: Target): ManagedVerb<Losses> => ({
       tolerates: { during: 0, after: inShards ? null : toleranceOf(target.cluster().file, remaining) },
       loss: t`Writes, even acknowledged ones, that exist only on ${names}.`,
       undo: t`This cannot be undone: the lost members can never start again.`,
-      warnings: [t`If the members can be brought back, do that instead.`, ...(inShards ? shardWarnings(inShards) : [])],
+      warnings: [
+        t`If the lost members can be brought back, bring them back instead of forcing a recovery.`,
+        ...(inShards ? shardWarnings(inShards) : []),
+      ],
       conditions: [
         {
           code: 'members-lost',
-          text: t`There is no quorum, and exactly these members are lost: ${names}`,
+          text: t`There is no quorum, and only the following members are lost: ${names}`,
           timeoutMs: CONDITION_TIMEOUT_MS,
           check: async () => {
             const now = await findLosses(target.cluster())
@@ -148,7 +151,7 @@ export const restartTerms = (target: Target): ManagedVerb<{ readonly isDirect: t
       {
         id: 'restart-terms',
         memberId: null,
-        title: t`Restart the affected members, lowering their terms`,
+        title: t`Restart the affected members to lower their election terms`,
         command: 'restart-terms',
         isPointOfNoReturn: true,
         timeoutMs: 60_000,

@@ -49,7 +49,7 @@ const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLo
     if (forMs < timeoutMs) return ok(false)
     const why =
       state === 'running'
-        ? t`after ${timeoutMs / 1000} s, the cluster still could not run without it. ${summaryOf(cluster)}`
+        ? t`after ${timeoutMs / 1000} s, the cluster still could not run without that member. ${summaryOf(cluster)}`
         : t`it is ${state === undefined ? t.context('process')`gone` : STATE_NAMES[state]}.`
     return fail(
       'would-lose-quorum',

@@ -73,7 +73,9 @@ async function whyNotSpared(
   const isComplete = cluster.file.nodes.every(({ nodeId }) => isResponding(cluster, nodeId))
   return {
     message: t`Writes would stop during a restart of ${names}.`,
-    advice: isComplete ? t`Restore any cut links or add a voter. Or stop the cluster and start it again.` : BRING_BACK,
+    advice: isComplete
+      ? t`Restore any cut links or add a voter. Alternatively, stop the whole cluster and start it again.`
+      : BRING_BACK,
   }
 }
 
@@ -87,8 +89,7 @@ function conditionsOf(target: Target, facts: RestartFacts): Condition<RunLock>[]
       check: async () => {
         const cluster = target.cluster()
         const damaged = nodeIds.find((each) => cluster.node(each)?.state === 'damaged')
-        if (damaged !== undefined)
-          return { message: t`The log of ${damaged} is damaged.`, advice: t`Rebuild the member.` }
+        if (damaged !== undefined) return { message: t`${damaged}’s log is damaged.`, advice: t`Rebuild the member.` }
         const unknown = cluster.unknownStateError(nodeIds)
         if (unknown !== null) throw new TextError(textOf(unknown.error, 'message'))
         const statuses = nodeIds.flatMap((nodeId) =>
@@ -144,7 +145,7 @@ export function restartProcedure(
     risk: pauseMs === null ? 'none' : 'pauses-writes',
     tolerates: { during: canLose === null ? null : canLose - Number(costsVote), after: down === null ? canLose : null },
     ...(pauseMs !== null && { pause: { expectedMs: pauseMs } }),
-    undo: t`A restart cannot be undone. A cancelled run stops after the current member.`,
+    undo: t`A restart cannot be undone. If you cancel the run, it will stop after the current member.`,
     ...(rollout && { isPersistent: true }),
     conditions: conditionsOf(target, facts),
     guard: async (context, step) => (await locking(snapshot)(context)) ?? guard(context, step),

@@ -198,7 +198,7 @@ export function switchover(target: Target): ManagedVerb<Facts> {
       if (to === leaderId)
         return { code: 'no-candidate', message: t`${to} is already the leader.`, advice: t`Choose another member.` }
       const why = preferred.includes(to)
-        ? t`This member is the first preferred leader that can take over.`
+        ? t`Of the preferred leaders that can take over, this member is listed first.`
         : t`No other voter has a more recent log.`
       const group = ofGroup(id)
       const { canLose } = snapshot.derivation.margin
@@ -212,7 +212,7 @@ export function switchover(target: Target): ManagedVerb<Facts> {
           (preferred[0] ?? to) !== to &&
             t`${String(preferred[0])} is the preferred leader, so it will become the leader again after a start or a rolling restart.`,
           (request.maxPauseMs ?? Infinity) < timeoutMs &&
-            t`A transfer cannot be cancelled once it has started. If it stalls, writes pause for an election timeout, about ${timeoutMs} ms.`,
+            t`A leadership transfer cannot be cancelled once it has started. If it stalls, writes will pause for one election timeout, about ${timeoutMs} ms.`,
         ].filter((each) => each !== false),
         conditions: [candidateReady(target, id, to)],
         guard: locking(snapshot),

@@ -58,7 +58,7 @@ function whyNeeded(absence: EffectOf<'stops' | 'replaces-data'>, situation: Situ
   if (cost === 'pause' && restart === 'pausing') return null
   if (cost === 'unknown')
     return {
-      message: t`It is not known whether writes would continue without ${name}.`,
+      message: t`Quorate cannot tell whether writes would continue without ${name}.`,
       advice: BRING_BACK,
       isUnknown: true,
     }
@@ -207,7 +207,7 @@ function whyHostUnknown({ memberIds }: EffectOf<'reboots'>, { cluster, hosts, la
   const unattached = readingOf(host)?.unattached
   if (unattached?.length) {
     const names = listFirstNames([...new Set(unattached)])
-    const message = t`The host also runs ${names}, outside any attached cluster. Quorate cannot tell what else would be affected.`
+    const message = t`The host also runs ${names}, which Quorate cannot match to any attached cluster, so it cannot tell what else would be affected.`
     return [{ message, advice: t`Attach the missing cluster first.`, isUnknown: true }]
   }
   if (unattached === null) {
@@ -220,7 +220,7 @@ function whyHostUnknown({ memberIds }: EffectOf<'reboots'>, { cluster, hosts, la
   return [
     {
       message: t`The coordination store of ${name} is not attached, and may have a member on the host.`,
-      advice: t`Attach the store, or set up host access.`,
+      advice: t`Attach the coordination store, or set up host access.`,
       isUnknown: true,
     },
   ]

@@ -74,7 +74,7 @@ export class Bystanders {
         t`The stop command for ${String(name)} also stopped ${names}.`,
         areBack.every(Boolean)
           ? t`Each affected member was started again.`
-          : t`At least one affected member could not be started again: check now.`,
+          : t`At least one affected member could not be started again: check the members now.`,
       ),
       advice: t`Correct the host commands ${remedy.with('cluster service')}`,
     }

@@ -106,7 +106,7 @@ function harmsOf(fate: Fate, cluster: ClusterSnapshot): Explanation[] {
     stops &&
       deployment.isRemovedOnStop && {
         message: t`The container ${name} was started with --rm, so stopping it deletes it and its anonymous volumes.`,
-        advice: t`Replace it with a container that has a named volume and no --rm.`,
+        advice: t`Replace the container with one that uses a named volume and is started without --rm.`,
       },
     isCycled &&
       storageOf(fate) === 'memory' && {
@@ -132,7 +132,7 @@ function harmsOf(fate: Fate, cluster: ClusterSnapshot): Explanation[] {
         message: t`${name} is configured with ${launch.role.setting}, so it would start as a second primary.`,
         advice: joined(
           roleEdit(cluster, id, leaderId ?? leaderFor(cluster, id)?.id) ?? undefined,
-          t`Recreate the container without starting it, once another member is the primary.`,
+          t`Wait until another member is the primary, then recreate the container without starting it.`,
         ),
       },
   ]
@@ -208,13 +208,16 @@ function warningsOf(fate: Fate, verb: string): Translations[] {
   const warnings = [
     (stops || starts || id === leaderId) &&
       storageOf(fate) === 'layer' &&
-      joined(t`${name}’s data is outside any volume, so recreating its container erases it.`, volumeEdit(fate)),
+      joined(
+        t`${name}’s data is outside any volume, so recreating its container will erase the data.`,
+        volumeEdit(fate),
+      ),
     stops && !starts && deployment.file !== null && t`The next \`compose up\` will start ${name} again.`,
     stops &&
       (!starts || isRepaired) &&
       deployment.startsAtBoot &&
       joined(
-        t`${name} also starts whenever its container runtime starts.`,
+        t`${name} will also start whenever its container runtime starts.`,
         edit(deployment, t`replace \`${'restart: always'}\` with \`${'restart: unless-stopped'}\``),
       ),
     isRepaired && t`Do not start ${name} or run \`compose up\` until the repair has finished.`,

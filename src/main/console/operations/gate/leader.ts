@@ -43,7 +43,7 @@ export function whyNotFollow(cluster: ClusterSnapshot, memberId: string, leaderI
     message: joined(
       names ? t`${name} is still the replication source for ${listedNames(names)}.` : undefined,
       mayLead
-        ? t`There is no proof that ${leader} has replaced ${name}, rather than the reverse.`
+        ? t`Quorate cannot confirm that ${leader} took over from ${name}, and not the other way round.`
         : t`${leader} is not confirmed as the primary.`,
     ),
     advice:

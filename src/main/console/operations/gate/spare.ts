@@ -49,7 +49,7 @@ export function whyNotSpared(
     ? t`Writes would stop without ${String(names)}.`
     : losesControl
       ? t`A quorum would be lost without ${String(names)}.`
-      : t`It is not known whether writes would continue without ${String(names)}.`
+      : t`Quorate cannot tell whether writes would continue without ${String(names)}.`
   const mayPass = others.length > 0 || outcome === 'unknown' || subject.derivation.state !== 'quorate'
   return {
     message: joined(effect, missing ? t`Already unavailable: ${missing}.` : undefined),

@@ -54,14 +54,14 @@ function whyNotStart(cluster: ClusterSnapshot, effect: EffectOf<'starts'>, readi
     const leader = memberName(cluster, comeback.leaderId)
     return {
       message: t`${name} holds ${formatAmount(comeback.amount)} that ${leader} lacks, and would overwrite its own data with ${leader}’s.`,
-      advice: t`Copy the member’s data directory first, or rejoin the member, which saves those writes${planCommand(cluster, 'rejoin', name)}`,
+      advice: t`First copy the member’s data directory. Alternatively, rejoin the member, which saves its unreplicated writes${planCommand(cluster, 'rejoin', name)}`,
     }
   }
   if (comeback.kind !== 'unknown' || comeback.check !== 'data') return null
   return {
     isUnknown: true,
     message: joined(
-      t`${name} may become the primary with less data than other members hold. They would then discard the difference.`,
+      t`${name} may become the primary with less data than other members hold. Those members would then discard their extra data.`,
       reading.why,
     ),
     advice:
@@ -129,7 +129,7 @@ export const unreadStarts = ({ cluster, starts }: Situation): Translations[] =>
   [...starts].flatMap(([memberId, { failure }]) =>
     failure
       ? joined(
-          t`Quorate could not read how ${memberName(cluster, memberId)} will start, so this plan relies on the last poll.`,
+          t`Quorate could not read ${memberName(cluster, memberId)}’s startup configuration, so this plan relies on the last poll.`,
           failure,
         )
       : [],
@@ -140,14 +140,14 @@ function undoneOn(memberId: string, { cluster, starts }: Situation): GateFinding
   const { pausedBy = [] } = lastReport(cluster, memberId) ?? {}
   const { resets = [] } = starts.get(memberId) ?? {}
   const pause = {
-    message: t`Replication on ${name} was paused with ${listed(pausedBy)}. The operation may resume it, and ${name} may hold the last copy of data that has been changed or deleted since.`,
+    message: t`Replication on ${name} was paused with ${listed(pausedBy)}. The operation may resume replication, and ${name} may hold the last copy of data that has since been changed or deleted elsewhere.`,
     advice: responds(cluster.moment, memberId)
-      ? t`Save what you need from ${name}, and resume replication first.`
+      ? t`First save any data that you need from ${name}, then resume replication.`
       : t`Copy the data directory of ${name} first.`,
   }
   const reset = {
     message: t`Restarting ${name} would undo these run-time changes: ${listed(resets)}.`,
-    advice: t`Revert each change first, or put it in the configuration file if it is a setting.`,
+    advice: t`First revert each run-time change or, if it is a setting, save it in the configuration file.`,
   }
   return [...(pausedBy.length > 0 ? [pause] : []), ...(resets.length > 0 ? [reset] : [])]
 }

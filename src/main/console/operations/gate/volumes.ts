@@ -73,17 +73,17 @@ function whyTooTight({ path, volume, peakBytes, isUpperBound, claimedBytes, shar
   const claimed = formatBytes(claimedBytes)
   const reserve = formatBytes(reserveBytes)
   const shared = sharers && {
-    certain: t`The volume is shared with ${sharers.names}, for which ${reserve} must stay free.`,
+    certain: t`The volume is shared with ${sharers.names}, so ${reserve} must stay free.`,
     possible: t`${reserve} must stay free, since the volume may be shared with ${sharers.names}.`,
   }
   return [
     {
       message: joined(
         t`No space: ${path} needs about ${size}, and ${free} is free.`,
-        claimedBytes > 0 ? t`Another operation is about to use ${claimed}.` : undefined,
+        claimedBytes > 0 ? t`Another operation is about to use ${claimed} of the free space.` : undefined,
         shared?.[sharers?.isCertain ? 'certain' : 'possible'],
       ),
-      advice: joined(MAKE_ROOM, t`Lost writes can be saved on another volume with ${remedy.flag('--save-to')}.`),
+      advice: joined(MAKE_ROOM, t`To save the lost writes on another volume, use ${remedy.flag('--save-to')}.`),
       isUnknown: isUpperBound || (leftBytes >= 0 && sharers?.isCertain === false),
     },
   ]

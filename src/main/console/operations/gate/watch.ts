@@ -37,7 +37,7 @@ function whySourceHarmed(
     !others.some(({ groups }) => groups.some(({ leaderId }) => leaderId === memberId))
   if (own?.reachability !== 'ok' && (isReplaced || isMissed || hasFailed(cluster.moment, memberId)))
     return {
-      message: t`${name}, the source of the copy, is gone.`,
+      message: t`${name}, the source of the copy, is no longer available.`,
       advice: t`Bring the source back or fail over, and plan the repair again.`,
     }
   // Commits that wait for a standby need the copy to finish.

@@ -120,7 +120,7 @@ export function directoryOf(repair: Repair, reported?: string | null): string {
     message: t`The data directory of ${name} is not known.`,
     advice: deployment
       ? MANUAL_STEPS
-      : t`Specify its absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
+      : t`Specify the data directory’s absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
   })
 }
 

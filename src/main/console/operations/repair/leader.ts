@@ -33,7 +33,7 @@ export function whyNoLeader(view: View, memberId: string): Explanation {
   return groupsLedBy(view.moment, memberId).some(holdsData)
     ? { message: t`${name} is the leader.`, advice: t`Choose another member, or switch over first.` }
     : {
-        message: t`There is no single leader that ${name} could follow.`,
+        message: t`${name} has no leader to follow: the cluster has either no leader or more than one.`,
         advice: t`Start the leader or fail over first. If there are two leaders, confirm one as the primary.`,
       }
 }

@@ -39,8 +39,11 @@ export const leftOutParticipant = (journal: Journal): Participant => ({
     const name = memberName(cluster, member.id)
     const check = (): never => {
       throw new OperationError({
-        message: t`${name} was left out of a bootstrap. It may hold lost writes, and would join with data that differs from its group’s.`,
-        advice: joined(JSON.parse(advice) as Translations, t`If you have done so: ${remedy.waive(CODE)}`),
+        message: t`${name} was left out when its group was bootstrapped. It may hold lost writes, and would join with data that differs from the group’s.`,
+        advice: joined(
+          JSON.parse(advice) as Translations,
+          t`If you have already done so, skip this check: ${remedy.waive(CODE)}`,
+        ),
       })
     }
     const title = t`${name} has no data from before the bootstrap`

@@ -184,7 +184,7 @@ export async function listLostCommits(
       return fail(
         'unavailable',
         unread,
-        t`Listing lost commits needs access to the host, and a primary to compare with.`,
+        t`To list lost commits, Quorate needs access to the host, and a primary to compare with.`,
       )
     if (commits.length === 0)
       return fail('unavailable', unread, t`The member’s files no longer contain the lost commits.`)

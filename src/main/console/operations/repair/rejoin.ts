@@ -49,7 +49,7 @@ async function startAgain<Control>(context: Context<Control>, start: Verb<Contro
 function lastStep<Control>(repair: Rejoin, { whyStuck, hasCaughtUp }: RejoinPart<Control>): Step<Control> {
   const { cluster, member } = repair
   const step = catchUp<Control>(cluster, member.id, '')
-  const advice = t`Read the log of ${member.name}. If it cannot follow the leader, rejoin it with ${remedy.flag('--rebuild')}.`
+  const advice = t`Read ${member.name}’s log. If the member cannot follow the leader, rejoin it with ${remedy.flag('--rebuild')}.`
   let failingSinceMs = Infinity
   return {
     ...step,
@@ -124,7 +124,7 @@ export const rejoinVerb = <Control>(
         during: canLose && canLose - Number(isStopping),
         after: toleranceWith(cluster, member.id) ?? (follows ? canLose : null),
       },
-      undo: t`Cannot be undone after the point of no return. Before that, a rollback leaves ${member.name} with its data, and starts it again if it was running as a replica.`,
+      undo: t`Cannot be undone after the point of no return. Until then, a rollback leaves ${member.name}’s data in place, and restarts the member if it was running as a replica.`,
       warnings: part.warnings ?? [],
       isPersistent: true,
       conditions: mergeConditions([part, ...part.steps].flatMap(({ conditions = [] }) => conditions)),

@@ -78,7 +78,9 @@ export function setAsideStep<Control>(target: Target, own: Partial<Script<Contro
     effects: replacesData(target),
     async send(context) {
       for (const [, old = ''] of (await changeHost(context, target, script)).matchAll(/^old=(.*)$/gm))
-        context.report(t`${name}’s old data is kept on ${host}. Once you no longer need it: rm -r ${shellQuote(old)}`)
+        context.report(
+          t`${name}’s old data is kept on ${host}. Once you no longer need it, delete it with: rm -r ${shellQuote(old)}`,
+        )
     },
     ...own,
   })
@@ -197,7 +199,7 @@ export function describeSpace(found: Survey, bytes: number): Translations {
 function describeLinks(links: readonly string[]): Translations | undefined {
   const names = links.join(', ')
   if (names === '') return undefined
-  return t`These symbolic links are not carried over, and their targets will no longer be used: ${listedNames(names)}.`
+  return t`These symbolic links will not be recreated in the new copy, and their targets will no longer be used: ${listedNames(names)}.`
 }
 
 /** The old data stays in place until the copy is complete, if both fit. */

@@ -59,7 +59,7 @@ export function failedPrimaryOf(
 export const replacedRefusal = (repair: Repair, leader: string): Refusal => ({
   code: 'conditions-not-met',
   message: t`${repair.member.name} would not follow ${leader}, and could become a second primary.`,
-  advice: repair.leader === null ? t`Start ${leader} first, and then rejoin it.` : useRejoin(repair),
+  advice: repair.leader === null ? t`Start ${leader} first, and then rejoin this member.` : useRejoin(repair),
 })
 
 export const DATA_COMPLETE = 'data-complete'
@@ -91,7 +91,7 @@ function unreadMark({ member: { name } }: Repair, error: unknown): OperationErro
     message: joined(t`Quorate cannot tell whether a repair has left ${name}’s data incomplete.`, errorText(error)),
     // Last, so that nothing is pasted into sudoers with it.
     advice: joined(
-      t`If you know that no repair has left it incomplete, confirm that with ${remedy.flag('--waive', DATA_COMPLETE)}.`,
+      t`If you are sure that no repair has left the member’s data incomplete, skip this check with ${remedy.flag('--waive', DATA_COMPLETE)}.`,
       grant,
     ),
   })
@@ -146,7 +146,7 @@ export const unknownConfiguration = ({ member: { name }, service: { host, deploy
     advice: deployment
       ? t`Specify the server’s options in the container’s command, or in a mounted file that the command refers to.`
       : bySurface(
-          t`Specify the configuration file, which the SSH user must be able to read, directly or with sudo -n: quorate cluster service … --config-file PATH`,
+          t`The SSH user must be able to read the configuration file, directly or with sudo -n. Specify the file with: quorate cluster service … --config-file PATH`,
           t`Specify the configuration file ${remedy.using('cluster service')}. The SSH user must be able to read it, directly or with sudo -n.`,
         ),
   })
@@ -156,7 +156,7 @@ export const foreignConfiguration = (
   setting: string,
 ): OperationError =>
   new OperationError({
-    message: t`The server on ${host} has ${setting}, so it is not ${name}.`,
+    message: t`The server on ${host} is configured with ${setting}, so it cannot be ${name}.`,
     advice: t`Correct the member’s host and files ${remedy.with('cluster service')}`,
   })
 

@@ -80,7 +80,7 @@ export const startVerb = <Control>(
     const start = startStep<Control>(repair, async (context) => runs((await context.observe()).moment, id, hook))
     const unsaved =
       request.saveTo && !own.beforeStart?.length
-        ? [t`Starting this member does not save anything in ${request.saveTo}.`]
+        ? [t`Starting this member will not save anything in ${request.saveTo}.`]
         : []
     return {
       summary: isUp ? t`${name} is already running.` : t`Start ${name}.`,

@@ -201,7 +201,7 @@ export function saveStep<Control>(target: Target, { found, size, ...saving }: Sa
   return hostStep(target, {
     ...saving,
     id: 'save-lost-writes',
-    title: t`Save the lost writes and logs of ${name}`,
+    title: t`Save ${name}’s lost writes and logs`,
     effects: size ? [takesSpace(target, size.bytes, size.path)] : [],
     async send(context) {
       const script = `${(await saving.secrets?.(context)) ?? ''}
@@ -210,7 +210,7 @@ ${guardedSave(target, saving.script)}
 printf '\\nsaved=%s\\nspare=%s\\n' "$saved" "$(spare "$saved")"`
       const output = await changeHost(context, target, script).catch((error: unknown) => {
         if (!(error instanceof OperationError) || !isDiskFull(error.message)) throw error
-        const advice = t`The member’s data is untouched. Free some space, or plan again with ${remedy.flag('--save-to', 'DIRECTORY')} on another volume.`
+        const advice = t`The member’s data is untouched. Free some space, or plan again and use ${remedy.flag('--save-to', 'DIRECTORY')} to choose another volume.`
         throw new OperationError({ ...error.explanation, advice })
       })
       const { saved: path = '', spare } = fieldsOf(output)

@@ -18,7 +18,7 @@ interface Facts {
 
 export function undoOfStop(name: string, { forMs = STOP_TERM_MS }: VerbInput): Translations {
   const term = compose([], (_words, language) => formatDuration(forMs, language))
-  return t`Start ${name}. Quorate sends a warning if the member is still down after ${term}.`
+  return t`Start ${name}. Quorate will send a warning if the member is still down after ${term}.`
 }
 
 export const stopVerb = <Control>(
@@ -27,7 +27,7 @@ export const stopVerb = <Control>(
 ): Verb<Control, Facts> => ({
   id: 'stop',
   title: t`Stop`,
-  description: t`Stops a member if the quorum holds without it.${switchover ? t` A leader hands over leadership first.` : ''}`,
+  description: t`Stops a member if the quorum holds without it.${switchover ? t` If the member is the leader, it hands over leadership first.` : ''}`,
   risk: 'pauses-writes',
   inputs: { member: 'required', forMs: 'optional', maxPauseMs: 'optional' },
   whyNot: whyNoCommands,

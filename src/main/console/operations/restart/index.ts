@@ -42,7 +42,7 @@ const rankByLeadership = ({ moment }: ClusterSnapshot, id: string): number =>
 export const lacksCommands = (names: string): Explanation => ({
   message: t`No stop and start commands are configured for ${listedNames(names)}.`,
   advice: bySurface(
-    t`Set them in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND`,
+    t`Set the commands in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND`,
     t`Set them ${remedy.with('cluster service')}`,
   ),
 })
@@ -66,7 +66,7 @@ function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly str
     ...(order.length > 1 ? [allRespond] : []),
     {
       code: 'hosts-reachable',
-      text: t`The hosts accept commands`,
+      text: t`Commands can be run on the hosts`,
       command: 'true',
       timeoutMs: 20_000,
       check: async (context) => (await Promise.all(order.map((id) => context.shell(id, 'true'))), null),
@@ -144,7 +144,7 @@ export function restartVerb<Control>(
     const [stop, ...afterStop] = stopAndStart(cluster, { memberId, service, prefix, pausesWrites, afterStart })
     const own = isRestarted ? [] : [stopAfter(handOver, stop), ...afterStop]
     const warning = pausesWrites
-      ? t`Writes that need ${name} stop until it is back, and any data that it holds only in memory is lost.`
+      ? t`Writes that depend on ${name} will stop until it is back, and any data that it holds only in memory will be lost.`
       : t`Writes to groups led by ${name} will wait for an election.`
     return {
       handOver,
@@ -168,7 +168,7 @@ export function restartVerb<Control>(
   return {
     ...RESTART_VERB,
     inputs: { ...RESTART_VERB.inputs, acceptLoss: 'optional' },
-    description: t`Restarts one member, or all in turn, followers first, waiting for each to catch up.`,
+    description: t`Restarts one member, or all members one at a time (followers first), and waits for each to catch up.`,
     whyNot: ({ services, moment }) =>
       Object.keys(services).length > 0 ? null : lacksCommands(moment.expected.map(({ name }) => name).join(', ')),
     async inspect(context, cluster, request) {

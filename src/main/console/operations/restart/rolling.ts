@@ -26,4 +26,4 @@ export const inTurn = <Control>(turns: readonly MemberRestart<Control>[]): Share
 
 /** Why a leader does not hand over. `settings` are those that a standby cannot have lower than its primary. */
 export const inPlaceWarning = (name: string, settings: readonly string[]) =>
-  t`${name} restarts before its standbys and without a switchover, because these settings must be lowered on the primary first: ${listed(settings)}. Writes stop until it is back, regardless of ${remedy.flag('--max-pause')}.`
+  t`${name} will restart before its standbys and without a switchover, because these settings must be lowered on the primary first: ${listed(settings)}. Writes will stop until it is back, regardless of ${remedy.flag('--max-pause')}.`

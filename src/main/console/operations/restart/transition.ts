@@ -68,7 +68,7 @@ export function reactivationBy(sockets: readonly SocketUnit[], service: Controll
   const socket = sockets.find(({ name }) => !service.stop.includes(name))?.name
   if (socket === undefined) return null
   return {
-    message: t`On ${service.host}, ${socket} would start ${String(unit)} again at the next connection.`,
+    message: t`On ${service.host}, ${socket} would start ${String(unit)} again as soon as a client connects.`,
     advice: t`Include both units in the member’s stop and start commands, as in: systemctl stop ${socket} ${String(unit)}`,
   }
 }

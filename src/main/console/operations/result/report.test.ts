@@ -61,7 +61,7 @@ test.each([
     { loss: LOSS, steps: [replaces('n2')] },
     /moved backwards/,
   ],
-  ['cannot be read', { isDown: true }, {}, /^Not checked: settings and positions of n1/],
+  ['cannot be read', { isDown: true }, {}, /^The settings and replication positions of n1 were not checked/],
   ['is that of a stopped member', { isDown: true }, { verb: 'stop', input: { member: 'n1' } }, /^$/],
 ])('a position that %s', (_, after, plan, expected) => {
   expect(messages({}, after, plan).join()).toMatch(expected)

@@ -60,7 +60,8 @@ function compareSettings(
         from === to
           ? t`${name} changed on ${member.name}.`
           : t`${name} changed on ${member.name} from ${from} to ${to}.`,
-        before.isLastKnown && t`The earlier value is the last known one, so the change may predate the run.`,
+        before.isLastKnown &&
+          t`The earlier value is only the last one that Quorate saw, so the setting may have changed before the run.`,
       )
       return { kind: 'setting', memberId: member.id, name, before: from, after: to, message }
     })
@@ -82,7 +83,9 @@ function comparePositions(
   if (!hasPositions(before) && !hasPositions(after)) return {}
   const setbacks = setbacksOf(before, after, reports)
   if (setbacks === null)
-    return { gap: t`The replication positions before and after the run are not known to belong to the same history.` }
+    return {
+      gap: t`Quorate cannot confirm that the replication positions before and after the run belong to the same history.`,
+    }
   const findings = setbacks.map(({ groupId, ...setback }): ResultFinding => {
     const from = shown(positionLabel(setback.before))
     const to = shown(positionLabel(setback.after))
@@ -101,9 +104,9 @@ export function notChecked(
 ): ResultCheck['unchecked'][number] {
   const names = firstNames(members.map(({ name }) => name))
   const what = {
-    setting: t`Not checked: settings of ${names}.`,
-    position: t`Not checked: positions of ${names}.`,
-    both: t`Not checked: settings and positions of ${names}.`,
+    setting: t`The settings of ${names} were not checked.`,
+    position: t`The replication positions of ${names} were not checked.`,
+    both: t`The settings and replication positions of ${names} were not checked.`,
   }[kind ?? 'both']
   return {
     kinds: kind ? [kind] : ['setting', 'position'],

@@ -224,8 +224,8 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       const password = await readSecret(this.#ports.secrets, login.password)
       if (password !== null) return { user: login.user, password }
       const advice = bySurface(
-        t`Enter it again with \`quorate cluster operator\`.`,
-        t`Enter it again ${remedy.with('cluster operator')}`,
+        t`Enter the password again with \`quorate cluster operator\`.`,
+        t`Enter the password again ${remedy.with('cluster operator')}`,
       )
       throw new TextError(joined(t`The password for ${login.user} is unavailable.`, advice))
     }

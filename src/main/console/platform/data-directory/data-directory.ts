@@ -85,7 +85,7 @@ async function openDespiteFaults(directory: string, options: DataDirectoryOption
     const copy = openReadOnly(directory, format.ok ? format.value : FORMAT, options)
     if (!copy.ok) return copy
     const set = () =>
-      refusal(textOf(opened.error, 'message'), joined(textOf(opened.error, 'hint'), t`A restart is then required.`))
+      refusal(textOf(opened.error, 'message'), joined(textOf(opened.error, 'hint'), t`Restart Quorate afterwards.`))
     return ok({ ...copy.value, probe: set, document: (...args) => ({ ...copy.value.document(...args), set }) })
   } catch {
     return opened

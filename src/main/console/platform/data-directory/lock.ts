@@ -125,7 +125,7 @@ export async function acquireLock(
   return fail(
     'in-use',
     t`The owner of the lock ${file} keeps changing.`,
-    t`Another Quorate is starting on the same data directory; wait for it.`,
+    t`Another Quorate process is starting with the same data directory. Wait for it to finish starting.`,
   )
 }
 

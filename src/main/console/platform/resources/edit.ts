@@ -20,7 +20,7 @@ const PROMPT_CHARACTERS_MAX = 1_000
 const MISTAKES_MAX = 10
 const KEEP_THEM = bySurface(
   'To keep them, add --keep-secrets (over HTTP: keepSecrets).',
-  t`Or confirm that you want to keep the stored secrets.`,
+  t`Alternatively, confirm that you want to keep the stored secrets.`,
 )
 
 const labelOf = (path: readonly (string | number)[]): string =>
@@ -117,7 +117,7 @@ export class Edit<Parsed> {
     return fail(
       'forbidden',
       t`${labelsOf(refused.slice(0, 1))} refers to a file, a variable or a command on the console's machine.`,
-      t`Use the configuration file, or the command line on that machine.`,
+      t`Set this value in the configuration file, or from the command line on that machine.`,
     )
   }
 

@@ -51,7 +51,7 @@ const READ_EVERY_MS = 5 * 60_000
 const TIMEOUT_MS = { member: 8_000, repository: 60_000 }
 const CHARACTERS_MAX = { output: 4 * 1024 * 1024, error: 400 }
 const NO_CLUSTER = fail('not-found', t`There is no such cluster.`)
-const WRONG_TOOL = t`This tool does not back up this engine.`
+const WRONG_TOOL = t`This backup tool does not support the cluster’s engine.`
 
 const recordSchema = v.object({
   id: v.string(),

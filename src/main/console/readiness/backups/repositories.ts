@@ -17,7 +17,7 @@ export function repositoryFindings(
   const finding = (
     code: string,
     title: ReadinessFinding['title'],
-    consequence = t`This repository could not serve as a fallback if another were lost`,
+    consequence = t`If another repository were lost, this one could not serve as a fallback`,
   ): ReadinessFinding[] => [
     backupFinding(
       { code: `${code}.${name}`, severity: 'warning', title, consequence, fix },

@@ -45,7 +45,7 @@ const schema = (source: Source) =>
     checkKeys((entries) => {
       const isRead = BACKUP_TOOLS.some((each) => each !== 'job' && each === entries['tool'])
       return ['host', 'stanza'].flatMap((key) =>
-        isRead && !(key in entries) ? [[key, t`This backup tool requires this setting.`] as const] : [],
+        isRead && !(key in entries) ? [[key, t`This setting is required for the selected backup tool.`] as const] : [],
       )
     }),
   )

@@ -38,13 +38,13 @@ function objectionIn(confirmed: Resolution | null, memberId: string, name: strin
 }
 
 function consequences(name: string, { incumbent, isIncumbent, isAbandoned }: Facts) {
-  const unfenced = t`This does not stop any other primary. Clients that bypass routes and service discovery can still write to one.`
+  const unfenced = t`Confirming a primary does not stop any other primary. Clients that bypass routes and service discovery will still be able to write to another primary.`
   const abandoned = t`${name} is on an abandoned branch of the log, and lacks every write made since that branch was abandoned.`
   const other = isIncumbent ? null : incumbent
   return {
     warnings: [...(isAbandoned ? [abandoned] : []), unfenced],
     loss: t`The writes that ${other ?? t`another primary`} has and ${name} lacks.`,
-    undo: t`Confirm another member. Writes made to ${name} in the meantime remain only on ${name}.`,
+    undo: t`Confirm another member as the primary. Writes made to ${name} in the meantime will remain only on ${name}.`,
   }
 }
 
@@ -89,7 +89,11 @@ export const confirmVerb = (resolutions: Resolutions): Verb<unknown, Facts> => (
       tolerates: { during: canLose, after: canLose },
       ...consequences(name, facts),
       conditions: [
-        { code: 'claims-primary', text: t`${name} claims to be the primary, and the engine reports no other`, check },
+        {
+          code: 'claims-primary',
+          text: t`${name} claims to be the primary, and the engine reports no other primary`,
+          check,
+        },
       ],
       steps: [
         {

@@ -18,7 +18,7 @@ export function groupOf(
 ): Result<string | null, 'not-found' | 'group-needed'> {
   if (group === undefined && (role === 'any' || !needsGroup(input))) return ok(null)
   const ids = resolvableGroupIds(input)
-  const hint = (): Text => t`Its groups include ${ids.slice(0, GROUPS_HINTED_MAX).join(', ')}.`
+  const hint = (): Text => t`The cluster’s groups include ${ids.slice(0, GROUPS_HINTED_MAX).join(', ')}.`
   if (group === undefined) return fail('group-needed', t`The cluster has several groups. Specify one.`, hint())
   // A cluster whose members have never responded may have any group.
   if (ids.length === 0 || ids.includes(group)) return ok(group)

@@ -64,7 +64,7 @@ export function unroutedWarnings({ cluster, candidateId }: PlannedOperation): Tr
   if (candidateId === null || isAutomatic || cluster.info.isManaged || cluster.derivation.rule !== 'primary') return []
   const name = memberName(cluster, candidateId)
   return [
-    t`Without a route, Quorate does not redirect clients: they or their proxy must discover ${name} on their own.`,
+    t`This cluster has no route, so Quorate will not redirect clients: they or their proxy must discover ${name} on their own.`,
   ]
 }
 

@@ -244,7 +244,7 @@ export class Haproxy {
       isReason(state)
         ? t`HAProxy on ${this.#host.name} is not responding: ${state}`
         : t`HAProxy on ${this.#host.name} did not reload.`,
-      t`If HAProxy is hung, kill it: Quorate will restart it. An SSH host must allow the forwarding of UNIX sockets.`,
+      t`If HAProxy is hung, kill it: Quorate will restart it. If it runs on an SSH host, check that the host allows UNIX socket forwarding.`,
     )
   }
 

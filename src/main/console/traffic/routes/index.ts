@@ -411,13 +411,13 @@ export class Routes {
     return state === 'stopped'
       ? fail(
           'proxy-failed',
-          t`Only a running console can move a proxy.`,
+          t`A proxy can be moved only while the console is running.`,
           bySurface('Start the window or `quorate serve`.', ''),
         )
       : fail(
           'member-unreachable',
           t`The console cannot see the members of ${route.name}.`,
-          t`Try again once the members are visible.`,
+          t`Try again once the console can see the members.`,
         )
   }
 

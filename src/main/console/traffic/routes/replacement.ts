@@ -21,7 +21,7 @@ export function whyNotReplace(
   if (route.host === running.host && route.sshConfig !== running.sshConfig)
     return fail(
       'invalid-input',
-      t`The SSH configuration of a route’s host cannot be changed while the route is enabled.`,
+      t`The SSH configuration for a route’s host cannot be changed while the route is enabled.`,
       t`Disable the route first.`,
     )
   // Without an answer, the proxy would go on leading to the former members.
@@ -30,7 +30,7 @@ export function whyNotReplace(
     ? fail(
         'member-unreachable',
         t`With this change, ${route.name} would currently have no member to send traffic to.`,
-        t`Wait until a member qualifies, or disable the route first.`,
+        t`Wait until a member is eligible for traffic, or disable the route first.`,
       )
     : null
 }

@@ -197,7 +197,7 @@ export class SshLogParser {
         code: null,
         ...localize({
           text: t`Your ssh client allows weak cryptography: ${weak}.`,
-          hint: t`Update the SSH server on that host, then remove the setting that allows it from your SSH configuration.`,
+          hint: t`Update the SSH server on that host, then remove the setting that allows weak cryptography from your SSH configuration.`,
         }),
       })
   }
@@ -261,7 +261,7 @@ export class SshLogParser {
         code: 'host-not-found',
         ...localize({
           message: t`${settings.name} was not found: ${reason}.`,
-          hint: t`Check the spelling of HostName in your SSH configuration, and your name server.`,
+          hint: t`Check the spelling of HostName in your SSH configuration, and check your DNS server.`,
         }),
       }
     if (has(/configuration option|Bad owner/))
@@ -269,7 +269,7 @@ export class SshLogParser {
         code: 'ssh-failed',
         ...localize({
           message: t`ssh did not accept your configuration: ${reason}.`,
-          hint: t`Correct the configuration until \`ssh ${settings.name}\` works.`,
+          hint: t`Correct the SSH configuration, then check that \`ssh ${settings.name}\` works.`,
         }),
       }
     if (this.stage === 'greeting') return notAnSshServer(settings, reason)

@@ -51,7 +51,7 @@ export default {
     review: 'Review',
     approve: 'Approve',
     own: 'Someone else must approve your request.',
-    repeat: '{author} can now repeat this change once.',
-    needed: 'Somebody else must approve this plan, in the Operations tab or with:',
+    repeat: '{author} can now retry this change. The approval is valid for one use.',
+    needed: 'Somebody else must approve this plan, either in the Operations tab or by running this command:',
   },
 }

@@ -7,7 +7,7 @@ export default {
     restore: 'Last tested restore',
     none: 'None known',
     overdue: 'Overdue',
-    noSource: 'No source is set, so no backup alerts fire',
+    noSource: 'No source is set, so backup alerts will not fire',
     job: 'A job that reports its backups',
     setSource: 'Set source',
     removal:

@@ -30,8 +30,8 @@ export default {
     byDefault: 'Default ({value})',
     lines: 'One per line.',
     unsaved: 'The console has no secret store. After each restart, enter the secrets again.',
-    stored: 'Stored. Type to replace.',
-    removed: 'Removed when you save',
+    stored: 'A value is stored. Type to replace it.',
+    removed: 'Will be removed when you save',
     asFile: '{label} (file)',
     asVariable: '{label} (variable)',
     fromFile: 'Read from the file {name}.',
@@ -44,8 +44,8 @@ export default {
       title: 'This item has changed since you opened it.',
       text: 'Nothing was saved. Your input has been preserved.',
       load: 'Load the newer version',
-      loaded: 'This is the newer version, with your changes. Check it, and save.',
-      overrides: 'Your input will overwrite newer values in: {fields}.',
+      loaded: 'Loaded the latest version and reapplied your changes. Review them, then save.',
+      overrides: 'Saving will overwrite newer values in these fields: {fields}.',
     },
     secrets: {
       title: 'Use the stored secrets for the changed connection?',
@@ -198,7 +198,7 @@ export default {
       },
       any: {
         clusters: 'If none is selected, all clusters are included.',
-        command: 'The program, then one argument per line.',
+        command: 'Enter the program on the first line, then one argument per line.',
       },
       cluster: {
         address: 'Do not include a password. Separate several members with commas.',

@@ -39,7 +39,7 @@ export default {
     },
     loss: {
       title: 'Writes are back, but {lost-writes} are lost.',
-      text: 'These writes never reached the new primary. Quorate counts them in {member}’s files.',
+      text: 'These writes never reached the new primary. Quorate counts them by reading {member}’s files.',
     },
     rescue: {
       title: 'The operator takes the recommended step: {action}.',

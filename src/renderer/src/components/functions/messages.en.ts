@@ -17,7 +17,7 @@ export default {
       save: 'The settings could not be saved',
     },
     confirm: {
-      test: 'The function will really run, with its latest recorded event or an example. That event may refer to a former leader.',
+      test: 'This is not a dry run: the function will run with its latest recorded event or an example event. That event may refer to a former leader.',
       remove: 'The function’s runs in progress will be killed, and its queued events dropped.',
     },
     veto: {

@@ -294,7 +294,7 @@ describe('the operation dialog', () => {
     }
     await open()
     await press('Apply')
-    expect(body.text()).toContain('The effect of every step was observed.')
+    expect(body.text()).toContain('Quorate confirmed that every step took effect.')
   })
 
   it('shows what the plan did not announce, and what was not checked', async () => {

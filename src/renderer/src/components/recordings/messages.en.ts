@@ -19,7 +19,8 @@ export default {
     export: {
       button: 'Save recording…',
       title: 'Save a recording',
-      about: 'One file with this incident and the minutes around it. Any Quorate installation can play it offline.',
+      about:
+        'Saves this incident and the minutes before and after it as one file. Any Quorate installation can play it offline.',
       anonymize: 'Anonymize, for a bug report',
       save: 'Save',
       saved: 'The recording was saved',

@@ -1,6 +1,6 @@
 export default {
   passwords: {
-    missing: 'Passwords were lost in the restart: {names}.',
+    missing: 'Passwords for {names} were lost when Quorate restarted.',
     enter: 'Enter passwords',
     text: 'This system has no secret store. A password that you type is held until Quorate exits; a password file is read at each start.',
     locked:
@@ -15,7 +15,7 @@ export default {
     setText: 'Quorate encrypts all saved passwords with this passphrase, and asks for it once at each start.',
     save: 'Save',
     forgot: 'Forgot the passphrase?',
-    discards: 'A new passphrase discards the saved passwords. You will be asked to enter them again.',
+    discards: 'Setting a new passphrase will discard the saved passwords. You will be asked to enter them again.',
     states: { locked: 'Passphrase-protected, locked', unlocked: 'Passphrase-protected' },
   },
 }

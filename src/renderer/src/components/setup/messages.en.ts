@@ -35,7 +35,7 @@ export default {
       note: 'Approval 1 of 2',
       text: 'Quorate looks for the members’ units, logs and commands, and changes nothing. It shows new host keys before it logs in. Clear a name to skip that host.',
       name: 'SSH name of {host}',
-      presumed: 'Possibly {endpoint}, where the monitoring login will be tried',
+      presumed: 'Possibly {endpoint} (Quorate will try the monitoring login there)',
       approve: 'Inspect these hosts',
     },
     findings: {
@@ -48,7 +48,7 @@ export default {
     },
     grants: {
       title: 'Grants',
-      logins: 'New logins, with generated passwords: {names}.',
+      logins: 'These logins will be created with generated passwords: {names}.',
       either: 'Enter an administrator’s login to let Quorate create the logins, or run the script yourself.',
       hosts: 'The SSH user lacks permissions on {hosts}. Run the script there as root.',
       admin: 'Administrator',
@@ -59,7 +59,8 @@ export default {
       copy: 'Copy the script',
       prefix: 'Prefix for new logins',
       prefixRule: 'Use up to 20 lower-case letters, digits and underscores, starting with a letter.',
-      noStore: 'Without a secret store, a restart loses the generated passwords. Keep a copy of the script.',
+      noStore:
+        'There is no secret store, so the generated passwords will be lost when Quorate restarts. Keep a copy of the script.',
     },
     offers: {
       canary: 'Quorate can create the canary’s login and grants.',

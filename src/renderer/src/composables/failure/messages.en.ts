@@ -38,7 +38,7 @@ export default {
     },
     stale: { text: 'The item has changed since it was read.', hint: 'Reload the item, and repeat the change.' },
     'secrets-would-move': {
-      text: 'A stored secret would be sent to a changed address.',
+      text: 'The address has changed, so a stored secret would be sent to the new address.',
       hint: 'Enter the secret again, or confirm that you want to keep it.',
     },
     'name-taken': { text: 'A cluster with this name already exists.', hint: 'Choose another name.' },
@@ -58,7 +58,7 @@ export default {
     'needs-consent': { text: 'The command was not allowed.', hint: 'Add the command in a terminal.' },
     'not-delivered': { text: 'The message was not delivered.', hint: 'Check the receiver, then test it again.' },
     'too-few-hosts': {
-      text: 'Too few hosts of this cluster are reachable to adopt it.',
+      text: 'The cluster cannot be adopted because too few of its hosts are reachable.',
       hint: 'A majority of the cluster’s hosts must be reachable. Check the unreachable hosts and try again.',
     },
     'name-mismatch': { text: 'The name does not match the cluster name.', hint: 'Enter the full name of the cluster.' },
@@ -76,11 +76,11 @@ export default {
     },
     'tls-failed': {
       text: 'The TLS connection failed.',
-      hint: 'Check that this port uses TLS, and which versions both sides support.',
+      hint: 'Check that this port uses TLS, and that both sides support a common TLS version.',
     },
     'certificate-rejected': {
       text: 'A certificate was rejected.',
-      hint: 'Check the CA, and the validity period and host name of the certificate.',
+      hint: 'Check the CA, and the certificate’s validity period and host name.',
     },
     'auth-failed': {
       text: 'Authentication failed.',
@@ -107,7 +107,7 @@ export default {
     },
     'bad-certificate': {
       text: 'The certificate or key is not usable.',
-      hint: 'Provide PEM files that match, are not encrypted, and have not expired.',
+      hint: 'Provide a matching certificate and key as unencrypted PEM files, and check that the certificate has not expired.',
     },
     'different-clusters': {
       text: 'The endpoints belong to different clusters.',
@@ -244,11 +244,11 @@ export default {
     },
     refused: {
       text: 'The host refused to open a channel.',
-      hint: 'The host’s SSH server may forbid it: check AllowTcpForwarding and MaxSessions.',
+      hint: 'The host’s SSH server may not allow the channel: check AllowTcpForwarding and MaxSessions.',
     },
     'no-socket-files': {
       text: 'Connecting through another host requires Unix sockets, which cannot be created here.',
-      hint: 'On Windows, run quorate serve on Linux or macOS instead. Elsewhere, free space in the temporary directory.',
+      hint: 'If you are on Windows, run “quorate serve” on Linux or macOS instead. Otherwise, free up space in the temporary directory.',
     },
     'no-node': { text: 'Node.js is not installed on the host.', hint: 'Install Node 20 or newer on the host.' },
     'node-too-old': {
@@ -284,7 +284,7 @@ export default {
       hint: 'Stop the cluster, change the option, and start the cluster again.',
     },
     'would-lose-quorum': {
-      text: 'Taking a member down now would lose the quorum.',
+      text: 'Taking a member down now would cause the cluster to lose quorum.',
       hint: 'Restore the unreachable members. If the cluster tolerates no failure, stop it, make the change, and start it again.',
     },
 

@@ -24,7 +24,7 @@ export default {
     report: {
       open: 'Report…',
       title: 'Incident report',
-      text: 'Every incident that was open in the period, with its notes, as Markdown.',
+      text: 'The report lists every incident that was open during the period, with its notes, in Markdown.',
       period: '{from} to {until}',
       count: 'Incidents: {n}. Still open: {open}.',
       cut: 'Only the newest incidents are included. Choose a shorter period.',

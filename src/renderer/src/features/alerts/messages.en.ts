@@ -30,9 +30,10 @@ export default {
     rings: 'Still notifies: {what}',
     more: 'And {n} more.',
     reach: {
-      all: 'All alerts are excluded from the alert counts. No notification is sent, even if writes stop.',
-      members: 'Alerts about these members are silenced. You are still notified if the cluster loses its quorum.',
-      rule: 'Matching alerts are excluded from the alert counts. All other rules still notify.',
+      all: 'All alerts will be excluded from the alert counts. No notification will be sent, even if writes stop.',
+      members:
+        'Alerts about these members will be silenced. You will still be notified if the cluster loses its quorum.',
+      rule: 'Matching alerts will be excluded from the alert counts. All other rules will still send notifications.',
     },
     noneHint:
       'A silence suppresses notifications for a cluster, member or rule until a time that you set. The alerts are still recorded.',
@@ -49,12 +50,12 @@ export default {
     set: 'Preset',
     sets: { none: 'Defaults', local: 'Local', 'same-site': 'Same site', wan: 'WAN' },
     hints: {
-      all: 'The defaults. A cluster’s preset and overrides take precedence.',
-      none: 'Inherits the rules for all clusters. Changes are saved immediately.',
-      local: 'Members on one machine: tight thresholds, short delays. Your overrides are kept.',
-      'same-site': 'Members in one data centre or region. Your overrides are kept.',
-      wan: 'Members far apart: loose thresholds, long delays. Your overrides are kept.',
-      past: 'These are the current rules. Go live to change them.',
+      all: 'These are the default rules. A cluster’s preset and overrides take precedence.',
+      none: 'This cluster inherits the rules that apply to all clusters. Changes are saved immediately.',
+      local: 'For members on one machine: tight thresholds and short delays. Your overrides are kept.',
+      'same-site': 'For members in one data centre or region. Your overrides are kept.',
+      wan: 'For members that are far apart: loose thresholds and long delays. Your overrides are kept.',
+      past: 'These are the current rules. Return to the live view to change them.',
     },
     columns: {
       condition: 'Condition',
@@ -115,7 +116,8 @@ export default {
       dingtalk: "A custom bot's webhook.",
       feishu: "A custom bot's webhook.",
       email: 'The mail server: smtp://HOST:PORT, or smtps:// for implicit TLS.',
-      heartbeat: 'Called while polling is working, so that the service notices when Quorate stops.',
+      heartbeat:
+        'Quorate calls this URL regularly as long as polling is working, so the service can detect when Quorate stops.',
     },
     scope: 'Alerts from',
     severity: 'Severity',

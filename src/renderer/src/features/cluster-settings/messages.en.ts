@@ -16,7 +16,7 @@ export default {
     prometheus: { label: 'Older history', hint: 'Fills gaps in the charts with data from Prometheus.' },
     capture: {
       label: 'Evidence',
-      hint: 'Logs, sessions and host state are saved with incidents, unless turned off.',
+      hint: 'Logs, sessions and host state are saved with incidents, unless you turn this off.',
       edit: 'Save evidence…',
     },
     start: { label: 'Processes', hint: 'The cluster is stopped.' },

@@ -15,9 +15,9 @@ export default {
     consumer: 'Consumer',
     perSecond: '{value}/s',
     steady: 'steady',
-    noTrend: 'A trend needs three complete readings.',
+    noTrend: 'Three complete readings are needed to show a trend.',
     noLag: 'No offset is committed, or the leader did not report the end offset.',
-    source: 'Reported by its coordinator {coordinator} at {when}. Protocol: {protocol}.',
+    source: 'Reported by the group’s coordinator, {coordinator}, at {when}. Protocol: {protocol}.',
     none: 'No consumer group is visible',
     noneHint:
       'A group appears once it has a member or an offset, if the monitoring user has permission to describe it.',

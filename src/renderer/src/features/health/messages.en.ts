@@ -6,7 +6,7 @@ export default {
     lines: 'Series',
     members: 'Members',
     whole: 'Whole cluster',
-    nextMembers: 'Members {from} to {to} of {count}: show the next',
+    nextMembers: 'Members {from} to {to} of {count}: show the next page',
     lift: 'Highlight {name}',
     unreported: 'Not reported by any member: {names}.',
     high: 'above threshold',

@@ -3,7 +3,7 @@ export default {
     notSandbox: 'The Lab is only available for managed clusters',
     notSandboxHint: 'Faults are never injected into attached clusters. Start a local cluster to break one safely.',
     unavailable: 'The cluster is unreachable',
-    past: 'You are viewing history. Faults can only be injected live.',
+    past: 'You are viewing history. Return to the live view to inject faults.',
     startFirst: 'Start the cluster first.',
     drawing: 'Diagram',
     tool: 'Tool',
@@ -23,7 +23,7 @@ export default {
       slow: 'Click a link, or its two members, to add 200 ms of latency.',
       cutOne: 'Click the half of a link that should drop messages.',
       cutBoth: 'Click a link, or its two members.',
-      partition: 'Draw a line to partition the members on its two sides.',
+      partition: 'Draw a line between members to partition the network along it.',
     },
     phases: { stopped: 'Stopped', starting: 'Starting', running: 'Running', stopping: 'Stopping' },
     states: {
@@ -51,7 +51,7 @@ export default {
     life: {
       label: 'The cluster',
       outdated:
-        '{names}: started by an older version of Quorate. Upgrading restarts them one at a time, the leader last.',
+        'An older version of Quorate started {names}. Upgrading will restart the outdated members one at a time, the leader last.',
       upgrade: 'Upgrade…',
       start: 'Start the cluster',
       stop: 'Stop the cluster',
@@ -112,7 +112,7 @@ export default {
       },
       tolerated:
         'None of {voters} members is Byzantine; the cluster tolerates {f}. | {liars} of {voters} members is Byzantine; the cluster tolerates {f}. | {liars} of {voters} members are Byzantine; the cluster tolerates {f}.',
-      tooMany: '{liars} of {voters} are Byzantine, more than the {f} tolerated: no guarantee holds.',
+      tooMany: '{liars} of {voters} members are Byzantine, but the cluster tolerates only {f}: no guarantee holds.',
     },
     members: {
       add: 'Add a node…',
@@ -132,10 +132,10 @@ export default {
       heading: 'Partition',
       hint: 'Drag members into groups, or move them with the left and right arrow keys. Groups cannot reach each other.',
       group: 'Group {group}',
-      member: '{name}, in group {group}. Left and right move it.',
+      member: '{name}, in group {group}. Use the left and right arrow keys to move it.',
       whole: 'All members can reach each other.',
       nobody: 'No group has a quorum: writes will stop.',
-      several: 'Several groups keep accepting writes: conflicts may follow.',
+      several: 'Several groups will keep accepting writes, which may cause conflicts.',
       deciding: 'Group {group} has a quorum and stays available.',
       apply: 'Partition',
       reset: 'Merge all groups',
@@ -171,7 +171,7 @@ export default {
   cockpit: {
     view: 'Lab section',
     views: { probe: 'Consistency test', cockpit: 'Cockpit', links: 'Links', options: 'Options' },
-    presentOnly: 'You are viewing history. Processes can only be listed and changed live.',
+    presentOnly: 'You are viewing history. Return to the live view to list or change processes.',
     second: 'Now click the member at the other end of the link from {name}.',
     noPid: 'no pid',
     pid: 'pid {pid}',
@@ -183,7 +183,7 @@ export default {
     asked: 'target: {rate}',
     unanswered: 'no response: {rate}/s',
     needsLoad: 'Start the load to see the impact of a fault.',
-    liarNeedsLoad: 'A Byzantine member needs load: without requests it has nothing to falsify.',
+    liarNeedsLoad: 'Start the load to see Byzantine behaviour: without requests, the member has nothing to falsify.',
     noLoadThen: 'No load was recorded in this minute.',
     faults: 'Fault impact',
     inForce: '{n} active',
@@ -221,7 +221,7 @@ export default {
     units: { entries: 'entries', bytes: 'KiB', milliseconds: 'ms' },
     store: 'Key-value pairs, counters and sets that merge without consensus',
     majority: 'Majority',
-    setsApart: 'R + W is not above {n}: a read may miss a write, so strong and causal requests are rejected.',
+    setsApart: 'R + W is not greater than {n}: a read may miss a write, so strong and causal requests are rejected.',
     ways: { 'last-write': 'Last write wins', siblings: 'Keep siblings', index: 'Quorum', lease: 'Lease' },
     on: 'On',
     off: 'Off',
@@ -259,9 +259,9 @@ export default {
         'The leader serves reads locally while its lease is valid. This relies on clock drift staying within the documented bound.',
       forwarding: 'Followers forward commands and reads to the leader.',
       prefer:
-        'Choose members in order of priority: the first leads when it can, and the others campaign later. Leadership is transferred to it after the cluster starts. A member that recovers does not take it back until the next election or transfer.',
+        'Choose members in order of priority: the first choice leads when it can, and the others wait longer before they campaign. Leadership is transferred to the first choice after the cluster starts. A member that recovers does not regain leadership until the next election or transfer.',
       tentative:
-        'Replicas execute prepared requests before they are committed. A client accepts the result once a quorum returns the same one in one view.',
+        'Replicas execute prepared requests before they are committed. A client accepts a result once a quorum of replicas has returned that result in the same view.',
       snapshotAfterEntries:
         'A snapshot is taken each time the log has grown by this much; a tenth of that, at most 10,000 entries, stays in the log after the snapshot.',
       inflightBytesMax:
@@ -269,14 +269,14 @@ export default {
       electionTimeoutMs:
         'A member waits at least this long for an unresponsive leader. A higher value avoids needless elections, but slows failover.',
     },
-    changes: { rolling: 'Rolling restart.', stopped: 'While the cluster is stopped.', fixed: 'Fixed.' },
+    changes: { rolling: 'Rolling restart.', stopped: 'Change this while the cluster is stopped.', fixed: 'Fixed.' },
     why: {
       conflicts: 'All members must resolve conflicts by the same rule.',
       read: 'Read and write quorums overlap only if all members use the same sizes.',
       write: 'Earlier writes keep their existing number of copies.',
       protocol: 'Set when the cluster is created: each protocol has its own log.',
       machine: 'Determined by the protocol.',
-      reads: 'A lease depends on a promise by the voters: all members must change together.',
+      reads: 'A lease relies on a promise from the voters, so all members must change this option together.',
       prefer:
         'This option only delays when members campaign; after the change, leadership is transferred to the first choice.',
       tentative: 'Each replica decides independently; clients count both kinds of response.',
@@ -285,10 +285,12 @@ export default {
       inflightBytesMax: 'Only the leader’s value applies.',
       snapshotAfterBytes: 'Limits the disk and memory use of a node.',
       trailingEntries: 'A tenth of “Snapshot after”, at most 10,000.',
-      electionTimeout: 'Elections and leases depend on this timeout. With leases, it is the same on all members.',
+      electionTimeout:
+        'Elections and leases depend on this timeout. If leases are used, it is the same on all members.',
       heartbeat: 'The same on all members: about a third of the shortest election timeout.',
       timeoutUnit: 'The same for all replicas.',
-      checkpointInterval: 'Replicas must agree on checkpoint positions; derived from the number of replicas.',
+      checkpointInterval:
+        'This interval is derived from the number of replicas, which must all agree on checkpoint positions.',
       signedCommands:
         'Clients share a key generated with the cluster, so a replica cannot forge their requests. Enabled in every new cluster.',
     },
@@ -299,21 +301,21 @@ export default {
     },
     change: 'Change…',
     goOn: 'Resume…',
-    outdated: 'Still on the old values: {names}.',
+    outdated: 'Members still using the old values: {names}.',
     dialog: {
       title: 'Change the options of {cluster}',
       goOnTitle: 'Resume the change to {cluster}',
-      text: 'The new values apply whenever a member starts from now on.',
+      text: 'From now on, each member will use the new values when it starts.',
       confirm: 'Change the options',
       goOn: 'Resume',
       held: 'Can only be changed while the cluster is stopped, for all members together.',
       plan: 'Plan',
       same: 'Change a value to preview the plan.',
       from: '{from} → {to}',
-      stopped: 'Nothing is restarted. The values apply from the next start.',
-      rolling: 'Members restart one at a time, each after the previous one has caught up:',
+      stopped: 'Nothing will be restarted. The new values will apply the next time the cluster starts.',
+      rolling: 'Members will restart one at a time, each after the previous one has caught up:',
       leads: 'transfers leadership first; writes pause briefly',
-      later: 'Currently down, will use the new values when started: {names}.',
+      later: 'Members that are down will use the new values when they start: {names}.',
       meanwhile: 'while a member restarts',
       failed: 'Could not change the options',
       begun: 'The new options were accepted',
@@ -327,7 +329,7 @@ export default {
     cancelFailed: 'Could not cancel the change',
     phases: {
       running: '{what}.',
-      cancelling: '{what}: stops after the current member.',
+      cancelling: '{what}: stopping after the current member.',
       done: '{what}: done',
       cancelled: '{what}: cancelled',
       failed: '{what}: stopped',
@@ -371,7 +373,7 @@ export default {
     seconds: '{n} s',
     ask: {
       title: 'Inject faults on remote hosts?',
-      text: 'The test disrupts members on {hosts}. Other clients of this cluster will be affected.',
+      text: 'The test will disrupt members on {hosts}. Other clients of this cluster will be affected.',
     },
     levels: { strong: 'strong', causal: 'causal', 'read-your-writes': 'read your writes', eventual: 'eventual' },
     ofTransactions: 'transactions: {model}',
@@ -421,7 +423,7 @@ export default {
     sample: 'a sample from the middle of the test',
     drawing: 'Requests, one lane per client',
     legend:
-      'In time order, not to scale. An arrow leads from a write to a read of its value. Below each: the member that responded, and when.',
+      'Requests are shown in time order, not to scale. An arrow leads from a write to a read of its value. The label below each request shows which member responded, and when.',
     client: 'client {n}',
     nothing: 'nothing',
     outcome: { fail: 'failed', unknown: 'outcome unknown' },

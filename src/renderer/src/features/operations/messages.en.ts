@@ -50,7 +50,7 @@ export default {
     manager: {
       own: '{name} manages its own roles.',
       heading: 'Manager',
-      hint: 'An operator, failover manager or hosted service that decides which member is the primary. If there is a manager, Quorate does not recommend promotions, and performs one only with a waiver.',
+      hint: 'An operator, failover manager or hosted service that decides which member is the primary. If there is a manager, Quorate does not recommend promotions, and promotes a member only if you waive that check.',
       detected: 'Detected: {name}',
       declared: 'Declared: {name}',
       undetected: 'No manager was detected.',
@@ -81,7 +81,7 @@ export default {
     },
     services: {
       heading: 'Host access',
-      note: 'For metrics, logs, and operations that stop and start a member.',
+      note: 'Used to read metrics and logs, and for operations that stop and start a member.',
       change: 'Change',
       title: 'Host access for {name}',
       text: 'Quorate reads metrics and logs as the SSH user. The commands run only when you apply a plan that lists them.',
@@ -107,8 +107,7 @@ export default {
       runAs: 'System user that owns the data',
       approve: 'Approve and save',
       notApproved: 'The commands were not saved.',
-      inTerminal:
-        'The commands need your approval in the desktop app’s system dialog, or in a terminal with this command.',
+      inTerminal: 'Approve the commands in the desktop app’s system dialog, or by running this command in a terminal.',
     },
   },
 }

@@ -25,7 +25,7 @@ export default {
     report: {
       open: 'Report…',
       title: 'Availability report',
-      text: 'Write availability, incidents with their causes, lost writes, operations and open findings, as one HTML file.',
+      text: 'The report is one HTML file that covers write availability, incidents with their causes, lost writes, operations and open findings.',
     },
     hints: {
       margin: 'How many more members can fail before writes stop',

@@ -2,7 +2,7 @@ export default {
   mesh: {
     title: 'Mesh',
     about:
-      'Routes that serve or call as an identity connect to each other over mutual TLS. Rules control which identities may call each other; without a rule, all calls are allowed.',
+      'Routes that have a mesh identity connect to each other over mutual TLS. Rules control which identities may call each other; if no rule applies, all calls are allowed.',
     onlyLive: 'Current calls and rules are shown. Denied calls appear in the event list.',
     calls: 'Who calls whom',
     rules: 'Rules',
@@ -29,7 +29,7 @@ export default {
     save: 'Save',
     remove: 'Remove',
     removeRule: 'Remove the rule from {from} to {to}',
-    removeText: 'A less specific rule will then apply. Without one, the calls are allowed.',
+    removeText: 'A less specific rule will then apply. If there is none, the calls will be allowed.',
     anyHint: '* stands for every identity.',
     nameRule: 'Use up to 63 letters, digits or dashes, with no dash at the start or end.',
     pending: 'These routes do not enforce the rule yet: {routes}',

@@ -42,7 +42,7 @@ export default {
       host: 'SSH host (optional)',
       hostHint: "Where HAProxy runs. Default: the console's machine.",
       group: 'Group',
-      groupHint: 'The shard, queue or stream, in a cluster with several groups.',
+      groupHint: 'The shard, queue or stream to route to, if the cluster has several groups.',
       http: 'Balance HTTP requests instead of TCP connections',
       copyKey: "Copy the cluster's client key to that host, if the checks need one",
       check: 'Let HAProxy check the members itself',
@@ -53,7 +53,7 @@ export default {
       listen: 'Enter a port, or an IP address with a port.',
       name: 'Use up to 40 lower-case letters, digits or dashes.',
       maxLag: 'Enter a value with a unit: 5s, 16MB or 1000entries.',
-      split: 'Enter a whole percentage for each tag, totalling at most 100: v2=5, v3=10.',
+      split: 'Enter a whole-number percentage for each tag, such as v2=5, v3=10. The total must not exceed 100.',
     },
   },
 }

@@ -21,7 +21,7 @@ export default {
       'Older samples, events and changes are deleted. After a day, metrics have a resolution of one minute.',
     historySize: 'History size limit',
     historySizeHint:
-      'For example, 20G. Above this size the oldest metrics are deleted, but never events, alerts or incidents. Leave empty for no limit.',
+      'For example, 20G. If the history exceeds this size, the oldest metrics are deleted, but never events, alerts or incidents. Leave empty for no limit.',
     historySizeRule: 'Enter a size of at least 1M, such as 500M or 20G.',
     days: 'days',
     pollAuto: 'Automatic interval',
@@ -35,23 +35,23 @@ export default {
     },
     behaviour: 'Behaviour',
     notifications: 'Desktop notifications',
-    notificationsHint: 'When an incident needs attention, and when it is resolved.',
+    notificationsHint: 'Notifies you when an incident needs attention, and when it is resolved.',
     resume: 'Restart local clusters on launch',
     startAtLogin: 'Start at login',
     startAtLoginHint: 'Quorate starts in the tray, and monitors without a window.',
     resumeHint: 'Clusters that were running when Quorate was closed start again when it launches.',
     postQuantum: 'Require post-quantum key exchange',
     postQuantumHint:
-      'Quorate’s own TLS connections then reject sites, browsers and members that do not support X25519MLKEM768. Members apply this setting at their next start.',
+      'If enabled, Quorate’s own TLS connections reject sites, browsers and members that do not support X25519MLKEM768. Members apply this setting the next time they start.',
     sources: 'Updates and downloads',
     updatesUrl: {
       label: 'Check for updates',
-      hint: 'Disabled if empty. Quorate checks this https URL once a day, shows a link, and installs nothing.',
+      hint: 'Quorate checks this https URL once a day and shows a link to any update, but installs nothing. Leave empty to disable the check.',
       rule: 'Enter a URL that starts with https://.',
     },
     nodeFile: {
       label: 'Node.js for hosts without it',
-      hint: 'A file on this computer: the binary or its archive. If empty, Node.js is downloaded when a host needs it.',
+      hint: 'Path to a Node.js binary or archive on this computer. If empty, Node.js is downloaded when a host needs it.',
       rule: 'Enter the absolute path of the file.',
     },
     ha: {
@@ -87,7 +87,7 @@ export default {
     open: 'Open a port for metrics',
     openHint: 'Prometheus can then scrape the state of all clusters. Its token is read-only.',
     openHintServed:
-      'Metrics are already served on the port of this page. A separate port can stay fixed across restarts, or serve other machines.',
+      'Metrics are already served on the same port as this page. Open a separate port if you need one that stays the same across restarts, or that other machines can reach.',
     port: 'Port',
     host: 'Reachable from',
     thisMachine: 'This machine',
@@ -97,6 +97,6 @@ export default {
     copy: 'Copy with the token',
     renew: 'Rotate the token',
     renewTitle: 'Rotate the metrics token?',
-    renewText: 'The old token stops working immediately. Update Prometheus with the new one.',
+    renewText: 'The old token will stop working immediately. Update Prometheus with the new one.',
   },
 }

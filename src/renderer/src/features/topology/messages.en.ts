@@ -10,7 +10,7 @@ export default {
       scope: 'Log scope',
       scopes: { member: 'This member', all: 'Whole cluster' },
       search: 'Search the logs',
-      needsRole: 'Reading logs needs the operator role.',
+      needsRole: 'You need the operator role to read logs.',
       older: 'Show older entries',
       newest: 'Jump to newest',
       truncated: 'Older entries were left out. Move the time bar back to read them.',
@@ -134,7 +134,7 @@ export default {
       version: 'Version',
       storage: 'Storage',
     },
-    keys: { tables: 'Diagram or tables', clear: 'Close details' },
+    keys: { tables: 'Switch between diagram and tables', clear: 'Close details' },
   },
   member: {
     location: { host: 'Host', zone: 'Zone' },

@@ -13,7 +13,7 @@ export default {
       more: 'At least {n} more are in doubt.',
     },
     drawing: {
-      summary: 'Prepared groups that hold locks: {holders}. They are waiting for group {group}.',
+      summary: 'These groups have prepared and are holding locks: {holders}. They are waiting for group {group}.',
       decides: 'coordinator',
       saidYes: 'prepared',
       takesPart: 'participant',

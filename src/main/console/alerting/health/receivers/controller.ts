@@ -32,7 +32,7 @@ type Code = CommonErrorCode | 'needs-consent'
 export const NO_SUCH_RECEIVER = fail('not-found', t`There is no such receiver.`, t`The receiver may have been removed.`)
 const USE_TERMINAL = bySurface(
   'Use a terminal, with `quorate alerts receivers add` or `quorate receiver`.',
-  t`Approve the command when the desktop app prompts you. On a server, it can be set only on the command line or in the configuration file.`,
+  t`Approve the command when the desktop app prompts you. On a server, a receiver’s command can be set only on the command line or in the configuration file.`,
 )
 
 export function createController(collection: Collection<Settings>, ports: ControllerPorts) {
@@ -55,7 +55,11 @@ export function createController(collection: Collection<Settings>, ports: Contro
     const known = before === undefined || before.kind === 'command' ? [] : referencesOf(before)
     return referencesOf(target).every((each) => known.some((other) => isDeepStrictEqual(each, other)))
       ? null
-      : fail('needs-consent', t`A file or a variable can be specified only on the local command line.`, USE_TERMINAL)
+      : fail(
+          'needs-consent',
+          t`A reference to a file or an environment variable can be specified only on the local command line.`,
+          USE_TERMINAL,
+        )
   }
 
   /** The queue may have moved on while the change waited for consent or for the secret store. */
@@ -116,7 +120,7 @@ export function createController(collection: Collection<Settings>, ports: Contro
       return fail(
         'invalid-input',
         t`The Host header determines which server receives the secrets.`,
-        t`Specify the URL again together with this header.`,
+        t`To set this header, specify the URL again in the same request.`,
       )
     const clusterIds = new Set(clusters.map((name) => ports.clusters.idOf(name) ?? ''))
     const saved = await save(spec, [...clusterIds], caller, previous)

@@ -44,7 +44,7 @@ export function unreachable(error: unknown): DeliveryFailure {
           t`Check the certificate’s host name and expiry date.`,
           bySurface(
             'For a private authority, give its certificate: caFile, or --ca-file.',
-            t`For a private CA, edit the receiver and add the CA certificate.`,
+            t`If the server uses a private CA, edit the receiver and add the CA certificate.`,
           ),
         ),
       )

@@ -56,7 +56,7 @@ export const destinationOf = ({ protocol, host }: URL): string => `${protocol}//
 export function settingsMistake({ kind, user, secret, headers, from, to = [], everyMs }: Service): Text | null {
   const takes = KIND_TRAITS[kind].secret
   const mistakes: [boolean, Text][] = [
-    [takes === null && secret !== undefined, t`A receiver of kind ${kind} has no secret besides its URL.`],
+    [takes === null && secret !== undefined, t`A receiver of kind ${kind} does not use any secret other than its URL.`],
     [takes === 'routingKey' && secret === undefined, t`PagerDuty needs the routing key of an integration.`],
     [
       user !== undefined && takes !== 'login' && takes !== 'password',
@@ -64,13 +64,16 @@ export function settingsMistake({ kind, user, secret, headers, from, to = [], ev
     ],
     [user !== undefined && secret === undefined, t`A user name requires a password.`],
     [takes === 'password' && secret !== undefined && user === undefined, t`A password requires a user name.`],
-    [kind === 'email' && (from === undefined || to.length === 0), t`E-mail needs a sender and a recipient.`],
+    [
+      kind === 'email' && (from === undefined || to.length === 0),
+      t`An e-mail receiver needs a sender and a recipient.`,
+    ],
     [kind === 'email' && headers !== undefined, t`An e-mail receiver cannot have HTTP headers.`],
     [
       kind !== 'email' && (from !== undefined || to.length > 0),
       t`Only an e-mail receiver can have a sender and recipients.`,
     ],
-    [kind !== 'heartbeat' && everyMs !== undefined, t`Only a heartbeat can have an interval.`],
+    [kind !== 'heartbeat' && everyMs !== undefined, t`Only a heartbeat receiver can have an interval.`],
   ]
   return mistakes.find(([applies]) => applies)?.[1] ?? null
 }

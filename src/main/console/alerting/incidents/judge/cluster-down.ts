@@ -6,7 +6,7 @@ import { engineOf } from '#console/engines/driver-table'
 import type { Facts } from './facts'
 import { causeStep, open, step, symptomStep, type Choice } from './steps'
 
-const BY_ELECTION = t`Start every member with its data intact. They elect a leader once a majority is back.`
+const BY_ELECTION = t`Start every member with its data intact. The members will elect a leader once a majority is back.`
 const ONLY_ONE = t`Only one member’s address is known. If the cluster has other members, check those first.`
 
 const FIND_OUT = t`If the cluster is down, set up host access to find out why. Otherwise specify a running member’s address.`

@@ -15,7 +15,7 @@ const RAFT_BLOCKED: EngineRule = {
   title: t`Consistent reads failing on leader`,
   message: t`{name} is the leader, but its consistent reads are failing ({detail}).`,
   cause: t`Like writes, consistent reads depend on the leader’s disk and state machine, and on a quorum.`,
-  advice: t`Check the leader’s disk and log. As long as the leader sends heartbeats, no other server takes over.`,
+  advice: t`Check the leader’s disk and log. As long as the leader keeps sending heartbeats, no other server will take over.`,
 }
 
 export const CONSUL: EngineSpec = {

@@ -29,7 +29,7 @@ const SWARM_TEXT = /\bDOCKER_HOST=|^[\s$]*(sudo )?docker\s+(-|(node|swarm|servic
 const IN_CONTAINER = /\b(exec|run|compose)\s/
 const SOCKET_URL = /^\s*(unix:\/\/\/\S*docker\S*)\s*$/
 const FILES_IN_CERT_PATH = { ca: 'ca.pem', certificate: 'cert.pem', key: 'key.pem' }
-const SSH_HINT = t`Enter the host from the ssh:// URL as the SSH host, and docker://${DEFAULT_SOCKET} as the address.`
+const SSH_HINT = t`Use the host in the ssh:// URL as the SSH host, and enter docker://${DEFAULT_SOCKET} as the address.`
 
 function readText(text: string): readonly ParsedSetting[] | null {
   const url = SOCKET_URL.exec(text)?.[1]

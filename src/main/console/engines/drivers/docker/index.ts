@@ -157,7 +157,7 @@ class ManagerSession implements Session {
     if (swarm.LocalNodeState === 'inactive')
       throw unusableError(
         t`${this.#endpoint} is not part of a swarm.`,
-        t`Specify a manager. For the databases in this host’s containers, attach compose://PROJECT instead.`,
+        t`Specify a manager. To monitor the databases in this host’s containers, attach compose://PROJECT instead.`,
       )
     const isManager =
       swarm.ControlAvailable ||

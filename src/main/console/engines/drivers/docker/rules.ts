@@ -26,7 +26,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     step: reworded(
       STEPS.readLog,
-      t`Correct the Swarm error that {name} reports. Restarting its daemon also stops its containers.`,
+      t`Correct the Swarm error that {name} reports. Note that restarting its daemon will also stop its containers.`,
     ),
     title: t`Swarm component failed`,
     message: t`The Docker daemon on {name} is running, but its Swarm component is not: {detail}.`,
@@ -41,7 +41,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Lost managers`,
     message: t`The swarm has lost most of its managers.`,
     cause: t`The managers are down or cut off. Existing tasks keep running.`,
-    advice: t`Start the missing managers; existing tasks keep running in the meantime. Only if the managers are gone for good, and not merely cut off, back up the swarm directory on one surviving manager, and run docker swarm init --force-new-cluster there.`,
+    advice: t`Start the missing managers; existing tasks keep running in the meantime. As a last resort, and only if the managers are gone for good and not merely cut off, back up the swarm directory on one surviving manager, and run docker swarm init --force-new-cluster there.`,
   },
   {
     code: 'docker.cut-off',
@@ -79,6 +79,6 @@ export const RULES: readonly EngineRule[] = [
     title: t`Too many managers`,
     message: t`The swarm has {value} managers; the limit is {limit}.`,
     cause: t`Every change must be acknowledged by a majority of the managers, so more managers make the swarm slower.`,
-    advice: t`Check that docker node ls shows all managers as reachable. Then demote one follower at a time, until an odd number of managers remains, seven at most.`,
+    advice: t`Check that docker node ls shows all managers as reachable. Then demote one follower at a time, until the number of managers is odd and no more than seven.`,
   },
 ]

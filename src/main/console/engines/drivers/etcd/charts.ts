@@ -24,7 +24,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
     whole: 'highest',
     rule: 'etcd.too-many-requests',
     title: t`Entries to apply`,
-    help: t`Committed minus applied proposals; above 5,000 a member rejects writes.`,
+    help: t`Proposals that are committed but not yet applied. A member rejects writes when this exceeds 5,000.`,
   },
   'leader-changes-per-hour',
   {

@@ -71,7 +71,7 @@ export function classifyGrpcError(
   if (code === Code.UNAUTHENTICATED || code === Code.PERMISSION_DENIED || /user name is empty/i.test(details)) {
     return rejected(
       t`${endpoint} rejected the request: ${details}.`,
-      t`Specify the user and password of a monitoring user.`,
+      t`Specify the user name and password of a monitoring user.`,
     )
   }
   if (code === Code.UNIMPLEMENTED)
@@ -84,7 +84,7 @@ export function classifyGrpcError(
   return ambiguous(
     failed(
       t`The request to ${endpoint} failed: ${error.text}.`,
-      t`Check that etcd is running there, and that this is its client port, not its peer port.`,
+      t`Check that etcd is running at that address, and that you specified its client port, not its peer port.`,
     ),
   )
 }

@@ -66,7 +66,7 @@ function memberListStep(endpoint: string, response: EtcdResponse): ConnectionTes
     )
   return failed(
     t`This member does not report its member list.`,
-    t`Learners never list the members, and a voter may need a token. Specify the addresses of the other members.`,
+    t`Learners never report the member list, and a voter may require a token to do so. Specify the addresses of the other members.`,
   )
 }
 

@@ -52,7 +52,7 @@ function flagsIn(args: readonly string[]): [string, string][] {
   })
 }
 
-const ONE_BY_ONE = t`then restart it, one member at a time`
+const ONE_BY_ONE = t`then restart etcd, one member at a time`
 
 /** etcd does not start with an election timeout below five heartbeats. */
 function breaksTimers(name: string, value: string, it: Member): boolean {
@@ -63,7 +63,7 @@ function breaksTimers(name: string, value: string, it: Member): boolean {
 /** etcd exits if a setting is both a flag and a variable, and ignores both beside a file. An empty value removes it. */
 function assign(name: string, value: string, it: Member): Fix {
   if (breaksTimers(name, value, it))
-    return t`Change heartbeat-interval and election-timeout together: etcd does not start unless the timeout is five heartbeats or more.`
+    return t`Change heartbeat-interval and election-timeout together: etcd will not start unless the timeout is at least five times the heartbeat interval.`
   const variable = `ETCD_${name.toUpperCase().replaceAll('-', '_')}`
   const file = it.get('config-file') ?? ''
   const { origin = 'default' } = it.sheet.setting(name) ?? {}
@@ -76,7 +76,7 @@ function assign(name: string, value: string, it: Member): Fix {
   }
   const form = Object.entries(forms).find(([each]) => each === (origin === 'default' ? it.get('form') : origin))?.[1]
   if (form === undefined)
-    return t`Set ${name} to ${value} wherever the member already defines it. Quorate has not read its command line or environment, and etcd exits if both a flag and ${variable} are set.`
+    return t`Set ${name} to ${value} wherever it is already defined for this member. Quorate has not read the member’s command line or environment, and etcd will exit if both the flag and ${variable} are set.`
   const { place, key, line } = form
   if (value === '') return [t`remove ${key} from ${place}`, ONE_BY_ONE]
   return [t`in ${place}, replacing any other ${key}`, line, ONE_BY_ONE]
@@ -102,7 +102,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['force-new-cluster'],
     when: 'true',
-    harm: t`At its next start, the member drops all other members from the cluster`,
+    harm: t`The next time the member starts, it will drop all other members from the cluster`,
     fix: '',
     source: '',
   },
@@ -111,7 +111,7 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: [QUOTA],
     when: (it) => it.number(QUOTA) < largestQuota(it),
-    harm: t`Reaching the smallest quota stops writes for the whole cluster`,
+    harm: t`When the member with the smallest quota reaches it, writes will stop for the whole cluster`,
     needs: t`The member’s host must have enough disk space and memory for a database of this size.`,
     fix: (it) => assign(QUOTA, String(largestQuota(it)), it),
     source: MAINTENANCE,
@@ -122,7 +122,7 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: [RETENTION],
     when: '0',
-    harm: t`The history grows until it reaches the quota, unless a client compacts it`,
+    harm: t`The revision history will grow until it reaches the quota, unless a client compacts it`,
     needs: t`Make sure that no client needs older revisions: compaction deletes them.`,
     fix: (it) =>
       it.get('auto-compaction-mode') === 'revision'
@@ -135,7 +135,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['election-timeout'],
     when: (_, value) => Number(value) > 30_000,
-    harm: t`The member waits up to twice the election timeout before it starts an election`,
+    harm: t`If the leader fails, the member will wait up to twice the election timeout before it starts an election`,
     fix: (it) =>
       assign('election-timeout', String(Math.min(30_000, Math.max(5_000, 10 * it.number('heartbeat-interval')))), it),
     source: TUNING,
@@ -145,7 +145,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['pre-vote'],
     when: 'false',
-    harm: t`When the member returns from a partition, it forces the leader to step down`,
+    harm: t`When the member reconnects after a partition, it will force the leader to step down`,
     fix: 'true',
     source: '',
   },
@@ -154,7 +154,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['strict-reconfig-check'],
     when: 'false',
-    harm: t`The member accepts membership changes that would lose the quorum`,
+    harm: t`The member will accept membership changes that would cause a loss of quorum`,
     fix: 'true',
     source: '../runtime-configuration/',
   },
@@ -174,12 +174,12 @@ export const READINESS: EngineReadiness<EtcdControl> = {
     [
       named('max-(request-bytes|txn-ops|concurrent-streams)'),
       'capacity',
-      t`A request that one member accepts is rejected by another`,
+      t`A request that one member accepts may be rejected by another`,
     ],
     [
       named('auto-compaction-*'),
       'capacity',
-      t`Only the leader compacts, so an election changes how much history is kept`,
+      t`Only the leader runs compaction, so a change of leader can change how much history is kept`,
     ],
     [named('auth-token* client-cert-auth cipher-suites tls-*'), 'logins', HARMS.logins],
   ],

@@ -19,7 +19,7 @@ export const RULES: readonly EngineRule[] = [
     step: STEPS.relieveDisk,
     title: t`Slow database commits`,
     message: t`The slowest database commits on {name} are taking {valueMs}; the limit is {limitMs}.`,
-    advice: t`Check the member’s flush times, and what else is using its disk.`,
+    advice: t`Check the member’s flush times, and find out what else is using its disk.`,
   },
   {
     code: 'etcd.failed-proposals',
@@ -77,8 +77,8 @@ export const RULES: readonly EngineRule[] = [
     ...QUORATE_RULE,
     shows: ['leadership'],
     title: t`Slow disk and no leader`,
-    message: t`Disk flushes are slow on {reporters}, and no leader is known there ({detail}).`,
-    cause: t`Each vote is flushed to disk first, so an election can time out before the votes arrive.`,
+    message: t`Disk flushes are slow on {reporters}, and no affected member knows of a leader ({detail}).`,
+    cause: t`Each vote must be flushed to disk before it is sent, so an election can time out before the votes arrive.`,
     advice: t`Reduce the load on those disks, or move the data directories to faster ones.`,
   },
   {
@@ -111,7 +111,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Member was never started`,
     message: t`The member {subject} was added and has never started.`,
     cause: t`A voter counts toward the quorum from the moment it is added.`,
-    advice: t`Start the member with --initial-cluster-state existing, or remove it ${remedy.using('plan', 'CLUSTER remove MEMBER')}, which needs a quorum. Add new members as learners.`,
+    advice: t`Start the member with --initial-cluster-state existing, or remove it ${remedy.using('plan', 'CLUSTER remove MEMBER')} (removal needs a quorum). In future, add new members as learners.`,
   },
   {
     code: 'etcd.alarms-unknown',
@@ -131,7 +131,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     title: t`Peer certificate expiry`,
     message: t`The certificate that {name} presents to other members expires within 14 days, or has expired.`,
-    cause: t`The peer certificate was not renewed. Open connections keep working after it expires, but a member that restarts then cannot rejoin.`,
+    cause: t`The peer certificate was not renewed. Open connections will keep working after it expires, but a member that restarts after that will be unable to rejoin.`,
     advice: t`Replace the certificate in --peer-cert-file on each member. If it has already expired, do not restart any member until you have replaced it.`,
   },
   {
@@ -151,7 +151,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     title: t`No token available`,
     message: t`Quorate cannot get a token from {reporters}: there is no quorum, or the login is too slow. Quorate is reading /metrics instead.`,
-    cause: t`etcd commits each login through Raft. This does not mean that the password is wrong.`,
+    cause: t`etcd commits each login through Raft, so failing to get a token does not mean that the password is wrong.`,
     advice: t`Check the quorum and the load. Quorate retries the login automatically.`,
   },
   {
@@ -161,7 +161,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     title: t`No metrics`,
     message: t`{name} does not serve /metrics on port {detail}, so lag, quota and charts are missing. Set the port with the http-port option.`,
-    cause: t`With --listen-client-http-urls the client port speaks only gRPC. A proxy or a firewall may also be in the way.`,
+    cause: t`When --listen-client-http-urls is set, the client port serves only gRPC. A proxy or a firewall may also be blocking the request.`,
     advice: t`Attach the cluster with http-port set to the port of --listen-client-http-urls or --listen-metrics-urls.`,
   },
   {
@@ -171,7 +171,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     title: t`Members are unknown`,
     message: t`{name} does not list the other members. Specify their addresses too.`,
-    cause: t`A learner never lists the members, and a voter may do so only with a token.`,
+    cause: t`A learner never reports the member list, and a voter may require a token to do so.`,
     advice: t`Specify the addresses of all members.`,
   },
   {

@@ -176,7 +176,7 @@ class AgentSession implements Session {
     if (isLeaderless && isTokenRejected(request.value))
       throw unusableError(
         t`${this.#endpoint} has no leader, so it cannot verify the token.`,
-        t`Wait for an election. If there is none, check that a majority of the servers are running.`,
+        t`Wait for an election. If no leader is elected, check that a majority of the servers are running.`,
       )
     const self = parseBody(selfSchema, this.#api.expectOk(request.value, t`the agent:read privilege`, agentGrant))
     const { raft } = self.stats
@@ -227,7 +227,7 @@ class AgentSession implements Session {
       known.some(({ notes }) => peers.includes(notes?.[RAFT_ADDRESS] ?? ''))
     if (isMember) return peers
     throw unusableError(
-      t`${this.#endpoint} does not list any of this cluster’s servers, so it was not sent the token.`,
+      t`${this.#endpoint} does not list any of this cluster’s servers, so Quorate did not send it the token.`,
       t`Join the server to the cluster, or attach it separately.`,
     )
   }

@@ -51,7 +51,7 @@ export const autopilotRules = (id: string, name: string): EngineRule[] => [
     title: t`Recovery from a lost quorum`,
     message: t`The quorum is lost.`,
     cause: t`Too few voters are running.`,
-    advice: t`Bring the missing servers back with their data. Only if they are gone for good, and not merely cut off: stop the others, back up their data, and recover with raft/peers.json as the documentation of ${name} describes. That can lose writes.`,
+    advice: t`Bring the missing servers back with their data. As a last resort, and only if they are gone for good and not merely cut off, stop the other servers, back up their data, and recover with raft/peers.json as described in the ${name} documentation. This recovery can lose writes.`,
   },
   {
     code: `${id}.dropped`,
@@ -61,8 +61,8 @@ export const autopilotRules = (id: string, name: string): EngineRule[] => [
     message: t`{subject} is no longer in the Raft configuration, and does not count toward the quorum.`,
     cause: t`The server left the cluster, or was removed by autopilot or an operator.`,
     advice: bySurface(
-      t`Rejoin the server to the cluster. If it is gone for good: quorate cluster forget CLUSTER MEMBER.`,
-      t`Rejoin the server to the cluster. If it is gone for good, forget it in its member panel.`,
+      t`Rejoin the server to the cluster. If it is gone for good, run quorate cluster forget CLUSTER MEMBER.`,
+      t`Rejoin the server to the cluster. If it is gone for good, open its member panel and have Quorate forget it.`,
     ),
   },
 ]

@@ -76,7 +76,7 @@ const isReady = (moment: ClusterMoment, leader: Member, member: Member): boolean
   (lagOf(moment, leader, member) ?? Infinity) <= LAG_ENTRIES_MAX
 
 const notReady = (names: string, leader: Member): Explanation => ({
-  message: t`Not following ${leader.name}, or too far behind: ${listedNames(names)}.`,
+  message: t`These servers are not following ${leader.name}, or are too far behind: ${listedNames(names)}.`,
   advice: t`Bring those servers back, or wait until they have caught up.`,
 })
 
@@ -107,8 +107,8 @@ function conditionsOf(
           : {
               message: t`The operation needs ${transfer.privilege}.`,
               advice: bySurface(
-                t`Enter such a token in the Settings tab, or with: quorate cluster operator CLUSTER --token-file FILE`,
-                t`Enter such a token ${remedy.with('cluster operator')}`,
+                t`Enter a token with that permission in the Settings tab, or with: quorate cluster operator CLUSTER --token-file FILE`,
+                t`Enter a token with that permission ${remedy.with('cluster operator')}`,
               ),
             },
     },
@@ -176,7 +176,7 @@ const noCandidate = (message: Translations, advice: Translations): Refusal => ({
 
 const WARNINGS = {
   retry: t`A request that arrives during the change may fail, and its client must retry it.`,
-  budget: t`The pause cannot be ended early: it lasts until a leader is elected, regardless of ${remedy.flag('--max-pause')}.`,
+  budget: t`The pause cannot be ended early: it will last until a leader is elected, regardless of ${remedy.flag('--max-pause')}.`,
 }
 
 /** The leader that the voters agree on, and its other voters. */
@@ -194,7 +194,7 @@ export const switchoverVerb = (transfer: Transfer): Verb<Control> => ({
   id: 'switchover',
   title: t`Switch over`,
   description: transfer.namesSuccessor
-    ? t`Makes another voter the leader, without losing a write.`
+    ? t`Makes another voter the leader, without losing any writes.`
     : t`Makes the leader step down. The voters elect its successor.`,
   risk: 'pauses-writes',
   inputs: { ...(transfer.namesSuccessor && { to: 'optional' }), maxPauseMs: 'optional' },
@@ -239,7 +239,7 @@ export const switchoverVerb = (transfer: Transfer): Verb<Control> => ({
       pause: { expectedMs: transfer.expectedPauseMs },
       undo: transfer.namesSuccessor
         ? t`Switch back to ${leader.name}.`
-        : t`None is needed. Another switchover may elect any voter.`,
+        : t`No undo is needed. If you switch over again, any voter may be elected.`,
       warnings: [WARNINGS.retry, ...(request.maxPauseMs === undefined ? [] : [WARNINGS.budget])],
       conditions: conditionsOf(transfer, leader, successors, others),
       steps: stepsOf(transfer, leader, transfer.namesSuccessor ? successors : successors.filter(hasAddress)),

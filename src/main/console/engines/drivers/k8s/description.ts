@@ -28,7 +28,13 @@ export const KUBERNETES: EngineSpec = {
   terms: { roles: { primary: t`API server` } },
   metrics: [
     ...defineBrokerMetrics([
-      ['k8s.ready', 'count', 'sum', t`Ready API servers`, t`1 while the API server is ready, according to /readyz.`],
+      [
+        'k8s.ready',
+        'count',
+        'sum',
+        t`Ready API servers`,
+        t`The value is 1 while /readyz reports that the API server is ready.`,
+      ],
       [
         'k8s.readiness-time',
         'ms',

@@ -93,7 +93,7 @@ export const RULES: readonly EngineRule[] = [
     kind: 'layout',
     isMissingGrant: true,
     title: t`Missing privilege`,
-    message: t`To see more, the user needs permission to {subject}.`,
+    message: t`For Quorate to show more, its user needs permission to {subject}.`,
     cause: t`RBAC denies this request.`,
     advice: t`Grant the permission in a Role or ClusterRole.`,
   },

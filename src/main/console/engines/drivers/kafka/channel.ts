@@ -119,7 +119,7 @@ export class RequestChannel {
     for (this.#bytesNeeded = HEADER_BYTES; rest.length >= HEADER_BYTES; this.#bytesNeeded = HEADER_BYTES) {
       const size = (this.#bytesNeeded = rest.readUInt32BE() + 4)
       if (size < HEADER_BYTES || rest.readInt32BE(4) !== this.#pending[0]?.id)
-        return this.close(new TextError(t`it matches no request`))
+        return this.close(new TextError(t`it does not match any request`))
       if (size > BULK_RESPONSE_MAX.bytes)
         return this.close(new DriverError(responseTooLargeError(endpoint, BULK_RESPONSE_MAX.bytes)))
       if (rest.length < size) break

@@ -44,5 +44,5 @@ export const CONSUMER_LAG: EngineMetric = {
   unit: 'count',
   whole: 'sum',
   title: t`Consumer lag`,
-  help: t`Records beyond the committed offsets of the consumer groups that this broker coordinates.`,
+  help: t`Total lag of the consumer groups that this broker coordinates, in records past their committed offsets.`,
 }

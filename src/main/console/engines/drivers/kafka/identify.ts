@@ -30,7 +30,7 @@ export const unreachableAddressError = (address: string): ReturnType<typeof conn
     'unreachable',
     'unknown',
     'members',
-    t`A running broker advertises ${address}, where Quorate cannot reach it.`,
+    t`A running broker advertises ${address}, but Quorate cannot reach it at that address.`,
     t`Connect through an SSH host in the broker’s network, specify an address for each broker, or correct advertised.listeners.`,
   )
 

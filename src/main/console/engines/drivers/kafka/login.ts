@@ -29,7 +29,7 @@ export const controllerPortError = (endpoint: string): DriverError =>
       'unknown',
       'status',
       t`${endpoint} is a controller listener.`,
-      t`Specify a broker, as in bootstrap.servers. Its port is usually 9092. Quorate finds the controllers from there.`,
+      t`Specify a broker’s address, as in bootstrap.servers (usually port 9092). Quorate discovers the controllers through the broker.`,
     ),
   )
 
@@ -69,7 +69,7 @@ export async function logIn(
 ): Promise<RequestChannel> {
   const { auth, options, tls } = access
   const given = options?.[MECHANISM_OPTION]?.toUpperCase() || undefined
-  const choice = t`Set sasl-mechanism to one that the listener offers. Quorate supports SCRAM-SHA-512, SCRAM-SHA-256 and PLAIN, or else a client certificate.`
+  const choice = t`Set sasl-mechanism to one that the listener offers. Quorate supports SCRAM-SHA-512, SCRAM-SHA-256 and PLAIN. You can also use a client certificate instead.`
   const candidates = MECHANISMS.filter((each) => each === (given ?? each))
   if (candidates.length === 0) throw loginError(t`This SASL mechanism is not supported.`, choice)
   if (auth === null) return negotiate(open(), endpoint)

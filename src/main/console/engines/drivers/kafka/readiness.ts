@@ -30,7 +30,10 @@ const MAY_HOLD_SECRET = /jaas|password|secret$|keystore\.key$|user\.info$/
 
 const CONFIGS = 'kafka-configs.sh --bootstrap-server BROKER --alter'
 const REASSIGN = 'kafka-reassign-partitions.sh --bootstrap-server BROKER --execute --reassignment-json-file FILE'
-const ADD_REPLICAS = [t`List more replicas for each partition in FILE, on brokers that have room for them.`, REASSIGN]
+const ADD_REPLICAS = [
+  t`In FILE, assign more replicas to each partition, choosing brokers that have room for them.`,
+  REASSIGN,
+]
 const acl = (rest: string): string =>
   `kafka-acls.sh --bootstrap-server BROKER --add --allow-principal User:USER ${rest}`
 
@@ -65,7 +68,7 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     fact: 'internal topics with one replica',
     finds: ({ isInternal, replicas }) => isInternal && replicas === 1,
     title: t`Internal topics have only one replica: {value}`,
-    harm: t`A single broker failure stops consumer groups or transactions`,
+    harm: t`A single broker failure will stop consumer groups or transactions`,
     fix: ADD_REPLICAS,
   },
   {
@@ -74,7 +77,7 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     fact: 'topics with one replica',
     finds: ({ isInternal, replicas }) => !isInternal && replicas === 1,
     title: t`Topics have only one replica: {value}`,
-    harm: t`These topics go offline when their broker is down, and are lost if its disk fails`,
+    harm: t`These topics will go offline if their broker goes down, and will be lost if its disk fails`,
     fix: ADD_REPLICAS,
   },
   {
@@ -83,7 +86,7 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     fact: 'topics without a spare replica',
     finds: ({ replicas, minimum }) => replicas > 1 && minimum >= replicas,
     title: t`${MINIMUM} requires every replica of {value} to be in sync`,
-    harm: t`Writes with acks=all stop whenever a broker that hosts these topics stops`,
+    harm: t`Writes with acks=all will stop whenever a broker that hosts these topics goes down`,
     fix: ADD_REPLICAS,
   },
   {
@@ -92,10 +95,10 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     fact: `topics with ${MINIMUM}=1`,
     finds: ({ replicas, minimum }) => replicas > 1 && minimum === 1,
     title: t`${MINIMUM} is 1 for {value}`,
-    harm: t`A write with acks=all can be acknowledged with a single copy`,
+    harm: t`A write with acks=all can be acknowledged when only one replica has it`,
     isFixable: ({ inSync }) => inSync > 2,
     fix: [
-      t`A topic first needs three in-sync replicas, or a single broker failure would stop its writes. No command is shown for topics with fewer.`,
+      t`Make sure that each topic has three in-sync replicas first, or a single broker failure would stop its writes. No command is shown for topics that have fewer.`,
       `${CONFIGS} --topic TOPIC --add-config ${MINIMUM}=2`,
     ],
   },
@@ -114,7 +117,7 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     fact: 'topics that need one rack',
     finds: ({ replicas, withoutRack, minimum }) => replicas > minimum && withoutRack < minimum,
     title: t`Too many replicas of {value} share a rack`,
-    harm: t`Losing that rack takes these topics below ${MINIMUM}`,
+    harm: t`If that rack fails, these topics will drop below ${MINIMUM}`,
     fix: [t`In FILE, spread the replicas across three racks.`, REASSIGN],
   },
   {
@@ -122,8 +125,8 @@ const TOPIC_CHECKS: readonly TopicCheck[] = [
     area: 'restart',
     fact: 'throttled topics',
     finds: ({ isThrottled }) => isThrottled,
-    title: t`Replication is throttled without a reassignment: {value}`,
-    harm: t`A restarted broker catches up slowly, or never`,
+    title: t`Replication is throttled, but no reassignment is running: {value}`,
+    harm: t`A restarted broker will catch up slowly, or not at all`,
     fix: [`${CONFIGS} --topic TOPIC --delete-config ${THROTTLED.join()}`],
   },
 ]
@@ -149,7 +152,7 @@ const CHECKS: readonly Check[] = [
     area: 'restart',
     of: ['controlled.shutdown.enable'],
     when: 'false',
-    harm: t`Whenever the broker stops, writes hang until it is fenced`,
+    harm: t`Whenever the broker stops, writes will hang until it is fenced`,
     fix: 'true',
     source: '#brokerconfigs',
   },
@@ -168,7 +171,7 @@ const CHECKS: readonly Check[] = [
     of: [DISK_USED],
     when: (_, used) => Number(used) >= DISK_USED_MAX,
     title: t`A log directory is {value} % full on {members}`,
-    harm: t`A log directory that fills up stays offline until the broker restarts`,
+    harm: t`If a log directory fills up, it will go offline until the broker restarts`,
     fix: t`Enlarge the volume, lower retention.ms or retention.bytes, or move partitions away.`,
     source: '#topicconfigs',
   },

@@ -60,7 +60,7 @@ export const MONGODB: EngineSpec = {
     stepMs: 1_000,
     reportedAs: 'electionTimeoutMillis',
     settings: (timeoutMs) => [`c = rs.conf(); c.settings.electionTimeoutMillis = ${timeoutMs}; rs.reconfig(c)`],
-    text: t`By default, MongoDB calls an election after 10 s without the primary. Its manual notes that network latency prolongs elections.`,
+    text: t`By default, MongoDB calls an election once the primary has been unreachable for 10 s. Its manual notes that network latency prolongs elections.`,
     source: 'https://www.mongodb.com/docs/manual/core/replica-set-elections/',
   },
   loadLogs: () => import('./logs'),

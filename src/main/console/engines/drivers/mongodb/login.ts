@@ -84,8 +84,8 @@ async function authenticate(client: Client): Promise<void> {
     if (!hasCode(error, AUTHENTICATION_FAILED)) throw error
     if (given === X509)
       throw loginError(
-        t`${endpoint} has no user for the client certificate.`,
-        t`Specify a certificate, and create a user with the certificate's subject in $external.`,
+        t`${endpoint} has no user that matches the client certificate.`,
+        t`Specify a client certificate, and create a user in the $external database whose name is the certificate's subject.`,
       )
     throw new DriverError(
       reworded(authFailedError(endpoint, auth), {

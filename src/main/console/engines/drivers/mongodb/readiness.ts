@@ -40,7 +40,7 @@ const OPLOG_MB_MIN = 990
 
 function waitForMajority(it: Member): Fix {
   if (it.number('prompt voters') <= it.number('majority'))
-    return t`First add a data-bearing voting member. Until then, writes that wait for a majority stop when one member fails.`
+    return t`First add a data-bearing voting member. Until then, writes that wait for a majority will stop if one member fails.`
   const timeoutMs = it.number('defaultWriteConcern.wtimeout')
   const concern = `{ w: "majority"${timeoutMs > 0 ? `, wtimeout: ${timeoutMs}` : ''} }`
   return `db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: ${concern} }) // on the primary`
@@ -79,7 +79,7 @@ const CHECKS: readonly Check[] = [
     of: ['defaultWriteConcern.w'],
     when: (it, value) => Number(value) > 1 && Number(value) >= it.number('data members'),
     title: t`The default write concern is w: {value}`,
-    harm: t`If one member fails, writes are no longer acknowledged`,
+    harm: t`If one member fails, writes will no longer be acknowledged`,
     fix: waitForMajority,
     isFixAddressed: true,
     source: CONCERN,
@@ -91,7 +91,7 @@ const CHECKS: readonly Check[] = [
     of: ['prompt voters', 'majority'],
     when: (it, value) => it.number('voters') > 2 && Number(value) <= it.number('majority'),
     title: t`An arbiter or a delayed member has a vote, and only {value} voters can acknowledge writes`,
-    harm: t`After a failover, writes with w: "majority" are blocked`,
+    harm: t`After a failover, writes with w: "majority" will be blocked`,
     fix: t`Add a data-bearing member, then remove the vote from the arbiter or the delayed member.`,
     source: '../../tutorial/mitigate-psa-performance-issues/',
     onPromotion: 'any',
@@ -101,7 +101,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['rs.writeConcernMajorityJournalDefault'],
     when: 'false',
-    harm: t`If most members crash, majority-acknowledged writes are lost`,
+    harm: t`If most members crash, majority-acknowledged writes will be lost`,
     fix: (it) =>
       it.group.some(
         (each) =>
@@ -117,7 +117,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['rs.settings.catchUpTimeoutMillis'],
     when: '0',
-    harm: t`A new primary discards writes that it could fetch from the others`,
+    harm: t`After a failover, the new primary will discard writes that it could have fetched from the other members`,
     fix: '-1',
     isFixAddressed: true,
     source: CONFIG,
@@ -127,7 +127,7 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['rs.settings.electionTimeoutMillis'],
     when: (_, value) => Number(value) > 30_000,
-    harm: t`Writes stop for the whole timeout before an election starts`,
+    harm: t`If the primary fails, writes will stop for the whole timeout before an election starts`,
     fix: '10000',
     isFixAddressed: true,
     source: CONFIG,
@@ -152,7 +152,7 @@ const CHECKS: readonly Check[] = [
     area: 'durability',
     of: ['createRollbackDataFiles'],
     when: 'false',
-    harm: t`Writes that the member rolls back are not saved`,
+    harm: t`If the member rolls back writes, no copy of them will be saved`,
     fix: 'true',
     source: '../../core/replica-set-rollbacks/',
   },
@@ -161,7 +161,7 @@ const CHECKS: readonly Check[] = [
     area: 'capacity',
     of: ['oplogSizeMB'],
     when: (it, value) => Number(value) < 0.75 * (it.leader?.number('oplogSizeMB') ?? 0),
-    harm: t`If this member is promoted, other members and change streams fall off the oplog sooner`,
+    harm: t`If this member is promoted, other members and change streams will fall off the oplog sooner`,
     needs: NEEDS.disk,
     fix: (it) =>
       `db.adminCommand({ replSetResizeOplog: 1, size: ${Math.max(OPLOG_MB_MIN, it.leader?.number('oplogSizeMB') ?? 0)} })`,
@@ -188,8 +188,16 @@ export const READINESS: EngineReadiness<MongoControl> = {
     ],
     [named('options.net.maxIncomingConnections maxSessions *MaxBlockingSort*'), 'capacity', HARMS.capacity],
     [named('transactionLifetimeLimitSeconds cursorTimeoutMillis maxTransactionLock*'), 'drift', HARMS.timeouts],
-    [named('notablescan'), 'drift', t`A promotion changes whether queries without an index fail`],
-    [named('ttlMonitorEnabled'), 'drift', t`A promotion changes whether expired documents are deleted`],
+    [
+      named('notablescan'),
+      'drift',
+      t`Queries without an index will succeed or fail depending on which member is the primary`,
+    ],
+    [
+      named('ttlMonitorEnabled'),
+      'drift',
+      t`Whether expired documents are deleted will depend on which member is the primary`,
+    ],
   ],
   loss: t`Only writes without w: "majority"`,
   copyable: COPYABLE,

@@ -30,7 +30,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Writes awaiting a majority`,
     message: t`Too few members can acknowledge writes on {name} to satisfy the default write concern.`,
     cause: t`Arbiters, delayed members and syncing members can vote, but do not acknowledge writes in time.`,
-    advice: t`Find the data-bearing voter that is down or behind in rs.status(), and bring it back. Only if it cannot return soon, remove its vote with rs.reconfig(): a majority then means fewer copies.`,
+    advice: t`Use rs.status() to find the data-bearing voter that is down or behind, and bring it back. Remove its vote with rs.reconfig() only if it cannot return soon, because majority writes will then be stored on fewer members.`,
   },
   {
     code: 'mongodb.majority-writes',
@@ -44,7 +44,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Majority writes are blocked`,
     message: t`Writes to {name} with w: majority are blocked, because too few members can acknowledge them.`,
     cause: t`Arbiters and delayed, stalled or syncing members can vote, but do not acknowledge writes in time.`,
-    advice: t`Find the data-bearing voter that is down or behind in rs.status(), and bring it back. Only if it cannot return soon, remove its vote with rs.reconfig(): a majority then means fewer copies.`,
+    advice: t`Use rs.status() to find the data-bearing voter that is down or behind, and bring it back. Remove its vote with rs.reconfig() only if it cannot return soon, because majority writes will then be stored on fewer members.`,
   },
   {
     code: 'mongodb.write-block',
@@ -55,7 +55,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     title: t`User writes are blocked`,
     message: t`{name} is rejecting user writes: userWriteBlockMode is on.`,
-    advice: t`Find out who set the block, and check the free disk space. Lift the block only once it is no longer needed: during a migration, writes here may be lost.`,
+    advice: t`Find out who set the block, and check the free disk space. Lift the block only once it is no longer needed: writes made to this cluster during a migration may be lost.`,
   },
   {
     code: 'mongodb.max-connections',
@@ -70,7 +70,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Primary out of connections`,
     message: t`{name} has run out of connections: only clients that are already connected can write.`,
     cause: t`Clients hold as many connections as maxIncomingConnections or the open file limit allows.`,
-    advice: t`Lower maxPoolSize on the client with the most connections. Quorate identifies that client if its user has the inprog action.`,
+    advice: t`Lower maxPoolSize on the client with the most connections. Quorate can identify that client if the monitoring user has the inprog action.`,
   },
   {
     code: 'mongodb.rollback',
@@ -93,7 +93,7 @@ export const RULES: readonly EngineRule[] = [
     source: COMMUNITY,
     shows: ['replication'],
     title: t`Replication lag`,
-    message: t`{name} is {valueMs} behind the primary, beyond any configured delay; the limit is {limitMs}.`,
+    message: t`{name} is {valueMs} behind the primary, not counting any configured delay; the limit is {limitMs}.`,
     cause: t`The secondary is fetching or applying the oplog more slowly than the primary writes it.`,
     advice: t`Check the secondary’s disk, its load and the link to its sync source.`,
   },
@@ -120,7 +120,7 @@ export const RULES: readonly EngineRule[] = [
     step: STEPS.retainLog,
     title: t`A member is falling off the oplog`,
     message: t`{subject} is behind by {value} of the primary's oplog window; the limit is {limit}.`,
-    advice: t`Bring the member back now, or enlarge the oplog if the disk has room. Beyond 100 %, the member needs an initial sync.`,
+    advice: t`Bring the member back now, or enlarge the oplog if the disk has room. Once its lag exceeds the oplog window, the member will need an initial sync.`,
   },
   {
     code: 'mongodb.connections',
@@ -139,7 +139,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'mongodb.no-spare-copy',
     kind: 'layout',
     title: t`No spare member for majority writes`,
-    message: t`Losing one data-bearing voter blocks writes with w: majority.`,
+    message: t`If one data-bearing voter fails, writes with w: majority will be blocked.`,
     cause: t`Arbiters and delayed members vote, but do not acknowledge writes in time.`,
     advice: t`If clients write with w: majority, replace arbiters and delayed members with ordinary secondaries.`,
   },

@@ -50,7 +50,7 @@ function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pic
     throw hello.isreplicaset === true || setName !== undefined
       ? notAMember(
           t`${endpoint} has no replica set configuration, or is not listed in it.`,
-          t`The server may still be starting. Otherwise run rs.add() on the primary. If the set exists, rs.initiate() would start a second one.`,
+          t`The server may still be starting. If not, run rs.add() on the primary. If the replica set already exists, do not run rs.initiate(), which would start a second one.`,
         )
       : notAMember(
           t`${endpoint} is a standalone MongoDB server, not a member of a replica set.`,

@@ -199,7 +199,7 @@ export const SESSIONS: EngineSessions<MongoControl> = {
     const grant = `db.grantPrivilegesToRole("ROLE", [{ resource: { cluster: true }, actions: ["${action}"] }])`
     return {
       message: t`The login for changes lacks the ${action} action.`,
-      advice: t`Run on the primary, for the login’s role: ${grant}`,
+      advice: t`To grant the action to the login’s role, run this on the primary: ${grant}`,
     }
   },
   end: ({ control }, verb, session) =>

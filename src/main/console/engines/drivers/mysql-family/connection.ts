@@ -72,7 +72,7 @@ function classifyServerError(
     case 1129:
       return authError(
         t`${endpoint} has blocked this host after too many broken connections.`,
-        t`Run ${flushHosts} there. Then look for port checks from this host, or raise max_connect_errors.`,
+        t`Run ${flushHosts} on that server. Then look for TCP port checks coming from this host, or raise max_connect_errors.`,
       )
     case 1130:
       return authError(
@@ -94,7 +94,7 @@ function classifyServerError(
     case 1820:
     case 1862:
       return authError(
-        t`The user’s password has expired at ${endpoint}.`,
+        t`The user’s password has expired on ${endpoint}.`,
         t`Set a new password, then authenticate again.`,
       )
     case 1040:
@@ -124,7 +124,7 @@ function classifyServerError(
           'unreachable',
           'unknown',
           'auth',
-          t`${endpoint} accepts no more connections or queries from this user.`,
+          t`${endpoint} is not accepting any more connections or queries from this user.`,
           t`Raise the user’s resource limits, or max_user_connections.`,
         ),
       }

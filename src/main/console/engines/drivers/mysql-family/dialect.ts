@@ -69,7 +69,7 @@ export function otherServerError({ endpoint, access }: MemberConnection, { id, v
       'unknown',
       'status',
       t`${endpoint} runs ${found} ${version}, not ${expected}.`,
-      t`Attach it as ${address}.`,
+      t`Attach the server as ${address}.`,
     ),
     otherEngine: id,
   })

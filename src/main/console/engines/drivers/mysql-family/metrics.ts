@@ -78,7 +78,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     whole: 'highest',
     rule: 'mariadb.flow-control',
     title: t`Flow control`,
-    help: t`The share of time in which Galera pauses writes (wsrep_flow_control_paused_ns).`,
+    help: t`The fraction of time that Galera flow control pauses writes (wsrep_flow_control_paused_ns).`,
   },
   {
     name: 'mariadb.receive-queue',

@@ -26,7 +26,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     step: STEPS.resumeReplication,
     title: t`Replication is stopped`,
     message: t`Replication is stopped on {subject}.`,
-    advice: t`Run ${terms.start} once replication no longer needs to be stopped. If the server is the new primary, check that it has applied its relay log before you run ${terms.reset}, which deletes the relay log.`,
+    advice: t`Run ${terms.start} when you are ready to resume replication. If the server is the new primary, check that it has applied its relay log before you run ${terms.reset}, which deletes the relay log.`,
   },
   {
     code: 'mariadb.io-stopped',
@@ -65,7 +65,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     shows: ['replication'],
     title: t`Replica SQL thread stopped`,
     message: t`The SQL thread on {subject} has stopped: {detail}.`,
-    advice: t`Check the replica’s error log for an error that stopped the thread. Repair the data before ${terms.start}: skipping a write leaves the replica inconsistent with its source.`,
+    advice: t`Check the replica’s error log for an error that stopped the thread. Repair the data before you run ${terms.start}: skipping a write leaves the replica inconsistent with its source.`,
   },
   {
     code: 'mariadb.thread-stopped',
@@ -90,7 +90,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     opens: 'sessions',
     title: t`Replica paused for a dump`,
     message: t`The SQL thread on {subject} is stopped while a dump runs ({detail}).`,
-    cause: t`A dump that records the source’s position stops the SQL thread until it ends.`,
+    cause: t`A dump that records the source’s position keeps the SQL thread stopped until the dump finishes.`,
     advice: t`Check that the dump is making progress, and let it finish. Do not promote this replica until it has caught up.`,
   },
   {
@@ -119,8 +119,8 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     step: STEPS.isolateMember,
     title: t`A former primary is writable`,
     message: t`{name} is accepting writes, although {detail} has replaced it.`,
-    cause: t`The server came back after a failover without read_only. Writes to it reach no other server.`,
-    advice: t`Run SET GLOBAL read_only = 1 there, and disconnect its clients. If the new primary’s gtid_binlog_state covers its gtid_binlog_pos, rejoin it: turn off rpl_semi_sync_master_enabled, CHANGE MASTER TO the new primary with MASTER_USE_GTID = current_pos, and START SLAVE. Otherwise keep its binary logs, which hold the lost writes, and rebuild it from a backup of the new primary.`,
+    cause: t`The server came back after a failover with read_only off. Writes to it are not replicated to any other server.`,
+    advice: t`Run SET GLOBAL read_only = 1 on the former primary, and disconnect its clients. If the new primary’s gtid_binlog_state covers the former primary’s gtid_binlog_pos, rejoin the former primary: turn off rpl_semi_sync_master_enabled, CHANGE MASTER TO the new primary with MASTER_USE_GTID = current_pos, and START SLAVE. Otherwise keep its binary logs, which hold the lost writes, and rebuild it from a backup of the new primary.`,
   },
   {
     code: 'mariadb.time-lag',
@@ -206,7 +206,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     title: t`A member is a donor`,
     message: t`{name} is transferring its state to another member, or to a backup ({detail}).`,
     cause: t`A joining member needs a state transfer, or a backup is holding a lock.`,
-    advice: t`Check that the transfer is making progress. With rsync, the donor accepts no writes during the transfer.`,
+    advice: t`Check that the transfer is making progress. An rsync transfer blocks writes on the donor until it finishes.`,
   },
   {
     code: 'mariadb.donor-behind',
@@ -217,7 +217,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     shows: ['replication'],
     title: t`A donor is lagging`,
     message: t`The donor {name} has {value} writes in its receive queue; the limit is {limit}.`,
-    cause: t`A donor does not slow the others down, so its queue grows under load.`,
+    cause: t`A donor does not throttle the other members, so its receive queue grows under load.`,
     advice: t`Keep read traffic away from the donor, and let the transfer or backup finish.`,
   },
   {
@@ -227,7 +227,10 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     pendingForMs: 30_000,
     source: QUORATE_SOURCE,
     shows: ['writes'],
-    step: reworded(STEPS.relieveReplica, t`Find the node with the longest receive queue, and what is slowing it down.`),
+    step: reworded(
+      STEPS.relieveReplica,
+      t`Find the node with the longest receive queue, and check what is slowing it down.`,
+    ),
     title: t`Flow control pausing writes`,
     message: t`Flow control is pausing writes {value} of the time; the limit is {limit}.`,
     cause: t`One member is applying writes more slowly than the others accept them.`,
@@ -237,8 +240,8 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     code: 'mariadb.weights',
     kind: 'layout',
     title: t`Weighted quorum`,
-    message: t`The members have weights; the fault tolerance shown holds even if the highest-weighted members fail.`,
-    cause: t`pc.weight is not 1 on every member. A new cluster view needs more than half of the total weight.`,
+    message: t`The members’ votes are weighted. The fault tolerance shown holds even if the highest-weighted members fail.`,
+    cause: t`At least one member has a pc.weight other than 1. A new cluster view needs more than half of the total weight.`,
     advice: t`Compare pc.weight in wsrep_provider_options before you stop a member.`,
   },
   {
@@ -316,7 +319,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     shows: ['writes'],
     title: t`Commits awaiting a replica`,
     message: t`Commits on {name} are waiting for a semi-synchronous replica, but none is acknowledging them.`,
-    advice: t`Bring a semi-synchronous replica back. SET GLOBAL ${terms.semiSyncEnabled} = 0 ends the wait, but a failover can then lose writes.`,
+    advice: t`Bring a semi-synchronous replica back. Running SET GLOBAL ${terms.semiSyncEnabled} = 0 unblocks the commits, but a failover can then lose writes.`,
   },
   {
     ...WRITE_REJECTION,
@@ -327,7 +330,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     step: STEPS.freeConnections,
     title: t`No free connections`,
     message: t`{name} has reached max_connections: only clients that are already connected can write.`,
-    advice: t`Log in as an administrator, for whom one connection is reserved. Terminate idle sessions, or raise max_connections.`,
+    advice: t`Log in as an administrator, using the reserved connection. Then terminate idle sessions, or raise max_connections.`,
   },
   {
     ...WRITE_REJECTION,
@@ -358,7 +361,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     shows: ['writes'],
     step: reworded(
       STEPS.readLog,
-      t`Check which error {name}’s clients are getting, and the free space in datadir and tmpdir.`,
+      t`Check which error {name}’s clients are getting, and check the free space in datadir and tmpdir.`,
     ),
     title: t`Writes rolling back, no commits seen`,
     message: t`{name} keeps rolling writes back, and no commits have been observed.`,
@@ -402,7 +405,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     step: STEPS.restoreMembers,
     title: t`No primary component exists`,
     message: t`No node is in a primary component. {detail} has every committed transaction.`,
-    cause: t`The nodes lost their majority. The primary component re-forms only if all nodes of the last one can reach each other.`,
+    cause: t`The nodes lost their majority. The primary component will re-form only if all nodes that last belonged to it can reach each other.`,
     advice: t`Restore the network between the nodes. If they remain non-primary, set pc.bootstrap=YES in wsrep_provider_options on the node with the highest wsrep_last_committed, and on no other.`,
   },
   {
@@ -416,7 +419,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     title: t`No primary component found`,
     message: t`No responding node is in a primary component, and none is known to have every transaction.`,
     cause: t`The nodes lost their majority. A node that is unreachable, or has restarted, may have later transactions.`,
-    advice: t`Bring all nodes back, and restore the network. Before a bootstrap, make sure that no primary component runs elsewhere, and compare wsrep_last_committed; on a stopped node, mariadbd --wsrep-recover shows it.`,
+    advice: t`Bring all nodes back, and restore the network. Before bootstrapping, make sure that no primary component is running elsewhere, and compare wsrep_last_committed across the nodes. To get a stopped node’s position, run mariadbd --wsrep-recover.`,
   },
   {
     code: 'mariadb.all-down',
@@ -428,7 +431,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     title: t`All servers are down`,
     message: t`No server is responding.`,
     cause: t`The servers have stopped. A Galera node accepts no connections until it has joined a primary component.`,
-    advice: t`Start all servers. If Galera nodes then wait or exit, make sure that none is running, and bootstrap only the one with the highest position in mariadbd --wsrep-recover. Then start the others.`,
+    advice: t`Start all servers. If the Galera nodes then hang or exit, make sure that none is running, and bootstrap only the node for which mariadbd --wsrep-recover reports the highest position. Then start the others.`,
   },
   positionRegressionRule('mariadb'),
 ]

@@ -104,7 +104,7 @@ async function read(dialect: SessionDialect, control: SqlControl, only?: string)
   // Without PROCESS this fails, whereas the process list silently omits other users.
   const transactions = await query(QUERIES.transactions, (reply) => ignoreErrnos([ERRNO.denied], reply))
   if (transactions === null)
-    throw new TextError(t`The monitoring login sees other sessions only after GRANT PROCESS ON *.* TO ${account}.`)
+    throw new TextError(t`To let the monitoring login see other sessions, run GRANT PROCESS ON *.* TO ${account}.`)
   // Both values refer to the start of the statement, so their difference is exact.
   const [server = {}] =
     (await query(`SELECT @@max_connections AS allowed, UNIX_TIMESTAMP() - VARIABLE_VALUE AS started
@@ -138,7 +138,7 @@ async function read(dialect: SessionDialect, control: SqlControl, only?: string)
       state === 'waiting' && !awaitsReplica && (isInferred ?? !blockedBy),
   )
   const grant = `GRANT SELECT ON performance_schema.* TO ${account}`
-  const note = t`The server does not report every blocking session. That requires performance_schema with the wait/lock/metadata/sql/mdl instrument, and ${grant}.`
+  const note = t`The server does not report every blocking session. Full reporting requires performance_schema with the wait/lock/metadata/sql/mdl instrument, and ${grant}.`
   return {
     sessions,
     connectionsMax: Number(server['allowed']) || null,

@@ -19,7 +19,7 @@ export function assertPolled(repair: Rejoin, { fence }: RepairDialect): void {
   const options = Object.entries(fence).map(([option, isOn]) => `--loose-${option}=${isOn ? 'ON' : 'OFF'}`)
   throw new OperationError({
     message: t`${name} has not responded since the cluster was attached, so Quorate cannot prove that the files on its host are this member’s.`,
-    advice: t`Copy its binary logs aside, keep clients away, and start it by hand with ${options.join(' ')}. Once it responds, plan the rejoin again.`,
+    advice: t`Back up the member’s binary logs, block client access, and start it by hand with ${options.join(' ')}. Once it responds, plan the rejoin again.`,
   })
 }
 

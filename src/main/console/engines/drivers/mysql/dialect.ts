@@ -32,7 +32,7 @@ function trustedKeysOf({ endpoint, access }: MemberConnection): readonly string[
       given === '' || given === 'false'
         ? t`${endpoint} needs the full password after each restart, and without TLS the server’s identity cannot be verified.`
         : t`${PUBLIC_KEY} is neither "any" nor a list of SHA-256 hashes, so the password was not sent to ${endpoint}.`,
-      t`Use TLS (?sslMode=verify-ca with its CA, or ?sslMode=required), or add ?${PUBLIC_KEY}=HASH with the sha256sum of each server's public_key.pem. ?${PUBLIC_KEY}=any trusts whoever responds.`,
+      t`Use TLS (?sslMode=verify-ca with its CA, or ?sslMode=required), or add ?${PUBLIC_KEY}=HASH with the sha256sum of each server's public_key.pem. Setting ?${PUBLIC_KEY}=any trusts any server that responds.`,
     ),
   )
 }

@@ -12,7 +12,9 @@ export const SPEC: EngineSpec = {
   id: 'mysql',
   name: 'MySQL',
   fork: MARIADB.id,
-  options: [{ name: PUBLIC_KEY, label: t`Without TLS: SHA-256 of the servers’ public keys, or "any"`, usual: '' }],
+  options: [
+    { name: PUBLIC_KEY, label: t`SHA-256 of the servers’ public keys, or "any" (used when TLS is off)`, usual: '' },
+  ],
   synonyms: { ...MARIADB.synonyms, allowPublicKeyRetrieval: PUBLIC_KEY, 'get-server-public-key': PUBLIC_KEY },
   testedUpTo: { MySQL: '9.6' },
   // Protocol 10 and a version, or error 1129 or 1130, which name the server.

@@ -23,7 +23,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'bytes-per-second',
       'sum',
       t`Data received`,
-      t`Payload from clients and routes (in_bytes in VARZ).`,
+      t`Payload bytes received from clients and routes (in_bytes in VARZ).`,
     ],
     ['nats.connections', 'count', 'sum', t`Connections`, t`Open client connections (connections in VARZ).`],
     [

@@ -71,7 +71,7 @@ export const RULES: readonly EngineRule[] = [
     step: STEPS.repairDisk,
     title: t`Stream stopped by a write error`,
     message: t`{name} has stopped streams or consumers after a write error: {detail}.`,
-    cause: t`The server could not write to the stream or consumer files, and does not retry. With one replica, publishes time out.`,
+    cause: t`The server could not write to the stream or consumer files, and does not retry. If the stream has only one replica, publishing to it times out.`,
     advice: t`Fix the reported error, and back up store_dir. Check that the other servers are current, then restart this one. Messages in missing files are lost unless another replica has them.`,
   },
   {
@@ -177,7 +177,7 @@ export const RULES: readonly EngineRule[] = [
     source: COMMUNITY,
     shows: [],
     title: t`Slow consumers`,
-    message: t`{name} has recently closed connections that were reading too slowly: {value}.`,
+    message: t`{name} has recently closed {value} of its connections because they were reading too slowly.`,
     advice: t`Look for "Slow Consumer" in the server’s log, and check /connz?sort=pending.`,
   },
   {
@@ -188,7 +188,7 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     shows: [],
     title: t`Servers were not found`,
-    message: t`Quorate has not found {value} of the servers. Specify their addresses too, or a client port with a user of the system account.`,
+    message: t`Quorate has not found {value} of the servers. Specify their addresses too, or connect to a client port as a user of the system account.`,
     cause: t`The missing servers are down, or use different monitoring ports. A server does not report the other servers’ monitoring ports.`,
     advice: t`Attach the cluster with the addresses of all servers.`,
   },

@@ -90,7 +90,7 @@ function failedSnapshots(listings: readonly Listing[]): ReadinessFinding[] {
       backupFinding({
         code: 'snapshot-failed',
         severity: 'warning',
-        title: t`The last snapshot is ${state}`,
+        title: t`The last snapshot has the status ${state}`,
         consequence: t`Some shards cannot be restored from this snapshot`,
         fix: failed.map(({ detail }) => `GET /_snapshot/${detail}`).join('\n'),
       }),

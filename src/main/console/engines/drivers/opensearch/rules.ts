@@ -108,7 +108,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['replication'],
     title: t`Unassigned shards`,
     message: t`Unassigned shard copies: {value}, such as {detail}.`,
-    advice: t`Fix the reported cause, or bring back the node with the data. After ALLOCATION_FAILED, send POST /_cluster/reroute?retry_failed=true.`,
+    advice: t`Fix the reported cause, or bring back the node that holds the data. To retry shards marked ALLOCATION_FAILED, send POST /_cluster/reroute?retry_failed=true.`,
   },
   {
     ...OWN,
@@ -140,7 +140,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     title: t`Voting exclusions remain`,
     message: t`Excluded from voting: {detail}.`,
-    cause: t`An exclusion stays until it is cleared, and can shrink three voters to one.`,
+    cause: t`A voting exclusion stays in effect until it is cleared, and can reduce the voting configuration from three nodes to one.`,
     advice: t`Send DELETE /_cluster/voting_config_exclusions?wait_for_removal=false.`,
   },
   {
@@ -167,7 +167,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'opensearch.voters-hidden',
     kind: 'layout',
     title: t`Voters hidden`,
-    message: t`The service hides its voters, so their quorum is unknown.`,
+    message: t`The service does not expose its voting nodes, so Quorate cannot tell whether they have a quorum.`,
     cause: t`The cluster state has no cluster_coordination section.`,
     advice: t`Monitor the cluster managers with the provider's own metrics.`,
   },

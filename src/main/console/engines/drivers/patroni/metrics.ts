@@ -16,7 +16,7 @@ export const METRICS = [
     whole: 'highest',
     rule: 'patroni.too-far-behind',
     title: t`Lag on failover`,
-    help: t`The leader’s WAL that a standby has not received; Patroni compares it with maximum_lag_on_failover.`,
+    help: t`The amount of the leader’s WAL that a standby has not yet received. Patroni compares this with maximum_lag_on_failover.`,
   },
   {
     name: 'patroni.replay-backlog',

@@ -118,7 +118,7 @@ test('a store that is not seen is told while writes go on; then the primary step
   const early = await look(all({ ...unseen, dcs_last_seen: NOW_MS / 1_000 - 6 }, beside))
   expect([early.state, early.told[0], early.moment.observations[0]?.extras['locked']]).toEqual([
     'at-risk',
-    'p1 has not reached the store for 6 s.',
+    'p1 has been unable to reach the store for 6 s.',
     undefined,
   ])
   const demoted = member(standby({ ...unseen, replication: [sender('p1'), sender('p3')] }), beside)
@@ -150,7 +150,7 @@ test('synchronous mode without a standby that confirms is an issue; in strict mo
     settings: config({ synchronous_mode: 'on', synchronous_mode_strict: true }),
   })
   expect((await look({ 'p2:8008': strict })).text).toMatch(
-    /^Writes have stopped\. Every commit on p2 waits for 1 standby, with 0 available to confirm\./,
+    /^Writes have stopped\. Every commit on p2 needs confirmation from 1 standby, with 0 currently available\./,
   )
 })
 

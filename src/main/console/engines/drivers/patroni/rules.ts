@@ -18,7 +18,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['store'],
     step: STEPS.reachStore,
     title: t`Store unreachable`,
-    message: t`{name} has not reached the store for {valueMs}.`,
+    message: t`{name} has been unable to reach the store for {valueMs}.`,
     advice: t`Check the store (DCS) immediately. A primary that cannot renew its lock stops accepting writes, unless failsafe_mode is on.`,
   },
   {
@@ -68,7 +68,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Commits may be blocked`,
     message: t`Commits on {name} need a standby’s confirmation, and Patroni is not reporting whether they get it.`,
     cause: t`Patroni is not responding on the primary or on its synchronous standby.`,
-    advice: t`Look for the SyncRep wait event in pg_stat_activity. With a database login, Quorate reads that itself.`,
+    advice: t`Look for the SyncRep wait event in pg_stat_activity, or add a database login so that Quorate can check this for you.`,
   },
   {
     code: 'patroni.db-login',
@@ -121,7 +121,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Replication became asynchronous`,
     message: t`Synchronous mode is on, but no standby is confirming commits on {name}.`,
     cause: t`No standby can confirm commits, so Patroni lets them proceed without one.`,
-    advice: t`Bring a standby back: until then, Patroni will not promote any standby. With synchronous_mode_strict, commits wait instead.`,
+    advice: t`Bring a standby back: until then, Patroni will not promote any standby. To make commits wait for a standby instead, enable synchronous_mode_strict.`,
   },
   {
     code: 'patroni.not-running',
@@ -225,7 +225,7 @@ export const RULES: readonly EngineRule[] = [
     cause: t`Somebody paused Patroni, with Quorate or patronictl.`,
     advice: bySurface(
       t`Resume Patroni when the maintenance is over: quorate plan CLUSTER resume.`,
-      t`Resume Patroni when the maintenance is over, from the Operate menu.`,
+      t`When the maintenance is over, resume Patroni from the Operate menu.`,
     ),
   },
   {
@@ -253,7 +253,7 @@ export const RULES: readonly EngineRule[] = [
     message: t`{name} needs a restart to apply changed settings.`,
     cause: t`A changed setting takes effect only when PostgreSQL restarts.`,
     advice: bySurface(
-      t`Restart the members: quorate plan CLUSTER restart --all. The plan lists the settings and the required restart order.`,
+      t`Restart the members. This plan lists the settings and the required restart order: quorate plan CLUSTER restart --all.`,
       t`Restart the members from the Operate menu. The plan lists the settings and the required restart order.`,
     ),
   },

@@ -102,7 +102,7 @@ const noLoginError = (): ConnectionError =>
     'auth-failed',
     'auth',
     t`This needs a database login.`,
-    t`Add a monitoring role with the commands that Readiness prints, and enter its login.`,
+    t`Create a monitoring role with the commands shown under Readiness, then enter that role’s login.`,
   )
 
 async function openSocket(transport: MemberConnection): Promise<Socket> {
@@ -238,7 +238,7 @@ function authorizationError(transport: MemberConnection, serverMessage: string):
   return access.tls === null
     ? reworded(tlsRequiredError(endpoint, ENGINE), {
         message: t`${endpoint} expects TLS, or does not allow this user to connect: ${serverMessage}.`,
-        hint: t`Attach it as ${addressOf(...attachedAt(transport), true)}, or add to pg_hba.conf: ${entry}`,
+        hint: t`Attach the server as ${addressOf(...attachedAt(transport), true)}, or add this line to pg_hba.conf: ${entry}`,
       })
     : connectionError(
         'no-rights',

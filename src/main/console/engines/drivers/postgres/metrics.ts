@@ -25,7 +25,7 @@ export const METRICS = [
     whole: 'highest',
     rule: 'postgres.connections',
     title: t`Connections in use`,
-    help: t`Client connections as a share of max_connections, less the reserved ones (pg_stat_activity).`,
+    help: t`Client connections as a share of max_connections, excluding reserved connection slots (pg_stat_activity).`,
   },
   {
     name: 'postgres.wal-rate',

@@ -32,7 +32,7 @@ test('an idle standby that has caught up has no time lag, which is not 0', () =>
 test('a synchronous standby that hangs stops writes until the primary drops it; then its slot is its only trace', () => {
   const waiting = deriveFrom(HEALTHY, onLoopback(P1_WAITING, P3))
   expect(waiting.text).toContain(
-    'Writes have stopped. Every commit on p1 waits for 1 standby, with 0 available to confirm.',
+    'Writes have stopped. Every commit on p1 needs confirmation from 1 standby, with 0 currently available.',
   )
   expect(waiting.lag[0]).toMatchObject({
     name: 'p2',

@@ -18,7 +18,7 @@ export const RULES: readonly EngineRule[] = [
     step: STEPS.liftReadOnly,
     title: t`The primary is read-only`,
     message: t`Transactions on {name} are read-only: default_transaction_read_only is on ({detail}).`,
-    advice: t`First find out why the setting is on. Then reset it with ALTER SYSTEM and pg_reload_conf(), or with ALTER DATABASE or ALTER ROLE and new connections.`,
+    advice: t`First find out why the setting is on. Then reset it: either use ALTER SYSTEM and pg_reload_conf(), or use ALTER DATABASE or ALTER ROLE and reconnect the clients.`,
   },
   {
     code: 'postgres.read-only-in-part',
@@ -85,7 +85,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`No connections left`,
     message: t`{name} is refusing new clients: all connections are in use ({detail}).`,
     cause: t`Sessions that are already connected can still write.`,
-    advice: t`Check the client with the most connections. If its sessions are idle outside a transaction, a superuser can terminate them with pg_terminate_backend(). Use a pooler, or raise max_connections, on the standbys first.`,
+    advice: t`Check the client with the most connections. If its sessions are idle outside a transaction, a superuser can terminate them with pg_terminate_backend(). Use a pooler, or raise max_connections (on the standbys before the primary).`,
   },
   {
     code: 'postgres.commits-blocked',
@@ -96,7 +96,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['writes'],
     title: t`Commits are blocked`,
     message: t`Commits on {name} are waiting for a synchronous standby that is connected but is not confirming them.`,
-    advice: t`Check the synchronous standby. Removing it from synchronous_standby_names releases the commits, which a failover may then lose. A commit whose wait is cancelled stays committed on the primary.`,
+    advice: t`Check the synchronous standby. Removing it from synchronous_standby_names unblocks the commits, but a failover may then lose them. Cancelling a waiting commit does not undo it: the transaction stays committed on the primary.`,
   },
   {
     code: 'postgres.standby-overdue',
@@ -120,8 +120,8 @@ export const RULES: readonly EngineRule[] = [
     step: STEPS.restoreSync,
     title: t`Replication became asynchronous`,
     message: t`Commits on {name} are not waiting for any standby, although synchronous standbys were configured (on {detail}).`,
-    cause: t`synchronous_standby_names is empty on the primary. A promotion does not carry it over.`,
-    advice: t`Check that the standbys are streaming, or commits would block. Then set synchronous_standby_names on the primary. If asynchronous replication is intended, clear the setting on all members; the issue resolves a day later.`,
+    cause: t`synchronous_standby_names is empty on the primary. A promoted standby does not inherit this setting from the old primary.`,
+    advice: t`Check that the standbys are streaming, so that commits will not block. Then set synchronous_standby_names on the primary. If asynchronous replication is intended, clear the setting on all members; the issue will resolve a day later.`,
   },
   {
     code: 'postgres.sync-unused',
@@ -134,7 +134,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Commits bypass synchronous standbys`,
     message: t`{name} has synchronous standbys configured, but its commits do not wait: synchronous_commit is {detail}.`,
     cause: t`synchronous_commit was lowered for the whole server, or for every database.`,
-    advice: t`Check that the listed standbys are streaming, or commits would block. Then set synchronous_commit to on. Disable this rule if sessions raise it themselves.`,
+    advice: t`Check that the listed standbys are streaming, so that commits will not block. Then set synchronous_commit to on. Disable this rule if sessions turn the setting on themselves.`,
   },
   {
     code: 'postgres.commits-wait',
@@ -146,7 +146,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['writes'],
     title: t`Commits awaiting a standby`,
     message: t`A statement on {name} began {valueMs} ago, and its commit is still waiting for a standby.`,
-    advice: t`Check the synchronous standbys. A commit whose wait is cancelled stays committed on the primary.`,
+    advice: t`Check the synchronous standbys. Cancelling a waiting commit does not undo it: the transaction stays committed on the primary.`,
   },
   {
     code: 'postgres.upstream-unknown',
@@ -157,7 +157,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['replication'],
     title: t`A standby’s source is unknown`,
     message: t`{name} receives its WAL from {subject}, which Quorate cannot poll.`,
-    advice: t`Attach the cluster with that server’s address too, or through a host in its network.`,
+    advice: t`Include that server’s address when you attach the cluster, or attach through a host in that server’s network.`,
   },
   {
     code: 'postgres.upstream-away',
@@ -170,7 +170,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['replication'],
     title: t`Standby waiting for an unknown server`,
     message: t`{name} is waiting for WAL from {subject}, which is not a known member. If another server was promoted, specify its address too.`,
-    advice: t`Look for a primary elsewhere before you promote this standby, and read the standby’s log.`,
+    advice: t`Before you promote this standby, check whether a primary is running elsewhere, and read the standby’s log.`,
   },
   {
     code: 'postgres.cannot-follow',
@@ -198,7 +198,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['replication'],
     title: t`Replay is paused`,
     message: t`{name} has paused WAL replay.`,
-    advice: t`Read the standby’s log first. After an “insufficient parameter settings” message, raise those settings and restart the standby: resuming would shut it down. At a recovery target, resuming promotes it. Resume only from a pause that somebody requested and no longer needs.`,
+    advice: t`Read the standby’s log first. When the log reports “insufficient parameter settings”, raise those settings and restart the standby: resuming would shut it down. When replay has paused at a recovery target, resuming will promote the standby. Resume replay only when somebody requested the pause and no longer needs it.`,
   },
   {
     code: 'postgres.setting-too-low',
@@ -223,7 +223,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Query blocking replay`,
     message: t`Replay on {name} is blocked by a query ({detail}).`,
     cause: t`A transaction on the standby is using a table or rows that replay needs to change, and max_standby_streaming_delay allows replay to wait for it.`,
-    advice: t`Find out who owns the transaction; it may be a backup. Replay continues when it ends. A lower max_standby_streaming_delay cancels such queries.`,
+    advice: t`Find out who owns the transaction; it may be a backup. Replay will continue when the transaction ends. To have such queries cancelled, lower max_standby_streaming_delay.`,
   },
   {
     code: 'postgres.rollbacks',
@@ -232,7 +232,10 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 0,
     source: QUORATE_SOURCE,
     shows: ['disk', 'writes'],
-    step: reworded(STEPS.readLog, t`Find the error that is aborting the transactions, in {name}’s log or a client’s.`),
+    step: reworded(
+      STEPS.readLog,
+      t`Check {name}’s log or a client’s log for the error that is aborting the transactions.`,
+    ),
     title: t`Only rollbacks, no commits`,
     message: t`Transactions on {name} have kept rolling back since its last commit.`,
     cause: t`xact_rollback began to rise when commits stopped. PostgreSQL does not count the errors.`,
@@ -307,7 +310,7 @@ export const RULES: readonly EngineRule[] = [
     step: STEPS.startConsumer,
     title: t`A slot is inactive`,
     message: t`The slot {subject} is inactive and retains {detail} of WAL on {name}.`,
-    advice: t`Restart the slot’s consumer before the disk is full. Only if the consumer is gone for good, drop the slot with pg_drop_replication_slot(): the consumer cannot resume afterwards.`,
+    advice: t`Restart the slot’s consumer before the disk is full. Drop the slot with pg_drop_replication_slot() only if the consumer is gone for good, because it cannot resume afterwards.`,
   },
   {
     code: 'postgres.slot-size',
@@ -384,7 +387,7 @@ export const RULES: readonly EngineRule[] = [
     step: STEPS.freeConnections,
     title: t`Connections are running out`,
     message: t`{value} of the connections on {name} are in use; the limit is {limit}.`,
-    advice: t`Check pg_stat_activity. Use a pooler, or raise max_connections, on the standbys first.`,
+    advice: t`Check pg_stat_activity. Use a pooler, or raise max_connections (on the standbys before the primary).`,
   },
   {
     code: 'postgres.archiver',
@@ -417,7 +420,7 @@ export const RULES: readonly EngineRule[] = [
     opens: 'cluster-settings',
     shows: [],
     title: t`Possible unmonitored members`,
-    message: t`There may be unmonitored members at {detail}. Quorate logs in there only if you add the address.`,
+    message: t`There may be unmonitored members at {detail}. Quorate will not log in to an address until you add it to the cluster.`,
     cause: t`PostgreSQL does not report which port a standby listens on, and Quorate does not send a password to a guessed address.`,
     advice: bySurface(
       t`Choose “Add a member’s address” in the cluster’s Settings, or run quorate cluster add-address. quorate observe accepts several addresses: postgres://HOST:PORT,HOST:PORT.`,

@@ -13,7 +13,7 @@ export const RABBITMQ: EngineSpec = {
   needsPassword: true,
   isSidePort: true,
   recovery: {
-    restart: t`Start all nodes within five minutes, since each waits for its peers. Use force_boot only if the last node to stop is lost for good.`,
+    restart: t`Start all nodes within five minutes of each other, since each waits for its peers. Use force_boot only if the last node to stop is lost for good.`,
   },
   testedUpTo: { RabbitMQ: '4.2' },
   greeting: { path: '/api/overview', pattern: /realm="RabbitMQ Management"/ },

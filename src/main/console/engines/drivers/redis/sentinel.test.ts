@@ -216,7 +216,7 @@ describe('Sentinel', () => {
     expect(await look()).toMatchObject({
       derivation: { state: 'at-risk', margin: { canLose: 1 } },
       issues: [
-        '2 of 3 sentinels agree; losing one more stops failovers.',
+        '2 of 3 sentinels agree; losing one more would prevent failovers.',
         `SENTINEL CKQUORUM is failing on 127.0.0.1:27011: ${NO_QUORUM}.`,
       ],
     })

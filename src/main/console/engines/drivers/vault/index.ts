@@ -244,7 +244,7 @@ class VaultSession implements Session {
       )
     if (!sealed && expected !== undefined && clusterId !== expected)
       throw unusableError(
-        t`${this.#endpoint} belongs to another cluster, so it was not sent the token.`,
+        t`${this.#endpoint} belongs to another cluster, so Quorate did not send it the token.`,
         t`If this change is intended, detach the cluster and attach it again.`,
         { isOtherCluster: true },
       )
@@ -325,7 +325,7 @@ class VaultSession implements Session {
     if (membersAtHost(members, this.#endpoint).length > 1)
       throw unusableError(
         t`Several members run on the same host as ${this.#endpoint}, and a standby does not report which member it is.`,
-        t`Grant the token read on sys/ha-status, and use the api_addr of each member.`,
+        t`Grant the token read access to sys/ha-status, and use each member’s api_addr as its address.`,
       )
     return members.map((each) => ({ ...each, addresses: this.#addressesOf(each, members, null) }))
   }

@@ -37,8 +37,8 @@ const restartHook: RestartHook<Control> = (_cluster, memberId) => ({
         const response = await context.control(memberId).monitor.getWithoutToken('sys/seal-status')
         if (parseBody(v.object({ recovery_seal: v.optional(v.boolean()) }), response).recovery_seal) return null
         throw new OperationError({
-          message: t`Without auto-unseal, a restarted member stays sealed.`,
-          advice: t`If you will unseal the member by hand: ${remedy.waive('auto-unseal')}`,
+          message: t`Auto-unseal is not in use, so the member would stay sealed after a restart.`,
+          advice: t`If you plan to unseal the member by hand, skip this check: ${remedy.waive('auto-unseal')}`,
         })
       },
     },

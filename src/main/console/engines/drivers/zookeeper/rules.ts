@@ -166,7 +166,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['disk'],
     title: t`Transaction log stuck`,
     message: t`{name} is not writing to its transaction log, so it is not contributing to the quorum.`,
-    cause: t`Transactions are queuing for the server’s log, and no flush is completing. The server still applies the transactions that the others store.`,
+    cause: t`Transactions are queuing for the server’s log, and no flush is completing. The server is still applying the transactions that the other servers have stored.`,
     advice: t`Check the disk that holds this server’s dataLogDir. Do not stop any other server until this one is writing again.`,
   },
   {
@@ -190,7 +190,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['writes'],
     title: t`Quota rejecting writes`,
     message: t`A hard quota is rejecting writes under {subject}.`,
-    cause: t`The znodes or bytes under that path have reached their limit, and enforceQuota is set.`,
+    cause: t`The znode count or data size under that path has reached its limit, and enforceQuota is set.`,
     advice: t`Show the quota with listquota. Delete znodes under that path, or raise the quota with setquota.`,
   },
   {
@@ -202,7 +202,7 @@ export const RULES: readonly EngineRule[] = [
     step: reworded(STEPS.raiseQuota, t`Show the quota with listquota, and raise it with setquota.`),
     title: t`Quota reached`,
     message: t`A quota under {subject} has been reached. If it is a hard quota, writes under that path are rejected.`,
-    cause: t`With enforceQuota, ZooKeeper rejects a write that would exceed a hard quota of znodes or bytes. Other paths accept writes.`,
+    cause: t`When enforceQuota is set, ZooKeeper rejects any write that would exceed a hard quota on znode count or data size. Other paths still accept writes.`,
     advice: t`Show the quota with listquota. Delete znodes under that path, or raise the quota with setquota.`,
   },
   {

@@ -103,7 +103,7 @@ export function promotion(
   matches: (member: EtcdMember) => boolean,
 ): Required<Pick<Procedure<EtcdControl>, 'steps' | 'guard' | 'tolerates' | 'warnings'>> {
   const [memberId, count] = [learner?.id ?? null, voters.length + 1]
-  const even = t`${count} voters tolerate no more failures than ${voters.length}. Add or remove a voter afterwards to get an odd number.`
+  const even = t`${count} voters tolerate no more failures than ${voters.length} would. Add or remove a voter afterwards to get an odd number.`
   return {
     tolerates: { during: toleratedBy(voters.length), after: toleratedBy(count) },
     warnings: count % 2 === 0 ? [even] : [],
@@ -231,7 +231,7 @@ export const ADD: Verb<EtcdControl, readonly EtcdMember[]> = {
     return {
       ...procedure,
       summary: t`${peerUrl} joins as a learner, and becomes a voter once you have started it and it has caught up.`,
-      undo: t`Until the promotion, cancelling removes the learner. After the promotion, you must remove the member yourself.`,
+      undo: t`If you cancel before the promotion, the learner will be removed. After the promotion, you must remove the member yourself.`,
       warnings: [...warnings, ...(isUsual ? [] : [otherScheme])],
       conditions: [
         votersReady(voters),
@@ -262,7 +262,7 @@ export const PROMOTE: Verb<EtcdControl> = {
     return {
       ...promotion(voters, learner, ({ ID }) => ID === learner.id),
       summary: t`${name} becomes a voter.`,
-      undo: t`A voter cannot become a learner again. It can be removed.`,
+      undo: t`A voter cannot be demoted to a learner again, but you can remove it.`,
       conditions: [
         {
           code: 'learner-ready',

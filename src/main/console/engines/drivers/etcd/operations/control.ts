@@ -156,6 +156,6 @@ function lacksRoot(user: string | undefined): Explanation {
   const grant = rootGrantFor(user)
   return {
     message: user === undefined ? t`Changes need a user with the root role.` : t`The user ${user} lacks the root role.`,
-    advice: t`Run: ${grant}. Or set another login for changes ${remedy.with('cluster operator')}`,
+    advice: t`Run: ${grant}. Alternatively, set another login for changes ${remedy.with('cluster operator')}`,
   }
 }

@@ -53,7 +53,7 @@ const defragment = ({ id, name }: Member, pausesWrites: boolean): EtcdStep => ({
     const before = size((await control.status()).dbSize)
     await control.send('defragment', {}, REWRITE_TIMEOUT_MS)
     const after = size((await control.status()).dbSize)
-    context.report(t`The database of ${name} went from ${before} to ${after}.`)
+    context.report(t`${name}’s database size went from ${before} to ${after}.`)
   },
 })
 
@@ -97,17 +97,17 @@ export function defragmentation(
     ...(relief && { candidate: relief.candidate, pause: relief.pause }),
     ...(pausesWrites && { pause: { expectedMs: EXPECTED_PAUSE_MS } }),
     summary: successor
-      ? t`Defragments ${listedNames(names)}. ${leader.name} hands over to ${successor.name} before being defragmented.`
+      ? t`Defragments ${listedNames(names)}. ${leader.name} hands over leadership to ${successor.name} before being defragmented.`
       : t`Defragments ${listedNames(names)}.`,
     risk: relief || pausesWrites ? 'pauses-writes' : 'none',
     tolerates: { during: after - 1, after },
     warnings: [
       pausesWrites
-        ? t`With fewer than three voters, writes pause during each defragmentation. The pause cannot be cut short.`
+        ? t`Because the cluster has fewer than three voters, writes will pause during each defragmentation. The pause cannot be cut short.`
         : t`A member cannot serve clients while it is being defragmented.`,
       t`The member needs free disk space for a copy of its data, and must not be stopped during defragmentation.`,
       ...(relief?.warnings ?? []),
-      ...(leftOut === '' ? [] : [t`Skipped (learner, or not caught up): ${leftOut}.`]),
+      ...(leftOut === '' ? [] : [t`Members that are learners or have not caught up will be skipped: ${leftOut}.`]),
     ],
     conditions: [
       {
@@ -142,7 +142,7 @@ export function defragmentation(
 export const DEFRAGMENT: Verb<EtcdControl, Ranking> = {
   id: 'defragment',
   title: t`Defragment`,
-  description: t`Reclaims unused database space, on one member or on each in turn.`,
+  description: t`Reclaims unused database space on one member, or on all members one at a time.`,
   risk: 'pauses-writes',
   inputs: { member: 'optional', all: 'optional' },
   inspect: rankVoters,
@@ -155,7 +155,7 @@ export const DEFRAGMENT: Verb<EtcdControl, Ranking> = {
     if (leader === undefined) return LEADERLESS
     return {
       ...defragmentation(cluster, request, { leader, ranking, ...(member && { member }) }),
-      undo: t`None is needed: the data stays the same.`,
+      undo: t`No undo is needed: the data stays the same.`,
     }
   },
 }

@@ -101,7 +101,7 @@ export const FREE_SPACE: Verb<EtcdControl, Ranking> = {
       ...procedure,
       summary: t`Compacts the history. ${summary} Then disarms the NOSPACE alarm.`,
       risk: 'can-lose-data',
-      loss: t`Past revisions. Each key keeps its current value, but a watcher that is behind must re-read its keys.`,
+      loss: t`All past revisions. Each key will keep its current value, but any watcher that has fallen behind will have to re-read its keys.`,
       undo: t`Compaction cannot be undone. To keep the history, make a backup first.`,
       // Nothing rolls a compaction back, so there is no safe point to end at.
       steps: [

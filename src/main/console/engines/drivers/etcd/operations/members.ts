@@ -86,7 +86,7 @@ export async function whyBehind(context: EtcdContext, { id, name }: Member): Pro
   if (status.header.member_id !== id)
     return {
       message: t`A different member is responding at ${name}’s address.`,
-      advice: t`Attach the cluster with the addresses of its members, not of a load balancer.`,
+      advice: t`Attach the cluster using its members’ own addresses, not a load balancer’s.`,
     }
   if (alarmsOf(status).some(({ code, memberId }) => code === 'CORRUPT' && memberId === id))
     return { message: t`${name} has the CORRUPT alarm.`, advice: t`Remove the corrupt member, and add a new one.` }
@@ -140,7 +140,7 @@ export async function whyTooFew(
   if (ready.length >= needed) return null
   const missing = namesOf(without(voters, ...ready))
   return {
-    message: t`This operation needs ${needed} of ${listedNames(namesOf(voters))}. Not responding, or behind: ${listedNames(missing)}.`,
+    message: t`This operation needs ${needed} of ${listedNames(namesOf(voters))} to be available. Not responding or lagging: ${listedNames(missing)}.`,
     advice: t`Bring those members back, or remove them first.`,
   }
 }
@@ -205,7 +205,7 @@ export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition 
   bystandersCondition(async (context) => without(bystanders, ...(await caughtUp(context, bystanders))), {
     text: t`The other voters are responding and caught up`,
     timeoutMs: CHECK_TIMEOUT_MS,
-    describe: (names) => t`Not responding, or behind: ${names}.`,
+    describe: (names) => t`Not responding or lagging: ${names}.`,
   })
 
 /** For a step that must not hit the leader. */

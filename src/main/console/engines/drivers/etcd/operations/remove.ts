@@ -46,7 +46,7 @@ function removalSteps(member: Member, rest: readonly Member[], witnesses: readon
     {
       id: 'forget',
       memberId: null,
-      title: t`Wait until no voter lists ${member.name}`,
+      title: t`Wait until ${member.name} is gone from every voter’s member list`,
       command: '',
       isDone: async (context) =>
         (await Promise.all(witnesses.map(({ id }) => context.control(id).members()))).every(isGone),
@@ -76,7 +76,7 @@ export const REMOVE: Verb<EtcdControl, Ranking> = {
       check: (context) => whyTooFew(context, rest, majorityOf(rest.length)),
     } satisfies EtcdCondition
     const after = toleratedBy(rest.length, rest.filter(({ id }) => ranking.includes(id)).length)
-    const fragile = t`Afterwards, the cluster cannot tolerate any failure.`
+    const fragile = t`After the removal, the cluster will not be able to tolerate any failure.`
     const exits = t`${name} will exit, and cannot rejoin with its existing data. Disable its service, and remove its address from your clients.`
     return {
       ...(relief && { candidate: relief.candidate, pause: relief.pause }),

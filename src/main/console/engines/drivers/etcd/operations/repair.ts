@@ -203,7 +203,7 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
     (await readHost(context, target, 'users')).trim() !== ''
   return {
     summary: joined(
-      t`${name} is removed, re-added as a learner, and then promoted.`,
+      t`${name} will be removed, re-added as a learner, and then promoted.`,
       files.hasData ? t`A rebuild was requested.` : t`The member’s data is missing or incomplete.`,
       copy.space,
     ),

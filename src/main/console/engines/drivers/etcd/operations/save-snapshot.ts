@@ -54,7 +54,7 @@ const backupSteps = (source: Member, partial: string, file: string): EtcdStep[] 
     async send(context) {
       const { bytes, sha256 } = await verify(partial)
       const size = formatBytes(bytes)
-      context.report(t`The snapshot is ${size}, with SHA-256 ${sha256}.`)
+      context.report(t`The snapshot’s size is ${size}, and its SHA-256 is ${sha256}.`)
     },
   },
   {
@@ -96,10 +96,10 @@ export const BACKUP: Verb<EtcdControl, Facts> = {
     if (!source.voter) return learnerRefusal(source)
     const { canLose } = cluster.derivation.margin
     return {
-      summary: t`A snapshot of ${source.name} is saved as ${file}.`,
+      summary: t`A snapshot of ${source.name} will be saved as ${file}.`,
       tolerates: { during: canLose, after: canLose },
       undo: t`Delete the file.`,
-      warnings: [t`The file holds all keys and password hashes, unencrypted.`],
+      warnings: [t`The file will contain all keys and password hashes, unencrypted.`],
       conditions: [
         {
           code: 'member-ready',

@@ -80,7 +80,7 @@ export function handOver(cluster: ClusterSnapshot, request: VerbRequest, leader:
   return {
     candidate: { memberId: candidate.id, why: request.to === undefined ? why : null },
     pause: { expectedMs: EXPECTED_PAUSE_MS },
-    warnings: [t`A write that arrives during the transfer fails or times out, and its client must retry it.`],
+    warnings: [t`Any write that arrives during the transfer will fail or time out, and the client must retry it.`],
     condition: {
       code: 'candidate-ready',
       text: t`${candidate.name} is a voter, and has applied all committed entries`,
@@ -117,12 +117,12 @@ export function handOver(cluster: ClusterSnapshot, request: VerbRequest, leader:
   }
 }
 
-const FIXED_BUDGET = t`etcd cannot end the pause early: if the transfer fails, writes pause for one election timeout, regardless of ${remedy.flag('--max-pause')}.`
+const FIXED_BUDGET = t`etcd cannot end the pause early: if the transfer fails, writes will pause for one election timeout, regardless of ${remedy.flag('--max-pause')}.`
 
 export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
   id: 'switchover',
   title: t`Switch over`,
-  description: t`Makes another voter the leader, without losing a write.`,
+  description: t`Makes another voter the leader, without losing any writes.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: (cluster) =>

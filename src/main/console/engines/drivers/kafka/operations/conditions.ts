@@ -69,7 +69,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         )
         if (added !== '')
           return {
-            message: t`There is no spare replica for ${added}, which was not known when the plan was made.`,
+            message: t`There is no spare replica for ${added}. This was not known when the plan was made.`,
             advice: t`Check the cluster, and make a new plan.`,
           }
         const held = state.partitions.filter(
@@ -103,7 +103,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         if (name === '') return null
         return {
           message: t`${listedNames(name)} is running but fenced, as happens during log recovery.`,
-          advice: t`Stopping the broker makes the recovery start over. If its log shows no recovery in progress: ${remedy.waive('not-recovering')}`,
+          advice: t`Stopping the broker will make log recovery start over. If the broker’s log shows no recovery in progress, skip this check: ${remedy.waive('not-recovering')}`,
         }
       },
     },

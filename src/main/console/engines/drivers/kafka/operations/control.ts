@@ -11,7 +11,7 @@ const TIMEOUT_MS: Partial<Record<ApiName, number>> = { API_VERSIONS: 3_000, DESC
 export const REQUEST_TIMEOUT_MS = 10_000
 export const RESOURCE = { topic: 2, broker: 4 }
 
-export const GRANT_ADVICE = t`The login for changes needs Describe and DescribeConfigs on all topics, and Alter on the cluster. Set it ${remedy.with('cluster operator')}`
+export const GRANT_ADVICE = t`The login for changes needs Describe and DescribeConfigs on all topics, and Alter on the cluster. Set that login ${remedy.with('cluster operator')}`
 
 export type Config = ResponseOf<'DESCRIBE_CONFIGS'>['results'][number]['configs'][number]
 

@@ -32,7 +32,7 @@ export function electStep(cluster: ClusterSnapshot, id: string, prefix: string):
   return {
     id: `${prefix}elect`,
     memberId: id,
-    title: t`Elect ${name} where it is the preferred leader`,
+    title: t`Elect ${name} for partitions where it is the preferred leader`,
     command: `ElectLeaders PREFERRED (partitions whose first replica is ${id})`,
     timeoutMs: 2 * READ_TIMEOUT_MS,
     changesTopology: true,
@@ -85,16 +85,16 @@ export const REBALANCE: Verb<Control, Facts> = {
     const { canLose } = cluster.derivation.margin
     const shares = moves.map(({ id, count }) => `${memberName(cluster, id)} (${count})`).join(', ')
     const left = t`The preferred leader of ${staying} is down, out of sync or in maintenance, and will not be elected.`
-    const denied = { message: t`The login lacks Alter on the cluster.`, advice: GRANT_ADVICE }
+    const denied = { message: t`The login lacks the Alter permission on the cluster.`, advice: GRANT_ADVICE }
     return {
       summary: shares
-        ? t`Partitions return to their preferred leaders: ${shares}.`
+        ? t`Partitions will return to their preferred leaders: ${shares}.`
         : staying
           ? t`No leaders can be moved right now.`
           : t`Every partition already has its preferred leader.`,
       ...(shares ? { pause: LEADER_MOVE } : { risk: 'none' }),
       tolerates: { during: canLose, after: canLose },
-      undo: t`None: partitions keep their new leaders.`,
+      undo: t`This cannot be undone: partitions keep their new leaders.`,
       isPersistent: true,
       warnings: staying ? [left] : [],
       conditions: [

@@ -116,7 +116,7 @@ function planStops(
 
 export const RESTART: Verb<Control, Facts> = {
   ...restartVerb(),
-  description: t`Restarts one node, or all in turn: standby controllers, the active controller, then brokers. Waits for each to be in sync.`,
+  description: t`Restarts one node, or all nodes one at a time: standby controllers, the active controller, then brokers. Waits for each to be in sync.`,
   inputs: { member: 'optional', all: 'optional' },
   inspectTimeoutMs: READ_TIMEOUT_MS,
   inspect,
@@ -129,7 +129,7 @@ export const RESTART: Verb<Control, Facts> = {
     ])
     if ('code' in stops) return stops
     const names = order.map((id) => memberName(cluster, id)).join(', ')
-    const unbalanced = t`The login lacks Alter on the cluster, so preferred leaders are restored only if auto.leader.rebalance.enable is on.`
+    const unbalanced = t`The login lacks Alter on the cluster, so preferred leaders will be restored only if auto.leader.rebalance.enable is on.`
     return {
       ...stops,
       summary:
@@ -171,7 +171,7 @@ export const START: Verb<Control, { readonly isRunning: boolean; readonly hasCon
   plan(cluster, { member: id = '' }, { isRunning, hasController }) {
     const [name, service, { canLose }] = [memberName(cluster, id), cluster.services[id], cluster.derivation.margin]
     if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
-    const unverified = t`No active controller can be reached, so Quorate does not wait for ${name}. Start the other nodes at once: without a quorum, a broker exits after a minute.`
+    const unverified = t`No active controller can be reached, so Quorate will not wait for ${name}. Start the other nodes immediately: if there is no quorum, a broker exits after a minute.`
     const [, start] = hostSteps(cluster, id, service, '')
     const blindStart: Step<Control> = {
       ...start,

@@ -77,7 +77,7 @@ function starting(target: Target, member: Member) {
       if (!isSent || (await readHost(context, target, 'users')).trim() !== '') return false
       throw new OperationError({
         message: t`${name} has exited.`,
-        advice: t`Read the node’s log. The first node needs pc.recovery, which is on by default.`,
+        advice: t`Read the node’s log. The first node to start must have pc.recovery enabled, which is the default.`,
       })
     },
   }
@@ -112,7 +112,7 @@ export const BOOTSTRAP = bootstrapOf<Installation>({
         },
         {
           code: 'nodes-seen',
-          text: t`No unreachable node is still running`,
+          text: t`None of the unreachable nodes is still running`,
           timeoutMs: 20_000,
           async check(context) {
             const reachability = observationOf(await context.observe(), member)?.reachability

@@ -139,11 +139,14 @@ function whyNoPromotion(cluster: ClusterSnapshot): Explanation | null {
   if (observations.some(({ readings = [] }) => readings.some(({ rule }) => rule === 'mariadb.galera-node')))
     return {
       message: t`A member is a Galera node, and read_only would not stop the other nodes from writing.`,
-      advice: t`Stop the writes on all nodes, and promote by hand.`,
+      advice: t`Stop writes on all nodes, then promote the new primary by hand.`,
     }
   return expected.length > 1
     ? null
-    : { message: t`No replicas were found.`, advice: t`Add a replica, or attach an existing replica’s address too.` }
+    : {
+        message: t`No replicas were found.`,
+        advice: t`Add a replica, or include an existing replica’s address when you attach the cluster.`,
+      }
 }
 
 /** Also ends the writes that wait for the lock, and then releases it. */

@@ -28,7 +28,7 @@ export const restartHook: RestartHook<MongoControl> = (cluster, memberId) => {
   const name = memberName(cluster, memberId)
   return {
     warnings: [
-      t`${name} was the primary. If it has writes that its successor lacks, MongoDB rolls them back, and by default saves the documents in the rollback folder of its dbPath.`,
+      t`${name} was the primary. If it has writes that its successor lacks, MongoDB will roll them back and, by default, save the documents in the rollback folder under its dbPath.`,
     ],
   }
 }

@@ -94,11 +94,11 @@ function warningsOf({ primary, candidate, rivals }: Roles): Translations[] {
   const preferred = [primary, ...rivals].filter(({ priority }) => priority > candidate.priority)
   const names = preferred.map(({ name }) => name).join(', ')
   return [
-    t`Writes in progress fail, and clients must retry them. Once the primary has stepped down, the pause lasts until the election ends, regardless of ${remedy.flag('--max-pause')}.`,
+    t`Writes in progress will fail, and clients must retry them. Once the primary has stepped down, the pause will last until the election ends, regardless of ${remedy.flag('--max-pause')}.`,
     ...(preferred.length === 0
       ? []
       : [
-          t`The priority of ${listedNames(names)} is higher, so ${candidate.name} will be replaced after about ${FROZEN_SECONDS} s. To keep it as primary, raise its priority with rs.reconfig().`,
+          t`${candidate.name} has a lower priority than ${listedNames(names)}, so it will be replaced after about ${FROZEN_SECONDS} s. To keep it as primary, raise its priority with rs.reconfig().`,
         ]),
   ]
 }

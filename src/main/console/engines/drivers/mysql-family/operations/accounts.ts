@@ -84,7 +84,7 @@ export async function whyDenied(
 
 export const permitted = (needs: readonly (readonly [Member, readonly string[]])[]): Condition<SqlControl> => ({
   code: 'privileges',
-  text: t`The login for changes is allowed to run the statements`,
+  text: t`The login for changes is allowed to run this plan’s statements`,
   async check(context) {
     const denials = await Promise.all(
       needs.map(([server, needed]) =>
@@ -259,11 +259,11 @@ export function readOnlyBinds(primary: Server): Condition<SqlControl>[] {
         if (connected.length === 0) return null
         const others = connected.filter(({ user }) => user !== control.user && !ADMINISTRATORS.includes(user))
         return {
-          message: t`Sessions of ${listOf(connected)} are connected to ${primary.name} and bypass read_only, so their writes could be lost.`,
+          message: t`Sessions logged in as ${listOf(connected)} are connected to ${primary.name} and can bypass read_only, so their writes could be lost.`,
           advice:
             others.length === 0
-              ? t`Terminate those sessions, and give the application an account without READ_ONLY ADMIN and SUPER.`
-              : t`Terminate those sessions. For an application’s account, first run this for the account and its roles: ${revoke(others)}`,
+              ? t`Terminate those sessions, and give the application an account that has neither READ_ONLY ADMIN nor SUPER.`
+              : t`Terminate those sessions. If the account belongs to an application, first run this for the account and its roles: ${revoke(others)}`,
         }
       },
     },
@@ -283,7 +283,7 @@ export function readOnlyBinds(primary: Server): Condition<SqlControl>[] {
         if (list === '') return null
         throw new OperationError({
           message: t`The following can write despite read_only, and Quorate cannot tell whether an application uses them: ${list}.`,
-          advice: t`Revoke READ_ONLY ADMIN and SUPER, or change the definer. If no application uses them: ${remedy.waive(UNUSED)}`,
+          advice: t`Revoke READ_ONLY ADMIN and SUPER, or change the definer. If no application uses anything listed here, skip this check: ${remedy.waive(UNUSED)}`,
         })
       },
     },

@@ -99,7 +99,7 @@ export function choose(
   throw new OperationError(
     {
       message: t`A bootstrap could lose transactions. The positions are: ${list}.`,
-      advice: t`Read the log of each member whose position is unknown. To continue and risk losing other members’ transactions, plan again with ${remedy.flag('--accept-loss')}, and choose the first member with ${remedy.flag('--to')}.`,
+      advice: t`Read the log of each member whose position is unknown. To continue and risk losing other members’ transactions, plan again with ${remedy.flag('--accept-loss')}, and use ${remedy.flag('--to')} to choose the member to bootstrap from.`,
     },
     { hadNoEffect: true },
   )
@@ -110,7 +110,7 @@ function whyNotDown(cluster: ClusterSnapshot, [id]: readonly string[]): Explanat
   const name = memberName(cluster, id)
   return {
     message: t`${name} is already in a group, so a bootstrap would form a second one.`,
-    advice: t`Start the other members. If that group is stuck, stop its members first.`,
+    advice: t`Start the other members. If the existing group is stuck, stop its members first.`,
   }
 }
 
@@ -140,7 +140,7 @@ function stepsOf(
     {
       id: 'choose',
       memberId: null,
-      title: t`Compare the positions, and choose the first member`,
+      title: t`Compare the positions, and choose the member to bootstrap from`,
       command: '',
       changesTopology: true,
       async send(context) {
@@ -154,7 +154,7 @@ function stepsOf(
         if (left !== '')
           context.report(
             joined(
-              t`Left out, with writes that may be lost: ${listedNames(left)}. Such a member must not rejoin with its current data, even after a reboot.`,
+              t`Left out of the group: ${listedNames(left)}. A member that was left out may hold writes that the group has lost, and must not rejoin with its current data, even after a reboot.`,
               wayBack,
             ),
           )
@@ -189,7 +189,7 @@ function stepsOf(
       ...join,
       id: `${i + 1}.join`,
       memberId: id,
-      title: t`Join ${name} to the group, unless it is the first member or could lose writes`,
+      title: t`Join ${name} to the group, unless it bootstrapped the group or could lose writes`,
       timeoutMs: JOIN_TIMEOUT_MS,
       isSafePoint: true,
       isDone: async (context) => !chosenIn(context).includes(id) || join.isDone(context),
@@ -200,7 +200,7 @@ function stepsOf(
 export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, readonly Finding<Facts>[]> => ({
   id: 'bootstrap',
   title: t`Bootstrap`,
-  description: t`Restarts a group that is completely down, from its most advanced member.`,
+  description: t`Restarts a group whose members are all down, beginning with the most advanced member.`,
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'optional' },
   worksWhenDown: true,
@@ -240,12 +240,12 @@ export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<SqlControl, rea
       whyNotDown(cluster, kind.inside(await context.observe()))
     return {
       summary: to
-        ? t`The group restarts from ${to}.`
-        : t`The group restarts from the most advanced of ${listedNames(names)}.`,
+        ? t`The group will be bootstrapped from ${to}.`
+        : t`The group will be bootstrapped from the most advanced of ${listedNames(names)}.`,
       risk: canLose ? 'can-lose-data' : 'none',
       ...(canLose && { loss: joined(...doubts, risk) }),
       tolerates: { during: 0, after: canLose ? null : Math.floor((members.length - 1) / 2) },
-      undo: t`Not possible once the group accepts writes.`,
+      undo: t`This cannot be undone once the group accepts writes.`,
       isPersistent: true,
       conditions: [
         { code: 'group-down', text: t`No member is already in a group`, timeoutMs: INSPECT_TIMEOUT_MS, check },

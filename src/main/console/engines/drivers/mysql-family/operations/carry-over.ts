@@ -88,7 +88,7 @@ export function eventWarnings({ name, server }: Server, events: readonly string[
   if (events?.length === 0 || (events === null && server.event_scheduler !== 'ON')) return []
   return [
     events === null
-      ? t`Events stay disabled on ${name}, and could not be listed. The check timed out, or needs GRANT EVENT ON *.*.`
+      ? t`Scheduled events will stay disabled on ${name}. They could not be listed: either the check timed out, or the login needs GRANT EVENT ON *.*.`
       : t`These events will not run until you enable them on ${name} with ALTER EVENT … ENABLE, and event_scheduler is ON: ${shortList(events)}.`,
   ]
 }

@@ -278,7 +278,7 @@ const killSession = (client: Client, id: string): Promise<unknown> =>
 
 function adviceFor(errno: number, user: string): Translations {
   if (errno === ERRNO.lockTimeout)
-    return t`A long-running write or LOCK TABLES is blocking the statement. Find it in SHOW PROCESSLIST, and plan again once it has ended.`
+    return t`A long-running write or LOCK TABLES is blocking the statement. Find the blocking session in SHOW PROCESSLIST, and plan again once the write or lock has ended.`
   return errno === ERRNO.denied || errno === ERRNO.tableDenied
     ? t`Grant ${user} the privileges listed under the plan’s "privileges" condition.`
     : t`Check the server’s error log.`

@@ -44,7 +44,7 @@ const FOUND_NO_SERVER = /Can't connect to .*server .*\((2|111)\b/
 const RELAY_LOG_TIMEOUT_MS = 600_000
 /** STOP SLAVE on a semi-synchronous replica first tries to reach its source. */
 const DETACH_TIMEOUT_MS = 30_000
-const SWITCH_OVER = t`Plan a switchover, which loses nothing. If the primary has just failed, try again once its replicas have missed a heartbeat.`
+const SWITCH_OVER = t`Plan a switchover instead, which loses no data. If the primary has just failed, try again once its replicas have missed a heartbeat.`
 
 /** The client errors of a source that cannot be reached. */
 const CONNECTION_ERRNOS = [2002, 2003, 2005, 2013]
@@ -125,7 +125,7 @@ function select(
     name
       ? t`${name} is not responding, or is not a replica of the failed primary.`
       : t`No replica of a known primary is responding.`,
-    t`Start the primary or a replica. The primary must be a known member, so attach the cluster while the primary is running.`,
+    t`Start the primary or a replica. Quorate can fail over only from a primary that it already knows, so attach the cluster while the primary is running.`,
   )
 }
 
@@ -191,7 +191,7 @@ function staysFenced(old: Member, service: ClusterSnapshot['services'][string] |
       await fenced.check(context)
       const reason = service && (await whyReactivated((script) => context.shell(old.id, script), service))
       if (!reason) return null
-      const waiver = t`Or stop both systemd units yourself, and confirm that with ${remedy.flag('--waive', FENCED)}.`
+      const waiver = t`Alternatively, stop both systemd units yourself, and confirm that you have done so with ${remedy.flag('--waive', FENCED)}.`
       throw new OperationError({ message: reason.message, advice: joined(reason.advice, waiver) })
     },
   }
@@ -231,10 +231,10 @@ function lossOf({ dialect, old, candidate, siblings }: Roles, response: NodeObse
   )
   const at = response && utcSecond(response.atMs)
   return joined(
-    t`Every write after GTID ${end}, the last that ${candidate.name} received, is lost.`,
+    t`Every write after GTID ${end} (the last one that ${candidate.name} received) will be lost.`,
     seen === undefined
       ? t`${old.name}’s last position is unknown.`
-      : t`${old.name} was at ${seen} when it last responded (${String(at)}); what it wrote later is unknown.`,
+      : t`${old.name} was at ${seen} when it last responded (${String(at)}). Quorate cannot tell what it wrote after that.`,
     t`Transactions known to be lost: ${known}.`,
   )
 }
@@ -262,7 +262,7 @@ function semiSyncWarnings({ dialect, candidate }: Roles, isSemiSync: boolean): T
   return [
     isSemiSync
       ? t`${name} will use semi-synchronous replication with its own timeout of ${timeoutMs} ms.`
-      : t`${name} will not wait for a replica. For semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once a replica is following it.`,
+      : t`${name} will not wait for a replica to acknowledge commits. To enable semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once a replica is following it.`,
   ]
 }
 
@@ -295,13 +295,13 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts 
       response?.extras?.[semiSyncName(dialect, 'source', 'status')] !== undefined &&
       isSource !== undefined &&
       siblings.filter((each) => dialect.semiSync(each).isReplica && !isStopped(each)).length >= replicaCount
-    const why = t`This replica has received the most transactions of those eligible for promotion.`
+    const why = t`Of the replicas eligible for promotion, this one has received the most transactions.`
     return {
       summary: t`${candidate.name} replaces the failed primary ${old.name}.`,
       candidate: { memberId: candidate.id, why: request.to === undefined ? why : null },
       tolerates: { during: 0, after: siblings.length === 0 ? 0 : null },
       loss: lossOf(roles, response),
-      undo: t`None. ${old.name} has the only copy of the lost writes, so keep its binary logs before you rebuild it.`,
+      undo: t`This cannot be undone. ${old.name} has the only copy of the lost writes, so save its binary logs before you rebuild it.`,
       warnings: [
         ...warnings,
         ...semiSyncWarnings(roles, isSemiSync),

@@ -45,7 +45,7 @@ export async function transactionWarnings(context: SqlContext, member: Member): 
   )
   if (found === null)
     return [
-      t`Open write transactions on ${name} could not be listed, and would be aborted. The check timed out, or needs GRANT PROCESS ON *.*.`,
+      t`Open write transactions on ${name} could not be listed; any that exist will be aborted. Either the check timed out, or the login needs GRANT PROCESS ON *.*.`,
     ]
   if (found.length === 0) return []
   const sessions = found.map(({ id, user, seconds }) => t`session ${id} (${user}, ${formatDuration(seconds * 1_000)})`)
@@ -68,8 +68,8 @@ export async function volatileTableWarnings(context: SqlContext, member: Member)
   const [list, temporary] = [shortList(tables ?? []), Number(counters?.[0]?.Value)]
   const warnings = [
     tables === null &&
-      t`A restart empties MEMORY tables, which could not be listed. The check timed out, or needs GRANT SHOW VIEW ON *.*.`,
-    list !== '' && t`The restart empties these MEMORY tables on ${name}, which can break its replication: ${list}.`,
+      t`The restart will empty any MEMORY tables. They could not be listed: either the check timed out, or the login needs GRANT SHOW VIEW ON *.*.`,
+    list !== '' && t`The restart will empty these MEMORY tables on ${name}, which can break its replication: ${list}.`,
     temporary > 0 &&
       t`Replication on ${name} has open temporary tables (${temporary}). After the restart, replication will stop at any statement that uses one.`,
   ]

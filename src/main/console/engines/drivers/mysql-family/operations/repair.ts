@@ -116,7 +116,7 @@ function whyCopy(
   if (writes.listed !== undefined)
     return t`The member has diverged: ${name} lacks ${amount}, which will be saved first.`
   if (writes.state !== 'none')
-    return t`The member may have diverged: its binary logs are incomplete, or could not be decoded in time. They will be saved first.`
+    return t`The member may have diverged: its binary logs are incomplete, or could not be decoded in time. The logs will be saved first.`
   if (lacksLogs) return t`${name} has purged binary logs that the member needs.`
   return request.rebuild ? t`A rebuild was requested.` : null
 }
@@ -238,12 +238,14 @@ function plan(
   const delayed = `${dialect.replication.keywords.source}_DELAY=${delaySeconds}`
   return {
     ...shared,
-    summary: joined(t`${name} is rebuilt from ${leader.name}.`, copy.why, rebuild.summary),
+    summary: joined(t`${name} will be rebuilt from ${leader.name}.`, copy.why, rebuild.summary),
     ...(rebuild.loss && { loss: rebuild.loss }),
     warnings: [
       ...(cluster.operatorUser === null ? [] : [sendsPassword(repair, cluster.operatorUser)]),
       ...rebuild.warnings,
-      ...(delaySeconds > 0 ? [t`${name} keeps ${delayed}, but starts from ${leader.name}’s current data.`] : []),
+      ...(delaySeconds > 0
+        ? [t`${name} will keep ${delayed}, but will start from ${leader.name}’s current data.`]
+        : []),
     ],
     conditions: [...conditions, ...rebuild.conditions],
     steps: [...rebuild.beforeStop, ...around(save, ...rebuild.steps)],

@@ -82,7 +82,7 @@ export function startReadOnly(follower: Follower): Required<Pick<RestartPart, 'c
     async check(context) {
       const mode = await dialect.readStartMode(context, cluster, member)
       if (mode.isReadOnly === true || (mode.loadsPersisted && statements.length > 0)) return null
-      const grant = t`Or grant ${PERSIST_PRIVILEGE} to the login for changes, so that Quorate can persist the setting.`
+      const grant = t`Alternatively, grant ${PERSIST_PRIVILEGE} to the login for changes, so that Quorate can persist the setting.`
       const message = whyStartsWritable(dialect, member, mode)
       const advice = joined(
         setReadOnlyAdvice(dialect, mode),
@@ -90,7 +90,7 @@ export function startReadOnly(follower: Follower): Required<Pick<RestartPart, 'c
       )
       // A replica that is writable already may be so on purpose.
       if (mode.isReadOnly === false && (!isUp || 'read_only' in settings)) return { message, advice }
-      const waiver = t`If the member starts read-only, or no client would write to it: ${remedy.waive(STARTS_READ_ONLY)}`
+      const waiver = t`If the member starts read-only, or no client would write to it, skip this check: ${remedy.waive(STARTS_READ_ONLY)}`
       throw new OperationError({ message, advice: joined(advice, waiver) })
     },
   }

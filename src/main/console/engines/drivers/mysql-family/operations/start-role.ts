@@ -22,7 +22,7 @@ async function tryToPersist(context: SqlContext, { id, name }: Member, statement
   } catch (error) {
     if (!(error instanceof OperationError)) throw error
     const command = statements.join('; ')
-    const advice = t`A restart may change the role of ${name}. Run on that server: ${command}`
+    const advice = t`A restart may change the role of ${name}. To prevent that, run this on that server: ${command}`
     context.report(joined(error.explanation.message, advice))
   }
 }
@@ -69,14 +69,16 @@ export function whyStartsWritable(
       : setting
         ? t`${name} would start writable: its start options include ${setting}.`
         : t`${name} would start writable: its start options do not include ${readOnly}.`,
-    ignores ? t`SET PERSIST does not help with --no-defaults or persisted_globals_load=OFF.` : undefined,
+    ignores
+      ? t`SET PERSIST does not help if the server starts with --no-defaults or persisted_globals_load=OFF.`
+      : undefined,
   )
 }
 
 export const setReadOnlyAdvice = ({ readOnly }: ReplicationDialect, { setting }: StartMode): Translations =>
   setting === ''
-    ? t`Put ${readOnly}=ON in the member’s option file before a restart.`
-    : t`Change that option to ON before a restart.`
+    ? t`Add ${readOnly}=ON to the member’s option file before you restart it.`
+    : t`Change that option to ON before you restart the member.`
 
 /** For a member that is no longer the primary. */
 export const demotedWarnings = (dialect: ReplicationDialect, member: Member, mode: StartMode): Translations[] =>

@@ -66,7 +66,7 @@ function selectPrimary(
   if (primaries.length > 1)
     return noCandidate(
       t`There are several primaries: ${listedNames(namesOf(primaries))}.`,
-      t`A switchover needs exactly one primary. With circular replication, move the clients instead; otherwise decide whose data to keep.`,
+      t`A switchover needs exactly one primary. If you use circular replication, redirect the clients instead; otherwise decide whose data to keep.`,
     )
   if (primary === undefined)
     return noCandidate(
@@ -75,7 +75,7 @@ function selectPrimary(
     )
   if (primary.sources.length === 0) return primary
   return noCandidate(
-    t`${primary.name} has its own replication source, which would not carry over.`,
+    t`${primary.name} has its own replication source, which would not carry over to the new primary.`,
     t`If that source is no longer used, remove it with STOP ${replica} and RESET ${replica} ALL.`,
   )
 }
@@ -185,7 +185,7 @@ const primaryReady = ({ dialect, primary }: Roles): Condition<SqlControl> => ({
     )
     if (ids.length === 0) return null
     return {
-      message: t`Setting read_only would wait for a long write on ${name}, and block all other writes: session ${ids.join(', ')}.`,
+      message: t`Setting read_only on ${name} would wait for a long write (session ${ids.join(', ')}), and would block all other writes in the meantime.`,
       advice: t`Wait until the write has finished, or KILL it.`,
     }
   },
@@ -331,7 +331,7 @@ type Switchover = Verb<SqlControl, SwitchoverFacts>
 export const switchoverOf = (dialect: ReplicationDialect): Switchover & Required<Pick<Switchover, 'inspect'>> => ({
   id: 'switchover',
   title: t`Switch over`,
-  description: t`Makes a replica the primary, without losing a write.`,
+  description: t`Makes a replica the primary, without losing any writes.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: (cluster) => dialect.whyNoPromotion(cluster),
@@ -360,7 +360,7 @@ export const switchoverOf = (dialect: ReplicationDialect): Switchover & Required
     if (roles !== null && 'code' in roles) return roles
     const memberId = roles?.candidate.id ?? request.to ?? ''
     const [name, old] = [memberName(cluster, memberId), namesOf(primariesOf(cluster))]
-    const why = t`This replica is the furthest ahead of those eligible for promotion.`
+    const why = t`Of the replicas eligible for promotion, this one is the furthest ahead.`
     return {
       summary: t`${name} becomes the primary, and ${old} its replica.`,
       candidate: { memberId, why: request.to === undefined ? why : null },

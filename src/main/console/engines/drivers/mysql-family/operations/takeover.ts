@@ -43,7 +43,7 @@ export function whyNotApplying(
       error === ''
         ? t`The SQL thread on ${member.name} has stopped.`
         : t`The SQL thread on ${member.name} has stopped: ${error}.`,
-    advice: t`Fix the cause, and run on that server: ${onReplica(dialect, 'START', stopped)}`,
+    advice: t`Fix the cause, then run this on that server: ${onReplica(dialect, 'START', stopped)}`,
   }
 }
 
@@ -230,13 +230,15 @@ export function takeoverWarnings(
   return [
     ...(writable
       ? [
-          t`read_only is off on ${listedNames(writable)}. Clients that look for a writable server may write to such a replica, and those writes reach no other member.`,
+          t`read_only is off on ${listedNames(writable)}. Clients that look for a writable server may write to a writable replica, and those writes will not reach any other member.`,
         ]
       : []),
-    ...(silent ? [t`${listedNames(silent)} will not be repointed. Run this there later: ${change}`] : []),
+    ...(silent
+      ? [t`${listedNames(silent)} will not be repointed. Later, run this on each affected replica: ${change}`]
+      : []),
     ...(stopped
       ? [
-          t`Replication on ${listedNames(stopped)} stays stopped. Run START ${dialect.keywords.replica} there when you are ready to resume it.`,
+          t`Replication on ${listedNames(stopped)} will stay stopped. Run START ${dialect.keywords.replica} there when you are ready to resume it.`,
         ]
       : []),
   ]

@@ -60,7 +60,7 @@ async function whyInexact(context: SqlContext, rebuild: Rebuild): Promise<Explan
   if (tables === '' && files === '') return null
   const message =
     tables === ''
-      ? t`Encrypted and external tablespaces cannot be cloned beside the old data: ${files}.`
+      ? t`Encrypted and external tablespaces cannot be cloned while the old data is still in place: ${files}.`
       : t`Only plain InnoDB tables are copied in full; MyISAM and other tables are not: ${tables}.`
   return { message, advice: FROM_BACKUP }
 }
@@ -84,7 +84,7 @@ async function readDonor(context: SqlContext, rebuild: Rebuild): Promise<MysqlDo
 
 function installPlugin({ id, name }: Member): SqlStep {
   const command = `INSTALL PLUGIN clone SONAME '${PLUGIN}'`
-  const advice = t`Run on ${name} as an administrator, and continue: ${command}`
+  const advice = t`Run this on ${name} as an administrator, then continue the operation: ${command}`
   return {
     id: 'install-clone',
     memberId: id,
@@ -161,8 +161,8 @@ export const MYSQL_COPIER: Copier<MysqlDonor> = {
     return {
       summary: t`The data is copied with the clone plugin.`,
       warnings: [
-        t`Schema changes on ${leader.name} may wait for the clone. The clone aborts if other clients queue behind them.`,
-        t`Events that are enabled on ${leader.name} are also enabled in the copy. Only super_read_only keeps them from running.`,
+        t`Schema changes on ${leader.name} may be blocked until the clone finishes. The clone will be aborted if other clients queue behind them.`,
+        t`Scheduled events that are enabled on ${leader.name} will also be enabled in the copy. Only super_read_only will keep them from running.`,
       ],
       whyInexact: (context) => whyInexact(context, rebuild),
       prepare: installPlugin(leader),

@@ -77,7 +77,7 @@ function replicationLogin({ primary, candidate }: Roles<MysqlState>): Condition<
           if (!(error instanceof DriverError)) throw error
           throw new OperationError({
             message: t`${candidate.name} rejects the replication login from the console's host.`,
-            advice: t`Correct the login ${withCommand} If the account is limited to the servers' hosts: ${remedy.waive(LOGIN_WORKS)}`,
+            advice: t`Correct the login ${withCommand} If the account can only connect from the database hosts, skip this check: ${remedy.waive(LOGIN_WORKS)}`,
           })
         })
         return null
@@ -100,8 +100,8 @@ export const failoverConditions = ({ candidate, siblings }: Takeover<MysqlState>
       const names = namesOf([candidate, ...siblings].filter(({ channel }) => !usesGtids(channel)))
       if (names === '') return null
       throw new OperationError({
-        message: t`GTIDs are not used by ${listedNames(names)}. Such replicas are not repointed, and Quorate may be unable to tell which replica is furthest ahead.`,
-        advice: t`Compare the replicas’ positions in SHOW REPLICA STATUS, specify the most advanced with ${remedy.flag('--to')}, and add ${remedy.flag('--waive', AUTO_POSITION.code)}`,
+        message: t`GTIDs are not used by ${listedNames(names)}. Replicas without GTIDs will not be repointed, and Quorate may be unable to tell which replica is furthest ahead.`,
+        advice: t`Compare the replicas’ positions in SHOW REPLICA STATUS, specify the most advanced replica with ${remedy.flag('--to')}, and skip this check with ${remedy.flag('--waive', AUTO_POSITION.code)}`,
       })
     },
   },

@@ -55,7 +55,7 @@ function whyNoPromotion({ moment: { observations, expected } }: ClusterSnapshot)
     ? null
     : {
         message: t`No other members were found.`,
-        advice: t.context('mysql')`Add a member, or attach an existing member’s address too.`,
+        advice: t.context('mysql')`Add a member, or include an existing member’s address when you attach the cluster.`,
       }
 }
 
@@ -85,7 +85,7 @@ function warnings({ candidate, siblings }: Takeover<MysqlState>, demoted?: Membe
   return lacksKey === ''
     ? []
     : [
-        t`${listedNames(lacksKey)} will replicate without TLS. With caching_sha2_password, that requires the public key of ${name}.`,
+        t`${listedNames(lacksKey)} will replicate without TLS. If the replication user authenticates with caching_sha2_password, ${name}’s public key will be required.`,
       ]
 }
 

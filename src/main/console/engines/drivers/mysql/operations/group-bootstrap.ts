@@ -127,7 +127,7 @@ export const BOOTSTRAP = bootstrapOf<Facts>({
       settle: {
         id: 'leave',
         memberId: id,
-        title: t`Stop ${name} from looking for its group`,
+        title: t`Stop ${name}’s attempts to join its group`,
         command: `${BOOTSTRAP_OFF}\nSTOP GROUP_REPLICATION\nSET GLOBAL super_read_only = 1`,
         timeoutMs: LEAVE_TIMEOUT_MS,
         changesTopology: true,

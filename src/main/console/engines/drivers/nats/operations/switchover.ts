@@ -138,8 +138,8 @@ const stepsOf = (group: Group): Step<NatsControl>[] => [
 
 const WARNINGS = {
   meta: t`During the election, no stream or consumer can be created or changed. Messages keep flowing.`,
-  other: t`Requests during the election fail, and clients must retry them. A message that is published without waiting for its acknowledgement may not be stored.`,
-  budget: t`NATS cannot end the pause early: it lasts until a leader is elected, regardless of ${remedy.flag('--max-pause')}.`,
+  other: t`Requests sent during the election will fail, and clients must retry them. A message that is published without waiting for its acknowledgement may not be stored.`,
+  budget: t`NATS cannot end the write pause early: it will last until a leader is elected, regardless of ${remedy.flag('--max-pause')}.`,
 }
 
 export const SWITCHOVER: Verb<NatsControl> = {
@@ -163,7 +163,7 @@ export const SWITCHOVER: Verb<NatsControl> = {
           : t`${leader} steps down as the leader of ${id}, and NATS elects one of ${followers}.`,
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: t`None is needed. Another switchover may elect any replica.`,
+      undo: t`No undo is needed. If you switch over again, any replica may be elected.`,
       warnings: [
         id === META ? WARNINGS.meta : WARNINGS.other,
         ...(request.maxPauseMs === undefined ? [] : [WARNINGS.budget]),

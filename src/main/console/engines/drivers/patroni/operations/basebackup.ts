@@ -118,8 +118,8 @@ export const replacedByPatroni = (own: OwnFiles | undefined, links: readonly str
   GETS_CONFIGURATION,
   ...naming(
     [...new Set([...(own?.names ?? []), ...(own?.extra ?? []), ...links])].filter((name) => !MANAGED.test(name)),
-    (list) => t`Patroni replaces these files with the leader’s, or removes them: ${list}.`,
+    (list) => t`Patroni will overwrite these files with the leader’s copies, or remove them: ${list}.`,
   ),
 ]
 
-export const NOT_REHEARSED = t`Patroni makes the copy, and Quorate cannot test it first. To do so, Quorate needs the member’s host commands and its patroni.yml${remedy.by('cluster service', '… --config-file PATH')}`
+export const NOT_REHEARSED = t`Patroni makes the copy, and Quorate cannot test it first. To run that test, Quorate needs the member’s host commands and its patroni.yml${remedy.by('cluster service', '… --config-file PATH')}`

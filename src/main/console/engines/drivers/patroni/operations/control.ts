@@ -141,7 +141,7 @@ function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | 
   if (status !== 403 && status !== 405) return null
   return {
     message: t`${name} does not accept changes from this machine (${reason || status}).`,
-    advice: t`Add this machine to restapi.allowlist. With restapi.verify_client, attach with a client certificate. A proxy must pass POST and PATCH.`,
+    advice: t`Add this machine to restapi.allowlist. If restapi.verify_client is set, attach with a client certificate. If there is a proxy, it must forward POST and PATCH requests.`,
   }
 }
 

@@ -22,7 +22,7 @@ export async function workingMembers(context: PatroniContext, topology: Topology
 }
 
 export const notWorking = (members: readonly Member[]): Explanation => ({
-  message: t`Not responding, not streaming or lagging: ${listedNames(namesOf(members))}.`,
+  message: t`The following members are not responding, are not streaming, or are lagging: ${listedNames(namesOf(members))}.`,
   advice: t`Repair, restart or reinitialize those members first.`,
 })
 
@@ -57,7 +57,9 @@ export const blocksCommits = ({ synchronousMode, standbys }: Topology, member: M
 export function downtimeWarnings(topology: Topology, standby: Standby): Translations[] {
   const { name } = standby
   if (blocksCommits(topology, standby))
-    return [t`With synchronous_mode_strict and no other standby, commits wait until ${name} is back.`]
+    return [
+      t`Because synchronous_mode_strict is on and there is no other standby, commits will wait until ${name} is back.`,
+    ]
   return standby.isSynchronous
     ? [t`${name} is a synchronous standby. Commits may wait until Patroni has replaced it.`]
     : []

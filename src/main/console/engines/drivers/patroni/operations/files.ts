@@ -114,7 +114,7 @@ export function planRescue(repair: Repair, rescue: Rescue, isLossStated = false)
       steps: [saveWalStep(target, rescue)],
       conditions: [provenCondition(target)],
       warnings: [
-        t`${name} has diverged by ${amount}. That WAL is saved before Patroni can erase it.`,
+        t`${name} has diverged by ${amount}. That WAL will be saved before Patroni can erase it.`,
         GETS_CONFIGURATION,
       ],
     }
@@ -134,7 +134,7 @@ export function planRescue(repair: Repair, rescue: Rescue, isLossStated = false)
         ),
       ],
     }
-  const waiver = t`Or copy the member’s pg_wal yourself, and confirm that with ${remedy.flag('--waive', SAVED)}.`
+  const waiver = t`Or copy the member’s pg_wal yourself, and use ${remedy.flag('--waive', SAVED)} to confirm that you have done so.`
   const check = (): never => {
     throw new OperationError({ message: joined(risk, rescue.message), advice: joined(rescue.advice, waiver) })
   }

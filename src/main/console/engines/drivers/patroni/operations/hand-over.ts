@@ -49,7 +49,7 @@ export function handOverConditions(
     code: 'pause-within-budget',
     text: t`The expected write pause is within its budget`,
     check: () => ({
-      message: t`Patroni pauses writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
+      message: t`Patroni would pause writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
       advice: t`Plan again with a larger ${remedy.flag('--max-pause')}.`,
     }),
   }
@@ -77,14 +77,14 @@ export function handOverWarnings({ topology, candidates }: HandOver, casualties 
   const { leader, synchronousMode, hasScheduledSwitchover } = topology
   return [
     ...casualtyWarnings(casualties, candidates.map(({ name }) => name).join(' / ')),
-    t`Clients of ${leader.name} are disconnected. Patroni cannot be interrupted once it has begun.`,
-    t`Settings outside the dynamic configuration, and slots that are not in its 'slots' section, do not carry over.`,
+    t`Clients of ${leader.name} will be disconnected. Patroni cannot be interrupted once it has begun.`,
+    t`Settings outside the dynamic configuration, and slots that are not in its 'slots' section, will not carry over to the new primary.`,
     synchronousMode === 'off' &&
-      t`Replication is asynchronous. If the candidate is cut off just after the last check, Patroni still promotes it; synchronous_mode prevents that.`,
+      t`Replication is asynchronous. If the candidate is cut off just after the last check, Patroni will still promote it. Enabling synchronous_mode prevents that.`,
     synchronousMode === 'on' &&
-      t`Without synchronous_mode_strict, the new primary commits asynchronously until Patroni has chosen its synchronous standby.`,
+      t`Because synchronous_mode_strict is off, the new primary will commit asynchronously until Patroni has chosen its synchronous standby.`,
     synchronousMode === 'strict' &&
-      t`With synchronous_mode_strict, commits also wait until a standby follows the new primary.`,
+      t`Because synchronous_mode_strict is on, commits will also wait until a standby follows the new primary.`,
     hasScheduledSwitchover && t`This cancels the scheduled switchover.`,
   ].filter((each) => each !== false)
 }

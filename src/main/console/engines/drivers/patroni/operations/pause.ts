@@ -125,7 +125,7 @@ export const PAUSE: Verb<PatroniControl, Facts> = {
   whyNot: (snapshot) => (allReport(snapshot, true) ? { message: t`Patroni is already paused.` } : null),
   inspect,
   plan: (snapshot, _request, facts) => ({
-    summary: t`Patroni stops promoting standbys and restarting PostgreSQL.`,
+    summary: t`Patroni will stop promoting standbys and restarting PostgreSQL.`,
     tolerates: { during: 0, after: 0 },
     undo: t`Resume Patroni.`,
     warnings: [t`The pause does not expire. Until you resume Patroni, a failed primary will not be replaced.`],
@@ -151,10 +151,12 @@ export const RESUME: Verb<PatroniControl, Facts> = {
       check: (context) => whyNotResumable(context, members),
     }
     return {
-      summary: t`Patroni resumes managing the cluster.`,
+      summary: t`Patroni will resume managing the cluster.`,
       tolerates: { during: snapshot.derivation.margin.canLose, after: null },
       undo: t`Pause Patroni.`,
-      warnings: [t`Patroni starts every stopped PostgreSQL instance, and promotes a standby if there is no primary.`],
+      warnings: [
+        t`Patroni will start every stopped PostgreSQL instance, and promote a standby if there is no primary.`,
+      ],
       conditions: [...conditionsFor(members, facts), onePrimary],
       steps: stepsFor(false, members, facts),
       guard: async (context, { id }) => (id === 'configure' ? whyNotResumable(context, members) : null),

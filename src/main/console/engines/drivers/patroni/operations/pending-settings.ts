@@ -10,7 +10,7 @@ import { CHECK_TIMEOUT_MS, readStatuses, type Statuses, type Topology } from './
 const POLL_INTERVAL_MS = 250
 const RESTARTED_AT = 'restarted-at'
 export const ORDER_CONDITION = 'settings-order'
-const RESTART_ALL = t`Restart all members, in the order that the plan chooses: ${remedy.flag('--all')}`
+const RESTART_ALL = t`Use ${remedy.flag('--all')} to restart all members in the order that the plan chooses.`
 
 export interface Pending {
   /** By member id. */
@@ -41,7 +41,7 @@ export const leaderHasLowered = ({ leader }: Topology): Condition<PatroniControl
     const lowered = pendingSettings(await ask(leader, () => context.control(leader.id).status()), 'lowered').join(', ')
     if (lowered === '') return null
     throw new OperationError({
-      message: t`A standby keeps the higher value until ${leader.name} has restarted: ${lowered}.`,
+      message: t`Until ${leader.name} has restarted, a standby keeps the old, higher value of these settings: ${lowered}.`,
       advice: RESTART_ALL,
     })
   },

@@ -111,7 +111,7 @@ export const REINITIALIZE: Verb<PatroniControl, Facts> = {
     if (isStreaming && blocksCommits(topology, standby))
       return {
         code: 'conditions-not-met',
-        message: t`With synchronous_mode_strict and no other standby, commits would wait until ${name} has been reinitialized.`,
+        message: t`Because synchronous_mode_strict is on and there is no other standby, commits would wait until ${name} has been reinitialized.`,
         advice: t`Add a standby first, or turn that setting off.`,
       }
     const { during, after } = toleranceWithoutOne(snapshot)
@@ -129,7 +129,7 @@ export const REINITIALIZE: Verb<PatroniControl, Facts> = {
       ],
     }
     return {
-      summary: t`The data directory of ${name} is deleted, and copied again from the cluster.`,
+      summary: t`The data directory of ${name} will be deleted, and copied again from the cluster.`,
       tolerates: { during: isStreaming ? during : after, after },
       loss: t`Any data that exists only on ${name}, such as writes from its time as a primary that never reached ${leader.name}.`,
       undo: t`None. To keep the old data until the new copy is complete, use rejoin with ${remedy.flag('--rebuild')} instead.`,

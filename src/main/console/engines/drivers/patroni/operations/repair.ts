@@ -76,7 +76,7 @@ interface Facts extends Files, Evidence {
 
 const NO_REWIND = t`use_pg_rewind is not enabled in the dynamic configuration.`
 const HAS_OWN_LINKS = t`Patroni’s rewind would fail on the member’s symbolic links, or remove them.`
-const REMOVES_DATA = t`Patroni is configured to delete the data directory if the rewind fails. With ${remedy.flag('--rebuild')}, the old data is kept.`
+const REMOVES_DATA = t`Patroni is configured to delete the data directory if the rewind fails. To keep the old data, use ${remedy.flag('--rebuild')}.`
 const REINITIALIZE = t`Use the start operation, and then reinitialize. Both save the unreplicated writes, and Patroni then deletes the old data.`
 const PAUSED: Refusal = {
   code: 'conditions-not-met',

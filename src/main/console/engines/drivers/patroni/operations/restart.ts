@@ -129,7 +129,7 @@ function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, st
   const { during, after } = toleranceWithoutOne(snapshot)
   return {
     ...inTurn([standbyTurn(topology, standby)]),
-    summary: t`PostgreSQL restarts on the standby ${standby.name}.`,
+    summary: t`PostgreSQL will restart on the standby ${standby.name}.`,
     risk: blocksCommits(topology, standby) ? 'pauses-writes' : 'none',
     tolerates: { during: standby.isStreaming ? during : after, after },
     undo: NO_UNDO,
@@ -170,7 +170,7 @@ function planInPlace(
         standbyTurn(topology, each),
       ]),
     ]),
-    summary: t`PostgreSQL restarts on ${listedNames(order)}. No standby takes over, so writes pause until ${leader.name} is back.`,
+    summary: t`PostgreSQL will restart on ${listedNames(order)}. No standby will take over, so writes will pause until ${leader.name} is back.`,
     tolerates: toleranceWithoutOne(snapshot),
     pause: { expectedMs: EXPECTED_PAUSE_MS },
     undo: NO_UNDO,
@@ -213,7 +213,7 @@ function planWithHandOver(
         steps: last.steps.map((step) => (step.stopsMember ? stopAfter({ candidate: successor }, step) : step)),
       },
     ]),
-    summary: t`PostgreSQL restarts on ${listedNames(order)}. ${leader.name} hands over first, and stays a standby.`,
+    summary: t`PostgreSQL will restart on ${listedNames(order)}. ${leader.name} will hand over the primary role before its restart, and will remain a standby.`,
     ...(alternatives.length === 0 && { candidate: successor }),
     tolerates: toleranceWithoutOne(snapshot),
     pause: { expectedMs: EXPECTED_PAUSE_MS },

@@ -8,7 +8,7 @@ import { EXPECTED_PAUSE_MS, guardHandOver, handOverConditions, handOverSteps } f
 import { handOverWarnings, PROMOTE_STEP, type HandOver } from './hand-over'
 import { inspectTopology, leaderUnchanged, othersRespond, toleranceWithoutOne, without, type Topology } from './members'
 
-export const SLOW_BYSTANDER = t`Patroni waits for a hung member, which prolongs the write pause by several seconds, at worst by wal_sender_timeout.`
+export const SLOW_BYSTANDER = t`If a member is hung, Patroni will wait for it, which prolongs the write pause by several seconds, at worst by wal_sender_timeout.`
 
 interface Facts {
   readonly topology: Topology

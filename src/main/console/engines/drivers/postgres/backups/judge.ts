@@ -28,7 +28,7 @@ const source = 'https://www.postgresql.org/docs/current/continuous-archiving.htm
 const STUCK_SECONDS = 60
 const BEHIND_MS = 5 * 60_000
 const SET_COMMAND = '-- set an archive_command that you have tried on its host, and reload'
-const LATER_LOST = t`A restore stops at that point, and loses all later writes`
+const LATER_LOST = t`A restore would stop at that point, and all later writes would be lost`
 
 export function* judgeArchiver({ discards, waitingSeconds, idleSeconds }: Archiver): Generator<ReadinessFinding> {
   if (discards)
@@ -45,7 +45,7 @@ export function* judgeArchiver({ discards, waitingSeconds, idleSeconds }: Archiv
       code: 'archiver-stuck',
       severity: 'critical',
       title: t`WAL is waiting for a stalled archiver`,
-      consequence: t`New writes cannot be recovered, and pg_wal fills its disk`,
+      consequence: t`New writes cannot be recovered from the archive, and pg_wal will grow until its disk is full`,
       fix: `SHOW archive_command;\n${SET_COMMAND}`,
       source,
     })
@@ -135,7 +135,7 @@ export function judgeRepository(
     add(
       'wal-stray-timeline',
       t`The archive has timeline ${current + 1}, but the cluster is on ${current}`,
-      t`By default, a restore follows the archive’s timeline, and misses the cluster’s later writes`,
+      t`By default, a restore would follow the archive’s timeline and miss the cluster’s later writes`,
       { timeline: String(current + 1) },
       {
         severity: 'warning',

@@ -29,7 +29,7 @@ export function patchSetting(reference: ClusterReference, name: string, value: s
       ? { synchronous: value === '' ? null : { method: 'any', number: requiredCount(value) } }
       : { parameters: { [name]: value } }
   const patch = patchCommand(reference, { spec: { postgresql } })
-  return isStatic ? [t`The operator then restarts every instance, which pauses writes.`, patch] : patch
+  return isStatic ? [t`The operator will then restart every instance, which pauses writes.`, patch] : patch
 }
 
 /** The commands leave the password of the monitoring role in a file. `roles` is undefined if they are unknown. */

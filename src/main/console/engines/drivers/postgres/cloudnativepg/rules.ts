@@ -4,7 +4,7 @@ import { t } from '#core/base'
 import { archiveReplayRules } from '../archive-replay'
 
 const RULE = { limit: null, pendingForMs: 0, source: 'Quorate' } as const
-const ADD_LOGIN = t`Add a monitoring role with the commands that Readiness prints, and enter its login.`
+const ADD_LOGIN = t`Create a monitoring role with the commands shown under Readiness, then enter that role’s login.`
 const UNFENCE = t`Finish the work on the instance, then run kubectl cnpg fencing off CLUSTER INSTANCE.`
 const QUORUM_CAUSE = t`With failoverQuorum, the operator promotes a standby only if enough standbys are ready to guarantee that one of them has every commit.`
 const LOWERING_CAUSE = t`With dataDurability: preferred, or with minSyncReplicas, commits wait only for standbys that are ready.`
@@ -82,7 +82,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
     shows: ['disk', 'quota'],
     title: t`A volume has no room for WAL`,
     message: t`An instance has no room for WAL, and CloudNativePG is waiting for a larger volume.`,
-    cause: t`The operator neither starts that instance nor fails over, since the next primary would fill up too.`,
+    cause: t`The operator will neither start that instance nor fail over, because the next primary’s volume would fill up too.`,
     advice: t`Enlarge the instance’s PersistentVolumeClaim, and set the same size in the Cluster.`,
   },
   {
@@ -96,7 +96,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
     shows: ['writes'],
     title: t`Service not routing to primary`,
     message: t`The service {detail} is not routing to {name}, so clients cannot connect.`,
-    advice: t`Check the events of the primary’s pod, and that the operator is running.`,
+    advice: t`Check the events of the primary’s pod, and make sure that the operator is running.`,
   },
   {
     ...RULE,
@@ -110,7 +110,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
     opens: 'topology',
     shows: [],
     title: t`The primary is fenced`,
-    message: t`The primary {detail} is fenced, so no standby takes over.`,
+    message: t`The primary {detail} is fenced, so no standby will take over.`,
     cause: t`The cnpg.io/fencedInstances annotation keeps PostgreSQL stopped on fenced instances.`,
     advice: UNFENCE,
   },
@@ -124,7 +124,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
     title: t`Sessions awaiting a lock`,
     message: t`The latest metrics from {name} show sessions waiting for a lock, and its WAL is not advancing.`,
     cause: t`A transaction is holding a lock. The metrics do not show which one, or whether the waiting sessions are writing.`,
-    advice: t`Find the holder with pg_blocking_pids(), in kubectl cnpg psql CLUSTER.`,
+    advice: t`Connect with kubectl cnpg psql CLUSTER, then use pg_blocking_pids() to find the lock holder.`,
   },
   {
     ...RULE,
@@ -157,7 +157,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
     kind: 'layout',
     title: t`The operator may not fail over in this phase`,
     message: t`The Cluster is in the phase “{detail}”.`,
-    cause: t`The operator is not known to perform failovers in this phase.`,
+    cause: t`Quorate cannot confirm that the operator performs failovers in this phase.`,
     advice: t`If the phase persists, read the Cluster’s phaseReason and the operator’s log.`,
   },
   {
@@ -190,7 +190,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
     title: t`Synchronous replication is not enforced`,
     message: t`If too few standbys are left, replication becomes asynchronous.`,
     cause: LOWERING_CAUSE,
-    advice: t`To stop writes instead, set dataDurability: required.`,
+    advice: t`To stop writes when too few standbys are left, set dataDurability: required.`,
   },
   {
     code: 'postgres.cnpg-sync-lowered',
@@ -254,7 +254,7 @@ export const OPERATOR_RULES: readonly EngineRule[] = [
     kind: 'layout',
     title: t`The WAL has stopped growing`,
     message: t`The WAL on {name} has stopped growing.`,
-    cause: t`Clients are idle, or their writes are blocked or failing. Without a database login, only later metrics can show which.`,
+    cause: t`Either clients are idle, or their writes are blocked or failing. Quorate has no database login, so it must wait for newer metrics to tell which.`,
     advice: ADD_LOGIN,
   },
 ]

@@ -148,7 +148,10 @@ async function whyBusy(context: Run, handOver: HandOver): Promise<Explanation | 
   if (currentPrimary !== handOver.primary.name || targetPrimary !== currentPrimary)
     return { message: t`The operator is already changing the primary.`, advice }
   if (phase === PHASES.healthy || phase === PHASES.awaitsUser) return null
-  throw new OperationError({ message: t`The operator may delay a switchover in the phase “${phase}”.`, advice })
+  throw new OperationError({
+    message: t`The operator may delay a switchover while the Cluster is in the phase “${phase}”.`,
+    advice,
+  })
 }
 
 function conditionsOf(handOver: HandOver, maxPauseMs: number): Condition<PostgresControl>[] {
@@ -157,7 +160,7 @@ function conditionsOf(handOver: HandOver, maxPauseMs: number): Condition<Postgre
     code: 'pause-within-budget',
     text: t`The expected write pause is within its budget`,
     check: () => ({
-      message: t`The operator pauses writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
+      message: t`The operator would pause writes for about ${EXPECTED_PAUSE_MS} ms, and cannot be interrupted.`,
       advice: t`Plan again with a larger ${remedy.flag('--max-pause')}.`,
     }),
   }
@@ -339,16 +342,16 @@ export const SWITCHOVER: Verb<PostgresControl, Facts> = {
       summary: t`${candidate.name} becomes the primary, and ${primary.name} restarts as its standby.`,
       candidate: {
         memberId: candidate.id,
-        why: to ? t`You specified this standby.` : t`No eligible standby has replayed more WAL.`,
+        why: to ? t`You specified this standby.` : t`No other eligible standby has replayed more WAL than this one.`,
       },
       tolerates: { during: canLose && canLose - 1, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
       undo: t`Switch over to ${primary.name}.`,
       warnings: [
         ...casualtyWarnings(facts.casualties, candidate.name),
-        t`Clients of ${primary.name} are disconnected. The operator cannot be interrupted once it has begun.`,
+        t`Clients of ${primary.name} will be disconnected. The operator cannot be interrupted once it has begun.`,
         awaited === 0 &&
-          t`Replication is asynchronous. A candidate that is cut off after the last check is still promoted, without the last writes.`,
+          t`Replication is asynchronous. If the candidate is cut off after the last check, it will still be promoted, and will be missing the latest writes.`,
         awaited > 0 && awaited >= fit.length && t`Commits may wait until ${primary.name} is back as a standby.`,
       ].filter((each) => each !== false),
       conditions: conditionsOf(handOver, maxPauseMs),

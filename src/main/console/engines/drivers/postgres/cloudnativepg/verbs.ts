@@ -10,11 +10,11 @@ import { SWITCHOVER } from './switchover'
 function adviceByVerb(reference: ClusterReference): Partial<Record<VerbId, Translations>> {
   const on = (...words: string[]): string => kubectl(reference, 'cnpg', ...words, reference.cluster, 'INSTANCE')
   return {
-    failover: t`The operator fails over automatically while it is running. To choose the primary: \`${on('promote')}\`.`,
+    failover: t`While the operator is running, it fails over automatically. To choose the new primary yourself, run \`${on('promote')}\`.`,
     restart: t`Run \`${kubectl(reference, 'cnpg', 'restart', reference.cluster)}\`.`,
     stop: t`Run \`${on('fencing', 'on')}\`.`,
-    start: t`The operator starts every instance that is not fenced. To lift a fence: \`${on('fencing', 'off')}\`.`,
-    rejoin: t`The operator rewinds a former primary automatically. To replace an instance and delete its volumes: \`${on('destroy')}\`.`,
+    start: t`The operator starts every instance that is not fenced. To unfence an instance, run \`${on('fencing', 'off')}\`.`,
+    rejoin: t`The operator rewinds a former primary automatically. To replace an instance and delete its volumes, run \`${on('destroy')}\`.`,
   }
 }
 

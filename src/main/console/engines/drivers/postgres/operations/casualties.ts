@@ -85,9 +85,9 @@ function unloggedWarnings(unlogged: Casualties['unlogged'], successor: string): 
   return [
     unlogged === null && t`No database could be checked for unlogged tables, which will be empty on ${successor}.`,
     tables !== '' &&
-      t`These unlogged tables will be empty on ${successor}, and also after switching back: ${tables}. To keep their rows, run ALTER TABLE … SET LOGGED on the primary.`,
+      t`These unlogged tables will be empty on ${successor}, and switching back will not restore them: ${tables}. To keep their rows, run ALTER TABLE … SET LOGGED on the primary.`,
     databases !== '' &&
-      t`These databases could not be checked for unlogged tables, which will be empty on ${successor}: ${databases}. The monitoring role must be able to connect to them.`,
+      t`Unlogged tables will be empty on ${successor}. These databases could not be checked for unlogged tables: ${databases}. To check them, the monitoring role must be able to connect to them.`,
   ].filter((warning) => warning !== false)
 }
 

@@ -89,7 +89,7 @@ async function assertNoOtherPrimary(context: PgContext, { old, successor, others
       message: primary
         ? t`${primary.name} has been promoted, so ${old.name} must not become a primary again.`
         : t`The upstream of ${forked?.name ?? ''} has been promoted, so ${old.name} must not become a primary again.`,
-      advice: t`Rejoin ${old.name} as a standby of the new primary, with pg_rewind if it cannot follow.`,
+      advice: t`Rejoin ${old.name} as a standby of the new primary. If it cannot follow the new primary, use pg_rewind.`,
     })
   if (states.includes('standby') || Date.now() - Number(context.recall(WITHDRAWN_AT)) < BLIND_ROLLBACK_MS) return
   if ((await context.control(old.id).state(ROLE_TIMEOUT_MS)) !== 'primary')

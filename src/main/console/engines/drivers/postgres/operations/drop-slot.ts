@@ -55,8 +55,8 @@ export const DROP_SLOT: Verb<PostgresControl> = {
     return {
       summary: t`Drop the slot ${slot} on ${owner.name}.`,
       tolerates: { during: canLose, after: canLose },
-      loss: t`The slot’s consumer loses its position. A standby may then need a new base backup, and a subscriber must copy its tables again.`,
-      undo: t`None. A new slot of the same name starts at the current position.`,
+      loss: t`The slot’s consumer will lose its position. A standby may then need a new base backup, and a subscriber will have to copy its tables again.`,
+      undo: t`None. If you recreate the slot with the same name, it will start at the current WAL position.`,
       conditions: [inactiveCondition(owner, slot), privilegesCondition([owner], [REPLICATION])],
       steps: [{ ...dropSlotsStep(owner, [slot]), isPointOfNoReturn: true }],
     }

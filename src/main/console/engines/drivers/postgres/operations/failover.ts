@@ -146,7 +146,7 @@ const hearsUpstream = ({ receiver }: Server): boolean =>
   receiver?.isStreaming === true &&
   (receiver.silentMs ?? 0) <= (receiver.timeoutMs || RECEIVER_TIMEOUT_MS) / 2 + REPLY_GRACE_MS
 
-const USE_SWITCHOVER = t`Use switchover, which loses nothing. If the primary is unusable, stop it first.`
+const USE_SWITCHOVER = t`Use switchover instead, which loses no data. If the primary is unusable, stop it first.`
 
 async function whyPrimaryLives(context: PgContext, { old, standbys, missing }: Failover): Promise<Explanation | null> {
   const members = [...(old === null ? [] : [old]), ...standbys, ...missing]
@@ -174,12 +174,12 @@ async function whyNotFurthest(context: PgContext, { successor, standbys }: Failo
   const ahead = fresh.find((standby) => compareWal(standby.server, server) > 0)
   if (ahead === undefined) return null
   return {
-    message: t`${ahead.name} has WAL up to ${formatLsn(ahead.server.walEnd)}, and ${successor.name} only up to ${formatLsn(server.walEnd)}.`,
+    message: t`${ahead.name} has WAL up to ${formatLsn(ahead.server.walEnd)}, but ${successor.name} has WAL only up to ${formatLsn(server.walEnd)}.`,
     advice: t`Promote ${ahead.name}, or let ${successor.name} stream from it first.`,
   }
 }
 
-const CONFIRM_FENCED = t`Make sure that the old primary is stopped or cut off from all clients, and stays that way. Then confirm that with ${remedy.flag('--waive', FENCED)}.`
+const CONFIRM_FENCED = t`Make sure that the old primary is stopped or cut off from all clients, and stays that way. Then use ${remedy.flag('--waive', FENCED)} to confirm that you have done so.`
 
 /** Without `host`, only the user can know. */
 const fencedCondition = (host: Host | null): PgCondition => ({
@@ -270,19 +270,19 @@ function lossOf(cluster: ClusterSnapshot, { old, successor: { name, server } }: 
   const end = formatLsn(server.walEnd)
   const response = lastResponseOf(cluster, old)
   const last = response?.groups[0]?.log.last
-  const all = t`Every write after ${end}, where ${name}’s WAL ends, is lost.`
+  const all = t`Every write after ${end}, where ${name}’s WAL ends, will be lost.`
   if (response === undefined || last === undefined || isUnknown(last))
-    return t`${all} How much the old primary wrote after that is unknown.`
+    return t`${all} Quorate cannot tell how much the old primary wrote after that point.`
   const [seen, at] = [formatLsn(last.value), utcSecond(response.atMs)]
   const bytes = last.value - BigInt(server.walEnd)
   const known = bytes > 0n ? t`that is at least ${formatBytes(Number(bytes))} of WAL` : t`no loss is known`
-  return t`${all} ${response.name} was at ${seen} when it last responded (${at}), so ${known}. What it wrote later is unknown.`
+  return t`${all} ${response.name} was at ${seen} when it last responded (${at}), so ${known}. Quorate cannot tell what it wrote after that.`
 }
 
 function syncWarnings({ name }: Named, former: string | undefined, syncNames: string): Translations[] {
   if (former === syncNames) return []
   if (former === undefined)
-    return [t`The old primary’s synchronous_standby_names is unknown. ${name} will have '${syncNames}'.`]
+    return [t`The old primary’s synchronous_standby_names is unknown. On ${name}, the setting will be '${syncNames}'.`]
   return [
     t`Too few standbys are left for synchronous_standby_names = '${former}', so ${name} will use '${syncNames}', which weakens durability. Restore the setting once the standbys are back.`,
   ]
@@ -294,7 +294,9 @@ function slotWarnings(
 ): Translations[] {
   const slots = lastResponseOf(cluster, old)?.groups[0]?.slots
   if (slots === undefined)
-    return [t`The old primary’s slots are unknown. Slots used by subscribers and archivers do not carry over.`]
+    return [
+      t`The old primary’s slots are unknown. Slots used by subscribers and archivers will not carry over to the new primary.`,
+    ]
   const kept = [
     ...server.slots.map((slot) => slot.name),
     ...standbys.map((each) => each.server.settings.primary_slot_name),
@@ -348,7 +350,7 @@ function procedureOf(
   const wanted = former ?? successor.server.settings.synchronous_standby_names ?? ''
   const syncNames = withCountAtMost(wanted, listedCount(wanted, streamingNames(successor, followers)))
   const succession = { successor, followers, syncNames }
-  const leftOut = t`${listedNames(namesOf(missing))} will not be pointed at ${successor.name}.`
+  const leftOut = t`${listedNames(namesOf(missing))} will not be reconfigured to replicate from ${successor.name}.`
   return {
     tolerates: { during: 0, after: toleranceOf(succession) },
     loss: lossOf(cluster, failover),

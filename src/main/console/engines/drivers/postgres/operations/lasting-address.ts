@@ -26,13 +26,13 @@ export function lastingAddressConditions(
   const check = (): never => {
     throw new OperationError({
       message: t`The standbys connect by host name, but Quorate knows ${successor.name} only as ${host}. If that is a container’s address, it may be reassigned to another container.`,
-      advice: joined(ATTACH_PROJECT, t`If the address is permanent: ${remedy.waive(CODE)}`),
+      advice: joined(ATTACH_PROJECT, t`If the address is permanent, skip this check: ${remedy.waive(CODE)}`),
     })
   }
   return [
     {
       code: CODE,
-      text: t`The standbys get a stable address for ${successor.name}`,
+      text: t`The standbys will get a stable address for ${successor.name}`,
       canWaive: true,
       ...(!isLikelyContainer && { onlyWarns: true }),
       check,

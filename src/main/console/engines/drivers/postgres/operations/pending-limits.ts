@@ -94,7 +94,7 @@ export const limitsCondition = (
   isFollower: boolean,
 ): PgCondition => ({
   code: 'limits-compatible',
-  text: t`No standby is known to end up with lower limits than the primary`,
+  text: t`No standby will have lower limits than the primary, as far as can be checked`,
   command: readFiles('…'),
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {

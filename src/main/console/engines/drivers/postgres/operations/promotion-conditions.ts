@@ -36,7 +36,7 @@ export function whyNoPromotion({ moment }: ClusterSnapshot): Explanation | null 
   const pooled = moment.observations.find(({ readings }) => readings?.some(({ rule }) => rule === 'postgres.pooler'))
   if (pooled !== undefined)
     return {
-      message: t`${pooled.name} is reached through a pooler, which hides whether it has stopped.`,
+      message: t`${pooled.name} is reached through a pooler, so Quorate cannot tell whether the server has stopped.`,
       advice: t`Attach the cluster using the servers’ own ports, not the pooler’s.`,
     }
   if (moment.expected.length > 1) return null
@@ -94,7 +94,7 @@ function whyCannotLead(successor: Member, succession: Succession): Explanation |
   if (taken !== undefined)
     return {
       message: t`The slot ${taken.name} on ${name} is in use, or cannot serve a standby.`,
-      advice: t`Drop the slot on that member with drop-slot.`,
+      advice: t`Use the drop-slot operation to drop the slot on that member.`,
     }
   const slotCount = new Set([...slots, ...server.slots.map((slot) => slot.name)]).size
   if (slotCount > Number(server.settings.max_replication_slots))

@@ -127,7 +127,7 @@ const standbysStreaming = ({ old }: Demotion, { followers }: Succession, leftOut
     if (failing === '') return null
     throw new OperationError({
       message: t`Current WAL does not appear to be reaching ${listedNames(failing)}.`,
-      advice: t`Restore replication there, or plan again and waive this condition to skip those standbys.`,
+      advice: t`Restore replication on those standbys. To skip them instead, plan again and waive this condition.`,
     })
   },
 })

@@ -224,9 +224,9 @@ function warningsOf(
   )
   const warnings = [
     leftOut.length > 0 &&
-      t`${listedNames(namesOf(leftOut))} will not be pointed at ${successor.name}. A standby that follows ${old.name} continues as a cascading standby.`,
+      t`${listedNames(namesOf(leftOut))} will not be reconfigured to replicate from ${successor.name}. Any standby that still follows ${old.name} will continue as a cascading standby.`,
     staying !== '' &&
-      t`These slots are not moved, and will keep retaining WAL on ${old.name}: ${listedNames(staying)}. Recreate the ones you need on ${successor.name}, and drop the old ones.`,
+      t`These slots will not be moved, and will keep retaining WAL on ${old.name}: ${listedNames(staying)}. Recreate the ones you need on ${successor.name}, and drop the old ones.`,
     consumers.length > 0 &&
       t`These subscribers and archivers must be pointed at ${successor.name}: ${listed(consumers)}.`,
     isDelayed(old.server) && t`${old.name} has recovery_min_apply_delay set, and will be a delayed standby.`,
@@ -314,7 +314,7 @@ function procedureOf(
 export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
   id: 'switchover',
   title: t`Switch over`,
-  description: t`Promotes a standby and demotes the primary to a standby, without losing a write.`,
+  description: t`Promotes a standby and demotes the primary to a standby, without losing any writes.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot(cluster) {
@@ -360,7 +360,7 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
       summary: t`Stop ${primary.name}, promote ${name}, and start ${primary.name} as its standby.`,
       candidate: { memberId: id, why: choice.why },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
-      undo: t`Until the promotion, a rollback starts ${primary.name} again. After the promotion there is no rollback: switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
+      undo: t`If you roll back before the promotion, ${primary.name} is started again. After the promotion there is no rollback: instead, switch back to ${primary.name}, which requires host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(choice.member)], steps: [] }
         : procedureOf(cluster, facts, primary, successor, waive)),

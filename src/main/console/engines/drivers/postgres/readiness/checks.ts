@@ -30,7 +30,7 @@ const TABLES_MAX = 20
 /** A name as `regclass` prints it. */
 const TABLE = /^((\w+|"([^"?]|"")+")(\.|$)){1,2}$/
 const ARCHIVING = t`Set an archive_command on this member that writes to the same archive. First set up the command’s program, paths and credentials on this host, and test it there.`
-const HBA_RULES = t`Edit pg_hba.conf by hand, and reload: the order of its rules matters, and their options are not shown.`
+const HBA_RULES = t`Edit pg_hba.conf by hand, because the order of its rules matters and their options are not shown here. Then reload the configuration.`
 
 const standbyName = (member: Member): string => member.get('standby name') || member.get('cluster_name') || ''
 const othersOf = (member: Member): Member[] => member.group.filter((each) => each !== member)
@@ -47,9 +47,9 @@ const quoted = (names: readonly string[]): string => names.map((each) => `"${eac
 function waitForOthers(member: Member): Fix {
   const names = othersOf(member).map(standbyName)
   const count = requiredCount(member.leader?.get(SYNC) || '*')
-  if (count > names.length) return t`In ${SYNC}, list the standbys that would follow this member.`
+  if (count > names.length) return t`In ${SYNC}, list the standbys that would follow this member if it were promoted.`
   return linesOf(
-    t`If this member is promoted, commits wait until it is streaming to ${count} of these standbys.`,
+    t`If this member is promoted, commits will wait until it is streaming to ${count} of these standbys.`,
     assign(SYNC, `ANY ${count} (${names.includes('') ? '*' : quoted(names)})`, member),
   )
 }
@@ -60,7 +60,7 @@ function becomeSynchronous(primary: Member): Fix {
   const names = [...new Set(candidates)].filter((each) => listOf(primary.get('senders')).includes(each))
   return names.length > 1
     ? assign(SYNC, `ANY 1 (${quoted(names)})`, primary)
-    : t`First make sure that two standbys are streaming from this member, each with its own application_name. Otherwise losing one standby stops writes.`
+    : t`First make sure that two standbys are streaming from this member, each with its own application_name. Otherwise, losing one standby will stop writes.`
 }
 
 function setLogged(tables: string): Fix {
@@ -99,7 +99,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'durability',
     of: ['synchronous_commit'],
     when: ({ sheet }, value) => value === 'off' && !sheet.setting('synchronous_commit')?.origin?.endsWith('user'),
-    harm: t`A crash loses the last acknowledged commits`,
+    harm: t`A crash would lose the most recently acknowledged commits`,
     fix: (it) => {
       const names = it.get(SYNC) ?? ''
       const wouldHang = it.isLeader && listedCount(names, listOf(it.get('senders'))) < requiredCount(names)
@@ -114,7 +114,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: [name],
     when: 'on',
     harm: t`Corrupt data is ignored, and the corruption can spread`,
-    needs: t`First repair any corruption that this setting was working around: after the change, reading a damaged page fails.`,
+    needs: t`First repair any corruption that this setting was working around: after the change, reading a damaged page will fail.`,
     fix: 'off',
     source: 'runtime-config-developer.html',
     onPromotion: 'differs',
@@ -127,7 +127,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     when: ({ sheet, leader }, value) =>
       Math.min(Number(value), parseInt(sheet.setting(name)?.saved ?? '') || Infinity) < (leader?.number(name) ?? 0),
     title: t`The running or saved ${name} on {members} is below the primary's`,
-    harm: t`With that value, the standby cannot replay WAL or start`,
+    harm: t`With the lower value, the standby will be unable to replay WAL or to start`,
     needs: NEEDS.memory,
     fix: (it) => set(name, String(Math.max(it.number(name), it.leader?.number(name) ?? 0)), it),
     source: 'hot-standby.html#HOT-STANDBY-ADMIN',
@@ -149,7 +149,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['archive_mode', 'archive_command'],
     when: (it) => isArchiving(it.leader) && !isArchiving(it),
     title: t`archive_mode or archive_command is off on {members}`,
-    harm: t`WAL archiving stops if this member is promoted`,
+    harm: t`WAL archiving will stop if this member is promoted`,
     fix: ARCHIVING,
     source: 'continuous-archiving.html',
     onPromotion: 'differs',
@@ -160,7 +160,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['archive_mode', 'archive_command'],
     when: (it, value) => value !== 'off' && !isArchiving(it) && !isArchiving(it.leader),
     title: t`archive_mode is on without an archive_command on {members}`,
-    harm: t`As the primary, this member retains all WAL until its disk is full`,
+    harm: t`Whenever this member is the primary, WAL will accumulate until its disk fills up`,
     fix: t`Set an archive_command that you have tested on the member’s host, or turn archive_mode off and restart the member.`,
     source: WAL,
     onPromotion: 'differs',
@@ -180,7 +180,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     area: 'failover',
     of: ['wal_log_hints', 'data_checksums'],
     when: (it, value) => value === 'off' && it.get('data_checksums') === 'off' && it.group.length > 1,
-    harm: t`pg_rewind cannot rejoin this member after a failover, so it needs a full copy`,
+    harm: t`After a failover, pg_rewind would be unable to rejoin this member, so it would need a full copy`,
     fix: 'on',
     source: 'app-pgrewind.html',
   },
@@ -283,7 +283,7 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['extensions'],
     when: (it) => lacking(it, 'extensions').length > 0,
     title: t`An extension in use is not installed on {members}`,
-    harm: t`The extension’s functions and types fail after a promotion`,
+    harm: t`If this member is promoted, queries that use the extension’s functions or types will fail`,
     fix: (it) => {
       const names = lacking(it, 'extensions').join(', ')
       return t`Install the packages for ${names}.`
@@ -297,8 +297,8 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     of: ['unlogged tables'],
     when: isSet,
     title: t`Unlogged tables exist in {value}`,
-    harm: t`Unlogged tables are empty after a failover or a crash`,
-    needs: t`Each statement locks its table, rewrites it, and sends all of it through the WAL.`,
+    harm: t`Unlogged tables will be empty after a failover or a crash`,
+    needs: t`Each statement will lock and rewrite its table, and write the whole table to the WAL.`,
     fix: (_, value) => setLogged(value),
     source: 'sql-createtable.html#SQL-CREATETABLE-UNLOGGED',
     onPromotion: 'any',
@@ -311,11 +311,11 @@ export const MISSING_SLOT: Check = {
   of: ['logical_slots'],
   when: (it) => !it.isExcluded && lacking(it, 'logical_slots').length > 0,
   title: t`The logical slot {missing} is missing on {members}`,
-  harm: t`The slot’s subscriber stops after a failover, and can miss changes`,
+  harm: t`After a failover, the slot’s subscriber will stop replicating and may miss changes`,
   fix: (it) => {
     if (it.get('sync_replication_slots') === undefined)
       return t`Slot failover needs PostgreSQL 17 or later, or the pg_failover_slots extension.`
-    const needs = t`sync_replication_slots first needs wal_level = logical, a primary_slot_name, a dbname in primary_conninfo, and failover = true on the subscription.`
+    const needs = t`Before you enable sync_replication_slots, set wal_level = logical, a primary_slot_name, a dbname in primary_conninfo, and failover = true on the subscription.`
     return it.get('wal_level') === 'logical' && it.get('primary_slot_name')
       ? linesOf(needs, assign('hot_standby_feedback', 'on', it), assign('sync_replication_slots', 'on', it))
       : needs
@@ -346,7 +346,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
       const now = it.leader?.get(SYNC)
       return !!now && !it.isExcluded && (value === '' || requiredCount(value) < requiredCount(now))
     },
-    harm: t`If this member is promoted, commits wait for fewer standbys, or none`,
+    harm: t`If this member is promoted, commits will wait for fewer standbys, or for none at all`,
     fix: waitForOthers,
     source: REPLICATION,
     onPromotion: 'differs',
@@ -393,7 +393,7 @@ const REPLICATION_CHECKS: readonly Check[] = [
       it.get('max_slot_wal_keep_size') === '-1' &&
       it.group.every(({ sheet }) => sheet.settings.size > 0),
     title: t`The slot {value} has no consumer on {members}`,
-    harm: t`The slot retains WAL until the disk is full`,
+    harm: t`The slot will retain WAL until the disk is full`,
     fix: t`Start the slot’s consumer, or drop the slot if the consumer is gone for good. max_slot_wal_keep_size limits retained WAL, but invalidates every slot that exceeds it.`,
     source: REPLICATION,
   },
@@ -451,8 +451,11 @@ export const RULES: ReadinessRules = {
       named(STANDBY_LIMITS),
       t`A standby’s value must not be lower than its primary’s. Raise it on the standbys first, and lower it on the primary first.`,
     ],
-    [named('TimeZone'), t`pg_timezone_names must list this zone on that member, or the member will fail to restart.`],
-    [named('lc_* collation_versions'), t`The member’s host first needs the same locales, C library and ICU.`],
+    [
+      named('TimeZone'),
+      t`Make sure that this time zone is listed in pg_timezone_names on the member, or the member will fail to restart.`,
+    ],
+    [named('lc_* collation_versions'), t`First install matching locales, C library and ICU on the member’s host.`],
     [named('data_checksums'), t`Change this with pg_checksums while the server is stopped.`],
     [named('pg_hba.conf'), HBA_RULES],
   ],

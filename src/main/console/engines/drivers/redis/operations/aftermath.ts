@@ -38,14 +38,14 @@ export const redirectClients = ({ primary }: Roles): Step<RedisControl> => ({
 })
 
 const forgetsRole = (names: string): Translations =>
-  t`The configuration file on ${listedNames(names)} will not be updated. Correct replicaof in it, or a restart brings back the old role.`
+  t`The configuration file on ${listedNames(names)} will not be updated. Correct its replicaof setting yourself, or a restart will bring back the old role.`
 
 export function unsavedWarnings(servers: readonly Server[]): Translations[] {
   const names = namesOf(servers.filter(({ runId, hasConfigFile }) => runId !== '' && !hasConfigFile))
   return names === ''
     ? []
     : [
-        t`There is no configuration file on ${listedNames(names)}. Update --replicaof in the start command, or a restart brings back the old role.`,
+        t`There is no configuration file on ${listedNames(names)}. Update --replicaof in the start command, or a restart will bring back the old role.`,
       ]
 }
 

@@ -87,7 +87,7 @@ export function whyNotPromotable({ name, address, evicts }: Server, info: Fields
     }
   if (!evicts && exceedsSmallerLimit(info, primary))
     return {
-      message: t`${name} is above its maxmemory. As the primary, it would evict keys or reject writes.`,
+      message: t`${name} is above its maxmemory. If it were promoted, it would evict keys or reject writes.`,
       advice: t`Raise the replica’s maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
     }
   if (info.get('aof_last_write_status') === 'err' || info.get('rdb_last_bgsave_status') === 'err')
@@ -136,10 +136,12 @@ async function warningsFor(
   )
   if (before?.[0] === null)
     warnings.push(
-      t`The settings were not compared, which requires the +config|get permission. Make sure that ${from.name} has replica-read-only yes, and masterauth if the servers need a password.`,
+      t`The settings were not compared, because that requires the +config|get permission. Make sure that ${from.name} has replica-read-only set to yes and, if the servers need a password, that masterauth is set.`,
     )
   if (fromInfo && numericField(fromInfo, 'number_of_cached_scripts') > 0)
-    warnings.push(t`Cached scripts may not carry over: clients must load them again after NOSCRIPT.`)
+    warnings.push(
+      t`Cached scripts may not carry over to the new primary. Clients that get a NOSCRIPT error must load their scripts again.`,
+    )
   return warnings
 }
 
@@ -253,7 +255,7 @@ export const primaryCanFollow = ({ primary, candidate }: Roles): Condition<Redis
 })
 
 export const writableReplica = ({ name }: Member): Explanation => ({
-  message: t`As a replica, ${name} would accept writes, and they would be lost.`,
+  message: t`After becoming a replica, ${name} would still accept writes, and they would be lost.`,
   advice: t`Run on that server: CONFIG SET replica-read-only yes`,
 })
 

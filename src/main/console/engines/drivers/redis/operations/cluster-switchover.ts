@@ -35,7 +35,7 @@ const shardReady = ({ primary, candidate }: Roles): Condition<RedisControl> => (
       }
     if (own?.slots.length === 0)
       return {
-        message: t`${primary.name} has no slots, so Redis holds no election for it.`,
+        message: t`${primary.name} has no slots, so Redis will not hold an election to replace it.`,
         advice: t`Assign slots to the primary first.`,
       }
     if (!replica?.flags.includes('nofailover')) return null
@@ -53,7 +53,7 @@ export function clusterSwitchover(
   request: VerbRequest,
 ): Handover {
   const { primary, candidate, bystanders } = roles
-  const fixedBudget = t`Redis Cluster cannot end the pause early: if the hand-over fails, writes pause for 5 s, regardless of ${remedy.flag('--max-pause')}.`
+  const fixedBudget = t`Redis Cluster cannot end the write pause early: if the hand-over fails, writes will pause for 5 s, regardless of ${remedy.flag('--max-pause')}.`
   return {
     pause: { expectedMs: EXPECTED_PAUSE_MS, capMs: MANUAL_FAILOVER_MS },
     warnings: (request.maxPauseMs ?? Infinity) < MANUAL_FAILOVER_MS ? [fixedBudget] : [],

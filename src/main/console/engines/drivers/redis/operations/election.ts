@@ -34,7 +34,7 @@ export const electionAllowed = (
     if (leftMs <= 0) return null
     const seconds = Math.ceil(leftMs / 1_000)
     return {
-      message: t`Redis would not elect ${candidate.name} so soon after an earlier election, with cluster-node-timeout at ${timeoutMs} ms.`,
+      message: t`Redis would not elect ${candidate.name} so soon after the previous election, because cluster-node-timeout is ${timeoutMs} ms.`,
       advice: t`Try again in ${seconds} s.`,
     }
   },

@@ -13,7 +13,7 @@ import type { Member } from './group'
 const SILENCE_SECONDS_MIN = 11
 const FOUND_NO_SERVER = /Could not connect to \w+ at \S+ (Connection refused|No such file)/
 
-export const SWITCH_OVER = t`Plan a switchover, which loses nothing. If the primary has just failed, try again in a few seconds.`
+export const SWITCH_OVER = t`Plan a switchover instead, which loses no data. If the primary has just failed, try again in a few seconds.`
 
 /** A link to a primary that hangs stays up until repl-timeout, so silence counts too. */
 export const hasHeardSource = (info: Fields): boolean =>
@@ -21,7 +21,7 @@ export const hasHeardSource = (info: Fields): boolean =>
 
 export const candidateReady = (candidate: Member & { readonly offset: number }): Condition<RedisControl> => ({
   code: 'candidate-ready',
-  text: t`${candidate.name} is a replica and has its data`,
+  text: t`${candidate.name} is a replica and still has its data`,
   async check(context) {
     const info = await askOrFail(context, candidate, (control) => control.info())
     if (!isPrimary(info) && info.get('loading') !== '1' && offsetOf(info) >= candidate.offset) return null

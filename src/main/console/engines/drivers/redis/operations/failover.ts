@@ -89,7 +89,7 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[] | PlainFacts> = {
       return request.group === undefined &&
         request.to === undefined &&
         groupsOf(cluster).every(({ primaries }) => primaries.length > 0)
-        ? noCandidate(t`Every shard’s primary is responding.`, t`Plan a switchover, which loses nothing.`)
+        ? noCandidate(t`Every shard’s primary is responding.`, t`Plan a switchover instead, which loses no data.`)
         : group
     if ('replicas' in facts) return plainFailover(cluster, group, request, facts)
     const candidate = facts.find(({ id }) => request.to === undefined || id === request.to)
@@ -118,7 +118,7 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[] | PlainFacts> = {
         candidate.offset > 1
           ? t`Every write that ${primary.name} acknowledged after offset ${candidate.offset}. The number of such writes is unknown.`
           : t`Possibly all data in the shard: ${candidate.name} has replicated nothing since it started.`,
-      undo: t`None. When ${primary.name} returns, it becomes a replica and discards the lost writes, so copy its data files first.`,
+      undo: t`None. When ${primary.name} comes back, it will become a replica and discard its unreplicated writes, so copy its data files first.`,
       warnings:
         behind > 0 ? [t`${furthest.name} is ${behind} bytes further ahead, and that data will be lost too.`] : [],
       conditions: [

@@ -80,7 +80,7 @@ export function selectGroup(
       message: t`This cluster has no group ${String(named)}.`,
       advice:
         groups[0]?.mode === 'sentinel'
-          ? t`This cluster is attached for ${groups[0].master}. Attach each primary that the sentinels monitor as its own cluster, with ?master=NAME in the address.`
+          ? t`This cluster covers only ${groups[0].master}. Attach each primary that the sentinels monitor as a separate cluster, with ?master=NAME in the address.`
           : chooseOne,
     }
   if (to !== undefined) {

@@ -171,9 +171,9 @@ export function plainFailover(
       candidate.offset > 1
         ? t`Every write that ${primary.name} acknowledged after offset ${candidate.offset}. The number of such writes is unknown.`
         : t`Possibly all data: ${candidate.name} has replicated nothing since it started.`,
-    undo: t`None. Afterwards, the rejoin operation saves ${primary.name}’s files and makes it a replica.`,
+    undo: t`None. Afterwards, you can use the rejoin operation to save ${primary.name}’s files and make it a replica.`,
     warnings: [
-      t`Keep ${primary.name} down until it is rejoined: it would start as a second primary.`,
+      t`Keep ${primary.name} down until you rejoin it; otherwise it would start as a second primary.`,
       ...unsavedWarnings([candidate, ...followers]),
     ],
     conditions: [

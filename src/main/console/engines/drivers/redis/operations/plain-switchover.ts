@@ -40,7 +40,7 @@ function handOver(roles: Roles, host: string, port: string, { maxPauseMs = 0 }: 
     isPointOfNoReturn: true,
     promotes: true,
     timeoutMs: Math.min(maxPauseMs, PAUSE.capMs) + 15_000,
-    advice: t`Check ${candidate.name}. If it is down for good, FAILOVER ABORT on ${primary.name} resumes writes there.`,
+    advice: t`Check ${candidate.name}. If it is down for good, run FAILOVER ABORT on ${primary.name} to resume writes there.`,
     async send(context) {
       const control = context.control(primary.id)
       if (isFailingOver(await control.info())) return
@@ -109,7 +109,7 @@ export function plainSwitchover(cluster: ClusterSnapshot, roles: Roles, request:
     warnings: [
       ...unsavedWarnings(changed),
       ...bystanders.flatMap(({ name, runId }) =>
-        runId === '' ? [t`${name} is left as it is, and is not pointed at the new primary.`] : [],
+        runId === '' ? [t`${name} will be left as it is, and will not be pointed at the new primary.`] : [],
       ),
     ],
     conditions: [

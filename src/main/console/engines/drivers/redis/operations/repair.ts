@@ -220,11 +220,11 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
   const [target, unfit] = [targetOf(repair, configuration), whyUnfit(repair, configuration, restarts)]
   if (unfit !== null) return { code: 'conditions-not-met', ...unfit }
   const [size, free] = [formatBytes(facts.bytes), formatBytes(files.freeBytes)]
-  const copies = t`${name} copies about ${size} from ${leader.name}, and has ${free} of free disk space.`
+  const copies = t`${name} will copy about ${size} from ${leader.name}, and has ${free} of free disk space.`
   const why = {
     none: t`A rebuild was requested.`,
     gone: t`The member has no RDB or AOF, so any unreplicated writes that it had are gone.`,
-    other: t`The member may have diverged, so its RDB and AOF are saved first.`,
+    other: t`The member may have diverged, so its RDB and AOF will be saved first.`,
   }[writes.state === 'none' || writes.state === 'gone' ? writes.state : 'other']
   const role =
     restarts && keepsRole && configuration.file !== ''
@@ -250,7 +250,7 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
     ...(restarts &&
       isDefinedAsPrimary(repair, configuration) && {
         loss: joined(
-          t`Writes that clients send directly to ${name}, bypassing the sentinels, after it starts as a primary and before REPLICAOF runs. You can prevent this beforehand.`,
+          t`Any writes that clients send directly to ${name}, bypassing the sentinels, after it starts as a primary and before REPLICAOF runs. You can prevent this loss before you run the plan.`,
           redefine(repair),
         ),
       }),

@@ -29,13 +29,13 @@ const fileProbe = ({ file, pid }: Pick<Startup, 'file'> & Partial<Startup>): str
 
 const secondPrimary = ({ name }: Member, why: Translations): Explanation => ({
   message: t`${name} would start as a second primary: ${why}.`,
-  advice: t`Once the member is a replica, persist replicaof: with CONFIG REWRITE, in its configuration file, or in its start command.`,
+  advice: t`Once the member is a replica, make its replicaof setting permanent: run CONFIG REWRITE, or add the setting to its configuration file or start command.`,
 })
 
 const unverified = (code: string, message: Explanation['message']): OperationError =>
   new OperationError({
     message,
-    advice: t`Check the member’s configuration. To continue anyway: ${remedy.waive(code)}`,
+    advice: t`Check the member’s configuration. To continue anyway, skip this check: ${remedy.waive(code)}`,
   })
 
 /** `startup` is null if the member is down. */

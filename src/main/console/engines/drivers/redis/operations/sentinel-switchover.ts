@@ -138,7 +138,7 @@ async function whyUndoIsUnsafe(context: RedisContext, parties: Parties): Promise
     infos.some((info) => info !== null && isPrimary(info)) ||
     views.some((view) => epochIn(view) !== sentinels.epoch || isElecting(view) || isAboutToElect(view))
   if (!isUnsafe) return null
-  const message = t`The sentinels are replacing ${primary.name}, or have done so. It would become a second primary.`
+  const message = t`The sentinels are replacing ${primary.name}, or have already done so. ${primary.name} would become a second primary.`
   return { message, advice: CONTINUE }
 }
 
@@ -247,7 +247,7 @@ async function whyNotGoOn(context: RedisContext, parties: Parties, stepId: strin
   const isDemoted = !isPrimary(was)
   if (stepId === 'promote' && !isDemoted)
     return {
-      message: t`${primary.name} is accepting writes again, and a promotion would lose them.`,
+      message: t`${primary.name} is accepting writes again, and promoting a replica now would lose those writes.`,
       advice: t`Restore the replica-priority values shown in the plan, cancel the operation, and make a new plan.`,
     }
   // A continued run may find the sentinels at work.
@@ -275,7 +275,7 @@ export function sentinelSwitchover(
   const changes = priorityChanges(roles)
   const announced = splitEndpoint(parties.address)
   const { host } = lastingAddress(cluster, candidate.id, announced)
-  const unnamed = t`The sentinels know ${candidate.name} as ${announced.host}, and pass that address to the replicas, but it may be reassigned to another container. Set replica-announce-ip ${host} on ${candidate.name}, and resolve-hostnames and announce-hostnames on the sentinels.`
+  const unnamed = t`The sentinels know ${candidate.name} as ${announced.host} and pass that address to the replicas, but the address may be reassigned to another container. Set replica-announce-ip ${host} on ${candidate.name}, and enable resolve-hostnames and announce-hostnames on the sentinels.`
   const drain: Step<RedisControl> = {
     id: 'drain',
     memberId: candidate.id,

@@ -144,7 +144,7 @@ export const sentinelsReady = ({ primary, candidate }: Roles, sentinels: Sentine
       if (entry === undefined || !isElectable(entry) || sentinels.addresses[candidate.runId] === undefined)
         return {
           message: t`The sentinel ${sentinel.name} would not promote ${candidate.name}.`,
-          advice: t`Check SENTINEL REPLICAS ${master} there, which is refreshed every 10 s, or choose another replica with ${remedy.flag('--to')}.`,
+          advice: t`Check SENTINEL REPLICAS ${master} on that sentinel (the list is refreshed every 10 s), or choose another replica with ${remedy.flag('--to')}.`,
         }
     }
     return null

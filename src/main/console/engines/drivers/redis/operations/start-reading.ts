@@ -59,7 +59,7 @@ export function dataInFiles(configured: Settings, { aofBytes, rdbHead }: DataFil
   }
   if (rdbHead.length === 0)
     return { data: 'nothing', why: t`The member’s configuration lacks appendonly yes, and there is no RDB.` }
-  const why = t`The member’s configuration lacks appendonly yes, so it loads its last snapshot.`
+  const why = t`The member’s configuration lacks appendonly yes, so it will load its last snapshot when it starts.`
   const lineage = rdbField(rdbHead, 'repl-id')
   const offset = rdbField(rdbHead, 'repl-offset') ?? ''
   if (lineage === undefined || !/^\d+$/.test(offset)) return { data: 'snapshot', why }
@@ -155,7 +155,7 @@ async function readRunning(
   if (repair?.service.deployment && !loadsAof(running) && (await control.info()).get('process_id') !== '1')
     return {
       data: 'unknown',
-      why: t`The server may be killed without saving, since it is not its container’s first process.`,
+      why: t`The server may be killed without saving its data, since it is not its container’s first process (PID 1).`,
       resets,
     }
   const files = repair && configuration && (await readFiles(context, repair, configuration))

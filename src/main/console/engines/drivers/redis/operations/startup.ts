@@ -46,6 +46,6 @@ export function argumentWarnings(
   return [primary, candidate, ...bystanders].flatMap(({ id, name }) =>
     roleInCommand(services[id]?.start ?? '') === null
       ? []
-      : t`${name}’s start command has --replicaof, which overrides its configuration file. Update the command, or a restart brings back the role that it specifies.`,
+      : t`${name}’s start command has --replicaof, which overrides its configuration file. Update the command, or a restart will bring back the role that the command specifies.`,
   )
 }

@@ -26,7 +26,7 @@ const noEviction = ({ name }: Member): Condition<RedisControl> => ({
   canWaive: true,
   check() {
     throw new OperationError({
-      message: t`${name} is above its maxmemory. As the primary it will evict keys, on all members.`,
+      message: t`${name} is above its maxmemory. Once promoted, it will evict keys, and those keys will be deleted on all members.`,
       advice: t`Raise the replica’s maxmemory, or choose another replica with ${remedy.flag('--to')}.`,
     })
   },
@@ -71,7 +71,7 @@ function select(
 export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
   id: 'switchover',
   title: t`Switch over`,
-  description: t`Makes a replica the primary, without losing a write.`,
+  description: t`Promotes a replica to primary, without losing any writes.`,
   risk: 'pauses-writes',
   inputs: { to: 'optional', group: 'optional', maxPauseMs: 'optional' },
   whyNot: (cluster) =>

@@ -41,7 +41,7 @@ function persist(name: string, value: string | undefined, it: Member): Fix {
   // Where the file was not read, only the commands are known.
   const unchecked = others.join(', ') || it.get('unsaved commands')
   if (!unchecked) return 'CONFIG REWRITE'
-  return t`Save the setting with CONFIG REWRITE, once you have checked what else that saves: ${unchecked}`
+  return t`Save the setting with CONFIG REWRITE, but first check which other values that command would save: ${unchecked}`
 }
 
 export function save(name: string, it: Member): Fix {

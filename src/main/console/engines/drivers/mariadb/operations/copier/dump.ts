@@ -117,9 +117,9 @@ export function dumpMethod(rebuild: Rebuild, { whyNoBackup, seenAs }: DumpFacts)
   const { target, leader } = rebuild
   const rate = rateOf(target.request)
   return {
-    summary: joined(t`The data is copied by a dump, since mariadb-backup cannot be used.`, whyNoBackup),
+    summary: joined(t`The data will be copied with a logical dump, since mariadb-backup cannot be used.`, whyNoBackup),
     warnings: [
-      t`Schema changes on ${leader.name} wait for the dump. The dump aborts if other clients queue behind them.`,
+      t`Schema changes on ${leader.name} will be blocked until the dump finishes. The dump will be aborted if other clients queue behind them.`,
     ],
     async whyInexact(context) {
       const names = (await readInexact(context.control(leader.id))).slice(0, 5).join(', ')
@@ -129,7 +129,7 @@ export function dumpMethod(rebuild: Rebuild, { whyNoBackup, seenAs }: DumpFacts)
           t`mariadb-backup cannot be used, and a dump may not copy these exactly: ${listedNames(names)}.`,
           whyNoBackup,
         ),
-        advice: t`Make mariadb-backup usable: mariadb-backup and socat must be on both hosts. Or save the member’s binary logs, restore a physical backup of the leader by hand, and then rejoin the member.`,
+        advice: t`Install mariadb-backup and socat on both hosts, so that mariadb-backup can be used. Alternatively, save the member’s binary logs, restore a physical backup of the leader by hand, and then rejoin the member.`,
       }
     },
     // The address of a temporary container may have passed to a client since the plan.

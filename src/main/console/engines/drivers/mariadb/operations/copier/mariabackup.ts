@@ -67,7 +67,7 @@ ${reachesLeader(rebuild)}`
 function onLeader({ target: { cluster, request, stamp }, leader }: Rebuild): Repair {
   const service = cluster.services[leader.id]
   if (service !== undefined) return { cluster, request, stamp, service, member: leader, leader: null }
-  throw lacking(t`${leader.name} has no host commands.`)
+  throw lacking(t`No host commands are configured for ${leader.name}.`)
 }
 
 /** The leader's files must suit the member's options. Two servers' keys cannot be compared. */
@@ -162,7 +162,7 @@ export function backupMethod(rebuild: Rebuild, { installation, to }: Backup): Co
     summary: t`mariadb-backup runs on ${host}, and sends the files to ${address} over TLS.`,
     warnings: [
       ...(operatorUser === null || source.service.deployment ? [] : [sendsPassword(source, operatorUser)]),
-      t`In its final phase, the backup briefly blocks schema changes and commits on ${leader.name}. It aborts if clients queue for over two seconds.`,
+      t`In its final phase, the backup will briefly block schema changes and commits on ${leader.name}. It will be aborted if clients queue for over two seconds.`,
     ],
     async whyInexact(context) {
       const tables = (await queryColumn(context.control(leader.id), UNCOPIED_TABLES)).join(', ')

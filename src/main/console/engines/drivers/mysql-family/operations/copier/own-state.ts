@@ -75,7 +75,7 @@ export async function readOwnState(context: SqlContext, copier: Copier, rebuild:
   const user = target.cluster.replicationUser
 
   const warnings = [
-    t`${name}’s databases, accounts, passwords, events and installed plugins are replaced with ${leader.name}’s. Settings and replication filters that were applied only at run time must be set again.`,
+    t`${name}’s databases, accounts, passwords, events and installed plugins will be replaced with ${leader.name}’s. Settings and replication filters that were applied only at run time must be set again.`,
     ...naming(firstFew(databases), (list) => t`These databases exist only on ${name}, and will be lost: ${list}.`),
     ...naming(
       firstFew(accounts),
@@ -92,12 +92,12 @@ export async function readOwnState(context: SqlContext, copier: Copier, rebuild:
     ...naming(
       firstFew(filters),
       (list) =>
-        t`The copy includes data that ${name}’s replication filters exclude. Set these filters again, unless they are in its startup options: ${list}.`,
+        t`The copy will include data that ${name}’s replication filters exclude. Set these filters again, unless they are in the member’s startup options: ${list}.`,
     ),
     ...naming(
       firstFew(files.left),
       (list) =>
-        t`These files in the member’s data directory are too large or unreadable, and are not carried over: ${list}.`,
+        t`These files in the member’s data directory are too large or unreadable, and will not be carried over: ${list}.`,
     ),
     ...naming(firstFew(memoryTables), (list) => t`These MEMORY tables will be empty in the copy: ${list}.`),
     ...naming(
@@ -109,7 +109,9 @@ export async function readOwnState(context: SqlContext, copier: Copier, rebuild:
       (own) =>
         t`The member’s replication channel ${own} may become the default channel, and lose the options set for that channel name.`,
     ),
-    ...(delaySeconds === null ? [t`Any replication delay on ${name} must be set again.`] : []),
+    ...(delaySeconds === null
+      ? [t`If ${name} has a replication delay configured, you will need to set it again afterwards.`]
+      : []),
   ]
   return { delaySeconds, keptLinks: files.links, warnings }
 }

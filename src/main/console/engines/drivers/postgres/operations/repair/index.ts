@@ -54,7 +54,7 @@ export const repairHook: RepairHook<PostgresControl, Facts, boolean> = {
       if (!manager?.failsOver) return null
       return {
         message: t`${manager.name} manages this cluster, and may start a member in the middle of a repair.`,
-        advice: t`Copy the member’s pg_wal, and rejoin it through that manager.`,
+        advice: t`Make a copy of the member’s pg_wal, then rejoin the member with the tool that manages the cluster.`,
       }
     },
   },

@@ -38,10 +38,10 @@ export function planRelink<Control>(
   if (!wal) return { steps: [], warnings: [] }
   const step = hostStep<Control>(target, {
     id: 'link-wal',
-    title: t`Move the new WAL to ${wal}, and link it`,
+    title: t`Move the new WAL to ${wal}, and create a symlink to it`,
     script: RELINK,
     effects: keepsOld && sizes ? [takesSpace(target, sizes.usualWal, wal)] : [],
   })
-  const warning = t`The member’s old WAL stays in ${wal}/.quorate-old-*. Remove that folder along with the old data.`
+  const warning = t`The member’s old WAL will remain in ${wal}/.quorate-old-*. Remove that folder when you remove the old data.`
   return { steps: [step], warnings: keepsOld ? [warning] : [] }
 }

@@ -75,11 +75,11 @@ export function summaryOf(
   const amount = examined?.lost.state === 'on-disk' ? amountOf(examined.lost) : undefined
   return joined(
     copy
-      ? t`${name} is rebuilt from ${leader.name}.`
+      ? t`${name} will be rebuilt from ${leader.name}.`
       : mustRewind(evidence)
-        ? t`${name} is rewound in place, because it diverged from ${leader.name} at ${at}.`
+        ? t`${name} will be rewound in place, because it diverged from ${leader.name} at ${at}.`
         : t`${name} has not diverged, and will follow ${leader.name} with its existing data.`,
-    copy ?? t`The member’s data takes up ${size}, with ${free} free.`,
-    amount && t`The member’s unreplicated WAL (${amount}) is saved first in ${found.saved} on ${host}.`,
+    copy ?? t`The member’s data takes up ${size}, and ${free} of disk space is free.`,
+    amount && t`The member’s unreplicated WAL (${amount}) will be saved first in ${found.saved} on ${host}.`,
   )
 }

@@ -130,20 +130,20 @@ export const keepsOwnCondition = <Control>({ member: { name } }: Target, own?: O
 })
 
 export const rewindRemoves = (own?: OwnFiles): Translations[] =>
-  naming(own?.oldData, (list) => t`A rewind removes the old data left by earlier rebuilds: ${list}.`)
+  naming(own?.oldData, (list) => t`A rewind will remove the old data left by earlier rebuilds: ${list}.`)
 
 /** What does not come back as it was, although Quorate keeps the member's own files. */
 export const ownWarnings = ({ leader }: Target, own?: OwnFiles): Translations[] => [
   ...naming(
     own?.amongData,
     (list) =>
-      t`The configuration uses these files in PostgreSQL’s own folders, where the primary’s files will replace them: ${list}.`,
+      t`The configuration refers to these files, which are inside PostgreSQL’s own folders and will be replaced by the primary’s files: ${list}.`,
   ),
   ...naming(own?.foreign, (list) => t`Ownership of these files will change to the data directory’s owner: ${list}.`),
   ...naming(
     own?.extra,
     (list) =>
-      t`These folders are replaced if ${String(leader?.name)} has one of the same name, and kept otherwise: ${list}.`,
+      t`Each of these folders will be replaced if ${String(leader?.name)} has a folder with the same name, and kept otherwise: ${list}.`,
   ),
 ]
 

@@ -120,8 +120,8 @@ function slotSteps({ leader, source: { slot } }: Facts): PgStep[] {
 }
 
 const GRANT = `GRANT EXECUTE ON FUNCTION ${REWIND_FUNCTIONS.join(', ')} TO ROLE`
-const NO_LOGIN = t`A rewind needs a login with: ${GRANT}.`
-const NO_FULL_PAGES = t`A rewind needs full_page_writes.`
+const NO_LOGIN = t`A rewind needs a login with these privileges: ${GRANT}.`
+const NO_FULL_PAGES = t`A rewind needs full_page_writes to be on.`
 const BY_HAND = t`To rebuild by hand: stop the member, rename its data, WAL and tablespace directories, run pg_basebackup --write-recovery-conf with --waldir, and restore its configuration files.`
 
 /** A rewind takes the member's own files out of its directory. */
@@ -204,9 +204,9 @@ export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> 
         target,
         erasedSlots.filter((slot) => !neededSlots.includes(slot)),
       ),
-      ...(rate && rewind.length > 0 ? [t`pg_rewind has no rate limit.`] : []),
+      ...(rate && rewind.length > 0 ? [t`pg_rewind does not support rate limiting.`] : []),
       ...(found.isEmpty && !found.isIncomplete
-        ? [t`The member gets the configuration files from ${leader.name}’s data directory.`]
+        ? [t`The member will receive the configuration files from ${leader.name}’s data directory.`]
         : []),
     ],
     conditions: [

@@ -66,7 +66,7 @@ restore_wal() {
       id: 'rewind',
       title: t`Rewind ${name}`,
       isPointOfNoReturn: true,
-      advice: t`The member’s unreplicated writes are saved. Do not start it: plan the rejoin again, which rebuilds a half-rewound member.`,
+      advice: t`The member’s unreplicated writes have been saved. Do not start the member. Plan the rejoin again, which will rebuild the member if it was only partly rewound.`,
       effects: [...replacesData(target), ...copiesFromLeader(target), ...space],
       // A run that an earlier release has begun lacks the step before.
       script: `${checks}
