@@ -51,7 +51,7 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
   }
 }
 
-/** Without earlier writes, a rotated password looks like a stale client of an idle cluster, so this is only a remark. */
+/** Without earlier writes, a rotated password looks like a stale client of an idle cluster. */
 function loginNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
   const rejecting = members.flatMap(({ name, clientWrites }) =>
     clientWrites?.failingLogins ? { name, ...clientWrites.failingLogins } : [],

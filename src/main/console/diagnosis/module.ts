@@ -42,6 +42,7 @@ export class DiagnosisModule implements Module {
     this.positions = new StoppedPositions(modules.hosts.members, modules.engines)
     this.clientErrors = new ClientErrors({
       logs: this.logs,
+      hosts: modules.hosts.members,
       engines: modules.engines,
       inBackground: (work) => runInBackground(modules.platform.options.log, 'the errors of clients', work),
     })

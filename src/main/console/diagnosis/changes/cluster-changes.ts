@@ -7,7 +7,7 @@ import { forEachMember, readMembers, type Survey, type SurveyPorts } from '../..
 import type { MemberSettings } from '../../operations/result/settings'
 import { advance, type Digests, type Reading } from './advance'
 import { changesBefore, listChanges, sentenceOf, uncomparedOf, type Onset } from './describe'
-import { pack, unpack, type Change, type Fingerprint } from './fingerprint'
+import { pack, unpack, validated, type Change, type Fingerprint } from './fingerprint'
 import { readCatalog, readFiles } from './read'
 
 export interface ChangePorts extends SurveyPorts {
@@ -83,7 +83,7 @@ export class ClusterChanges {
   constructor(clusterId: string, ports: ChangePorts) {
     this.#id = clusterId
     this.#ports = ports
-    this.#packed = ports.load(clusterId)
+    this.#packed = validated(ports.load(clusterId))
   }
 
   enterSettings(surveyed: Surveyed): void {

@@ -58,11 +58,17 @@ export type Fingerprint = v.InferOutput<typeof fingerprintSchema>
 export const pack = (fingerprint: Fingerprint): string =>
   deflateSync(JSON.stringify(fingerprint), { level: 1 }).toString('base64')
 
-/** Returns an empty fingerprint in place of a missing or damaged one. */
-export function unpack(packed: string): Fingerprint {
+/** Takes only the result of `pack` or `validated`. The empty string stands for an empty fingerprint. */
+export const unpack = (packed: string): Fingerprint =>
+  packed === ''
+    ? { members: [], catalog: {}, journal: [] }
+    : (JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString()) as Fingerprint)
+
+/** Returns a stored fingerprint as it is, or the empty one if it is damaged. */
+export function validated(stored: string): string {
   try {
-    return v.parse(fingerprintSchema, JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString()))
+    return v.is(fingerprintSchema, unpack(stored)) ? stored : ''
   } catch {
-    return { members: [], catalog: {}, journal: [] }
+    return ''
   }
 }

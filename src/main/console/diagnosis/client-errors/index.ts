@@ -7,6 +7,7 @@ import { isStoppedByCluster, type ClusterDerivation } from '#core/observe'
 import { ClientWatch, type LogRange, type LogReading } from '#core/progress'
 import { entryOf } from '#core/progress/sample'
 import type { EnginesModule } from '../../engines/module'
+import type { MemberHosts } from '../../hosts/member-hosts'
 import type { Logs } from '../logs'
 import { logReadingOf } from './log-reading'
 
@@ -17,6 +18,7 @@ const GAP_MS_MAX = 300_000
 
 interface Ports {
   readonly logs: Pick<Logs, 'read'>
+  readonly hosts: Pick<MemberHosts, 'placesOf'>
   readonly engines: Pick<EnginesModule, 'canaries' | 'engineOf'>
   readonly inBackground: (work: () => Promise<void>) => unknown
 }
@@ -94,10 +96,11 @@ export class ClientErrors {
   }
 
   async #readLog({ clusterId, nodeId }: NodeObservation, member: Member, ranges: readonly LogRange[]): Promise<void> {
-    const { logs, engines } = this.#ports
+    const { logs, hosts, engines } = this.#ports
     member.isReading = true
     try {
       const format = (await engines.engineOf(clusterId)?.loadLogs?.())?.LOGS
+      if (format?.serve === undefined && hosts.placesOf(clusterId, nodeId).length === 0) return member.watch.addLog([])
       const readings: LogReading[] = []
       for (const range of ranges) {
         const excerpt = await logs.read({ clusterId, nodeId, ...range, skipsKernel: true }, this.#closing.signal)
