@@ -45,7 +45,7 @@ test('without a tray closing asks, the menu opens the window again, and a signal
   const { app } = await launchDesktop({ environment: { DBUS_SESSION_BUS_ADDRESS: 'disabled:' } })
   const asked = await answerDialogs(app, 'Cancel', 'Keep Monitoring')
   await closeWindow(app)
-  await expect.poll(asked).toEqual([expect.stringContaining('no tray')])
+  await expect.poll(asked).toEqual([expect.stringContaining('no system tray')])
   expect(await windowCount(app)).toBe(1)
   await closeWindow(app)
   await expect.poll(() => windowCount(app)).toBe(0)

@@ -53,7 +53,7 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
     await page.getByRole('button', { name: 'History from Prometheus…' }).click()
     await page.getByLabel('Prometheus URL').fill(`http://127.0.0.1:${port}`)
     await page.getByRole('button', { name: 'Check', exact: true }).click()
-    await expect(page.getByText(/Found as db1:2379/)).toBeVisible()
+    await expect(page.getByText(/Found in Prometheus as db1:2379/)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-check') })
     await page.getByRole('button', { name: 'Save' }).click()
     await goTo(page, 'Health')

@@ -80,7 +80,7 @@ test('the plan to add a fifth shard group', PICTURES, async ({ quorate: { page }
   await expect(sentence(page)).toContainText('Each of 4 groups can lose 1.', PATIENT)
   await goTo(page, 'Shards')
   await page.getByRole('button', { name: 'Add a group…' }).click()
-  await expect(page.getByRole('region', { name: 'Plan: add a group' })).toContainText('Group 5 starts on', PATIENT)
+  await expect(page.getByRole('region', { name: 'Plan: add a group' })).toContainText('Group 5 will start on', PATIENT)
   // The sidebar follows a recovery with a delay.
   await expect(page.getByRole('link', { name: /shop.*Healthy/ })).toBeVisible(PATIENT)
   await pictureOf(page, 'shards')

@@ -22,7 +22,7 @@ test('an entry is edited by keyboard, past a mistake and a newer version, and th
   await name.fill('anna')
   await name.press('Enter')
   await press('Load the newer version')
-  await expect(page.getByText('This is the newer version')).toBeVisible()
+  await expect(page.getByText('Loaded the latest version')).toBeVisible()
   await press('Save')
   await expect(panel.getByRole('listitem')).toContainText(/anna.*operator/i)
   await expect(panel.getByRole('button', { name: 'Edit: anna' })).toBeFocused()

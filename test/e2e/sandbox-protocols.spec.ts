@@ -33,7 +33,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(sentence(page)).toHaveText(allAgree(4, 'view'), { timeout: 60_000 })
   const primary = await leaderOf(page)
   await page.getByLabel(`Behaviour of ${primary}`).selectOption({ label: 'Equivocates' })
-  await expect(page.getByText('A Byzantine member needs load')).toBeVisible()
+  await expect(page.getByText('Start the load to see Byzantine behaviour')).toBeVisible()
   await startLoad(page)
   await expect(page.getByText('Load 10/s')).toBeVisible()
   await expect(page.getByText('1 of 4 members is Byzantine; the cluster tolerates 1.')).toBeVisible()

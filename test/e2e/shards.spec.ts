@@ -33,7 +33,10 @@ async function grow(page: Page): Promise<void> {
   await goTo(page, 'Shards')
   await page.getByRole('button', { name: 'Add a group…' }).click()
   const plan = region(page, 'Plan: add a group')
-  await expect(plan).toContainText(/256 slots move.*Group 4 starts on.*quorate cluster shards shop add/s, PATIENT)
+  await expect(plan).toContainText(
+    /256 slots will move.*Group 4 will start on.*quorate cluster shards shop add/s,
+    PATIENT,
+  )
   await page.getByRole('searchbox', { name: 'Locate a key' }).fill('user/17')
   await expect(region(page, 'Slot ring')).toContainText(/slot 426\s*user\/17\s*owned by group \d/)
   await inBothThemes(page, 'shards-plan')

@@ -59,7 +59,7 @@ describe.skipIf(!etcdInstalled())('settings of attached clusters', () => {
       .toMatchObject({
         quorumMargin: { canLose: 0 },
         dependsOn: { name: 'store' },
-        sentence: expect.stringMatching(/Losing one member of store.* confirmed .* ago, in \d+ m?s\.$/) as string,
+        sentence: expect.stringMatching(/Losing one member of store.* confirmed .* ago and took \d+ m?s\.$/) as string,
       })
     const clusterId = value(await client.call('clusters.list', {}))[0]?.id ?? ''
     const rules = value(await client.call('health.rules', { clusterId })).map(({ code }) => code)

@@ -85,7 +85,7 @@ test('stuck and invalid Backups are named, and the schedule sets the expected ag
   await attach()
   await until('Writes go on', 'observe', 'db/pg')
   const withoutGrant = await said('cluster', 'backups', 'db/pg')
-  expect(withoutGrant).toContain('The Backup hung is unfinished')
+  expect(withoutGrant).toContain('The Backup hung has not finished')
   expect(withoutGrant).toContain('The Backup typo is invalid')
   expect(withoutGrant).toMatch(/is not allowed to list.* scheduledbackups/)
 

@@ -193,7 +193,7 @@ test('a holder whose session the cluster has ended is told, and its command is e
   expect(await raft('lock', 'leased', '--', ...TELL_TOKEN).ended).toMatchObject({ code: 0 })
   expect(await holder.ended).toMatchObject({
     code: 9,
-    stderr: expect.stringContaining('leased is lost: the cluster ended its session') as string,
+    stderr: expect.stringContaining('leased was lost: the cluster ended its session') as string,
   })
 })
 

@@ -231,7 +231,9 @@ describe.runIf(process.platform === 'linux')('a repair', () => {
     const { sh, context, target } = setUp()
     sh('mkdir data/member; ln -s /elsewhere data/member/wal; ln -s /logs data/log')
     const copy = { script: ':', bytes: 1, keeps: (link: string) => link === 'log' }
-    expect(planCopy(target, await survey(context, target), copy).space.en).toMatch(/not carried over.*: member\/wal\.$/)
+    expect(planCopy(target, await survey(context, target), copy).space.en).toMatch(
+      /will not be recreated.*: member\/wal\.$/,
+    )
   })
 
   it('keeps the steps of a run that an earlier release has begun on a mount point', async () => {

@@ -43,7 +43,7 @@ test.skipIf(!etcdInstalled())('rules inherit until they are changed, and silence
   for (const [line, message] of Object.entries({
     'rule set quota limit=0.9': 'is declared in',
     'rule set orders/quota limit=90': 'Specify a fraction from 0 to 1',
-    'rule set no-leader limit=1': 'has no limit',
+    'rule set no-leader limit=1': 'has no configurable limit',
     'rule set slow-disk unit=days': 'cannot be changed',
     'rule set slow-disk cluster=orders': 'Change the rule orders/slow-disk',
     'rule add slow-disk limit=1': 'already been modified',

@@ -84,7 +84,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   ).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
-      /forwarding: on → off\nsnapshot-after: 5000 → 2000\nRestarted one at a time: n\d, n\d, n\d \(transfers leadership first\)/,
+      /forwarding: on → off\nsnapshot-after: 5000 → 2000\nMembers will be restarted one at a time: n\d, n\d, n\d \(transfers leadership first\)/,
     ) as string,
   })
   expect(await run('sandbox', 'options', 'demo', '--set', 'reads=index')).toMatchObject({

@@ -32,6 +32,6 @@ test.skipIf(!hasMariadb())('a switchover of MariaDB loses nothing, also if the c
     const refused = await quorate.plan('switchover', '--waive', 'exempt-accounts-unused')
     expect(refused.code).toBe(1)
     expect(blockersOf(refused.plan)).toContain('read-only-binds: not-met')
-    expect(outputOf(refused)).toContain("'legacy'@'%' is connected")
+    expect(outputOf(refused)).toContain("'legacy'@'%' are connected")
   })
 })

@@ -11,10 +11,12 @@ test('Dragonfly raises no alert, is promised no failover, and cannot be switched
   const { client, clusterId, untilSeen, firedSince } = await attach('redis', (await serveDragonfly()).primary)
   await untilSeen('both members', ({ derivation }) => derivation.margin.agreeing === 2)
   const verbs = value(await client.call('operations.verbs', { clusterId }))
-  const refused = verbs.filter(({ whyNot }) => whyNot?.message.en.includes('Dragonfly is untested')).map(({ id }) => id)
+  const refused = verbs
+    .filter(({ whyNot }) => whyNot?.message.en.includes('has not been tested with Dragonfly'))
+    .map(({ id }) => id)
   expect(refused).toEqual(expect.arrayContaining(['switchover', 'failover', 'restart', 'stop', 'rejoin']))
   const planned = await client.call('operations.plan', { clusterId, verb: 'switchover', input: {}, waive: [] })
-  expect(JSON.stringify(planned)).toContain('Dragonfly is untested')
+  expect(JSON.stringify(planned)).toContain('has not been tested with Dragonfly')
   expect(value(await client.call('readiness.get', { clusterId, isFresh: true }))).toMatchObject({
     failovers: [{ outcome: 'unknown', candidates: [{ verdict: 'unknown' }] }],
   })

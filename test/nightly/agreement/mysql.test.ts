@@ -268,7 +268,7 @@ const GROUP: readonly Row[] = [
     name: 'a locked member is elected',
     arrange: (cluster) => lockSecondary(cluster, 80).then(() => killPrimary(cluster)),
     writes: 'refused',
-    says: /only after it has applied 120 transactions \(Waiting for global read lock\)/,
+    says: /will not accept writes until it has applied 120 transactions \(Waiting for global read lock\)/,
     alerts: ['mysql.primary-backlog', 'node-failed'],
     passing: ['no-leader'],
     step: 'relieve-replica',

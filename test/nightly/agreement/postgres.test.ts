@@ -200,7 +200,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
     name: 'the synchronous standby freezes while nobody writes',
     writes: 'refused',
-    says: /waits for 1 standby, with 0 available to confirm/,
+    says: /needs confirmation from 1 standby, with 0 currently available/,
     alerts: ['node-failed', 'quorum-lost'],
     step: 'reach-member',
     arrange: async ({ db }, watched) => {
@@ -214,7 +214,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
     name: 'remote_apply waits for a standby whose replay is paused',
     writes: 'refused',
-    says: /0 available to confirm/,
+    says: /0 currently available/,
     alerts: ['postgres.replay-paused (pending)', 'quorum-lost'],
     step: 'restore-members',
     arrange: ({ db }) =>

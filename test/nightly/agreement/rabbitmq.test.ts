@@ -171,7 +171,7 @@ agreement<RabbitMq>('RabbitMQ', {
       name: 'a classic queue and a stream',
       writes: 'accepted',
       canLose: 0,
-      says: /one node only: 1/,
+      says: /only one node: 1/,
       alerts: [],
       arrange: (cluster) =>
         Promise.all([declare(cluster, 'plain', CLASSIC), declare(cluster, 'events', { 'x-queue-type': 'stream' })]),
@@ -303,7 +303,7 @@ agreement<RabbitMq>('RabbitMQ', {
           declare(cluster, 'local', CLASSIC, THIRD),
           declare(cluster, 'log', { 'x-queue-type': 'stream' }, THIRD),
         ])
-        await untilSaid(/one node only: 1/)
+        await untilSaid(/only one node: 1/)
         await cluster.servers.kill(THIRD)
       },
       async restore(cluster) {

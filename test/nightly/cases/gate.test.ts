@@ -136,7 +136,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     await db.until('n2', 'select 1', /1/)
     await bed.host('n1').kill('postgres')
     const plan = await quorate.readyPlan('failover', '--accept-loss')
-    expect(JSON.stringify(plan.warnings)).toContain(`cancels operation ${id}`)
+    expect(JSON.stringify(plan.warnings)).toContain(`will cancel operation ${id}`)
     expect((await quorate.apply(plan)).code).toBe(0)
     const { run } = await quorate.call('operations.get', { id })
     expect(run).toMatchObject({

@@ -48,7 +48,7 @@ describePart(import.meta.filename, (part) => {
     await cluster.patch({ metadata: { annotations: { touched: 'true' } } })
     const { derivation, sentence } = await watched.untilFiring('postgres.cnpg-operator-cut-off')
     expect(derivation).toMatchObject({ writes: 'accepted', margin: { canLose: 0 } })
-    expect(sentence).toContain('would not fail over')
+    expect(sentence).toContain('would not perform a failover')
   })
 
   test('failoverQuorum withholds a failover until enough standbys are back', { timeout: TIMEOUT_MS }, async () => {

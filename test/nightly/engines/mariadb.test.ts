@@ -142,7 +142,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       await secure(tlsOf({ ca: null, verify: 'none' })),
     ]).toEqual(['', '', ''])
     expect(await secure(tlsOf({ serverName: 'other.test' }))).toContain('was issued for another name')
-    expect(await secure(tlsOf({ ca: null }))).toContain('an authority that was not provided')
+    expect(await secure(tlsOf({ ca: null }))).toContain('whose certificate was not provided')
     expect(await secure(tlsOf(), 3)).toContain('does not use TLS')
     await cluster.sql(
       1,

@@ -145,7 +145,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     expect(moment.expected).toHaveLength(3)
     await cluster.sql(await cluster.leader(), 'create table unconfirmed ()')
     await cluster.call('PATCH', '/config', { synchronous_mode_strict: true })
-    await watched.untilSaid(/^Writes have stopped.* waits for 1 standby, with 0 available to confirm\./)
+    await watched.untilSaid(/^Writes have stopped.* needs confirmation from 1 standby, with 0 currently available\./)
     await cluster.call('PATCH', '/config', { synchronous_mode: null, synchronous_mode_strict: null })
     for (const name of standbys) cluster.servers.restart(name)
     await watched.untilWell()

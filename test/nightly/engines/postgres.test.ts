@@ -99,7 +99,7 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
   await untilIssue(watched, /^The slot p2 is inactive and retains \S+ KiB of WAL on p1/)
 
   await cluster.set('p3', { primary_conninfo: 'host=127.0.0.1 port=1' })
-  await watched.untilSaid(/^Writes have stopped.*0 available to confirm/)
+  await watched.untilSaid(/^Writes have stopped.*0 currently available/)
   await watched.untilSeen('p3 cut off', ({ derivation }) =>
     derivation.issues.some((issue) => issue.code === 'standby-astray'),
   )

@@ -414,7 +414,9 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     await redis.cli(first, 'cluster', 'addslotsrange', '10', '5460')
     await move('5451')
     await redis.beQuick()
-    await watched.untilSaid(/^Writes go on\. 2 of 2 shards cannot lose a member.*majority of the 2 primaries/)
+    await watched.untilSaid(
+      /^Writes go on\. As configured, 2 of 2 shards cannot tolerate losing a member.*majority of the 2 primaries/,
+    )
     expect(groupAt(await watched.untilWell(), first)).toMatchObject({ groupId: 'shard-3', role: 'replica' })
   })
 })

@@ -117,7 +117,7 @@ async function story(): Promise<void> {
   const urls = [await serve(file, data), await serve(file, ['--data', servers.folder('standby')])]
   await untilWell()
   for (const index of INDEXES)
-    expect(await succeeds('impact', nodeName(index), ...data)).toContain(`The cluster loses ${podName(index)}.`)
+    expect(await succeeds('impact', nodeName(index), ...data)).toContain(`The cluster would lose ${podName(index)}.`)
   expect((await run('impact', nodeName(0), 'zone-1', ...data)).code).toBe(4)
 
   const manifest = await succeeds('k8s', 'guard-manifest', '--ca-file', plane.certificateFile, ...data)

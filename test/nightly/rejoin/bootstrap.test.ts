@@ -75,7 +75,9 @@ describe.concurrent('bootstrap', () => {
     await outage(site, (member) => bed.host(member).stop(galera.service))
     for (const host of db.hosts) await host.run(`echo wsrep-cluster-address=gcomm://${db.endpoints(4567)} >>my.cnf`)
     const heal = await bed.host('n3').kill('sshd')
-    expect.soft((await performOnce(site, 'bootstrap', '--accept-loss')).results.join()).toContain('lost: n3')
+    expect
+      .soft((await performOnce(site, 'bootstrap', '--accept-loss')).results.join())
+      .toContain('Left out of the group: n3')
     const writer = await site.startWriter()
     await heal()
     expect.soft(outputOf(await quorate.plan('start', n3))).toMatch(/grastate.dat.*--waive data-replaced/)

@@ -159,7 +159,7 @@ describe.runIf(canRun(mariadb)).concurrent('mariadb', () => {
     expect.soft(await site.bed.host('n3').run('cat db.quorate/*/job-copy/output || :')).toContain('gave way')
     expect.soft((await applying).code).not.toBe(0)
 
-    expect((await performOnce(site, ...rebuild)).summary).toContain('by a dump')
+    expect((await performOnce(site, ...rebuild)).summary).toContain('with a logical dump')
     const [original, copied] = await checksums(site, 'odd, s, zones')
     expect(copied).toBe(original)
     await expectWhole(site, { writer, lost: [] })

@@ -57,7 +57,7 @@ describe.runIf(canRun(patroni)).concurrent('Patroni', () => {
     await bed.host('n3').run(`install -d -o postgres logs; ln -s ${DATA}/logs pg/log`)
     await bed.host('n1').run('install -m 600 /dev/null pg/postgresql.conf.bak')
     const plan = await quorate.readyPlan('reinitialize', 'n3')
-    expect(JSON.stringify(plan.warnings)).toContain('removes them: log')
+    expect(JSON.stringify(plan.warnings)).toContain('remove them: log')
     expect((await quorate.apply(plan)).run?.failure?.message).toContain('Permission denied')
     expect(await db.query('n3', 'select pg_is_in_recovery()')).toBe('t')
     await bed.host('n1').run('rm pg/postgresql.conf.bak')

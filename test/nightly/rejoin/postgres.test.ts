@@ -111,7 +111,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     const interrupt = 'cat >bin/pg_rewind; chmod 755 bin/pg_rewind'
     quorate.atStep({ phase: 'before', stepId: 'rewind' }, () => host.run(interrupt, FILLING_REWIND))
     const { run } = await quorate.apply(rewind)
-    expect(JSON.stringify(run?.failure)).toMatch(/No space.*Do not start it/)
+    expect(JSON.stringify(run?.failure)).toMatch(/No space.*Do not start the member/)
     await host.run('rm bin/pg_rewind filler')
     await expectRefused(site, 'start n1', /incomplete/)
     await expectRefused(site, 'restart n1', /incomplete/)
@@ -159,7 +159,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     await site.bed.reject('app', 'n1')
     await host.start('postgres')
     await db.until('n1', OWN, /f$/)
-    await expectRefused(site, `rejoin ${loss.primary} --rebuild`, /rather than the reverse/)
+    await expectRefused(site, `rejoin ${loss.primary} --rebuild`, /not the other way round/)
     await expectRefused(site, 'rejoin n1 --rebuild', /tablespaces/)
     const run = await performOnce(site, 'rejoin', 'n1', '--save-to', '/tmp/it is')
     await expectSaved(site, loss, `'${run.savedWrites?.path}'`, READ_WAL)

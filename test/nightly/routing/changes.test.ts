@@ -132,7 +132,9 @@ describe.skipIf(!haproxyInstalled())('a route in use', () => {
     await service.stop()
     await startConsole(data, { mode: 'command' })
     expect(await cli('route', 'set', 'web', 'service=green')).toMatchObject({ code: 0, stderr: '' })
-    expect((await cli('route', 'set', 'web', `listen=${await freeAddress()}`)).stderr).toContain('Only a running')
+    expect((await cli('route', 'set', 'web', `listen=${await freeAddress()}`)).stderr).toContain(
+      'only while the console is running',
+    )
     expect(await responseAt(listen)).toBe('green')
     expect(await cli('route', 'disable', 'web')).toMatchObject({ code: 0 })
     expect(await responseAt(listen)).toBe('')

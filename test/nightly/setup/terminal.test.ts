@@ -45,7 +45,7 @@ describe.skipIf(!canBoot()).concurrent('cluster setup', () => {
     expect(await setUp(site, '--yes', '--accept-new', '--operations', ...FRESH, ...admin)).toEqual({
       code: 1,
       open: ['commands: missing', 'canary: off'],
-      problems: expect.stringMatching(/^n1, n2 and n3: The SSH user lacks permissions/),
+      problems: expect.stringMatching(/^n1, n2 and n3: The SSH user lacks permission to/),
     })
     const script = await printedBy(site, ...EVERYTHING, ...FRESH, '--script')
     await runOnHosts(debian, script)

@@ -96,7 +96,7 @@ describe.skipIf(!etcdInstalled())('etcd', () => {
     const writer = await Writer.start(store)
 
     const { stdout } = await quorate.succeed('apply', (await quorate.readyPlan('defragment', '--all')).id, '--yes')
-    expect(stdout.match(/(?<=The database of )\w+/g)).toEqual([expect.any(String), expect.any(String), leader])
+    expect(stdout.match(/\w+(?=’s database size went)/g)).toEqual([expect.any(String), expect.any(String), leader])
     expect((await byRank())[0]).not.toBe(leader)
 
     const before = [...(await store.readAll())]
