@@ -35,8 +35,8 @@ export const TRIGGERS = {
   'operation.before': trigger(t`Runs before an operation; a failure vetoes the operation`),
   'operation.paused': trigger(t`Runs while writes are paused, within the pause limit`),
   'operation.after': trigger(t`Runs at the end of an operation, whatever its outcome`),
-  'operation.started': trigger(t`An operation has started (non-blocking)`),
-  'operation.ended': trigger(t`An operation has ended (non-blocking)`, 'operation-ended'),
+  'operation.started': trigger(t`An operation has started, and does not wait for the function`),
+  'operation.ended': trigger(t`An operation has ended, and does not wait for the function`, 'operation-ended'),
   'route.changed': trigger(
     t`A route or discovery name now points to different members`,
     'route-moved',

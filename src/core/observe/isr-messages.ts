@@ -101,5 +101,5 @@ export const ISR_MESSAGES = {
   'cause.isr.below-minimum': t`Replicas are down, or too far behind their leader.`,
   'advice.isr.below-minimum': t`Bring the missing replicas back. Lower the minimum ISR only if you accept the risk of data loss.`,
   'cause.isr.waiting': CAUSE_NOT_SHOWN,
-  'advice.isr.waiting': t`If the voters still have a quorum, this will resolve within about a minute. Otherwise bring voters back first.`,
+  'advice.isr.waiting': t`If the voters still have a quorum, wait about a minute for this to resolve. Otherwise bring voters back first.`,
 } satisfies Readonly<Record<keyof typeof ISR_MESSAGE_PARAMETERS, Translations>>

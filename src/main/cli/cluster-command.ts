@@ -148,7 +148,7 @@ function upCommand(options: ClusterCommandOptions): Command {
     )
     .option(
       '--port <port>',
-      'member port on each host, also used for members added later; additional members on a host use the next ports (default: any free ports)',
+      'member port on each host (default: any free port), also used for members added later; additional members on a host use the next ports',
     )
     .addOption(
       new Option('--nodes <count>', `how many nodes hold the data (default: 3; 4 for pbft; ${SHARDED_COUNTS})`)
@@ -157,12 +157,12 @@ function upCommand(options: ClusterCommandOptions): Command {
     )
     .option(
       '--shards <count>',
-      `spread the keys over this many Raft groups, 1 to ${SHARDS_MAX}; more can be added later (default: not sharded)`,
+      `spread the keys over this many Raft groups, 1 to ${SHARDS_MAX} (default: not sharded); more can be added later`,
     )
     .addOption(
       new Option(
         '--commit <protocol>',
-        'with --shards: the transaction commit protocol; three-phase is for local clusters (default: two-phase)',
+        'with --shards: the transaction commit protocol (default: two-phase); three-phase is for local clusters',
       ).choices(COMMIT_PROTOCOLS),
     )
     .option(

@@ -145,7 +145,10 @@ export class PodTunnels {
     const message = t`The login to ${this.#via} has not finished yet.`
     return {
       code: 'unreachable',
-      ...localize({ message, hint: t`The context’s exec plug-in may be running, or waiting for your consent.` }),
+      ...localize({
+        message,
+        hint: t`Check whether the context’s exec plug-in is still running or is waiting for your consent.`,
+      }),
     }
   }
 

@@ -71,7 +71,7 @@ export function handshakeFailure(
     return fail(
       'not-a-server',
       t`${url.href} did not respond like a Quorate server (HTTP ${status}).`,
-      t`Check the address and its sub-path. Any reverse proxy must forward WebSockets.`,
+      t`Check the address and its sub-path. If you use a reverse proxy, check that it forwards WebSockets.`,
     )
   const version = serverVersion(response)
   const server = version === null ? t`The server at ${url.host}` : t`The server at ${url.host} (${version})`
@@ -88,7 +88,7 @@ export function handshakeFailure(
     t`The token may have expired or been revoked.`,
     bySurface(
       'An administrator creates one with `quorate token create`.',
-      t`An administrator can create a token in the server’s Settings, under Access.`,
+      t`Ask an administrator to create a token in the server’s Settings, under Access.`,
     ),
   )
   if (status === 401) return fail('unauthorized', t`${server} did not accept the token.`, hint)
@@ -101,6 +101,6 @@ export function handshakeFailure(
   return fail(
     'not-a-server',
     t`${server} refused the address ${url.href} (HTTP ${status}).`,
-    t`Use the server's own URL, with its sub-path. Any reverse proxy must forward WebSockets.`,
+    t`Use the server's own URL, with its sub-path. If you use a reverse proxy, check that it forwards WebSockets.`,
   )
 }

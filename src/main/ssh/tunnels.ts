@@ -72,7 +72,7 @@ export class Tunnels {
           code: 'not-reached',
           ...localize({
             message: t`${this.host} has not responded yet.`,
-            hint: t`The connection is being established.`,
+            hint: t`Wait for the connection to be established.`,
           }),
         }
   }

@@ -21,7 +21,7 @@ test.skipIf(!hasMongodb())('MongoDB: one address shows three members, and the pr
   expect(await planOf(privileged)).not.toContain('aborted')
   const transaction = { lsid: { id: new UUID() }, txnNumber: Long.ONE, startTransaction: true, autocommit: false }
   await set.ask(primary, { insert: 'open', documents: [{}], ...transaction }, 'shop')
-  expect(await planOf(watched)).toContain('will be aborted (currently 1)')
+  expect(await planOf(watched)).toContain('will be aborted. It currently has 1')
   await expect.poll(() => planOf(privileged), { interval: 500 }).toMatch(/The oldest are from 127\S+ \(\d/)
 
   await set.servers.kill(primary)

@@ -27,7 +27,7 @@ export const AVAILABILITY_RULES = [
     messages: {
       'advice.restore-attached': t`Bring members back until a majority responds. As a last resort, if they are lost permanently, copy the surviving members’ data and follow the engine’s procedure for a lost quorum, which can lose acknowledged writes.`,
       'cause.standbys-unlisted': t`All known members are replicating, but the primary counts too few of them as synchronous.`,
-      'advice.compare-standbys': t`Compare the synchronous members in the primary’s settings (names and count) with the members that are connected, and check that they have caught up.`,
+      'advice.compare-standbys': t`Compare the names and number of synchronous members in the primary’s settings with the members that are connected, and check that they have caught up.`,
       'issue.quorum-lost': t`Quorum lost. {answering} of {voters} voters is responding; {needed} are needed. Writes have stopped. | Quorum lost. {answering} of {voters} voters are responding; {needed} are needed. Writes have stopped.`,
       'issue.quorum-lost-one': t`Quorum lost. {answering} of {voters} voters are responding; {needed} is needed. Writes have stopped.`,
       'issue.quorum-lost-all': t`Quorum lost. The only member is not responding. Writes have stopped. | Quorum lost. None of the {voters} members is responding. Writes have stopped.`,

@@ -134,7 +134,7 @@ export const CAPACITY_RULES = [
     title: t`Readiness finding`,
     description: t`There is an open readiness finding with a severity above info. This rule is off by default.`,
     messages: {
-      'issue.not-ready': t`The readiness finding {finding} is open ({names}).`,
+      'issue.not-ready': t`The readiness finding {finding} is open (members: {names}).`,
       'cause.not-ready': t`A setting would cause problems at the next failover or restart.`,
       'advice.not-ready': t`Apply the suggested fix, or accept the finding with a reason.`,
     },

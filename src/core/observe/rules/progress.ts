@@ -65,7 +65,7 @@ export const PROGRESS_RULES = [
       'advice.progress.commit': t`Check what the writes are waiting for. A write that is cancelled now may still commit.`,
       'progress.finding.table-lock': t`{writesKey} for a table lock on {name}; writes have been queuing for {forMs}`,
       'cause.progress.table-lock': t`A session holds a lock on the table, or is waiting for one ahead of the blocked writes.`,
-      'advice.progress.table-lock': t`If a schema change is waiting in the queue, cancelling it will unblock the writes behind it. Otherwise ask the blocking transaction’s owner to finish it; terminating the session will roll the transaction back.`,
+      'advice.progress.table-lock': t`If a schema change is waiting in the queue, cancel it to unblock the writes behind it. Otherwise ask the blocking transaction’s owner to finish it; terminating the session will roll the transaction back.`,
       'progress.finding.row-lock': t`{writesKey} for a row lock on {name}; writes have been queuing for {forMs}`,
       'cause.progress.row-lock': t`An open transaction has locked rows that the blocked writes need.`,
       'advice.progress.row-lock': t`Ask the blocking transaction’s owner to finish it. Terminating the session will roll the transaction back.`,

@@ -188,7 +188,7 @@ const serviceOptions = (): Option[] => [
   repeatable('--header <name:value>', 'an HTTP header to send with each request'),
   repeatable('--header-file <name:file>', 'a header whose value is read from a file'),
   repeatable('--header-env <name:variable>', "a header whose value is read from the console's environment"),
-  new Option('--ca-file <file>', 'CA certificate for verifying the service (PEM)'),
+  new Option('--ca-file <file>', 'CA certificate (PEM) for verifying the service'),
   new Option('--from <address>', 'e-mail: the sender'),
   repeatable('--to <address>', 'e-mail: a recipient'),
   new Option('--every <duration>', 'interval between heartbeats; default: 1m'),

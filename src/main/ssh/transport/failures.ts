@@ -9,7 +9,7 @@ type Host = Pick<HostSettings, 'name' | 'user'>
 export const timeoutFailure = ({ name }: Host, ms: number, stage: string): ConnectionFailure => ({
   code: 'not-reached',
   ...localize({
-    message: t`${name} did not respond within ${ms / 1000} s (${stage}).`,
+    message: t`${name} did not respond within ${ms / 1000} s (stage: ${stage}).`,
     hint: t`Check that the host is not overloaded, and that no firewall is blocking the connection.`,
   }),
 })
@@ -47,7 +47,7 @@ export function loginRejected(
       code: 'login-rejected',
       ...localize({
         message: t`${name} accepted ${methods} for ${user}, and requires further authentication. ${tried}`,
-        hint: t`The server requires more than one method (AuthenticationMethods in its sshd_config). The Quorate window prompts for a password or a code.`,
+        hint: t`Connect from the Quorate window, and enter the password or code when prompted. AuthenticationMethods in the server’s sshd_config requires more than one login method.`,
       }),
     }
   }
@@ -101,14 +101,17 @@ export const connectionBroken = ({ name }: Host, reason: Text): ConnectionFailur
 
 export const connectionClosed = ({ name }: Host): ConnectionFailure => ({
   code: 'connection-lost',
-  ...localize({ message: t`The connection to ${name} was closed.`, hint: t`Quorate reconnects automatically.` }),
+  ...localize({
+    message: t`The connection to ${name} was closed.`,
+    hint: t`Wait for Quorate to reconnect automatically.`,
+  }),
 })
 
 export const connectionUnresponsive = ({ name }: Host): ConnectionFailure => ({
   code: 'connection-lost',
   ...localize({
     message: t`${name} is no longer responding on this connection.`,
-    hint: t`Quorate reconnects automatically.`,
+    hint: t`Wait for Quorate to reconnect automatically.`,
   }),
 })
 

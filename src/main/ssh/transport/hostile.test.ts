@@ -95,7 +95,7 @@ it('a host that hangs is given up in time, and no other waits for it', async () 
   value(await network.connect('db1'))
   expect(await Promise.race([hangs, Promise.resolve('still waits')])).toBe('still waits')
   expect(await hangs).toMatchObject({
-    error: { code: 'not-reached', message: 'db2 did not respond within 5 s (greeting).' },
+    error: { code: 'not-reached', message: 'db2 did not respond within 5 s (stage: greeting).' },
   })
 })
 

@@ -29,7 +29,7 @@ const LOOPBACK_GONE = fail(
 const SERVER_GONE = fail(
   'server-gone',
   t`The server cannot be reached.`,
-  t`A reverse proxy must forward WebSocket connections.`,
+  t`If you use a reverse proxy, check that it forwards WebSocket connections.`,
 )
 
 function openSocket(token: string | null, signal: AbortSignal): Promise<Channel | null> {

@@ -169,7 +169,7 @@ function hasDataCondition({ id, deployment }: Fate, cluster: ClusterSnapshot): C
         if (!result.output.includes('missing')) return null
         return {
           message: t`${directory} holds no database, so the entrypoint of ${name} would create an empty one and run it as a primary.`,
-          advice: t`Restore the member’s volume, or rejoin the member (fail over first if it was the primary).`,
+          advice: t`Restore the member’s volume, or rejoin the member. If the member was the primary, fail over before you rejoin it.`,
         }
       },
     },

@@ -79,7 +79,7 @@ function whyTooTight({ path, volume, peakBytes, isUpperBound, claimedBytes, shar
   return [
     {
       message: joined(
-        t`No space: ${path} needs about ${size}, and ${free} is free.`,
+        t`No space in ${path}: about ${size} is needed, and the volume has ${free} free.`,
         claimedBytes > 0 ? t`Another operation is about to use ${claimed} of the free space.` : undefined,
         shared?.[sharers?.isCertain ? 'certain' : 'possible'],
       ),

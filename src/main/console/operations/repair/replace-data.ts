@@ -193,7 +193,7 @@ export const deletionLoss = ({ member: { name } }: Target): Translations =>
 
 export function describeSpace(found: Survey, bytes: number): Translations {
   const [size, free] = [formatBytes(bytes), formatBytes(found.freeBytes)]
-  return t`The copy needs about ${size}, and ${free} is free.`
+  return t`The copy needs about ${size}, and the volume has ${free} free.`
 }
 
 function describeLinks(links: readonly string[]): Translations | undefined {

@@ -4,7 +4,7 @@ export default {
     singleSignOn: 'Use single sign-on',
     or: 'or',
     token: 'Token',
-    tokenHint: 'An administrator can create a token with “quorate token create”.',
+    tokenHint: 'Ask an administrator to create a token with “quorate token create”.',
     submit: 'Sign in',
     signOut: 'Sign out',
     signOutFailed: 'Could not sign out',
@@ -30,7 +30,7 @@ export default {
       failures: {
         'server-gone': {
           title: 'The server is unreachable.',
-          hint: 'The data shown may be stale. Quorate keeps trying to reconnect. A reverse proxy must forward WebSocket connections.',
+          hint: 'The data shown may be stale. Quorate keeps trying to reconnect. If you use a reverse proxy, check that it forwards WebSocket connections.',
         },
       },
     },

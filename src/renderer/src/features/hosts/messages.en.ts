@@ -77,7 +77,7 @@ export default {
       nothingFits: 'No host matches the filter',
       all: 'Show all',
       none: 'No hosts yet',
-      noneHint: 'If Quorate has SSH access to a member’s host, it can monitor the host’s volumes and read its logs.',
+      noneHint: 'Give Quorate SSH access to a member’s host to monitor the host’s volumes and read its logs.',
       conditions: {
         down: 'Down',
         degraded: 'Degraded',

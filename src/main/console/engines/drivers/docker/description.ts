@@ -37,7 +37,7 @@ export const DOCKER: EngineSpec = {
         'count',
         'lowest',
         t`Managers up`,
-        t`Managers that the leader can reach, including itself (Reachability in /nodes).`,
+        t`Managers that the leader can reach, including itself. Based on Reachability in /nodes.`,
       ],
       ['docker.nodes', 'count', 'highest', t`Nodes`, t`Managers and workers (Swarm.Nodes in /info).`],
       [

@@ -53,7 +53,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['leadership', 'network'],
     title: t`Leader cut off`,
     message: t`{name} still claims to be the leader, but cannot reach a majority of the managers.`,
-    advice: t`Check the other managers, and the network between them (port 2377 by default).`,
+    advice: t`Check the other managers, and that they can reach each other on the Swarm port (2377 by default).`,
   },
   {
     code: 'docker.leaderless',
@@ -67,7 +67,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Manager without a leader`,
     message: t`{name} is getting no response from a leader.`,
     cause: t`Existing tasks keep running.`,
-    advice: t`Start the missing managers, or repair the network between them (port 2377 by default).`,
+    advice: t`Start the missing managers, or repair the network so that they can reach each other on the Swarm port (2377 by default).`,
   },
   {
     code: 'docker.many-managers',

@@ -13,7 +13,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
     unit: 'rate',
     whole: 'sum',
     title: t`Client writes`,
-    help: t`Successful write requests, excluding canary writes (grpc_server_handled_total).`,
+    help: t`Successful write requests, excluding canary writes. Based on grpc_server_handled_total.`,
   },
   'proposals-pending',
   'proposals-failed-per-second',

@@ -16,7 +16,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'rate',
       'sum',
       t`Client writes`,
-      t`Documents written, excluding canary writes (metrics.document in serverStatus).`,
+      t`Documents written, excluding canary writes. Based on metrics.document in serverStatus.`,
     ],
     ['mongodb.reads', 'rate', 'sum', t`Queries`, t`Queries per second (opcounters.query in serverStatus).`],
     [
@@ -24,7 +24,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'ms',
       'highest',
       t`Majority commit lag`,
-      t`How far the majority commit point trails the primary's last write (optimes in replSetGetStatus).`,
+      t`How far the majority commit point trails the primary's last write. Based on optimes in replSetGetStatus.`,
     ],
     [
       'mongodb.oplog-window',

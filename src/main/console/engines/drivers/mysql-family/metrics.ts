@@ -10,7 +10,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     unit: 'rate',
     whole: 'sum',
     title: t`Queries`,
-    help: t`Statements sent by clients, excluding this console’s own (Questions).`,
+    help: t`Statements sent by clients, excluding this console’s own. Based on Questions.`,
   },
   {
     name: 'mariadb.writes',
@@ -24,7 +24,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     unit: 'rate',
     whole: 'highest',
     title: t`Rows changed`,
-    help: t`Rows inserted, updated or deleted, including by replication (Handler_write, Handler_update, Handler_delete).`,
+    help: t`Rows inserted, updated or deleted, including by replication. Based on Handler_write, Handler_update, Handler_delete.`,
   },
   {
     name: 'mariadb.connections',
@@ -47,7 +47,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     unit: 'rate',
     whole: 'sum',
     title: t`Slow queries`,
-    help: t`Statements that take longer than long_query_time (Slow_queries).`,
+    help: t`Statements that take longer than long_query_time. Based on Slow_queries.`,
   },
   {
     name: 'mariadb.row-lock-waits',
@@ -70,7 +70,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     whole: 'highest',
     rule: 'mariadb.time-lag',
     title: t`Replica lag`,
-    help: t`Age of the write that a replica is applying, minus its ${terms.delay} (${terms.lag}).`,
+    help: t`How far a replica is behind its source, excluding any delay set with ${terms.delay}. Based on ${terms.lag}.`,
   },
   {
     name: 'mariadb.flow-control',
@@ -93,6 +93,6 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     unit: 'rate',
     whole: 'sum',
     title: t`Write conflicts`,
-    help: t`Transactions that Galera aborts because they conflict with a write on another node (wsrep_local_cert_failures, wsrep_local_bf_aborts).`,
+    help: t`Transactions that Galera aborts because they conflict with a write on another node. Based on wsrep_local_cert_failures, wsrep_local_bf_aborts.`,
   },
 ]

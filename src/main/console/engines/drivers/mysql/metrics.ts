@@ -15,7 +15,7 @@ export const METRICS: readonly EngineMetric[] = [
     unit: 'rate',
     whole: 'highest',
     title: t`Rows changed`,
-    help: t`Rows inserted, updated or deleted, including by replication (Innodb_rows_inserted, Innodb_rows_updated, Innodb_rows_deleted).`,
+    help: t`Rows inserted, updated or deleted, including by replication. Based on Innodb_rows_inserted, Innodb_rows_updated, Innodb_rows_deleted.`,
   },
   {
     name: 'mysql.applier-queue',
@@ -31,6 +31,6 @@ export const METRICS: readonly EngineMetric[] = [
     unit: 'rate',
     whole: 'highest',
     title: t`Write conflicts`,
-    help: t`Transactions that the group rolls back because they conflict with a write on another member (COUNT_CONFLICTS_DETECTED).`,
+    help: t`Transactions that the group rolls back because they conflict with a write on another member. Based on COUNT_CONFLICTS_DETECTED.`,
   },
 ]

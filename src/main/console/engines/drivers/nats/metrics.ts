@@ -47,7 +47,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'count',
       'sum',
       t`Stored messages`,
-      t`Messages in streams, counting every replica (messages in JSZ).`,
+      t`Messages in streams, counting every replica. Based on messages in JSZ.`,
     ],
     ['nats.api-errors', 'rate', 'sum', t`JetStream API errors`, t`Failed API requests per second (api.errors in JSZ).`],
   ]),

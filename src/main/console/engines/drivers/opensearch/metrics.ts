@@ -4,7 +4,13 @@ import { defineBrokerMetrics } from '../../polling/broker-metrics'
 
 export const METRICS: NonNullable<EngineDescription['metrics']> = [
   ...defineBrokerMetrics([
-    ['opensearch.indexing', 'rate', 'sum', t`Indexing`, t`Documents indexed, on primaries and replicas (index_total).`],
+    [
+      'opensearch.indexing',
+      'rate',
+      'sum',
+      t`Indexing`,
+      t`Documents indexed, on primaries and replicas. Based on index_total.`,
+    ],
     ['opensearch.queries', 'rate', 'sum', t`Queries`, t`Shard-level queries (query_total).`],
     [
       'opensearch.heap-used',
@@ -34,7 +40,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'count',
       'sum',
       t`Active shards`,
-      t`Started primaries and replicas of open indices (routing_table).`,
+      t`Started primaries and replicas of open indices. Based on routing_table.`,
     ],
   ]),
   {

@@ -38,6 +38,6 @@ export const METRICS = [
     whole: 'highest',
     rule: 'patroni.store-unseen',
     title: t`Time since last DCS contact`,
-    help: t`Stays below loop_wait while the member can reach the DCS (dcs_last_seen in /patroni).`,
+    help: t`Stays below loop_wait while the member can reach the DCS. Based on dcs_last_seen in /patroni.`,
   },
 ] as const satisfies readonly EngineMetric[]

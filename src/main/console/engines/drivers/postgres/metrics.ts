@@ -9,14 +9,14 @@ export const METRICS = [
     unit: 'rate',
     whole: 'sum',
     title: t`Transactions`,
-    help: t`Commits and rollbacks per second in all databases, including monitoring queries (pg_stat_database).`,
+    help: t`Commits and rollbacks per second in all databases, including monitoring queries. Based on pg_stat_database.`,
   },
   {
     name: 'postgres.writes',
     unit: 'rate',
     whole: 'sum',
     title: t`Client writes`,
-    help: t`Committed write transactions, excluding canary writes (txid_status).`,
+    help: t`Committed write transactions, excluding canary writes. Based on txid_status.`,
   },
   {
     name: 'postgres.connections',
@@ -25,7 +25,7 @@ export const METRICS = [
     whole: 'highest',
     rule: 'postgres.connections',
     title: t`Connections in use`,
-    help: t`Client connections as a share of max_connections, excluding reserved connection slots (pg_stat_activity).`,
+    help: t`Client connections as a share of max_connections, excluding reserved connection slots. Based on pg_stat_activity.`,
   },
   {
     name: 'postgres.wal-rate',
@@ -57,7 +57,7 @@ export const METRICS = [
     // The server stops assigning IDs up to three million before wraparound.
     exhausted: { kind: 'transaction-ids', at: 2 ** 31 - 3_000_000, rule: 'postgres.xids-exhausted' },
     title: t`Transaction ID age`,
-    help: t`Age of the oldest unfrozen transaction or multixact ID; writes stop near 2.1 billion (pg_database).`,
+    help: t`Age of the oldest unfrozen transaction or multixact ID; writes stop near 2.1 billion. Based on pg_database.`,
   },
   {
     name: 'postgres.longest-transaction',
@@ -72,7 +72,7 @@ export const METRICS = [
     unit: 'count',
     whole: 'sum',
     title: t`Sessions waiting for a lock`,
-    help: t`Sessions waiting for a lock held by another session (pg_stat_activity.wait_event_type).`,
+    help: t`Sessions waiting for a lock held by another session. Based on pg_stat_activity.wait_event_type.`,
   },
   {
     name: 'postgres.commit-waits',
@@ -86,6 +86,6 @@ export const METRICS = [
     unit: 'rate',
     whole: 'sum',
     title: t`Blocks read`,
-    help: t`Blocks per second that were not found in shared buffers (pg_stat_database.blks_read).`,
+    help: t`Blocks per second that were not found in shared buffers. Based on pg_stat_database.blks_read.`,
   },
 ] as const satisfies readonly EngineMetric[]

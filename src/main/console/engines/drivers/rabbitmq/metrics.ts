@@ -12,7 +12,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'count',
       'sum',
       t`Messages ready`,
-      t`Messages waiting for a consumer in the queues that the node leads (queue_messages_ready).`,
+      t`Messages waiting for a consumer in the queues that the node leads. Based on queue_messages_ready.`,
     ],
     [
       'rabbitmq.messages-unacked',
@@ -63,7 +63,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       'count',
       'sum',
       t`Erlang processes`,
-      t`The Erlang process count, which grows with connections, channels and queues (proc_used).`,
+      t`The Erlang process count, which grows with connections, channels and queues. Based on proc_used.`,
     ],
   ]),
   'memory-bytes',

@@ -9,7 +9,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     unit: 'rate',
     whole: 'sum',
     title: t`Client writes`,
-    help: t`Changes to keys, excluding canary writes (rdb_changes_since_last_save).`,
+    help: t`Changes to keys, excluding canary writes. Based on rdb_changes_since_last_save.`,
   },
   {
     name: 'redis.errors',
@@ -17,7 +17,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     unit: 'rate',
     whole: 'sum',
     title: t`Error replies`,
-    help: t`Commands that ended in an error, redirections included (total_error_replies).`,
+    help: t`Commands that ended in an error, redirections included. Based on total_error_replies.`,
   },
   {
     name: 'redis.used-memory',
@@ -40,7 +40,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       unless: { extra: 'maxmemory_policy', prefix: 'allkeys' },
     },
     title: t`Memory vs. maxmemory`,
-    help: t`The share of maxmemory in use, if it is set (used_memory less mem_not_counted_for_evict).`,
+    help: t`The share of maxmemory in use, if it is set. Based on used_memory less mem_not_counted_for_evict.`,
   },
   {
     name: 'redis.evictions',
@@ -48,7 +48,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     unit: 'rate',
     whole: 'sum',
     title: t`Evictions`,
-    help: t`Keys that were removed to stay below maxmemory (evicted_keys).`,
+    help: t`Keys that were removed to stay below maxmemory. Based on evicted_keys.`,
   },
   {
     name: 'redis.keys',
@@ -71,14 +71,14 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     whole: 'highest',
     rule: 'redis.clients',
     title: t`Connections vs. maxclients`,
-    help: t`The share of maxclients used by clients, replicas and the cluster bus (INFO clients).`,
+    help: t`The share of maxclients used by clients, replicas and the cluster bus. Based on INFO clients.`,
   },
   {
     name: 'redis.blocked-clients',
     unit: 'count',
     whole: 'sum',
     title: t`Blocked clients`,
-    help: t`Clients blocked in a command such as BLPOP or WAIT, or waiting for a pause to end (blocked_clients).`,
+    help: t`Clients blocked in a command such as BLPOP or WAIT, or waiting for a pause to end. Based on blocked_clients.`,
   },
   {
     name: 'redis.replication-rate',

@@ -196,7 +196,7 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     shows: [],
     title: t`Stale entry for a replaced node`,
-    message: t`The entry {subject} is left over from a node that was replaced (noaddr).`,
+    message: t`The noaddr entry {subject} is left over from a node that was replaced.`,
     cause: t`A node came back without its nodes.conf, and joined under a new id.`,
     advice: t`Run CLUSTER FORGET with that id on each node, all within 60 s.`,
   },

@@ -41,7 +41,7 @@ export const RULES: readonly EngineRule[] = [
     shows: ['disk'],
     title: t`High disk flush time`,
     message: t`{name} spends {valueMs} of each second flushing its log; the limit is {limitMs}.`,
-    advice: t`Put the transaction log on a dedicated disk (dataLogDir).`,
+    advice: t`Set dataLogDir to put the transaction log on a dedicated disk.`,
   },
   {
     code: 'zookeeper.snapshot-time',
@@ -235,7 +235,7 @@ export const RULES: readonly EngineRule[] = [
     title: t`Hierarchical quorums`,
     message: t`The ensemble uses hierarchical quorums, based on groups and weights.`,
     cause: t`The configuration has group and weight lines.`,
-    advice: t`The fault tolerance shown is the worst case. The ensemble may tolerate more failures among low-weight servers.`,
+    advice: t`Treat the fault tolerance shown as the worst case. The ensemble may tolerate more failures among low-weight servers.`,
   },
   {
     code: 'zookeeper.no-weight',

@@ -48,7 +48,7 @@ export function transactionWarning(primary: string, open: OpenTransactions): Tra
   if (open === null) return t`The open transactions on ${primary} could not be read. Any that exist will be aborted.`
   if (open === 0) return null
   if (typeof open === 'number')
-    return t`Open transactions on ${primary} will be aborted (currently ${open}). To see their age, grant the inprog action to the login for changes.`
+    return t`Open transactions on ${primary} will be aborted. It currently has ${open}. To see their age, grant the inprog action to the login for changes.`
   const list = open.map(({ client, micros }) => `${client} (${formatDuration(micros / 1_000)})`).join(', ')
   return list === '' ? null : t`Open transactions on ${primary} will be aborted. The oldest are from ${list}.`
 }

@@ -116,7 +116,7 @@ export function planRebuild(
         check: (context) =>
           outside === undefined
             ? method.whyInexact(context)
-            : { message: t`${member.name} stores data outside ${datadir} (${outside}).`, advice: FROM_BACKUP },
+            : { message: t`${member.name} stores data outside ${datadir}, as set by ${outside}.`, advice: FROM_BACKUP },
       },
       {
         code: 'leader-reachable',

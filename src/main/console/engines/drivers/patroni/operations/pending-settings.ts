@@ -92,7 +92,7 @@ export const verifyStep = (members: readonly Member[]): Step<PatroniControl> => 
     if (names === '') return true
     const settings = [...new Set(statuses.flatMap((each) => pendingSettings(each)))].join(', ') || 'pending_restart'
     throw new OperationError({
-      message: t`A restart is still pending on ${listedNames(names)} (${settings}).`,
+      message: t`A restart is still pending on ${listedNames(names)} (settings: ${settings}).`,
       advice: t`To lower a setting such as max_connections, restart the primary first, in place (patronictl restart), then the standbys. In a standby cluster, lower it at the source first.`,
     })
   },
