@@ -109,7 +109,7 @@ describe('writes', () => {
       seen(trio({ writesInDoubt: 'e.doubt' }, { readings, canary: { outcome: 'confirmed', atMs, latencyMs: 4 } }))
     expect(confirmed(NOW - 2_000)).toMatchObject({
       writes: 'accepted',
-      text: expect.stringMatching(/^Writes go on\..* confirmed 2 s ago, in 4 ms\.$/) as string,
+      text: expect.stringMatching(/^Writes go on\..* confirmed 2 s ago and took 4 ms\.$/) as string,
     })
     expect(confirmed(NOW - 60_000).writes).toBe('unknown')
   })
@@ -229,7 +229,7 @@ describe('the margin', () => {
       'This cluster depends on dcs. Losing one member of dcs would stop writes.',
     ],
     [{ writes: 'accepted', canLose: 1 }, false, 1, 'Can lose 1, limited by dcs'],
-    [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode keeps the primary'],
+    [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode will keep the primary'],
     [{ writes: 'accepted', canLose: 2 }, false, 2, 'can lose 2. The cluster depends on dcs.'],
     [{ writes: 'unknown', canLose: null }, false, null, 'Fault tolerance is unknown'],
     [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, is not accepting writes.'],

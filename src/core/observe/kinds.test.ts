@@ -211,7 +211,7 @@ describe('without a leader', () => {
       'no-quorum',
       -1,
       'quorum-lost,link-failed',
-      'a request reaches only 1.',
+      'requests can reach only 1.',
     ],
     [
       'too few for a read',

@@ -116,7 +116,7 @@ test.each([
   [{}, 'advice.choose-primary'],
 ])('a later timeline alone replaces no primary that a standby follows: %o', (mark, advice) => {
   const { text, issues } = seen([member('n1', 'n1', 1), { ...member('n2', 'n2'), ...mark }, member('n3', 'n1', 1)])
-  expect(text).not.toContain('replaced')
+  expect(text).not.toContain('superseded')
   expect(issues[0]?.advice).toBe(advice)
 })
 

@@ -38,7 +38,7 @@ function expectNoFailover(cluster: Resolved): void {
   const alerts = cluster.evaluator.health.open()
   const titles = cluster.incidents().map(({ judgement }) => judgement.title)
   const texts = [...titles, ...alerts.map(({ sentence }) => sentence)].map(formatInEnglish)
-  expect(texts.join('\n')).not.toMatch(/failover|replaced|left behind|stopped/i)
+  expect(texts.join('\n')).not.toMatch(/failover|replaced|superseded|left behind|stopped/i)
   expect(cluster.incidents().flatMap(({ lostWrites = [] }) => lostWrites)).toEqual([])
 }
 
@@ -57,7 +57,7 @@ describe('a copy that was promoted for a drill', () => {
 
   test.each([
     [['rejoin'], /^isolate-member n3: Keep clients away.*Then: Rejoin n3/],
-    [[], /^isolate-member n3: Keep clients away.*Then stop it/],
+    [[], /^isolate-member n3: Keep clients away.*Then stop the member/],
   ])('is led on to a rejoin while it runs, with the verbs %j', async (verbs, step) => {
     expect(await new Resolved(verbs).stepAfter(DRILL, 20)).toMatch(step)
   })
@@ -78,8 +78,10 @@ describe('a copy that was promoted for a drill', () => {
 
   test('is not confirmed when the primary dies, since a standby has more', async () => {
     const cluster = new Resolved().pass(10, DRILL)
-    expect(await cluster.stepAfter({ ...DEAD, says: WITNESSED })).toMatch(/^isolate-member n3.*that n2 holds/)
-    expect(await cluster.stepAfter({ down: { n1: 'refused', n3: 'refused' } })).toMatch(/^failover.*later writes on n1/)
+    expect(await cluster.stepAfter({ ...DEAD, says: WITNESSED })).toMatch(/^isolate-member n3.*that exist on n2/)
+    expect(await cluster.stepAfter({ down: { n1: 'refused', n3: 'refused' } })).toMatch(
+      /^failover.*n1 has more recent writes/,
+    )
   })
 })
 

@@ -206,7 +206,7 @@ describe('lost writes', () => {
   test('at least what the former primary was seen to have beyond the fork point', () => {
     const cluster = failOver(new Standbys().pass(1, { written: bytes(3_048) }))
     expect(cluster.cards()[0]).toContain(
-      'lost at least 2 KiB of log that n1 had written and n3 lacks, as seen 500 ms before the failure.',
+      'lost at least 2 KiB of log that n1 had written but n3 does not have, as seen 500 ms before the failure.',
     )
     expect(cluster.incidents()[0]?.advice).toBe('advice.save-former-primary')
     // What it writes once it is back is no loss.
@@ -230,7 +230,7 @@ describe('lost writes', () => {
   })
 
   test.for([
-    [null, 'lost at least 2 KiB of log that n1 had written and n3 lacks, as seen on n2.'],
+    [null, 'lost at least 2 KiB of log that n1 had written but n3 does not have, as seen on n2.'],
     ['n3', NONE_MISSING],
   ] as const)('after the last poll show on a standby, unless it has a new source: %s', ([leaderId, says]) => {
     const cluster = new Standbys().pass(5, {
@@ -265,7 +265,7 @@ describe('lost writes', () => {
         .pass(2, { down: { n1: 'refused' } })
         .cards()
         .join(),
-    ).toContain('at least 1 KiB of log that n1 had written and n3 lacks, as seen while both were primary.')
+    ).toContain('at least 1 KiB of log that n1 had written but n3 does not have, as seen while both were primary.')
   })
 
   describe('of a former primary that comes back as a second one', () => {
@@ -277,7 +277,8 @@ describe('lost writes', () => {
       },
     } as const
     const commit = (agoMs = 0) => ({ says: { n1: { progress: { committedAtMs: Date.now() - agoMs } } } })
-    const LOST = 'lost at least 1 transaction that n1 had committed and n3 lacks, as seen while both were primary.'
+    const LOST =
+      'lost at least 1 transaction that n1 had committed but n3 does not have, as seen while both were primary.'
 
     test('are not ruled out, and the split brain repeats no verdict', () => {
       const cluster = failOver(new Standbys())

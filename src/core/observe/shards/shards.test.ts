@@ -172,7 +172,7 @@ test('a stuck saga is an issue, and a failed move and an uneven group inform', (
   expect(told(shop({ says: { 1: { sagas: [saga] } } }))).toEqual([
     'quorate',
     'watch',
-    `${CALM[2]} A saga (s1) is waiting for the value that its compensation expects in seat.`,
+    `${CALM[2]} A saga (s1) is waiting for seat to hold the value that its compensating step expects.`,
     'saga-stuck',
   ])
   const failed = shop({ table: growing({ state: 'taken-back', failure: 'no-space' }, 3) })

@@ -60,11 +60,11 @@ it('takes options where a file is ambiguous', () => {
 it.each([
   ['sent,seen,v\n2030-01-30,2030-01-31,1', '"sent", "seen" could be the time column'],
   ['time,bytes\n13:00:00,500000000', '"bytes" appears to contain values'],
-  ['t,v\n2030-01-31,1\n2030-01-31,2', 'The times in "t" repeat'],
+  ['t,v\n2030-01-31,1\n2030-01-31,2', 'The column "t" has duplicate timestamps'],
   [','.repeat(30_000), 'more than 20000 columns'],
   ['', 'No line contains both a time'],
   ['t,v\n02/01/2030,1', 'day and month'],
-  ['t,v\n2030-01-31,"1,234"', 'Line 2: "1,234" may be a fraction'],
+  ['t,v\n2030-01-31,"1,234"', 'Line 2: "1,234" may contain either a decimal separator'],
   ['t,v\n2030-01-31,1\n2030-02-30 10:00,1', 'Line 3: 2030-02-30 10:00 is not a valid time'],
   ['t,v\n2030-01-29,1\nsoon,1\n2030-01-31,1', 'Line 3: "soon" is not a valid time'],
   ['t,v\n2030-01-29,1\n2030-01-30,1\n2030-01-31,1O2', 'Line 4: "1O2" is not a number'],

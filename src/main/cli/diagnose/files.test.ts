@@ -111,9 +111,12 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
 
   it.each<[RegExp, Files, ...string[]]>([
     [/Next step\s+Find the process/, { cache: redisStart('bind: Address already in use') }],
-    [/zone was taken from the lines/, { cache: [...redisStart(), '7:signal-handler (1772366401) Received SIGTERM'] }],
+    [
+      /zone was inferred from log lines/,
+      { cache: [...redisStart(), '7:signal-handler (1772366401) Received SIGTERM'] },
+    ],
     [/from Redis, not PostgreSQL/, { cache: redisStart() }, '--engine', 'postgres'],
-    [/Skipped as empty:\s+\S+pg2/, { pg1, pg2: [] }],
+    [/skipped because they are empty:\s+\S+pg2/, { pg1, pg2: [] }],
   ])('says %s', async (text, files, ...flags) => {
     expect((await run(files, ...flags)).out).toMatch(text)
   })

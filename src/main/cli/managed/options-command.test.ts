@@ -115,7 +115,7 @@ it('a plan says what changes, who is restarted in which order, and why it would 
     [
       'forwarding: off → on',
       'prefer: nobody → n3,n1',
-      'Restarted one at a time: n2, n1 (transfers leadership first).',
+      'Members will be restarted one at a time: n2, n1 (transfers leadership first).',
       'Voters that can fail now: 0; none may be restarted.',
       'Members that are down will use the new values when they start: n3.',
       'The change would be rejected: No.',

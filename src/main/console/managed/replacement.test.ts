@@ -292,7 +292,7 @@ describe('a member that is replaced', () => {
     await ended(clusterId, 'failed')
     expect(stateOf(clusterId).operation?.failure).toMatchObject({
       code: 'unknown-outcome',
-      hint: expect.stringContaining('If n2 is no longer in it, remove it') as unknown,
+      hint: expect.stringContaining('If n2 is no longer listed, remove it') as unknown,
     })
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
     members.delete('n2')

@@ -72,8 +72,8 @@ describe('quorate theory', () => {
     ['run causal', 'Try causal-consistency'],
     ['run 2', 'Try cap'],
     ['run pbft --real', 'choose one of cap'],
-    ['run crash-faults --real --breaks', 'needs the simulator'],
-    ['run cap --real --breaks', 'needs the simulator'],
+    ['run crash-faults --real --breaks', 'can only run in the simulator'],
+    ['run cap --real --breaks', 'can only run in the simulator'],
     ['run zebra', 'quorate theory list'],
     ['run cap --seed 4294967296', 'is not a valid seed'],
   ])('refuses %s', async (args, hint) => {

@@ -42,7 +42,7 @@ describe('the election timeout of a managed cluster', () => {
   })
   it('is called a margin if the replay shows no gain', { timeout: 60_000 }, async () => {
     expect((await advise(links(40, 40, 40))).text.en).toMatch(
-      /^Raise .* 0 elections \(unchanged\).* only adds a margin/,
+      /^Raise .* 0 elections \(unchanged\).* only adds a safety margin/,
     )
   })
   it('is unknown, not too early, in a console that only reads the history', async () => {

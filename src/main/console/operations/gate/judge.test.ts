@@ -279,7 +279,9 @@ describe('a copy is ended', () => {
 
   test('when its source is gone, but not when only the console has lost it', () => {
     const lost = remote(unreachable('n1'))
-    expect(end([lost, { ...standby('n3', null), peerStatus: { n1: 'down' } }])?.message.en).toContain('is gone')
+    expect(end([lost, { ...standby('n3', null), peerStatus: { n1: 'down' } }])?.message.en).toContain(
+      'is no longer available',
+    )
     expect(end([lost, standby('n3', null)])).not.toBeNull()
     expect(end([lost, { ...standby('n3'), peerStatus: { n1: 'up' } }])).toBeNull()
     expect(end([lost, remote(unreachable('n3'))])).toBeNull()

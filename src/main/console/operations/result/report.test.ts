@@ -43,7 +43,7 @@ test('a secret is compared by its digest, and a setting that is not reported is 
   expect(messages({ values: before }, { values: { password: { value: '?', digest: 'y' } } })).toEqual([
     'password changed on n1.',
     "user.app changed on n1 from on to ''.",
-    'Not checked: settings of n1. These settings were not reported after the run: jit.',
+    'The settings of n1 were not checked. These settings were not reported after the run: jit.',
   ])
 })
 
@@ -52,7 +52,7 @@ test.each([
   ['goes back', { position: at(40) }, {}, /moved backwards from 100 to 40/],
   ['follows a promotion', { position: at(200, 'b'), forkedAt: at(100) }, {}, /^$/],
   ['has passed its old value on an earlier fork', { position: at(200, 'b'), forkedAt: at(40) }, {}, /from 100 to 40/],
-  ['is of an unrelated history', { position: at(0, 'b') }, {}, /^Not checked: positions of n1/],
+  ['is of an unrelated history', { position: at(0, 'b') }, {}, /^The replication positions of n1 were not checked/],
   ['goes back with an accepted loss', { position: at(40) }, { loss: LOSS }, /^$/],
   ['goes back with its replaced data', { position: at(40) }, { steps: [replaces('n1')] }, /^$/],
   [

@@ -137,7 +137,7 @@ describe('recorded clusters of one controller and two brokers', () => {
     const { margin, sentence } = derive({ ...moment, observations }, moment.atMs, DEFAULT_THRESHOLDS)
     expect([margin.canLose, renderMessage(sentence)]).toEqual([
       0,
-      expect.stringMatching(/can lose 1.*Store.*stops failovers/),
+      expect.stringMatching(/can lose 1.*Store.*would prevent failovers/),
     ])
     expect(observations.flatMap(storeEndpoints)[0]).toMatch(/^127\.0\.0\.1:\d+$/)
   })
@@ -217,7 +217,7 @@ describe('recorded clusters of one controller and two brokers', () => {
 
 test.for([
   ['7fffffff00000001', /larger than 32/],
-  ['0000000400000009', /matches no request/],
+  ['0000000400000009', /does not match any request/],
   ['0000000b000000010000ffffffff07', /list in it is too long/],
   ['00000006000000010000', /incomplete/],
   ['0000000a00000001002300000000', /older than 2\.4/],

@@ -153,7 +153,7 @@ test('a node with half of the weight cannot be lost', () => {
   const { margin, text } = deriveFrom(
     ...[1, 2, 3].map((n) => member(n, { wsrep_cluster_weight: '4' }, undefined, n === 1 ? 2 : 1)),
   )
-  expect([margin.canLose, text]).toEqual([0, expect.stringContaining('The members have weights')])
+  expect([margin.canLose, text]).toEqual([0, expect.stringContaining('The members’ votes are weighted')])
 })
 
 test('nodes in the view are up, and those outside it down; without addresses only a whole view tells', () => {

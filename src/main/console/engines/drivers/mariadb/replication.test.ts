@@ -249,7 +249,7 @@ test('a lone replica that gets nothing names its source, and says how to attach 
       }),
   })
   expect(text).toContain(
-    'No attached member is primary. db2 is receiving nothing from its source db1:3306, which is not attached: add the address',
+    'No attached member is primary. db2 is receiving nothing from its source db1:3306, which is not attached. Add an address',
   )
 })
 

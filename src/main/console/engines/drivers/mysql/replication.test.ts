@@ -31,7 +31,10 @@ test('replicas that cannot be found are counted, and a primary that cannot see t
 test.each<[Answers, RegExp]>([
   [{ channels: null }, /lacks the REPLICATION CLIENT privilege/],
   [{ variables: { version: '5.7.44-log' } }, /5\.7\.44.*8\.0\.29/],
-  [{ variables: { version: '10.11.19-MariaDB' } }, /runs MariaDB 10\.11\.19, not MySQL\. Attach it as mariadb:/],
+  [
+    { variables: { version: '10.11.19-MariaDB' } },
+    /runs MariaDB 10\.11\.19, not MySQL\. Attach the server as mariadb:/,
+  ],
 ])('a server that cannot be observed says why: %j', async (answers, reason) => {
   expect((await attachAt(1)(answers)).moment.observations[0]?.reason).toMatch(reason)
 })
@@ -139,7 +142,7 @@ test.each([
 
 test('without the Performance Schema, the process list shows the replicas, or the summary names the grant', async () => {
   const primary = { variables: { performance_schema: 'OFF', Threads_running: '3' }, replicas: null }
-  expect((await attachAt(1)(primary)).text).toContain('without the PROCESS privilege')
+  expect((await attachAt(1)(primary)).text).toContain('unless it has the PROCESS privilege')
   const seen = await attachAt(1)(
     { ...primary, processes: [{ host: host(2), state: null }] },
     { channels: [channelFrom(1)] },

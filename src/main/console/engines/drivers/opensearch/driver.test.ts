@@ -124,7 +124,7 @@ describe('addresses', () => {
   test('what a hosted service hides is unknown', async () => {
     const { balancer } = await mockCluster('healthy', (text) => text.replace(/"(http|cluster_coordination)"/g, '"x"'))
     const seen = await look(balancer)
-    expect(seen.text).toMatch(/hides its voters/)
+    expect(seen.text).toMatch(/does not expose its voting nodes/)
     expect(seen.text).not.toMatch(/voting quorum/)
     expect(seen.writes, seen.text).toBe('accepted')
   })

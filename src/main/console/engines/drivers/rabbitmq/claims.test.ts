@@ -96,7 +96,7 @@ test('classic queues are healthy and counted, and those that come and go are no 
     need: 'well',
     canLose: 0,
     issues: [],
-    sentence: saying('one node only: 1.'),
+    sentence: saying('only one node: 1.'),
   })
   expect(claims.groups.map(({ groupId, kind }) => `${kind} ${groupId}`).sort()).toEqual([
     'meta Khepri',

@@ -86,7 +86,7 @@ test('shards keep their names when slots move, and a primary that gives all away
   )
   expect([shardsIn(moving), moving.issues, moving.derivation.need]).toEqual([
     '123231',
-    ['127.0.0.1:27021 has slots that are migrating: 1.'],
+    ['Number of slots that are migrating on 127.0.0.1:27021: 1.'],
     'well',
   ])
   const emptied = NODES.replace(`slave ${FIRST_ID}`, `slave ${SECOND_ID}`)

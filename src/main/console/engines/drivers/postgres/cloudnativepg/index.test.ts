@@ -56,7 +56,7 @@ test.each([
   ['lock queue', 'unknown', 'cnpg-lock-waits', 'waiting for a lock'],
   ['broken replication', 'accepted', 'cnpg-status-disagrees standby-astray', 'pg-2'],
   ['paused replay', 'accepted', 'cnpg-status-disagrees replay-paused', 'paused WAL replay'],
-  ['stopped operator', 'accepted', 'cnpg-operator-stopped', 'would not fail over'],
+  ['stopped operator', 'accepted', 'cnpg-operator-stopped', 'would not perform a failover'],
   ['fenced standby', 'accepted', '', 'Fenced: pg-2'],
   ['held shutdown', 'refused', 'no-leader node-failed', 'No member is primary'],
   ['deleted primary', 'refused', 'no-leader node-failed', 'No member is primary'],
@@ -230,7 +230,12 @@ test('a status port without TLS is read', async () => {
 })
 
 test.each([
-  ['Instance Status Extraction Error: HTTP communication issue', 0, 'cnpg-operator-cut-off', 'would not fail over'],
+  [
+    'Instance Status Extraction Error: HTTP communication issue',
+    0,
+    'cnpg-operator-cut-off',
+    'would not perform a failover',
+  ],
   ['A phase of a later version', null, '', 'A phase of a later version'],
   ['', null, '', 'unknown whether'],
   ['Creating a new replica', 2, '', 'manages failover'],
