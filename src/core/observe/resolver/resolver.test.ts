@@ -383,7 +383,7 @@ describe('with watchers', () => {
     it('are named in the reason, and leave the epoch as it was', () => {
       const { reason, epoch } = after([healthy, moved, [...rejoined, ...reset]]).answer('primary')
       expect([renderMessage(reason), epoch]).toEqual([
-        expect.stringMatching(/report a as the primary, but .* b remains selected/),
+        expect.stringMatching(/report a as the primary, but .* b will remain selected/),
         '5',
       ])
     })

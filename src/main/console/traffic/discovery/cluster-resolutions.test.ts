@@ -163,5 +163,5 @@ it('offers to confirm a rival, and an abandoned one only while the primary is mi
   await confirm('b')
   expect([primary(), discovery.primaryOf('c1', ''), alerts()]).toEqual(['b', 'b', []])
   see('axa')
-  expect(alerts()).toEqual([expect.stringContaining('Only if b is permanently lost')])
+  expect(alerts()).toEqual([expect.stringContaining('Run this command only if b is permanently lost')])
 })
