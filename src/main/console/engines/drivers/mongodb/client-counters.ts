@@ -10,29 +10,39 @@ const failedLogins = ({ security }: ServerStatus): number =>
     0,
   )
 
-/** Adds what has happened between two statuses. */
+/** MongoDB counts the documents of an aborted transaction too. */
+function documentsWritten({ metrics, transactions }: ServerStatus): number {
+  const { inserted = 0, updated = 0, deleted = 0 } = metrics?.document ?? {}
+  return inserted + updated + deleted - (transactions?.totalAborted ?? 0)
+}
+
+/**
+ * Adds what has happened between two statuses. Failed heartbeats are user assertions too, so while a peer is down, an
+ * assertion counts only beside a write request that wrote nothing.
+ */
 export function countClients(
   last: ClientCounters | undefined,
   before: ServerStatus,
   now: ServerStatus,
+  isPeerDown: boolean,
 ): ClientCounters | undefined {
-  const { asserts, metrics, transactions } = now
+  const { asserts, metrics } = now
   if (metrics?.document === undefined) return undefined
-  const { inserted = 0, updated = 0, deleted = 0 } = metrics.document
   const rise = (counter: (server: ServerStatus) => number | undefined): number =>
     (counter(now) ?? 0) - (counter(before) ?? 0)
-  const errors = rise((server) => server.asserts?.user) - rise(failedLogins)
-  const attempts = rise((server) => server.opLatencies?.writes.ops)
+  const assertions = rise((server) => server.asserts?.user)
+  const attempts = rise((server) => server.opLatencies?.writes.ops) - (isPeerDown ? rise(documentsWritten) : 0)
+  const failed = Math.max(0, Math.min(assertions - rise(failedLogins), attempts))
+  const earlierAssertions = last?.errors['asserts.user'] ?? before.asserts?.user ?? NaN
   return {
     chart: 'mongodb.documents-written',
-    // The documents of an aborted transaction are counted too.
-    writes: inserted + updated + deleted - (transactions?.totalAborted ?? 0),
-    failedWrites: (last?.failedWrites ?? 0) + Math.max(0, Math.min(errors, attempts)),
+    writes: documentsWritten(now),
+    failedWrites: (last?.failedWrites ?? 0) + failed,
     errors: {
       AuthenticationFailed: failedLogins(now),
       DuplicateKey: metrics.operation?.insertFailedDueToDuplicateKeyError ?? NaN,
       MaxTimeMSExpired: metrics.operation?.killedDueToMaxTimeMSExpired ?? NaN,
-      'asserts.user': asserts?.user ?? NaN,
+      'asserts.user': earlierAssertions + (isPeerDown ? failed : Math.max(0, assertions)),
       'asserts.msg': asserts?.msg ?? NaN,
       'asserts.regular': asserts?.regular ?? NaN,
     },

@@ -85,6 +85,7 @@ export class Sampler {
     this.#rollbackFolder = hasRolledBack ? (this.#rollbackFolder ?? (await readRollbackFolder(client))) : undefined
     const isLasting = hasWaiters(server) && (last === null || hasWaiters(last.server))
     const blocking = isLasting ? await this.#currentOp(client, readBlocking) : undefined
+    const isPeerDown = status.members.some(({ health }) => health === 0)
     return (this.#last = {
       server,
       blocking,
@@ -93,7 +94,8 @@ export class Sampler {
       hasRolledBack,
       rollbackFolder: this.#rollbackFolder,
       writes: isPrimary ? this.#writes.record({ atMs, status, server, blocking }) : undefined,
-      clients: isPrimary && server ? countClients(last?.clients, last?.server ?? server, server) : undefined,
+      clients:
+        isPrimary && server ? countClients(last?.clients, last?.server ?? server, server, isPeerDown) : undefined,
       topClient: await this.#topClient(client, server),
       maxSessions: await this.#maxSessions(client, server),
     })
