@@ -128,10 +128,12 @@ const redis: StandIn = ({ cluster, member, ports, onAsked, isSilent }, { redisIn
             `slave_repl_offset:${offset}`,
             'connected_slaves:0',
           ]
+    const nowMs = Date.now()
     const own = {
       run_id: createHash('sha1').update(`${cluster} ${member}`).digest('hex'),
       tcp_port: ports[member],
-      server_time_usec: 1_000 * Date.now(),
+      server_time_usec: 1_000 * nowMs,
+      uptime_in_seconds: Math.floor(nowMs / 1_000) - Math.floor(startedMs / 1_000),
       master_repl_offset: offset,
     }
     return Object.entries(own)
