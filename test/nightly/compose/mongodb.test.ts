@@ -7,6 +7,8 @@ describe.runIf(canRunDocker()).concurrent('MongoDB in Compose', LONG, () => {
     const story = await Story.begin(context, 'mongo-kill', 'desktop', mongodbStack({ published: 'first' }))
     const writer = await story.project.startWriter()
     await story.kill(await story.project.primary())
+    // An election between the plan and its apply would void the plan.
+    await story.project.primary()
     await story.follow('start')
     await story.recreateAll()
     await story.expectAllWrites(writer)
