@@ -70,6 +70,9 @@ li {
   padding: var(--space-2) var(--space-3);
   overflow-wrap: anywhere;
 }
+li strong {
+  margin-inline-end: var(--space-2);
+}
 li small {
   display: block;
 }
