@@ -54,6 +54,19 @@ const framed = (frame: (member: string, iso: string) => string): Files => ({
 })
 
 describe('diagnose --logs', { timeout: 60_000 }, () => {
+  it('does not blame a standby that was stopped long after its primary had failed', async () => {
+    const stop = [
+      lineAt(605, 'FATAL:  could not connect to the primary server: Connection refused'),
+      lineAt(695, 'FATAL:  could not connect to the primary server: Connection refused'),
+      lineAt(700, 'LOG:  received fast shutdown request'),
+      lineAt(701, 'LOG:  database system is shut down'),
+    ]
+    const primary = [pg1[0], lineAt(599, 'LOG:  checkpoint starting: time')]
+    const { out } = await run({ pg1: primary, pg2: [...pg2.slice(0, 2), ...stop] })
+    expect(out).toContain('pg1 and pg2 went down')
+    expect(out).not.toMatch(/^Cause .*stopped/m)
+  })
+
   it.each<[string, Files]>([
     ['two files', { 'pg1.log': pg1, 'pg2.log': pg2 }],
     ['a folder for each member', { 'pg1/log/postgresql.log': pg1, 'pg2/log/postgresql.log': pg2 }],

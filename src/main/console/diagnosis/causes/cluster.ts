@@ -37,9 +37,10 @@ function explainMember(member: Member, incident: Case, isAboutFailure: boolean):
   if (isLate && (hasLockQueue || !shows(incident, 'down', 'leadership'))) return fault ? [fault] : []
   if (fault) return [fault, ...failure.filter((each) => kindOf(each) !== kindOf(fault)).map(noCause)]
   if (failure.length === 0) return []
+  const isFirstFailure = isAboutFailure && (member.downtime?.upAtMs ?? 0) <= sinceMs + shutdownMs
   // A much later stop or reboot is somebody's remedy.
   const isRemedy = ({ key, atMs }: Finding): boolean =>
-    !isAboutFailure && atMs > sinceMs + togetherMs && /^(stopped|deleted|rebooted|recreated|removed)/.test(key)
+    !isFirstFailure && atMs > sinceMs + togetherMs && /^(stopped|deleted|rebooted|recreated|removed)/.test(key)
   return withAftermath(
     failure.map((each) => (isRemedy(each) ? noCause(each) : each)),
     member,
