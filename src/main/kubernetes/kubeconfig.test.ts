@@ -61,7 +61,7 @@ test.each([
   ['- SECRET', /invalid value|no current context/],
   ['', /no current context/],
   [configOf('x').replace('https://', 'ftp://'), /not an https:\/\/ address/],
-  [configOf('x').replace('user: u }', 'user: other }'), /user of context x is not in/],
+  [configOf('x').replace('user: u }', 'user: other }'), /Context x refers to a user that is not in/],
   [configOf('x', 'client-key: gone.pem'), /client key .*gone\.pem cannot be read/],
   [configOf('x', 'token: "SECRET\\nmore"'), /characters that HTTP does not allow/],
   [configOf('x', 'auth-provider: { name: gcp }'), /auth-provider, which is not supported/],

@@ -90,6 +90,13 @@ test('a promotion by hand after the death of the primary is to be confirmed', as
   expect(await cluster.stepAfter({ groups: { n3: PROMOTED } })).toMatch(/^confirm-primary n3/)
 })
 
+test('a promotion begins with a check for other replicas if the primary has never responded', async () => {
+  const cluster = new Resolved()
+  expect(await cluster.stepAfter(HUNG, 20)).toMatch(/^failover -: (?!Check for other)/)
+  cluster.live.lastResponses = () => []
+  expect(await cluster.stepAfter({})).toMatch(/^failover -: Check for other replicas/)
+})
+
 describe('a dead primary that keeps its data in memory', () => {
   const says = everyone({ persistence: { kind: 'snapshot', keys: 129, unsavedChanges: 129 } } as const)
 

@@ -18,7 +18,7 @@ export const CLIENT_RULES = [
       'advice.client-writes': {
         ...reworded(
           STEPS.readLog,
-          t`Fix the error that {name} is returning. Look for it in the member’s log or a client’s log.`,
+          t`Fix the error that {name} is returning. Check recent changes, the member’s log and a client’s log.`,
         ),
         freesLeader: true,
       },

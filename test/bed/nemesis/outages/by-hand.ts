@@ -51,6 +51,7 @@ export const PRECAUTIONS: Readonly<Record<string, Instruction>> = {
   'step.first.second-primary': isolate,
   'step.first.operation': awaitOperation,
   'step.first.missing': onlyLook,
+  'step.first.unlisted': onlyLook,
   async 'step.first.data'(stage, member) {
     const furthest = await stage.furthestOf([member, ...stage.running()])
     if (furthest !== member) throw new Error(`The files of ${member} hold less than ${furthest} does.`)

@@ -95,6 +95,8 @@ export const factsSchema = v.object({
       /** How the group fails over, such as `manual` or `automatic`. */
       mode: v.string(),
       shard: optionalText,
+      /** Only the primary lists its replicas, and it has never responded. */
+      mayLackReplicas: v.optional(v.boolean()),
     }),
   ),
   /** The operation in progress, which may be older than the incident, and the verbs that have to wait for it. */

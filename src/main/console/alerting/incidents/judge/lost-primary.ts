@@ -30,7 +30,8 @@ function afterMissingMembers(promotion: NextStep, found: Case, primary: MemberFa
   const start = missing
     .flatMap((each) => (hasFailedToStart(record, each.name) ? [] : (repairStep(record, each) ?? [])))
     .find(({ code }) => code === 'start')
-  return start ?? (missing.length > 0 ? precededBy('step.first.missing', promotion, formatNames(missing)) : promotion)
+  if (missing.length > 0) return start ?? precededBy('step.first.missing', promotion, formatNames(missing))
+  return found.facts.takeover?.mayLackReplicas ? precededBy('step.first.unlisted', promotion) : promotion
 }
 
 function failoverStep(found: Case, primary: MemberFact | undefined): NextStep {

@@ -142,5 +142,6 @@ export function takeoverIn(cluster: ClusterSnapshot): Facts['takeover'] {
     candidate: nodeId === undefined ? null : { nodeId, name: memberName(cluster, nodeId) },
     mode: orphan.failover ?? 'automatic',
     shard: orphan.kind === 'shard' ? orphan.groupId : undefined,
+    mayLackReplicas: !reportsIn(lastReports(cluster)).some(({ role }) => role === 'primary'),
   }
 }

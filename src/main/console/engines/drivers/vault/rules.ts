@@ -13,7 +13,7 @@ export const RULES: readonly EngineRule[] = [
     shows: [],
     title: t`Member sealed`,
     message: t`{name} is sealed, and does not count toward the quorum.`,
-    advice: t`Read the member’s log, and check that nobody sealed it on purpose. Then, unless the member uses auto-unseal, run vault operator unseal against it.`,
+    advice: t`Read the member’s log, and check that nobody sealed it on purpose. Then run vault operator unseal against it (not needed with auto-unseal).`,
   },
   {
     code: 'vault.requests-failing',
