@@ -34,7 +34,7 @@ test('a kubeconfig is enough to find, attach, export and check a cluster', async
     via: 'k8s://arn:aws:eks/me@prod/db',
     options: { cnpg: 'pg' },
   })
-  expect(await attach('cnpg://test')).toContain('Use the format cnpg://CONTEXT/NAMESPACE/NAME.')
+  expect(await attach('cnpg://test')).toContain('Use the form cnpg://CONTEXT/NAMESPACE/NAME.')
   expect(await attach('cnpg://test/db/other')).toContain('has no CloudNativePG cluster other')
   operator.api.forbidden = /proxy/
   expect(await attach()).toContain('is not allowed to get pods/proxy')

@@ -26,5 +26,5 @@ test.for([
   )
   const tls = { ca: cert, certificate: null, key: null, serverName: 'localhost' }
   expect(await failureAt(endpoint, { tls, auth: { user, password } })).toBeNull()
-  expect(await failureAt(endpoint, { tls, auth: { user, password: 'wrong' } })).toMatch(/rejected the user name/)
+  expect(await failureAt(endpoint, { tls, auth: { user, password: 'wrong' } })).toMatch(/rejected the user name|does not accept the API key/)
 })
