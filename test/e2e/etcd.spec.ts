@@ -80,6 +80,6 @@ test('a wrong endpoint is told step by step, with what to do', async ({ quorate 
   await page.getByLabel(/^Name/).fill('nowhere')
   await page.getByLabel(/^Endpoints/).fill('127.0.0.1:1')
   await page.getByRole('button', { name: 'Attach', exact: true }).click()
-  await expect(page.getByText(/refuse/i).first()).toBeVisible()
+  await expect(page.getByText(/is refusing connections/).first()).toBeVisible()
   await page.screenshot({ path: screenshotPath(`attach-refused-${transport}`) })
 })

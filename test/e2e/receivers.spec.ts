@@ -42,7 +42,7 @@ test('a chat receiver is added, refused with a hint, and delivers once it is rep
   await goToSection(page, 'Settings', 'System')
   const doctor = page.getByRole('region', { name: 'Installation check' })
   await doctor.getByRole('button', { name: 'Check now' }).press('Enter')
-  await expect(doctor).toContainText(/No receiver is enabled.*Add one/)
+  await expect(doctor).toContainText(/No receiver is enabled.*Add a receiver/)
   await doctor.getByText(/^Checks passed/).press('Enter')
   await expect(doctor.getByText(/history\.db is intact/)).toBeVisible()
   await inBothThemes(page, 'doctor')

@@ -26,5 +26,7 @@ test.for([
   )
   const tls = { ca: cert, certificate: null, key: null, serverName: 'localhost' }
   expect(await failureAt(endpoint, { tls, auth: { user, password } })).toBeNull()
-  expect(await failureAt(endpoint, { tls, auth: { user, password: 'wrong' } })).toMatch(/rejected the user name|does not accept the API key/)
+  expect(await failureAt(endpoint, { tls, auth: { user, password: 'wrong' } })).toMatch(
+    /rejected the user name|does not accept the API key/,
+  )
 })

@@ -3,6 +3,7 @@ import '@fontsource-variable/inter/wght.css'
 import '../ui/tokens.css'
 import '../ui/base.css'
 import { DESKTOP_API } from '#contract/desktop-api'
+import { extractToken } from '../bridge/session'
 import { applyTheme, loadAppearance } from './appearance'
 import { systemLanguage } from './i18n/language'
 import { drawLastKnown } from './last-known/draw'
@@ -18,6 +19,8 @@ const afterFrame = (): Promise<void> =>
   })
 
 async function start(): Promise<void> {
+  // The address may change while the app is loading.
+  if (!(DESKTOP_API in window)) extractToken()
   const appearance = loadAppearance()
   const language = appearance.language === 'system' ? systemLanguage() : appearance.language
   applyTheme(appearance.theme)

@@ -1,8 +1,8 @@
 import type { SessionState } from '#contract/loopback'
 import { createConsoleClient, type ConsoleClient } from '#wire/client'
 import { desktopApi, desktopConnector } from './desktop'
-import { loopbackConnector, extractToken } from './loopback'
-import { readSession } from './session'
+import { loopbackConnector } from './loopback'
+import { extractToken, readSession } from './session'
 
 export { desktopApi, openTextFile } from './desktop'
 export { notifyInBrowser } from './notifications'

@@ -1,20 +1,9 @@
 /** The WebSocket to `quorate serve`, opened with a token from the page's address or with the session's cookie. */
 import { fail, ok, t, type Result } from '#core/base'
-import { LOOPBACK_PROTOCOL, loopbackProtocols, loopbackSocketUrl, tokenInFragment } from '#contract/loopback'
+import { LOOPBACK_PROTOCOL, loopbackProtocols, loopbackSocketUrl } from '#contract/loopback'
 import { webSocketChannel, type Channel } from '#wire/channel'
 import type { Connector } from '#wire/client'
-import { readSession, restartPage, TOKEN_KEY } from './session'
-
-/**
- * Moves the token from the URL to this tab's session storage, so that it is neither bookmarked nor visible on screen.
- */
-export function extractToken(): string | null {
-  const token = tokenInFragment(location.hash)
-  if (token === null) return sessionStorage.getItem(TOKEN_KEY)
-  sessionStorage.setItem(TOKEN_KEY, token)
-  history.replaceState(null, '', `${location.pathname}${location.search}#/`)
-  return token
-}
+import { readSession, restartPage } from './session'
 
 const NO_TOKEN = fail(
   'no-token',

@@ -3,6 +3,7 @@ import {
   AUTH_ROUTES,
   SIGN_IN_ERROR_PARAMETER,
   SIGN_IN_ERRORS,
+  tokenInFragment,
   type SessionState,
   type SignInError,
 } from '#contract/loopback'
@@ -11,7 +12,7 @@ import {
 export type SignInProblem = SignInError | 'ended' | 'unreachable' | 'wrong-address' | 'no-cookie'
 
 /** Session storage key of a token from the page's address. */
-export const TOKEN_KEY = 'quorate.token'
+const TOKEN_KEY = 'quorate.token'
 const ENDED_KEY = 'quorate.session-ended'
 const TIMEOUT_MS = 10_000
 const PROBLEMS: Readonly<Record<number, SignInProblem>> = {
@@ -70,4 +71,15 @@ export function takeSignInProblem(): SignInProblem | null {
   url.searchParams.delete(SIGN_IN_ERROR_PARAMETER)
   if (error) history.replaceState(null, '', url)
   return error ?? (hasEnded ? 'ended' : null)
+}
+
+/**
+ * Moves the token from the URL to this tab's session storage, so that it is neither bookmarked nor visible on screen.
+ */
+export function extractToken(): string | null {
+  const token = tokenInFragment(location.hash)
+  if (token === null) return sessionStorage.getItem(TOKEN_KEY)
+  sessionStorage.setItem(TOKEN_KEY, token)
+  history.replaceState(null, '', `${location.pathname}${location.search}#/`)
+  return token
 }

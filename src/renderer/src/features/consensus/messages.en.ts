@@ -23,7 +23,7 @@ export default {
       roles: 'Roles over time',
       heading: 'Epoch timeline',
       label:
-        'Epoch timeline. Use the left and right arrow keys to move between changes, up and down to move between members, and Enter to go to the selected time.',
+        'Epoch timeline. Use the left and right arrow keys to move between changes, up and down to move between members, and Enter to go to that moment.',
       elections: 'No election in this time range | {n} election in this time range | {n} elections in this time range',
       hint: 'Hover over a lane for details; click to go to that time.',
       nothing: '{name}: no data',
