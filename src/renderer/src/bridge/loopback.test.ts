@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { loopbackConnector, extractToken } from './loopback'
+import { loopbackConnector } from './loopback'
+import { extractToken } from './session'
 
 const TOKEN = 'A'.repeat(43)
 
