@@ -1,4 +1,4 @@
-/** A whole console with default rules, for a recording or a replay. */
+/** A whole console, for a recording or a replay. */
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import type { ConsoleContract } from '#contract/console'
@@ -56,8 +56,11 @@ export async function openConsole(setup: Setup, home: string, onError: (text: st
   }
 
   // A broken cluster may refuse to be attached, which leaves the console without a summary.
-  if ('target' in setup && (await call('clusters.list', {})).length === 0)
-    await service.handlers['engines.attach']({ name: 'db', ...setup }, CONTEXT)
+  if ('target' in setup && (await call('clusters.list', {})).length === 0) {
+    const { target, rules } = setup
+    const attached = await service.handlers['engines.attach']({ name: 'db', target, allowDown: true }, CONTEXT)
+    if (attached.ok) for (const rule of rules) await call('health.setRule', { clusterId: attached.value.id, ...rule })
+  }
   const clusters = await call('clusters.list', {})
   const clusterId = clusters.find(({ name }) => name === 'db')?.id
   return {

@@ -50,9 +50,7 @@ function* marksOfHarmless(snapshots: Replay['snapshots'], { cues }: Facts): Iter
 }
 
 function* marksOfSummary({ atMs, summary }: Verdict, facts: Facts): Iterable<Mark> {
-  const hasStopped = facts.writer
-    ? pausesOf(facts, atMs - PAUSE_MS.outage, atMs)[0] === PAUSE_MS.outage
-    : facts.truth.stopsWrites && atMs <= facts.cues.heal
+  const hasStopped = pausesOf(facts, atMs - PAUSE_MS.outage, atMs)[0] === PAUSE_MS.outage
   if (summary?.writes === 'accepted' && hasStopped)
     yield ['wrong', 'writes are called accepted, although none succeeds']
   if (summary?.writes === 'refused' && facts.writer && pausesOf(facts, atMs - STEADY_FOR_MS, atMs).length === 0)

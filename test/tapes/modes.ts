@@ -1,5 +1,5 @@
 /** The ways in which a console can meet the situation on a tape. */
-import type { Setup, Tape } from './tape'
+import type { Setup, Tape, Truth } from './tape'
 
 export const MODES = {
   watched: 'watched from the start',
@@ -17,15 +17,21 @@ const TAIL_MS = 1_000
 /** Polls are most of a replay's cost, so only `watched` has the default interval. */
 export const POLL_SECONDS: Partial<Record<Mode, number>> = { late: 1, closed: 1, 'no-hosts': 2, 'no-patterns': 2 }
 
+export function modesOf({ cues }: Tape, { row, decisiveLine }: Truth): Mode[] {
+  if (row) return cues.attach < cues.heal ? ['watched', 'late'] : ['watched']
+  return (Object.keys(MODES) as Mode[]).filter((mode) => mode !== 'no-patterns' || decisiveLine)
+}
+
 export function setupOf(mode: Mode, setup: Setup): Setup {
-  if ('target' in setup || mode === 'watched') return setup
+  if (mode === 'watched') return setup
+  if ('target' in setup) return { ...setup, target: { ...setup.target, endpoints: [...setup.endpoints] } }
   const clusters = mode === 'no-hosts' ? setup.clusters.map((each) => ({ ...each, members: {} })) : setup.clusters
   return { clusters, settings: { pollInterval: `${POLL_SECONDS[mode]}s` } }
 }
 
 /** Returns when the console runs, and when it is judged. */
 export function scheduleOf(mode: Mode, { start, fault, attach, heal, reopen, end }: Tape['cues']) {
-  const endMs = end - TAIL_MS
+  const endMs = Math.max(heal, end - TAIL_MS)
   if (mode === 'closed') {
     const spans = [
       { fromMs: start, toMs: fault - CLOSED_AHEAD_MS },

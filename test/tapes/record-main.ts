@@ -10,10 +10,11 @@ import { splitEndpoint } from '#console/engines/connection/transport'
 import { sleep, waitUntil } from '#console/platform/time/wait'
 import { connectDeck } from './adapters'
 import { conclusionsOf, createHome, openConsole } from './console'
+import { setupOf } from './modes'
 import { Recorder } from './recorder'
 import type { Cue } from './tape'
 
-const VISIT_MS = 10_000
+const VISIT_MS = 15_000
 const SURVEY_TIMEOUT_MS = 30_000
 const UNTIL_HEALTHY = { timeoutMs: 90_000, intervalMs: 500 }
 
@@ -53,7 +54,7 @@ const surveyAll = (): Promise<unknown> => Promise.all(watcher.clusters.map(({ id
 
 /** Records the requests of a first attach. */
 async function visit(): Promise<void> {
-  const visitor = await openConsole(setup, createHome(home, password), console.error)
+  const visitor = await openConsole(setupOf('late', setup), createHome(home, password), console.error)
   await Promise.all([surveyAll(), sleep(VISIT_MS)])
   await visitor.service.stop()
 }

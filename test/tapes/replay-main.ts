@@ -6,7 +6,7 @@ import { present, toJson, truncate } from '#core/base'
 import { conclusionsOf } from './console'
 import { renewExhibit } from './exhibits'
 import { grade, isWorse, type Grade } from './grade'
-import { MODES, type Mode } from './modes'
+import { MODES, modesOf, type Mode } from './modes'
 import { exitWithUsage, readOptions } from './options.mjs'
 import { replay, type Replay } from './replay'
 import { readBaseline, scorecardOf, writeBaseline, type Grades } from './scorecard'
@@ -62,12 +62,11 @@ async function check(name: string): Promise<void> {
   const truth = present(tape.truth ?? SITUATIONS[name], `${name} is listed in test/tapes/situations`)
   const file = path.join(FOLDERS.accepted, `${name}.txt`)
   const stored = existsSync(file) ? readFileSync(file, 'utf8').split(/(?<=\n)\n/) : []
-  const modes = (Object.keys(MODES) as Mode[]).filter((mode) => mode !== 'no-patterns' || truth.decisiveLine)
   const failedBefore = failures.length
   const replays = new Map<Mode, Replay>()
   const own: Partial<Record<Mode, Grade>> = {}
   const sections: string[] = []
-  for (const mode of modes.filter((each) => each === (options.mode ?? each))) {
+  for (const mode of modesOf(tape, truth).filter((each) => each === (options.mode ?? each))) {
     const played = await replay(tape, mode)
     const [now, reason] = grade(played, { ...tape, truth, mode })
     const before = baseline.get(name)?.[mode]

@@ -30,11 +30,32 @@ export type Samples<Each = Sample> = Record<string, Record<string, Each[]>>
 /** `stampMs` is the time that the line itself states. */
 export type LogLine = readonly [writtenMs: number, stampMs: number | null, text: string]
 
+/** A cluster that is attached by its address, without host access. */
+export interface Attachment {
+  readonly target: Target
+  /** The addresses of all members before the fault, which a console that attaches late is given. */
+  readonly endpoints: readonly string[]
+  /** What differs from the default rules. */
+  readonly rules: readonly { readonly code: string; readonly enabled?: boolean; readonly pendingForMs?: number }[]
+}
+
 /** The sections of a configuration file, or a cluster to attach. */
-export type Setup = { readonly clusters: readonly object[]; readonly settings?: object } | { readonly target: Target }
+export type Setup = { readonly clusters: readonly object[]; readonly settings?: object } | Attachment
 
 /** The phases of a situation. `heal` ends the judged time, even if the fault is never repaired. */
 export type Cue = 'start' | 'fault' | 'injected' | 'attach' | 'heal' | 'reopen' | 'end'
+
+/** See `Situation` in the tables of `agreement`. */
+export interface Row {
+  readonly writes: 'accepted' | 'partial' | 'refused'
+  readonly mayBeReader?: boolean
+  readonly canLose?: number
+  readonly alerts: readonly string[]
+  readonly passing?: readonly string[]
+  readonly severities: readonly string[]
+  readonly steps: readonly string[]
+  readonly followsRestart?: true
+}
 
 /** What was injected. It is stated before the recording, and never taken from Quorate's output. */
 export interface Truth {
@@ -43,8 +64,8 @@ export interface Truth {
   readonly causes?: readonly string[]
   /** The situation states no cause, so none is graded. */
   readonly ignoresCause?: true
-  /** Without a continuous writer: a real write failed during the fault. */
-  readonly stopsWrites?: boolean
+  /** The row of an `agreement` table. Real writes have confirmed it until `heal`, and nothing was repaired. */
+  readonly row?: Row
   /** Clients cannot log in, and nothing else fails. A console that has not seen them write may only quote that. */
   readonly failsOnlyLogins?: true
   /** The next steps that help. Omitted if they are not judged. */

@@ -5,7 +5,6 @@ import { mkdirSync } from 'node:fs'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Target } from '#contract/engines'
 import { declareWithLogs } from '../bed/causes/prepare'
 import { PASSWORD } from '../bed/engine'
 import type { Host } from '../bed/host'
@@ -20,6 +19,7 @@ import {
   PASSWORD_FILE,
   REDACTED_PASSWORD,
   saveTape,
+  type Attachment,
   type Cue,
   type Setup,
   type Tape,
@@ -32,6 +32,8 @@ export const IS_TAPING = process.env['TAPES'] === '1'
 const CHECKOUT = path.join(import.meta.dirname, '../..')
 /** The pause before each event. */
 const WAIT_MS = { fault: 8_000, attach: 18_000, verdict: 22_000, reopen: 8_000, end: 12_000 }
+/** Without hosts and logs, there is less to learn. */
+const LOOPBACK_WAIT_MS = { ...WAIT_MS, fault: 3_000, attach: 4_000, verdict: 18_000, end: 1_000 }
 const LOG_CHECK_MS = 250
 
 let bundled: Promise<string> | undefined
@@ -51,6 +53,7 @@ export class Taping {
   readonly #recorder: ChildProcessWithoutNullStreams
   readonly #confirmations: AsyncIterator<string>
   readonly #setup: Setup
+  readonly #waitMs: typeof WAIT_MS
   readonly #passwords: readonly string[]
   readonly #logs: readonly { host: Host; file: string; growth: [number, number][] }[]
   readonly #logTimer: NodeJS.Timeout
@@ -65,12 +68,13 @@ export class Taping {
   }
 
   /** Without host access. */
-  static async onLoopback(target: Target): Promise<Taping> {
+  static async onLoopback(setup: Attachment): Promise<Taping> {
+    const { target } = setup
     const passwords = [target.auth, target.dbAuth].flatMap((login) => [login?.password, login?.secondPassword])
     const recorder = spawn(process.execPath, [await recorderProgram()])
     return new Taping(
       recorder,
-      { target },
+      setup,
       passwords.flatMap((each) => each || []),
       [],
     ).#start()
@@ -80,6 +84,7 @@ export class Taping {
     this.#recorder = recorder
     this.#confirmations = createInterface({ input: recorder.stdout })[Symbol.asyncIterator]()
     this.#setup = setup
+    this.#waitMs = 'target' in setup ? LOOPBACK_WAIT_MS : WAIT_MS
     this.#passwords = passwords
     this.#logs = hosts.flatMap((host) =>
       [...host.services].map((service) => ({ host, file: `/run/services/${service}.log`, growth: [] })),
@@ -92,14 +97,14 @@ export class Taping {
   }
 
   /** Records the healthy cluster, and then injects the fault. */
-  async inject<Value>(fault: () => Promise<Value>, healthyMs = WAIT_MS.fault): Promise<Value> {
+  async inject<Value>(fault: () => Promise<Value>, healthyMs = this.#waitMs.fault): Promise<Value> {
     await delay(healthyMs)
     await this.#cue('fault')
     const value = await fault()
     await this.#cue('injected')
-    this.#attached = delay(WAIT_MS.attach)
+    this.#attached = delay(this.#waitMs.attach)
       .then(() => this.#cue('attach'))
-      .then(() => delay(WAIT_MS.verdict))
+      .then(() => delay(this.#waitMs.verdict))
     this.#attached.catch(() => undefined)
     return value
   }
@@ -109,9 +114,17 @@ export class Taping {
     await this.#attached
     await this.#cue('heal')
     await repair?.()
-    await delay(WAIT_MS.reopen)
+    await delay(this.#waitMs.reopen)
     await this.#cue('reopen')
-    await delay(WAIT_MS.end)
+    await delay(this.#waitMs.end)
+  }
+
+  /** For a fault that is never repaired. If the fault does not last for a late console, the judged time ends now. */
+  async leave(lasts: () => Promise<boolean>): Promise<void> {
+    await this.#cue('heal')
+    await Promise.all([this.#attached, delay(this.#waitMs.attach)])
+    if (await lasts()) await this.#cue('heal')
+    await delay(this.#waitMs.end)
   }
 
   async save(name: string, facts: Pick<Tape, 'writer' | 'truth'>): Promise<void> {

@@ -27,14 +27,18 @@ interface Truth extends ExpectedIncident {
   readonly alerts: readonly string[]
 }
 
+/** Returns the severities and steps that are right. */
+export const allowedFor = ({ isRefused, alerts, severity, step }: Truth) => ({
+  severities: [severity ?? (isRefused ? 'critical' : 'warning')].flat(),
+  steps: [step ?? (alerts.includes('node-failed') ? 'start-by-hand' : alerts.slice(0, 1))].flat(),
+})
+
 function expectOne(truth: Truth, incidents: readonly Incident[], check: typeof expect.soft): void {
-  const { isRefused, alerts, followsRestart } = truth
-  const severity = truth.severity ?? (isRefused ? 'critical' : 'warning')
-  const step = truth.step ?? (alerts.includes('node-failed') ? 'start-by-hand' : alerts[0])
+  const { severities, steps } = allowedFor(truth)
   const found = incidents
-    .filter(({ untilMs }) => !followsRestart || untilMs === null)
+    .filter(({ untilMs }) => !truth.followsRestart || untilMs === null)
     .map(({ judgement }) => [judgement.severity, judgement.nextStep?.code])
-  check(found).toEqual([[expect.toBeOneOf([severity].flat()), expect.toBeOneOf([step].flat())]])
+  check(found).toEqual([[expect.toBeOneOf(severities), expect.toBeOneOf(steps)]])
 }
 
 /** Arranging the row may have disturbed the cluster once. */

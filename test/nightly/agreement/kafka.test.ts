@@ -5,8 +5,6 @@ import { afterAll } from 'vitest'
 import { hasKafka, Kafka, TOPIC } from '../../integration/engines/support/kafka'
 import { Relays } from '../../integration/engines/support/relays'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
-import type { Watched } from '../../integration/engines/support/watched'
-import { value } from '../../integration/support/console'
 import { freePorts } from '../../integration/support/ports'
 import { until } from '../../integration/support/until'
 import { AFTER_A_FAILOVER } from './incident'
@@ -68,8 +66,7 @@ async function restore(cluster: Kafka): Promise<void> {
 }
 
 /** By default, the alert waits for as long as a row does. */
-const hasten = ({ client, clusterId }: Watched) =>
-  client.call('health.setRule', { clusterId, code: 'under-replicated', enabled: true, pendingForMs: 5_000 }).then(value)
+const HASTENED = { 'under-replicated': 5_000 }
 
 const secondDisk = ({ servers }: Kafka, id: number): string => path.join(servers.directory, `second-${id}`)
 
@@ -155,8 +152,8 @@ agreement<Kafka>('Kafka', {
       alerts: ['kafka.log-dir-failed', 'under-replicated'],
       passing: FAILOVER,
       severity: 'critical',
+      pendingForMs: HASTENED,
       async arrange(cluster, watched) {
-        await hasten(watched)
         renameSync(secondDisk(cluster, 3), `${secondDisk(cluster, 3)}-gone`)
         // Writes succeed until the broker notices. Then they hang for 30 s where it was a follower.
         await watched.untilFiring('kafka.log-dir-failed')
@@ -221,7 +218,8 @@ agreement<Kafka>('Kafka with separate controllers', {
       alerts: ['kafka.fenced', 'under-replicated'],
       passing: FAILOVER,
       severity: 'critical',
-      arrange: (_cluster, watched) => hasten(watched).then(() => relays.cut('control')),
+      pendingForMs: HASTENED,
+      arrange: async () => relays.cut('control'),
       restore: async () => relays.heal(),
     },
     {

@@ -1,5 +1,4 @@
 import { hasOpenSearch, NODES, OpenSearchCluster } from '../../integration/engines/support/opensearch'
-import { value } from '../../integration/support/console'
 import { AFTER_A_FAILOVER } from './incident'
 import { agreement, type Situation } from './table'
 
@@ -38,14 +37,7 @@ const beyond = (...exceeded: string[]) =>
 
 /** Some rules wait for minutes. */
 const withoutDelays = (rows: readonly Row[]): Row[] =>
-  rows.map((row) => ({
-    ...row,
-    async arrange(cluster, watched) {
-      for (const code of row.alerts)
-        value(await watched.client.call('health.setRule', { clusterId: watched.clusterId, code, pendingForMs: 0 }))
-      return row.arrange(cluster, watched)
-    },
-  }))
+  rows.map((row) => ({ ...row, pendingForMs: Object.fromEntries(row.alerts.map((code) => [code, 0])) }))
 
 const DURING_A_FAILURE = [
   'quorum-lost',

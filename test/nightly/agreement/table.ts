@@ -6,12 +6,13 @@ import { afterAll, describe, expect, onTestFailed, onTestFinished, test } from '
 import type { Target } from '#contract/engines'
 import type { Writes } from '#core/observation'
 import { observe } from '#main/cli/observe'
-import { watch, type Watched } from '../../integration/engines/support/watched'
+import { OF_THE_MACHINE, watch, type Watched } from '../../integration/engines/support/watched'
+import { value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'
-import type { Truth } from '../../tapes/tape'
+import type { Attachment, Truth } from '../../tapes/tape'
 import { injectOn, IS_TAPING, Taping } from '../../tapes/taping'
-import { expectIncident, type ExpectedIncident } from './incident'
+import { allowedFor, expectIncident, type ExpectedIncident } from './incident'
 import { report } from './report'
 
 const PATIENCE_MS = Number(process.env['AGREEMENT_PATIENCE_MS'] ?? 60_000)
@@ -49,6 +50,8 @@ export interface Situation<Cluster> extends ExpectedIncident {
   readonly alerts: readonly string[]
   /** Alerts that may fire and resolve on the way there. */
   readonly passing?: readonly string[]
+  /** Shorter delays for rules that would wait for minutes, by code. */
+  readonly pendingForMs?: Readonly<Record<string, number>>
 }
 
 export interface Table<Cluster> {
@@ -80,26 +83,35 @@ async function lookOnce(target: Target) {
   return { writes: summary.writes, sentence: summary.sentence, code }
 }
 
-function truthOf<Cluster>({ writes, alerts, step }: Situation<Cluster>): Truth {
-  if (writes === 'accepted' && alerts.length === 0) return { isHarmless: true }
-  return { ignoresCause: true, stopsWrites: writes !== 'accepted', ...(step && { steps: [step].flat() }) }
+/** What Quorate has to claim about writes. */
+const claimOf = <Cluster>({ writes, mayBeReader, unknownBecause }: Situation<Cluster>): Writes =>
+  mayBeReader ? 'accepted' : unknownBecause === undefined ? writes : 'unknown'
+
+const incidentOf = <Cluster>(row: Situation<Cluster>) => ({
+  ...row,
+  isRefused: ['partial', 'refused'].includes(claimOf(row)),
+})
+
+function truthOf<Cluster>(row: Situation<Cluster>): Truth {
+  const { writes, mayBeReader, canLose, alerts, passing, followsRestart } = row
+  return { row: { writes, mayBeReader, canLose, alerts, passing, followsRestart, ...allowedFor(incidentOf(row)) } }
 }
 
-async function compare<Cluster extends { target(): Target }>(
-  engine: string,
-  cluster: Cluster,
-  { tryWrite }: Table<Cluster>,
-  row: Situation<Cluster>,
-): Promise<void> {
-  await row.prepare?.(cluster)
-  const watched = await watch(cluster.target())
-  await watched.untilWell()
-  using taping = IS_TAPING ? await Taping.onLoopback(cluster.target()) : null
-  const sinceMs = Date.now()
-  await injectOn(taping, () => row.arrange(cluster, watched))
-  await until(`a real write to be ${row.writes}`, PATIENCE_MS, async () => (await tryWrite(cluster)) === row.writes)
+async function knownEndpoints({ endpoints }: Target, watched: Watched): Promise<string[]> {
+  const { moment } = await watched.see()
+  return [...new Set([...endpoints, ...moment.expected.map(({ endpoint }) => endpoint).filter(Boolean)])]
+}
 
-  const writes = row.mayBeReader ? 'accepted' : row.unknownBecause === undefined ? row.writes : 'unknown'
+/** The tape's console gets the rules of the watching one. */
+async function startTaping(target: Target, watched: Watched, hastened: Attachment['rules']): Promise<Taping> {
+  const all = value(await watched.client.call('health.rules', { clusterId: watched.clusterId }))
+  const disabled = all.flatMap(({ code }) => (OF_THE_MACHINE.includes(code) ? { code, enabled: false } : []))
+  const endpoints = await knownEndpoints(target, watched)
+  return Taping.onLoopback({ target, endpoints, rules: [...disabled, ...hastened] })
+}
+
+async function expectClaims<Cluster>(row: Situation<Cluster>, target: Target, watched: Watched, sinceMs: number) {
+  const writes = claimOf(row)
   const claims = new Map<string, string>()
   onTestFailed(() => console.log([...claims.values()].join('\n')))
   await eventually(async () => {
@@ -130,23 +142,40 @@ async function compare<Cluster extends { target(): Target }>(
     (await watched.alerts()).filter(({ code, firedAtMs }) => (firedAtMs ?? 0) >= sinceMs && !allowed.includes(code)),
   ).toEqual([])
 
-  const { moment } = await watched.see()
-  const look = await lookOnce({
-    ...cluster.target(),
-    endpoints: [
-      ...new Set([...cluster.target().endpoints, ...moment.expected.map(({ endpoint }) => endpoint).filter(Boolean)]),
-    ],
-  })
+  const look = await lookOnce({ ...target, endpoints: await knownEndpoints(target, watched) })
   expect(
     row.needsHistoryBecause === undefined ? [row.isCounted ? 'accepted' : writes] : [writes, 'unknown'],
     `a single look says: ${look.sentence ?? ''}`,
   ).toContain(look.writes)
   if (look.writes !== 'accepted') expect(look.writes === 'refused' ? [3, 4] : [1, 3, 4, 5]).toContain(look.code)
-  expect(await tryWrite(cluster), 'the situation lasted').toBe(row.writes)
-  await expectIncident(watched, sinceMs, { ...row, isRefused: writes !== 'accepted' && writes !== 'unknown' })
+}
 
-  await taping?.heal()
-  await taping?.save(`${engine}.${row.name}`, { writer: null, truth: truthOf(row) })
+async function compare<Cluster extends { target(): Target }>(
+  engine: string,
+  cluster: Cluster,
+  { tryWrite }: Table<Cluster>,
+  row: Situation<Cluster>,
+): Promise<void> {
+  await row.prepare?.(cluster)
+  const watched = await watch(cluster.target())
+  await watched.untilWell()
+  const hastened = Object.entries(row.pendingForMs ?? {}).map(([code, pendingForMs]) => ({ code, pendingForMs }))
+  using taping = IS_TAPING ? await startTaping(cluster.target(), watched, hastened) : null
+  for (const rule of hastened)
+    value(await watched.client.call('health.setRule', { clusterId: watched.clusterId, ...rule }))
+  const holds = async (): Promise<boolean> => (await tryWrite(cluster)) === row.writes
+  const sinceMs = Date.now()
+  await injectOn(taping, async () => {
+    await row.arrange(cluster, watched)
+    await until(`a real write to be ${row.writes}`, PATIENCE_MS, holds)
+  })
+
+  // A soft failure, since the tape of a disagreement shows how to fix it.
+  await expect.soft(expectClaims(row, cluster.target(), watched, sinceMs)).resolves.toBeUndefined()
+  expect(await tryWrite(cluster), 'the situation lasted').toBe(row.writes)
+  await expectIncident(watched, sinceMs, incidentOf(row))
+  await taping?.leave(holds)
+  await taping?.save(`${engine}.${row.name.replaceAll('.', '-')}.agreement`, { writer: null, truth: truthOf(row) })
 
   if (row.fail === undefined) return
   await row.fail(cluster, row.canLose ?? 0)

@@ -8,7 +8,7 @@ import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'
 
 /** They tell how busy the machine of the test is, and nothing about the engine. */
-const OF_THE_MACHINE = [
+export const OF_THE_MACHINE = [
   'high-latency',
   'slow-disk',
   'kafka.disk-full',
