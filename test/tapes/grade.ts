@@ -3,6 +3,7 @@ import { newMessages } from '#contract/diagnosis'
 import type { Judgement } from '#contract/judgement'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import { failedLoginsIn } from './console'
+import { marksOfRow } from './grade-row'
 import type { Mode } from './modes'
 import type { Replay, Verdict } from './replay'
 import type { Tape, Truth } from './tape'
@@ -94,6 +95,7 @@ function* marksOfImpact({ severity, writes, lostWrites }: Judgement, atMs: numbe
 }
 
 function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>, facts: Facts): Iterable<Mark> {
+  if (facts.truth.row) return yield* marksOfRow(verdict, facts.truth.row)
   if (facts.truth.isHarmless) return yield* marksOfHarmless(snapshots, facts)
   if (facts.mode === 'no-patterns') {
     if (!quotesDecisiveLine(verdict, facts.truth)) yield ['unknown', 'the decisive line is not quoted']

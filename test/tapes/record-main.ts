@@ -1,6 +1,6 @@
 /**
- * Runs a console under the recorder. The first line of standard input has the setup and the password. Each further line
- * is a cue, which it confirms with a line of output. The last confirmation is the recording.
+ * Runs a console under the recorder, for one tape after another. A line of standard input has the setup and the
+ * password. Each further line is a cue, which it confirms with a line of output. The last confirmation is the recording.
  */
 import { rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,28 +9,24 @@ import { socketsScript } from '#console/diagnosis/causes/sockets'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { sleep, waitUntil } from '#console/platform/time/wait'
 import { connectDeck } from './adapters'
-import { conclusionsOf, createHome, openConsole } from './console'
+import { conclusionsOf, createHome, openConsole, type TapeConsole } from './console'
 import { setupOf } from './modes'
 import { Recorder } from './recorder'
-import type { Cue } from './tape'
+import type { Cue, Setup } from './tape'
 
-const VISIT_MS = 15_000
+/** As long as a late console runs in a replay. */
+const VISIT_MS = 24_000
 const SURVEY_TIMEOUT_MS = 30_000
 const UNTIL_HEALTHY = { timeoutMs: 90_000, intervalMs: 500 }
 
 const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
-const { setup, password } = JSON.parse((await input.next()).value)
-const home = createHome(tmpdir(), password)
-process.on('exit', () => rmSync(home, { recursive: true, force: true }))
-const recorder = new Recorder()
-connectDeck(recorder)
-const watcher = await openConsole(setup, home, console.error)
-const { clusters, engines, hosts } = watcher.service['modules']
-// A replay may poll at any time, so no cluster may become quiet.
-clusters.cadence.demands.push(() => true)
+const readLine = async (): Promise<string> => (await input.next()).value ?? process.exit()
+const homes = createHome(tmpdir(), '')
+process.on('exit', () => rmSync(homes, { recursive: true, force: true }))
 
 /** Reads what only an incident needs, since a later release may open one where this one does not. */
-async function survey(clusterId: string): Promise<void> {
+async function survey(watcher: TapeConsole, clusterId: string): Promise<void> {
+  const { clusters, engines, hosts } = watcher.service['modules']
   const members = clusters.placements.membersOf(clusterId)
   const sockets = socketsScript(members.map(({ endpoint }) => splitEndpoint(endpoint).port))
   const format = (await engines.engineOf(clusterId)?.loadLogs?.())?.LOGS
@@ -50,27 +46,42 @@ async function survey(clusterId: string): Promise<void> {
   })
   await Promise.allSettled(reads)
 }
-const surveyAll = (): Promise<unknown> => Promise.all(watcher.clusters.map(({ id }) => survey(id)))
 
-/** Records the requests of a first attach. */
-async function visit(): Promise<void> {
-  const visitor = await openConsole(setupOf('late', setup), createHome(home, password), console.error)
-  await Promise.all([surveyAll(), sleep(VISIT_MS)])
-  await visitor.service.stop()
-}
+async function record({ setup, password }: { setup: Setup; password: string }): Promise<void> {
+  const recorder = new Recorder()
+  connectDeck(recorder)
+  const open = (each: Setup) => openConsole(each, createHome(homes, password), console.error)
+  const watcher = await open(setup)
+  // A replay may poll at any time, so no cluster may become quiet.
+  watcher.service['modules'].clusters.cadence.demands.push(() => true)
+  const surveyAll = (): Promise<unknown> => Promise.all(watcher.clusters.map(({ id }) => survey(watcher, id)))
+  const isHealthy = async (): Promise<boolean> => (await watcher.snapshot()).summary?.state === 'quorate'
+  const end = Promise.withResolvers<void>()
 
-const cues: Partial<Record<Cue, number>> = {}
-let live: string[] = []
-for await (const cue of input as AsyncIterable<Cue>) {
-  if (cue === 'start') {
-    const isHealthy = async (): Promise<boolean> => (await watcher.snapshot()).summary?.state === 'quorate'
-    if (!(await waitUntil(isHealthy, UNTIL_HEALTHY))) throw new Error('The cluster did not become healthy.')
-    await surveyAll()
+  /** Records the requests of a first attach. */
+  async function visit(): Promise<void> {
+    const visitor = await open(setupOf('late', setup))
+    await Promise.race([end.promise, Promise.all([surveyAll(), sleep(VISIT_MS)])])
+    await visitor.service.stop()
   }
-  cues[cue] = Date.now()
-  if (cue === 'fault' || cue === 'injected' || cue === 'reopen') recorder.forgetScripts()
-  if (cue === 'attach' || cue === 'reopen') void visit()
-  if (cue === 'heal') live = conclusionsOf(await watcher.snapshot(), cues.fault ?? 0)
-  console.log(JSON.stringify(cue === 'end' ? { cues, live, samples: recorder.finish() } : null))
+
+  const cues: Partial<Record<Cue, number>> = {}
+  const visits: Promise<void>[] = []
+  let live: string[] = []
+  while (cues.end === undefined) {
+    const cue = (await readLine()) as Cue
+    if (cue === 'start') {
+      if (!(await waitUntil(isHealthy, UNTIL_HEALTHY))) throw new Error('The cluster did not become healthy.')
+      await surveyAll()
+    }
+    cues[cue] = Date.now()
+    if (cue === 'fault' || cue === 'injected' || cue === 'reopen') recorder.forgetScripts()
+    if (cue === 'attach' || cue === 'reopen') visits.push(visit())
+    if (cue === 'heal') live = conclusionsOf(await watcher.snapshot(), cues.fault ?? 0)
+    console.log(JSON.stringify(cue === 'end' ? { cues, live, samples: recorder.finish() } : null))
+  }
+  end.resolve()
+  await Promise.all([watcher.service.stop(), ...visits])
 }
-process.exit()
+
+for (;;) await record(JSON.parse(await readLine()))

@@ -3,6 +3,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { newMessages, type Evidence } from '#contract/diagnosis'
 import { present, truncate } from '#core/base'
+import { formatInEnglish } from '#console/engines/messages'
 import { resetPhases } from '#console/engines/polling/phase'
 import { sleep } from '#console/platform/time/wait'
 import { connectDeck } from './adapters'
@@ -61,6 +62,8 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
       verdict = await verdictOf(running, snapshot, tape.cues.fault)
       for (const { member, message } of verdict.evidence.flatMap(newMessages))
         transcript.add(verdictMs, 'quote', `${member}: ${truncate(message, QUOTED_CHARACTERS_MAX)}`)
+      if (tape.truth?.row && snapshot.summary)
+        transcript.add(verdictMs, 'says', formatInEnglish(snapshot.summary.sentence))
       transcript.add(verdictMs, 'console', 'is graded')
     }
     await running.service.stop()

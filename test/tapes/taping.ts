@@ -1,9 +1,10 @@
 /** Records a tape beside a test of real engines. The recorder is a console of its own, in another process. */
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
+import type { Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { declareWithLogs } from '../bed/causes/prepare'
 import { PASSWORD } from '../bed/engine'
@@ -36,9 +37,28 @@ const WAIT_MS = { fault: 8_000, attach: 18_000, verdict: 22_000, reopen: 8_000, 
 const LOOPBACK_WAIT_MS = { ...WAIT_MS, fault: 3_000, attach: 4_000, verdict: 18_000, end: 1_000 }
 const LOG_CHECK_MS = 250
 
+/** Optimizing and collecting garbage would cost a recorder more than its polls do. */
+const V8_FLAGS = ['--no-turbofan', '--single-threaded-gc', '--min-semi-space-size=16', '--no-flush-bytecode']
+
+interface RecorderProcess {
+  readonly input: Writable
+  readonly confirmations: AsyncIterator<string>
+}
+
+/** Starting a recorder costs more than a tape does, so one on loopback stays for the next. It ends with this process. */
+const idleRecorders: RecorderProcess[] = []
+
 let bundled: Promise<string> | undefined
 const recorderProgram = (): Promise<string> =>
   (bundled ??= bundle(path.join(import.meta.dirname, 'record-main.ts'), `${built.directory}/${randomUUID()}.mjs`))
+
+async function startRecorder(host?: Host): Promise<RecorderProcess> {
+  const argv = [...V8_FLAGS, await recorderProgram()]
+  const { stdin, stdout, stderr } = host?.spawn([process.execPath, ...argv]) ?? spawn(process.execPath, argv)
+  stderr.on('data', (text) => console.error(String(text)))
+  stdin.on('error', () => undefined)
+  return { input: stdin, confirmations: createInterface({ input: stdout })[Symbol.asyncIterator]() }
+}
 
 export const writerRecordOf = (writes: readonly Write[]): WriterRecord => ({
   acknowledgedMs: writes.map(({ atMs }) => Math.round(performance.timeOrigin + atMs)),
@@ -50,8 +70,7 @@ export const injectOn = <Value>(taping: Taping | null, fault: () => Promise<Valu
   taping ? taping.inject(fault) : fault()
 
 export class Taping {
-  readonly #recorder: ChildProcessWithoutNullStreams
-  readonly #confirmations: AsyncIterator<string>
+  readonly #recorder: RecorderProcess
   readonly #setup: Setup
   readonly #waitMs: typeof WAIT_MS
   readonly #passwords: readonly string[]
@@ -62,7 +81,7 @@ export class Taping {
   /** With host access and the logs of all services. Resolves once the cluster is healthy. */
   static async onBed(site: Site): Promise<Taping> {
     const clusters = JSON.parse(JSON.stringify(declareWithLogs(site)).replaceAll(site.passwordFile, PASSWORD_FILE))
-    const recorder = site.bed.host('console').spawn([process.execPath, await recorderProgram()])
+    const recorder = await startRecorder(site.bed.host('console'))
     const hosts = site.bed.hosts.filter(({ name }) => name !== 'console')
     return new Taping(recorder, { clusters }, [PASSWORD], hosts).#start()
   }
@@ -71,7 +90,7 @@ export class Taping {
   static async onLoopback(setup: Attachment): Promise<Taping> {
     const { target } = setup
     const passwords = [target.auth, target.dbAuth].flatMap((login) => [login?.password, login?.secondPassword])
-    const recorder = spawn(process.execPath, [await recorderProgram()])
+    const recorder = idleRecorders.pop() ?? (await startRecorder())
     return new Taping(
       recorder,
       setup,
@@ -80,9 +99,8 @@ export class Taping {
     ).#start()
   }
 
-  constructor(recorder: ChildProcessWithoutNullStreams, setup: Setup, passwords: string[], hosts: readonly Host[]) {
+  constructor(recorder: RecorderProcess, setup: Setup, passwords: string[], hosts: readonly Host[]) {
     this.#recorder = recorder
-    this.#confirmations = createInterface({ input: recorder.stdout })[Symbol.asyncIterator]()
     this.#setup = setup
     this.#waitMs = 'target' in setup ? LOOPBACK_WAIT_MS : WAIT_MS
     this.#passwords = passwords
@@ -92,8 +110,7 @@ export class Taping {
     this.#logTimer = setInterval(() => {
       for (const { host, file, growth } of this.#logs) growth.push([Date.now(), host.sizeOf(file)])
     }, LOG_CHECK_MS)
-    recorder.stderr.on('data', (text) => console.error(String(text)))
-    recorder.stdin.on('error', () => undefined).write(`${JSON.stringify({ setup, password: passwords[0] ?? '' })}\n`)
+    recorder.input.write(`${JSON.stringify({ setup, password: passwords[0] ?? '' })}\n`)
   }
 
   /** Records the healthy cluster, and then injects the fault. */
@@ -129,6 +146,7 @@ export class Taping {
 
   async save(name: string, facts: Pick<Tape, 'writer' | 'truth'>): Promise<void> {
     const recording = await this.#cue('end')
+    if ('target' in this.#setup) idleRecorders.push(this.#recorder)
     this[Symbol.dispose]()
     const logs: Record<string, object> = {}
     for (const { host, file, growth } of this.#logs)
@@ -143,7 +161,7 @@ export class Taping {
 
   [Symbol.dispose](): void {
     clearInterval(this.#logTimer)
-    this.#recorder.stdin.end()
+    if (!idleRecorders.includes(this.#recorder)) this.#recorder.input.end()
   }
 
   async #start(): Promise<this> {
@@ -152,8 +170,8 @@ export class Taping {
   }
 
   async #cue(cue: Cue): Promise<string> {
-    this.#recorder.stdin.write(`${cue}\n`)
-    const { done, value } = await this.#confirmations.next()
+    this.#recorder.input.write(`${cue}\n`)
+    const { done, value } = await this.#recorder.confirmations.next()
     if (!done) return value
     this[Symbol.dispose]()
     throw new Error(`The recorder ended before the cue ${cue}.`)
