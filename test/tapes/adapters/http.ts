@@ -10,19 +10,31 @@ interface Subject {
   readonly timeoutMs: number
 }
 
-const DATE_RESOLUTION_MS = 1_000
+export const DATE_RESOLUTION_MS = 1_000
+/** How a server fails a new connection, at a limit or with an expired certificate, while it serves the open ones. */
+const TURNED_AWAY = /CERT|ECONNRESET|EPIPE/
+/** Vault's driver sends it over open connections and new ones, whose outcomes must stay apart. */
+const ALSO_PROBED = 'GET /v1/sys/health'
 
-export const http = (
+const usedPools = new WeakSet<HttpPool>()
+
+export function http(
   deck: Deck,
   { endpoint, pool, line, body, timeoutMs }: Subject,
   send: () => Promise<HttpResponse>,
-): Promise<HttpResponse> =>
-  deck.exchange({
+): Promise<HttpResponse> {
+  const isFirst = !usedPools.has(pool)
+  usedPools.add(pool)
+  const request = body === undefined ? line : `${line} ${body}`
+  return deck.exchange({
     peer: `http ${endpoint}`,
-    request: body === undefined ? line : `${line} ${body}`,
+    request: isFirst && line === ALSO_PROBED ? `(new connection) ${request}` : request,
     send,
     timeout: { ms: timeoutMs, error: () => new DeadlineError(timeoutMs) },
-    outcomeOf: (error) => (error instanceof DeadlineError || pool.isClosed ? 'unanswered' : 'broken'),
+    outcomeOf: (error) => {
+      if (error instanceof DeadlineError || pool.isClosed) return 'unanswered'
+      return isFirst && TURNED_AWAY.test(String((error as NodeJS.ErrnoException).code)) ? 'rejected' : 'broken'
+    },
     encode: ({ status, dateMs, certificateEndsAtMs, text }) => `${status} ${dateMs} ${certificateEndsAtMs}\n${text}`,
     decode: (reply, { retime }) => {
       const [head = ''] = reply.split('\n', 1)
@@ -32,3 +44,4 @@ export const http = (
     },
     unavailable: () => ({ status: 404, text: '', dateMs: NaN, certificateEndsAtMs: Infinity }),
   })
+}

@@ -31,8 +31,12 @@ const ADAPTERS: Record<string, Adapter> = {
   'host-metrics': hostMetrics,
   'host-script': hostScript,
   'mongodb-login': resultOf('login', null),
+  // On a tape, a silent member is never another engine.
+  'other-engine': () => null,
   'peer-certificate': resultOf('certificate', null),
   'port-check': resultOf('port', 'silent'),
+  // A replay may ask any member first, so each is read.
+  'shared-read': () => undefined,
   'ssh-settings': resultOf('ssh-settings', { name: '', user: '', address: '', port: 0, via: [] }),
   'transport-test': resultOf('transport', { steps: [], connectionError: null, greeting: { kind: 'silent' } }),
 }

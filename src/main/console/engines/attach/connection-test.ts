@@ -11,6 +11,7 @@ import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
 import { SSH_ERROR_CODES } from '#contract/ssh-connection'
 import { ok, type Failure, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
+import { intercept } from '../../platform/seam'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig, MemberResponse, PollResult, Engine } from '../engine'
 import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
@@ -65,7 +66,7 @@ async function testEndpoint(engine: Engine, endpoint: string, access: Connection
   const { steps, connectionError, greeting } = await testTransport(engine, endpoint, access, CONNECTION_TEST_TIMEOUT_MS)
   // Check before the driver runs, which would send the password to an unknown server or wait for it until the timeout.
   const mismatch = (connectionError === null ? greeting.kind !== 'expected' : connectionError.step === 'tls')
-    ? await otherEngineReport(engine, endpoint, access, steps)
+    ? await intercept('other-engine', endpoint, () => otherEngineReport(engine, endpoint, access, steps))
     : null
   if (mismatch !== null) {
     // A proxy may greet as an engine, and lead to its fork.

@@ -1,4 +1,5 @@
 /** Nodes that have applied the same cluster state share one read of it. */
+import { intercept } from '#console/platform/seam'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { Api } from './api'
 import { clusterStateOf, type ClusterState } from './cluster-state'
@@ -13,7 +14,7 @@ const reads = new Map<string, Promise<ClusterState | null>>()
 
 export async function readClusterState(api: Api, uuid: string): Promise<ClusterState> {
   const key = `${uuid} ${api.readOnlyIndices}`
-  const running = reads.get(key)
+  const running = intercept('shared-read', key, () => reads.get(key))
   const shared = running && (await withTimeoutOr(running, SHARED_WAIT_MS, null))
   if (shared?.uuid === uuid) return shared
   const read = api.get(STATE).then((raw) => clusterStateOf(raw, api.readOnlyIndices))
