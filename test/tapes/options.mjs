@@ -3,18 +3,19 @@ import { parseArgs } from 'node:util'
 
 const USAGE = `npm run replay -- [NAME...] [OPTION...]
 
-A NAME is a tape such as redis.full-disk, an engine such as redis, or a situation such as full-disk.
+A NAME is a tape such as redis.full-disk, an engine such as redis, a situation such as full-disk, or agreement.
 
   --quick         one tape of each engine
   --mode MODE     only watched, late, closed, no-hosts or no-patterns
   --show          print the transcripts and unrecorded requests, and save each verdict in test-results/replay
+  --complete      fail if a tape lacks a request
   --rewrite       renew the transcripts and the baseline, unless a grade gets worse
   --accept-worse  with --rewrite: renew those too
   --record        record the named situations on real engines, as root, and then --adopt them
   --adopt         add the tapes in test-results/tapes whose replay agrees with their live run
   --planted       check that each planted bug fails a replay`
 
-const FLAGS = ['quick', 'show', 'rewrite', 'accept-worse', 'record', 'adopt', 'planted', 'help']
+const FLAGS = ['quick', 'show', 'complete', 'rewrite', 'accept-worse', 'record', 'adopt', 'planted', 'help']
 
 export function exitWithUsage(mistake) {
   console.error(`${mistake}\n\n${USAGE}`)

@@ -33,6 +33,7 @@ const folder = isAdopting ? FOLDERS.fresh : FOLDERS.accepted
 const baseline = readBaseline()
 const grades: Grades = new Map()
 const failures: string[] = []
+const failedTapes = new Set<string>()
 /** By tape. */
 const unrecorded = new Map<string, number>()
 /** For each fault whose cause a watching console names: whether one that attached late names the same. */
@@ -89,7 +90,9 @@ async function check(name: string): Promise<void> {
   if (missing.size > 0) unrecorded.set(name, missing.size)
   const watchedCause = causeOf(replays.get('watched'))
   if (watchedCause && replays.has('late')) lateAgreements.push(watchedCause === causeOf(replays.get('late')))
-  if (!isRewriting || failures.length > failedBefore) return
+  if (options.complete && missing.size > 0) failures.push(`OUTDATED: ${name} lacks ${missing.size} requests.`)
+  if (failures.length > failedBefore) failedTapes.add(name)
+  if (!isRewriting || failedTapes.has(name)) return
   if (isAdopting) renameSync(tapeFile(folder, name), tapeFile(FOLDERS.accepted, name))
   writeFileSync(file, sections.join('\n'))
   renewExhibit(name, present(replays.get('watched'), 'all modes were replayed').verdict, sections[0] !== stored[0])
@@ -104,8 +107,11 @@ function report(): void {
     )
   const count = [...unrecorded.values()].reduce((sum, each) => sum + each, 0)
   console.log(`${count} unrecorded requests were replayed as unavailable.`)
-  if (count > 0) console.log(`To record them: npm run replay -- --record ${[...unrecorded.keys()].join(' ')}`)
+  if (count > 0) console.log(`Record these again: ${[...unrecorded.keys()].join(' ')}`)
   for (const failure of new Set(failures)) console.log(failure)
+  const countsFile = process.env['TEST_COUNTS_FILE']
+  const counts = { passed: grades.size - failedTapes.size, failed: failedTapes.size, skipped: 0, failures }
+  if (countsFile) writeFileSync(countsFile, JSON.stringify(counts))
 }
 
 const filters: string[] = options.quick ? QUICK : options.names
