@@ -6,6 +6,8 @@ import type { Sample } from './tape'
 const FRESH_MS = 1_000
 /** Shorter delays are mostly those of the recording machine, and are not replayed. */
 const HANG_MS = 3_000
+/** The shortest deadline of a request, with some slack. One that ended sooner was closed with its session. */
+const TIMEOUT_MS_MIN = 900
 /** Replies that were already on their way do not end a silence. */
 const IN_TRANSIT_MS = 50
 
@@ -49,7 +51,9 @@ export class Timeline {
     const own = last && isHang(last) ? [last] : []
     // Scripts are rare and slow, so only one that never ended shows a silent host.
     const hangs =
-      role === 'script' ? own.filter(({ outcome }) => outcome === 'unanswered') : [...this.#silences, ...own]
+      role === 'script'
+        ? own.filter(({ outcome }) => outcome === 'unanswered')
+        : [...this.#silences, ...own, ...this.#timeoutOf(request, last)]
     return hangs.find(({ sentMs, endMs }) => sentMs <= nowMs && nowMs < endMs)?.endMs
   }
 
@@ -83,5 +87,14 @@ export class Timeline {
       .filter(([request]) => request.startsWith(prefix))
       .flatMap(([, samples]) => samples.findLast(({ outcome, endMs }) => outcome === 'replied' && endMs <= nowMs) ?? [])
       .sort((one, other) => other.sentMs - one.sentMs)[0]?.text
+  }
+
+  /** A request that timed out keeps hanging until it next got a response, or until the repair. */
+  #timeoutOf(request: string, last: Sample | undefined): Span[] {
+    if (last?.outcome !== 'unanswered' || last.endMs - last.sentMs < TIMEOUT_MS_MIN) return []
+    const responsesMs = (this.#requests[request] ?? [])
+      .filter(({ outcome, endMs }) => outcome !== 'unanswered' && endMs > last.sentMs)
+      .map(({ endMs }) => endMs)
+    return [{ sentMs: last.sentMs, endMs: Math.min(...responsesMs, ...this.#phasesMs.slice(-1)) }]
   }
 }
