@@ -4,10 +4,14 @@ import type { Deck } from '../deck'
 import { grpc } from './grpc'
 import { hostCommand, hostLogs, hostMetrics, hostScript } from './hosts'
 import { http } from './http'
+import { kafka } from './kafka'
+import { kubeconfig, kubernetes } from './kubernetes'
 import { mongodb } from './mongodb'
 import { mysql } from './mysql'
+import { nats } from './nats'
 import { postgres } from './postgres'
 import { redis } from './redis'
+import { zookeeper } from './zookeeper'
 
 type Adapter = (deck: Deck, subject: never, real: () => never) => unknown
 
@@ -20,16 +24,22 @@ const resultOf =
 const ADAPTERS: Record<string, Adapter> = {
   grpc,
   http,
+  kafka,
+  kubeconfig,
+  kubernetes,
   mongodb,
   mysql,
+  nats,
   postgres,
   redis,
+  zookeeper,
   // Another thread would run on real time.
   'history-worker': () => undefined,
   'host-command': hostCommand,
   'host-logs': hostLogs,
   'host-metrics': hostMetrics,
   'host-script': hostScript,
+  'kafka-login': resultOf('login', false),
   'mongodb-login': resultOf('login', null),
   // On a tape, a silent member is never another engine.
   'other-engine': () => null,

@@ -3,6 +3,10 @@ import { PassThrough } from 'node:stream'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
 import type { Deck, Exchange, Listener } from '../deck'
 
+export function unreachable(): never {
+  throw Object.assign(new Error('not recorded'), { code: 'EHOSTUNREACH' })
+}
+
 export class Session<Wire> {
   readonly peer: string
   /** The real client. Undefined in a replay. */
@@ -14,11 +18,11 @@ export class Session<Wire> {
   readonly #isRejection: (error: unknown) => boolean
 
   /** `isRejection` tells an error reply from a failure of the connection. */
-  constructor(deck: Deck, protocol: string, transport: MemberConnection, isRejection: (error: unknown) => boolean) {
+  constructor(deck: Deck, protocol: string, transport: MemberConnection, isRejection = (_error: unknown) => false) {
     this.peer = `${protocol} ${transport.endpoint}`
     this.#deck = deck
     this.#isRejection = isRejection
-    transport.trackSocket(this.#socket).once('close', () => this.#pending.forEach((reject) => reject(this.#failure)))
+    transport.trackSocket(this.#socket).once('close', () => this.#pending.forEach((reject) => reject(this.failure)))
   }
 
   get isOpen(): boolean {
@@ -30,9 +34,7 @@ export class Session<Wire> {
       request: '(connect)',
       role: 'connect',
       send: async () => void (this.wire = await open()),
-      unavailable: () => {
-        throw Object.assign(new Error('not recorded'), { code: 'EHOSTUNREACH' })
-      },
+      unavailable: unreachable,
     })
     const stop = this.#deck.listen?.(this.peer, { onLost: (error) => this.#socket.destroy(error), onPush })
     if (stop) this.#socket.once('close', stop)
@@ -42,11 +44,16 @@ export class Session<Wire> {
     return this.#exchange({ ...rest, role: 'session', send: () => send(this.wire as Wire) })
   }
 
+  /** Sends a request that connects by itself, and closes the session. */
+  requestOnce<Reply>(exchange: Omit<Exchange<Reply>, 'peer'>): Promise<Reply> {
+    return this.#exchange(exchange).finally(() => this.close())
+  }
+
   close(): void {
     this.#socket.destroy()
   }
 
-  get #failure(): Error {
+  get failure(): Error {
     return this.#socket.errored ?? new Error('the connection is closed')
   }
 
@@ -58,6 +65,7 @@ export class Session<Wire> {
         send: () => this.#whileOpen(exchange.send),
         outcomeOf: (error) => {
           if (!this.isOpen) return 'unanswered'
+          if (exchange.outcomeOf) return exchange.outcomeOf(error)
           return exchange.role === 'connect' || this.#isRejection(error) ? 'rejected' : 'broken'
         },
       }),
@@ -65,7 +73,7 @@ export class Session<Wire> {
   }
 
   #whileOpen<Value>(work: () => Promise<Value>): Promise<Value> {
-    if (!this.isOpen) return Promise.reject(this.#failure)
+    if (!this.isOpen) return Promise.reject(this.failure)
     return new Promise((resolve, reject) => {
       this.#pending.add(reject)
       void work()

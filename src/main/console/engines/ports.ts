@@ -8,6 +8,7 @@ import type { ExpectedMember, NodeObservation, ProgressFacts } from '#core/obser
 import type { ContainerTunnels, Daemons } from '#main/docker'
 import type { Kubernetes, Login, PodReference, Scope } from '#main/kubernetes'
 import type { Pace } from '../clusters/cadence'
+import { intercept } from '../platform/seam'
 import { mappedEndpoint, redirectTo } from './connection/address-map'
 import { joinHostPort, splitHostPort } from './polling/membership'
 
@@ -103,7 +104,7 @@ export function tunnelsTo(
   const tunnels = via === undefined ? null : open(via)
   if (takesAddressMap(route)) return withAddressMap(tunnels, route)
   if (!isControlPlane(route)) return tunnels
-  const login = ports.kubernetes.login(options?.['context'] ?? '', kubeconfig)
+  const login = intercept('kubeconfig', null, () => ports.kubernetes.login(options?.['context'] ?? '', kubeconfig))
   return {
     login,
     open: (to) => tunnels?.open(to) ?? null,

@@ -3,6 +3,7 @@ import { connect } from 'node:net'
 import * as v from 'valibot'
 import { present, textOf } from '#core/base'
 import { ApiClient, destinationOf, endpointOf, type Attempt, type Dial, type Login } from '#main/kubernetes'
+import { intercept } from '#console/platform/seam'
 import { connectionError, DriverError, fromSocketError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { splitEndpoint } from '../../connection/transport'
@@ -19,10 +20,11 @@ export function openClient(connection: MemberConnection, endpoint?: string): Api
     const sibling = connection.openSibling(endpointOf(to))
     return connect(sibling.destination).once('close', () => sibling.close())
   }
-  return new ApiClient(loginOf(connection), {
+  const options = {
     ...(endpoint !== undefined && { server: splitEndpoint(endpoint) }),
     ...(connection.access.tunnel !== null && { dial }),
-  })
+  }
+  return intercept('kubernetes', endpoint, () => new ApiClient(loginOf(connection), options))
 }
 
 /** Returns the value, or throws the error of a poll. */

@@ -1,12 +1,10 @@
-/** Requests and responses on one socket. A node answers them one at a time, in order. */
-import type { Socket } from 'node:net'
+/** Checks each request on one connection, and chooses its version. */
 import { t, TextError } from '#core/base'
-import { DriverError, responseTooLargeError, tlsRequiredError } from '../../connection/errors'
+import { intercept } from '#console/platform/seam'
 import type { MemberConnection } from '../../connection/member-connection'
 import { assertMaySend } from '../../connection/read-only'
-import { BULK_RESPONSE_MAX } from '../../limits'
-import { API, decodeResponse, encodeRequest, type ApiName, type Codec, type RequestOf, type ResponseOf } from './codec'
-import { IDENTITY } from './identity'
+import { API, type ApiName, type Codec, type RequestOf, type ResponseOf } from './codec'
+import { Wire, type RawResponse } from './wire'
 
 /** FindCoordinator is no read: it creates `__consumer_offsets`. */
 const READS: ReadonlySet<ApiName> = new Set<ApiName>([
@@ -31,51 +29,26 @@ const READS: ReadonlySet<ApiName> = new Set<ApiName>([
 const VERSIONS_MIN: Partial<Record<ApiName, number>> = { METADATA: 7 }
 /** Every node since Kafka 2.4 takes this one, before anything is negotiated. */
 const FIRST_REQUEST = { apiKey: API.API_VERSIONS.apiKey, minVersion: 3, maxVersion: 3 }
-const HEADER_BYTES = 8
-const TLS_ALERT = 0x1503
-
-export interface RawResponse<Name extends ApiName> {
-  readonly body: Buffer
-  readonly decode: () => Promise<ResponseOf<Name>>
-}
-
-interface Pending {
-  readonly id: number
-  resolve(body: Buffer): void
-  reject(error: Error): void
-}
 
 export class RequestChannel {
   /** From the node's response to ApiVersions. */
   versions: readonly (typeof FIRST_REQUEST)[] = [FIRST_REQUEST]
   /** When its login has to be renewed, by `performance.now()`. */
   expiresAtMs = Infinity
-  #failure: Error | null = null
   readonly #connection: MemberConnection
-  readonly #socket: Socket
-  readonly #pending: Pending[] = []
-  #parts: Buffer[] = []
-  #bytes = 0
-  #bytesNeeded = 2
-  #lastId = 0
+  readonly #wire: Wire
 
   constructor(connection: MemberConnection) {
     this.#connection = connection
-    // Each frame is bounded here, and none is accepted without a request.
-    connection.responseBytesMax = Infinity
-    this.#socket = connection
-      .openSocket()
-      .on('data', (part: Buffer) => this.#receive(part))
-      .on('error', (error) => this.close(error))
-      .on('close', () => this.close())
+    this.#wire = intercept('kafka', connection, () => new Wire(connection))
   }
 
   get isClosed(): boolean {
-    return this.#failure !== null
+    return this.#wire.failure !== null
   }
 
   get isUsable(): boolean {
-    return this.#failure === null && (this.#pending.length > 0 || performance.now() < this.expiresAtMs)
+    return !this.isClosed && (this.#wire.isBusy || performance.now() < this.expiresAtMs)
   }
 
   /** Returns the newest version that both sides know. */
@@ -91,42 +64,16 @@ export class RequestChannel {
     return (await this.sendRaw(name, request)).decode()
   }
 
-  async sendRaw<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<RawResponse<Name>> {
+  async sendRaw<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<RawResponse<ResponseOf<Name>>> {
     assertMaySend(this.#connection.access, READS.has(name), name)
-    if (this.#failure !== null) throw this.#failure
+    if (this.#wire.failure !== null) throw this.#wire.failure
     const codec = this.codecOf(name)
     if (codec === undefined) throw new TextError(t`it does not support ${name}`)
-    const id = (this.#lastId = (this.#lastId + 1) | 0)
     const safe = name === 'METADATA' ? { ...request, allowTopicAutoCreation: false } : request
-    this.#socket.write(encodeRequest(codec, id, safe))
-    const body = await new Promise<Buffer>((resolve, reject) => this.#pending.push({ id, resolve, reject }))
-    return { body, decode: async () => (await decodeResponse(codec, body)) as ResponseOf<Name> }
+    return (await this.#wire.send(codec, safe)) as RawResponse<ResponseOf<Name>>
   }
 
-  close(error: Error = Object.assign(new TextError(t`the connection closed`), { code: 'ECONNRESET' })): void {
-    this.#failure ??= error
-    this.#socket.destroy()
-    for (const each of this.#pending.splice(0)) each.reject(error)
-  }
-
-  #receive(part: Buffer): void {
-    const { endpoint } = this.#connection
-    this.#parts.push(part)
-    this.#bytes += part.length
-    if (this.#bytes < this.#bytesNeeded) return
-    let rest = this.#parts.length === 1 ? part : Buffer.concat(this.#parts)
-    if (rest.readUInt16BE() === TLS_ALERT) return this.close(new DriverError(tlsRequiredError(endpoint, IDENTITY)))
-    for (this.#bytesNeeded = HEADER_BYTES; rest.length >= HEADER_BYTES; this.#bytesNeeded = HEADER_BYTES) {
-      const size = (this.#bytesNeeded = rest.readUInt32BE() + 4)
-      if (size < HEADER_BYTES || rest.readInt32BE(4) !== this.#pending[0]?.id)
-        return this.close(new TextError(t`it does not match any request`))
-      if (size > BULK_RESPONSE_MAX.bytes)
-        return this.close(new DriverError(responseTooLargeError(endpoint, BULK_RESPONSE_MAX.bytes)))
-      if (rest.length < size) break
-      this.#pending.shift()?.resolve(rest.subarray(HEADER_BYTES, size))
-      rest = rest.subarray(size)
-    }
-    this.#parts = rest.length === 0 ? [] : [rest]
-    this.#bytes = rest.length
+  close(error?: Error): void {
+    this.#wire.close(error)
   }
 }

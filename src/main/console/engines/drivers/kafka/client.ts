@@ -1,7 +1,8 @@
 import type { MemberConnection } from '../../connection/member-connection'
-import { RequestChannel, type RawResponse } from './channel'
+import { RequestChannel } from './channel'
 import { KafkaError, type ApiName, type RequestOf, type ResponseOf } from './codec'
 import { logIn } from './login'
+import type { RawResponse } from './wire'
 
 /**
  * A client of one node. It connects at its first request, and again after it broke, but never repeats a request. It has
@@ -28,7 +29,7 @@ export class KafkaClient {
   }
 
   /** For a large response that need not be decoded if it equals the last. */
-  async sendRaw<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<RawResponse<Name>> {
+  async sendRaw<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<RawResponse<ResponseOf<Name>>> {
     const raw = await (await this.#connect()).sendRaw(name, request)
     const decode = async (): Promise<ResponseOf<Name>> => {
       const response = await raw.decode()

@@ -1,6 +1,7 @@
 /** Opens a channel: negotiates versions, and logs in with SASL. */
 import type { Login } from '#contract/engines'
 import { t, type Text } from '#core/base'
+import { intercept } from '#console/platform/seam'
 import { authFailedError, connectionError, DriverError, reworded } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { runScram } from '../../connection/scram'
@@ -35,7 +36,8 @@ export const controllerPortError = (endpoint: string): DriverError =>
 
 class Rejected extends Error {}
 
-async function authenticate(channel: RequestChannel, mechanism: Mechanism, login: Login): Promise<void> {
+/** Returns false if the node rejects the login. */
+async function authenticate(channel: RequestChannel, mechanism: Mechanism, login: Login): Promise<boolean> {
   const exchange = async (message: string): Promise<string> => {
     const response = await channel.send('SASL_AUTHENTICATE', { authBytes: Buffer.from(message) })
     if (response.errorCode !== 0) throw new Rejected()
@@ -43,7 +45,15 @@ async function authenticate(channel: RequestChannel, mechanism: Mechanism, login
       channel.expiresAtMs = performance.now() + Number(response.sessionLifetimeMs) * LIFETIME_SHARE
     return String(response.authBytes)
   }
-  await (mechanism === 'PLAIN' ? exchange(`\0${login.user}\0${login.password}`) : runScram(mechanism, login, exchange))
+  try {
+    await (mechanism === 'PLAIN'
+      ? exchange(`\0${login.user}\0${login.password}`)
+      : runScram(mechanism, login, exchange))
+    return true
+  } catch (error) {
+    if (error instanceof Rejected) return false
+    throw error
+  }
 }
 
 async function negotiate(channel: RequestChannel, endpoint: string): Promise<RequestChannel> {
@@ -96,14 +106,11 @@ export async function logIn(
       )
     offered = mechanisms
     if (errorCode !== 0) continue
-    try {
-      await authenticate(channel, mechanism, auth)
+    if (await intercept('kafka-login', `${endpoint} ${mechanism}`, () => authenticate(channel, mechanism, auth))) {
       accepted.set(auth, mechanism)
       return channel
-    } catch (error) {
-      if (!(error instanceof Rejected)) throw error
-      wasRejected = true
     }
+    wasRejected = true
   }
   if (wasRejected) throw new DriverError(authFailedError(endpoint, auth))
   throw loginError(

@@ -1,6 +1,7 @@
 /** The ZooKeeper driver. Polls one server with four-letter words, and opens a session if `conf` is not allowed. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { t, TextError } from '#core/base'
+import { intercept } from '#console/platform/seam'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -164,11 +165,17 @@ class ServerSession implements Session {
     return { ...this.#sample, metrics: new Map([...this.#sample.metrics, ...metrics]) }
   }
 
-  /** Sends a four-letter word. The server closes the connection after its response. */
   #sendCommand(command: 'srvr' | 'conf' | 'mntr' | 'cons'): Promise<string> {
+    const timeoutMs = command === 'srvr' ? undefined : OPTIONAL_TIMEOUT_MS
+    const subject = { transport: this.#connection, request: command, timeoutMs }
+    return intercept('zookeeper', subject, () => this.#exchange(command, timeoutMs))
+  }
+
+  /** Sends a four-letter word. The server closes the connection after its response. */
+  #exchange(command: string, timeoutMs: number | undefined): Promise<string> {
     const socket = this.#connection.openSocket()
     const chunks: Buffer[] = []
-    if (command !== 'srvr') socket.setTimeout(OPTIONAL_TIMEOUT_MS, () => socket.destroy(new TextError(t`timed out`)))
+    if (timeoutMs) socket.setTimeout(timeoutMs, () => socket.destroy(new TextError(t`timed out`)))
     socket.write(command)
     return new Promise((resolve, reject) => {
       socket
@@ -236,8 +243,9 @@ class ServerSession implements Session {
 
   async #readZnode(): Promise<Configuration> {
     try {
-      this.#client ??= new Client(this.#connection.endpoint, this.#connection.openSocket())
-      return (this.#lastZnodeConfiguration = await this.#client.readConfiguration())
+      const transport = this.#connection
+      const read = () => (this.#client ??= new Client(transport.endpoint, transport.openSocket())).readConfiguration()
+      return (this.#lastZnodeConfiguration = await intercept('zookeeper', { transport, request: 'getData' }, read))
     } catch (error) {
       this.close()
       throw error
