@@ -44,7 +44,7 @@ async function survey(watcher: TapeConsole, clusterId: string): Promise<void> {
           .then(() => hosts.members.read(service, 'date +%s.%N')),
     ]
   })
-  await Promise.allSettled(reads)
+  await Promise.allSettled([...reads, watcher.call('readiness.get', { clusterId, isFresh: true })])
 }
 
 async function record({ setup, password }: { setup: Setup; password: string }): Promise<void> {

@@ -137,9 +137,9 @@ export class Taping {
   }
 
   /** For a fault that is never repaired. If the fault does not last for a late console, the judged time ends now. */
-  async leave(lasts: () => Promise<boolean>): Promise<void> {
+  async leave(lasts: () => Promise<boolean>, atLeastMs = this.#waitMs.attach): Promise<void> {
     await this.#cue('heal')
-    await Promise.all([this.#attached, delay(this.#waitMs.attach)])
+    await Promise.all([this.#attached, delay(atLeastMs)])
     if (await lasts()) await this.#cue('heal')
     await delay(this.#waitMs.end)
   }

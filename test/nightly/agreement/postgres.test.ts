@@ -165,7 +165,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: `the CONNECTION LIMIT of the ${scope} is reached`,
     writes: 'partial',
     mayBeReader: scope.startsWith('ROLE'),
-    says: new RegExp(String.raw`3 of 3 are in use under CONNECTION LIMIT \(${scope}\)`),
+    says: new RegExp(String.raw`3 of 3 are in use \(CONNECTION LIMIT \(${scope}\)`),
     alerts: ['limit-reached'],
     async arrange(cluster) {
       for (let held = 0; held < 3; held++) await hold(cluster)

@@ -16,6 +16,8 @@ import { allowedFor, expectIncident, type ExpectedIncident } from './incident'
 import { report } from './report'
 
 const PATIENCE_MS = Number(process.env['AGREEMENT_PATIENCE_MS'] ?? 60_000)
+/** A console first tries a new connection at a random time within this long. */
+const FIRST_PROBE_MS = 30_000
 
 export type Outcome = Exclude<Writes, 'unknown'>
 
@@ -170,12 +172,14 @@ async function compare<Cluster extends { target(): Target }>(
     await until(`a real write to be ${row.writes}`, PATIENCE_MS, holds)
   })
 
-  // A soft failure, since the tape of a disagreement shows how to fix it.
-  await expect.soft(expectClaims(row, cluster.target(), watched, sinceMs)).resolves.toBeUndefined()
+  // It is thrown later, since the tape of a disagreement shows how to fix it.
+  const mismatch = await expectClaims(row, cluster.target(), watched, sinceMs).catch((error: unknown) => error)
   expect(await tryWrite(cluster), 'the situation lasted').toBe(row.writes)
   await expectIncident(watched, sinceMs, incidentOf(row))
-  await taping?.leave(holds)
+  await taping?.leave(holds, row.alerts.includes('connections-rejected') ? FIRST_PROBE_MS : undefined)
   await taping?.save(`${engine}.${row.name.replaceAll('.', '-')}.agreement`, { writer: null, truth: truthOf(row) })
+
+  if (mismatch) throw mismatch
 
   if (row.fail === undefined) return
   await row.fail(cluster, row.canLose ?? 0)
