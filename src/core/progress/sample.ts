@@ -28,6 +28,9 @@ export const PATIENCE_MS = {
   unread: 30_000,
 } as const
 
+/** The time of a cached sample varies by less than this from poll to poll. */
+export const SAME_SAMPLE_MS = 250
+
 export interface Sample {
   readonly atMs: number
   /**

@@ -16,7 +16,7 @@ import { CommitFlow } from './commit-flow'
 import { ContentsWatch } from './contents'
 import { ReplicaWatch, StepWatch } from './replicas'
 import { RequestsWatch } from './requests'
-import { entryOf, PATIENCE_MS, type Sample } from './sample'
+import { entryOf, PATIENCE_MS, SAME_SAMPLE_MS, type Sample } from './sample'
 import { UnobservedWatch } from './unobserved'
 import { WritesWatch, type LastCommit, type WritesVerdict } from './writes'
 import { LimitsWatch } from './limits'
@@ -26,8 +26,6 @@ import { ResumptionWatch, type Stop } from './resumption'
 const WHOLE = ''
 /** A group that nobody reports for this long is forgotten, unless its writes have stopped. */
 const FORGET_AFTER_MS = 120_000
-/** The time of a cached sample varies by less than this from poll to poll. */
-const SAME_SAMPLE_MS = 250
 /** The longer rests of an overloaded console must not use up a patience. */
 const REST_MS_MAX = 1_500
 
@@ -209,7 +207,7 @@ export class ProgressTracker {
     )
       return { findings: [], hasObstacle: false, isInDoubt: false, committedAtMs: committedAtMs() }
 
-    const verdict = writes.judge(facts, sample, isWriter)
+    const verdict = writes.judge(facts, sample, isWriter, ageMs)
     // The driver's own reason to refuse writes explains any that wait or fail.
     const isExplained = reports.length > 0 && reports.every(({ writesRefused }) => writesRefused !== undefined)
     const stop: Stop | undefined = isExplained

@@ -15,3 +15,16 @@ test.each([
   for (let total = 0; total < 60; total += 1) watch.judge({ failedWrites: { total } }, at(total), true)
   expect(watch.judge(facts, at(60), false).findings.map(({ kind }) => kind)).toEqual(kinds)
 })
+
+test.each([
+  ['its cached first sample seems a little older at the next poll', [0, -1, 3_500], true],
+  ['its source is too slow for a third sample', [0, 900, 900], true],
+  ['there is only one sample', [0, 1, -1], false],
+])('a wait of unknown age, if %s: %j casts doubt: %s', (_story, sampledAtMs, isInDoubt) => {
+  const watch = new WritesWatch({ afterMs: -Infinity, atMs: -Infinity })
+  const verdicts = sampledAtMs.map((atMs, poll) => {
+    const sample = { atMs, restMs: 0, askAgain: () => undefined, suspect: () => undefined }
+    return watch.judge({ commits: 7, waiting: [{ on: 'commit', count: 1 }] }, sample, true, 2_000 * poll - atMs)
+  })
+  expect(verdicts.map((each) => each.isInDoubt)).toEqual([false, false, isInDoubt])
+})

@@ -1,6 +1,6 @@
 /** Judges the writes to one group at one member: whether those that wait or fail are all of them, or some. */
 import type { ProgressFinding, GroupFacts, ProgressReason, WaitingWrites } from '../observation'
-import { findingOf, PATIENCE_MS, Rise, type Sample } from './sample'
+import { findingOf, PATIENCE_MS, Rise, SAME_SAMPLE_MS, type Sample } from './sample'
 
 /** A client that timed out needs a moment to try again. That does not end a wait. */
 const RETRY_GAP_MS = 5_000
@@ -49,10 +49,12 @@ export class WritesWatch {
       : findings.filter(({ stops }) => stops === 'some' || this.#last.atMs <= heldAtMs)
   }
 
-  judge(facts: GroupFacts, sample: Sample, isWriter: boolean): WritesVerdict {
+  /** `ageMs` is the age of cached facts. */
+  judge(facts: GroupFacts, sample: Sample, isWriter: boolean, ageMs = 0): WritesVerdict {
     const { atMs } = sample
     this.#recordCommits(facts, atMs)
-    if ((facts.waiting ?? facts.failedWrites) !== undefined) this.#firstAtMs = Math.min(this.#firstAtMs, atMs)
+    if ((facts.waiting ?? facts.failedWrites) !== undefined && atMs < this.#firstAtMs - SAME_SAMPLE_MS)
+      this.#firstAtMs = atMs
     const waits = (facts.waiting ?? []).filter(({ on, count = 2 }) => count >= (on === 'row-lock' ? 2 : 1))
     const canStop = isWriter && facts.commits !== undefined
     const found = [
@@ -74,15 +76,15 @@ export class WritesWatch {
       this.#waits.get('commit')?.sinceMs === this.#firstAtMs ? waits.filter(({ on }) => on === 'commit') : []
     const fails = (this.#failures.span?.sinceMs ?? Infinity) - this.#firstAtMs <= PATIENCE_MS.firstLook
     if (isOpen && (fromStart.length > 0 || fails) && watchedMs < PATIENCE_MS.firstLook) sample.askAgain()
+    // A slow source may have no third sample before a first look ends.
+    const hasLookEnded = watchedMs >= SAME_SAMPLE_MS && watchedMs + ageMs >= PATIENCE_MS.firstLook
     const isLocked = waits.some(({ on }) => on !== 'commit' && this.#stillForMs(on, atMs) >= PATIENCE_MS.doubt)
     return {
       findings: this.#held.findings,
       hasObstacle: waits.length > 0 || this.#failures.span !== null,
       isInDoubt:
         (canStop && isLocked && found.length === 0) ||
-        (isOpen &&
-          watchedMs >= PATIENCE_MS.firstLook &&
-          (fails || fromStart.some(({ oldestMs }) => oldestMs === undefined))),
+        (isOpen && hasLookEnded && (fails || fromStart.some(({ oldestMs }) => oldestMs === undefined))),
     }
   }
 
