@@ -5,9 +5,9 @@ import { unreachableObservation, type NodeObservation } from '#core/observation'
 import { derive } from '#core/observe'
 import { GroupCache } from '../../polling/group-cache'
 import { buildObservation } from '../../polling/observation-builders'
-import { jszSchema } from './responses'
+import { jszSchema, raftzSchema } from './responses'
 import { jetStreamStateOf } from './raft-groups'
-import { jsz, META, unnamedReplica, replica, STREAM } from './recorded.fixture'
+import { jsz, limited, META, unnamedReplica, replica, STREAM } from './recorded.fixture'
 
 const NAMES = ['n1', 'n2', 'n3'] as const
 const about = (nodeId: string) => ({
@@ -160,4 +160,17 @@ test('a server that was away at the first look may hold streams that nobody list
     { rule: 'nats.streams-unseen', about: null, subject: 'n3' },
   ])
   expect(read('n2', text).readings).toEqual([])
+})
+
+test.each([
+  ['follows a removed leader', 'n4', 2, 3, 'refused'],
+  ['leads, and still needs the vote of a removed server', 'n3', 2, 3, 'refused'],
+  ['leads a group that has shrunk', 'n3', 1, 3, 'accepted'],
+  ['leads a stream that is being scaled down', 'n3', 2, 1, 'accepted'],
+])('the last listed replica %s', (_story, leader, quorum, wanted, writes) => {
+  const text = limited('n3', { cluster: { leader, raft_group: 'S' }, config: { num_replicas: wanted } })
+  const raftz = v.parse(raftzSchema, { APP: { S: { leader, term: 1, quorum_needed: quorum } } })
+  const server = { self: 'n3', known: [], isLameDuck: false, raftNodes: new Map(Object.entries(raftz['APP'] ?? {})) }
+  const { groups } = jetStreamStateOf(v.parse(jszSchema, parseExactJson(text)), server, new GroupCache())
+  expect(seen({ ...about('n3'), ...buildObservation({ rttMs: 1, version: '2.15.3', groups }) }).writes).toBe(writes)
 })

@@ -196,11 +196,22 @@ function ineligibleMembers(
   })
 }
 
+/**
+ * A removed server leaves a stream's list of replicas at once, but counts in its Raft group until that has changed too.
+ * Returns the size of the quorum if the remaining replicas are too few for it.
+ */
+function unreachableQuorumOf({ stream, raft }: ReportedGroup, size: number, isLeader: boolean): number | undefined {
+  const needed = Math.max(raft?.quorum_needed ?? 0, isLeader ? 1 : 2)
+  // A stream that is being scaled down still has the votes of its former replicas.
+  return size < needed && size < (stream?.config?.num_replicas ?? 0) ? needed : undefined
+}
+
 function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCache): GroupDraft {
   const [{ groupId, kind, leader, replicas, lastSequence, raft }, { self, known }] = [reported, server]
   const isLeader = leader === self
   const listed = [...new Set([self, ...replicas.map(({ name }) => name)])]
   const size = reported.size ?? listed.length
+  const needed = leader === '' ? Math.floor(size / 2) + 1 : unreachableQuorumOf(reported, size, isLeader)
   // Without a leader, servers that were never seen are not assumed to form a majority.
   const names =
     leader === '' ? null : kind === 'meta' && !isLeader ? metaGroupMemberNames(reported, self, known) : listed
@@ -216,7 +227,7 @@ function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCac
     key: JSON.stringify([
       leader,
       names,
-      size,
+      needed,
       rejection,
       ineligible,
       [lastSequence, raft?.term, raft?.pindex, raft?.committed].join(),
@@ -229,7 +240,7 @@ function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCac
       leaderId: leader === '' ? null : memberIdFromName(leader),
       fence: raft === undefined ? NOT_REPORTED : { kind: 'raft-term', value: raft.term },
       members: names === null ? NOT_REPORTED : cache.voters(names, memberIdFromName),
-      ...(leader === '' && { needed: Math.floor(size / 2) + 1 }),
+      ...(needed !== undefined && { needed }),
       peers: peers.map(toPeerObservation),
       ...rejection,
       ...cache.ineligible(ineligible),

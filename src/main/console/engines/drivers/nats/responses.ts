@@ -170,6 +170,7 @@ const raftNode = v.object({
   /** A peer id. */
   leader: nameOrEmpty,
   term: int64OrZero,
+  quorum_needed: numberOrZero,
   /** The end of the log. */
   pindex: int64OrZero,
   committed: int64OrZero,
