@@ -76,7 +76,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
       return !own.isComplete(view)
     })
     const [names, silent] = [namesOf(behind), namesOf(behind.filter(({ id }) => !responds(view.moment, id)))]
-    const message = silent ? t`No response from ${silent}.` : t`Not caught up yet: ${listedNames(names)}.`
+    const message = silent ? t`No response from ${listedNames(silent)}.` : t`Not caught up yet: ${listedNames(names)}.`
     return names ? { message: about(share.info.name, message) } : null
   }
   return [

@@ -1,6 +1,6 @@
 /** The findings that need no settings, and so apply to every engine: versions, voters and failure domains. Pure. */
 import type { ReadinessFinding } from '#contract/readiness'
-import { t } from '#core/base'
+import { listedNames, t } from '#core/base'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import type { GroupProspect, Prospects } from '#core/observe'
 import { printed } from './fixes'
@@ -22,7 +22,7 @@ function mixedVersions({ observations }: ClusterMoment, { groups }: Prospects): 
       code: 'mixed-versions',
       area: 'versions',
       members: others.map(({ name }) => name),
-      title: t`The version is not ${String(usual)} on ${namesOf(others)}`,
+      title: t`The version is not ${String(usual)} on ${listedNames(namesOf(others))}`,
       consequence: t`A failover would change the leader’s version, and an older member may be unable to follow a newer one`,
       values: known.map(({ name, version }) => ({ member: name, name: 'version', value: version })),
       ...printed(t`Install the same version on all members, leaving the leader until last.`),
@@ -62,7 +62,7 @@ function missingFailover({ groups }: Prospects): ReadinessFinding[] {
       code: 'no-failover',
       area: 'failover',
       members: leaders.map(({ name }) => name),
-      title: t`Writes would stop without ${namesOf(leaders)}`,
+      title: t`Writes would stop without ${listedNames(namesOf(leaders))}`,
       consequence: whyNoFailover(group),
       values: (group.effect === 'manager-inactive' ? [] : members).map(({ name, ineligible }) => ({
         member: name,

@@ -1,5 +1,5 @@
 /** Predicts the next failover from the live state and the last check. Pure. */
-import { t, type Translations } from '#core/base'
+import { listedNames, t, type Translations } from '#core/base'
 import type { Candidate, Failover, ReadinessFinding } from '#contract/readiness'
 import { knownOr } from '#core/observation'
 import { isWritableKind, type FollowerLag, type GroupProspect, type MemberProspect } from '#core/observe'
@@ -126,9 +126,9 @@ function failoverOf(group: GroupProspect, leader: MemberProspect, evidence: Evid
       unsafe && chosen.every(({ verdict }) => verdict === 'unsafe')
         ? t`An operator must promote a member, but none is safe to promote`
         : unsafe
-          ? t`An operator must promote a member other than ${unsafe}`
+          ? t`An operator must promote a member other than ${listedNames(unsafe)}`
           : t`An operator must promote a member`,
-    unsafe: t`Failover may make an unsafe choice: ${unsafe}`,
+    unsafe: t`Failover may make an unsafe choice: ${listedNames(unsafe)}`,
     works: chosen.some(({ verdict }) => verdict === 'unknown')
       ? t`A member would take over, but its settings have not been checked`
       : chosen.some(({ differences }) => differences.length > 0)

@@ -1,5 +1,5 @@
 /** The rules for members that a step takes out: all that depends on them now must do without. Pure. */
-import { listFirstNames, t } from '#core/base'
+import { listedNames, listFirstNames, t } from '#core/base'
 import { lossOf } from '#core/observe'
 import { membersIn, ofKind, type Effect, type EffectOf } from '../effects'
 import { namesOf } from '../members'
@@ -136,7 +136,7 @@ function whyReplicasCut(absence: Absence, { cluster }: Situation, memberId: stri
   const names = listFirstNames([...members.map((id) => memberName(cluster, id)), ...outsiders])
   return [
     {
-      message: t`Replication to ${names} would stop while the source, ${name}, is down.`,
+      message: t`Replication to ${listedNames(names)} would stop while the source, ${name}, is down.`,
       advice:
         outsiders.length > 0
           ? t`First attach the replicas that are members of this cluster, and point the rest at another source.`
@@ -173,7 +173,7 @@ export const ROUTES_SERVED: Rule = {
       const names = namesOf(emptied)
       const gone = namesOf(membersIn(absence).map((id) => ({ name: memberName(cluster, id) })))
       return {
-        message: t`Without ${gone}, ${names} would have no member to send traffic to.`,
+        message: t`Without ${listedNames(gone)}, ${listedNames(names)} would have no member to send traffic to.`,
         advice: t`Bring another replica back, or let the route fall back to the primary.`,
         isUnknown: true,
         mayPass: emptied.every(({ memberIds }) => memberIds.some((id) => !places.includes(id))),
@@ -194,7 +194,7 @@ export const DEPENDENTS_SPARED: Rule = {
     const store = cluster.info.name
     return [
       {
-        message: t`Writes to ${names} depend on ${store}, and would stop too.`,
+        message: t`Writes to ${listedNames(names)} depend on ${store}, and would stop too.`,
         advice: t`Pause failover in each dependent cluster first, or add members to the coordination store.`,
         isUnknown: true,
       },
@@ -207,7 +207,7 @@ function whyHostUnknown({ memberIds }: EffectOf<'reboots'>, { cluster, hosts, la
   const unattached = readingOf(host)?.unattached
   if (unattached?.length) {
     const names = listFirstNames([...new Set(unattached)])
-    const message = t`The host also runs ${names}, which Quorate cannot match to any attached cluster, so it cannot tell what else would be affected.`
+    const message = t`The host also runs ${listedNames(names)}, which Quorate cannot match to any attached cluster, so it cannot tell what else would be affected.`
     return [{ message, advice: t`Attach the missing cluster first.`, isUnknown: true }]
   }
   if (unattached === null) {

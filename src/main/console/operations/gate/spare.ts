@@ -43,16 +43,16 @@ export function whyNotSpared(
   if (own.every((id) => failed.has(id))) return null
   const stops = outcome === 'stops-writes' || (outcome === 'needs-promotion' && !handsOver)
   if (!stops && !losesControl && outcome !== 'unknown') return null
-  const [names, missing] = [own, others].map((ids) => ids.map((id) => memberName(subject, id)).join(', '))
+  const [names = '', missing] = [own, others].map((ids) => ids.map((id) => memberName(subject, id)).join(', '))
   const hosts = [...new Set(others.flatMap((id) => out.get(id) ?? []))].join(', ')
   const effect = stops
-    ? t`Writes would stop without ${String(names)}.`
+    ? t`Writes would stop without ${listedNames(names)}.`
     : losesControl
-      ? t`A quorum would be lost without ${String(names)}.`
-      : t`Quorate cannot tell whether writes would continue without ${String(names)}.`
+      ? t`A quorum would be lost without ${listedNames(names)}.`
+      : t`Quorate cannot tell whether writes would continue without ${listedNames(names)}.`
   const mayPass = others.length > 0 || outcome === 'unknown' || subject.derivation.state !== 'quorate'
   return {
-    message: joined(effect, missing ? t`Already unavailable: ${missing}.` : undefined),
+    message: joined(effect, missing ? t`Already unavailable: ${listedNames(missing)}.` : undefined),
     advice: hosts
       ? t`Wait until maintenance on ${listedNames(hosts)} has ended.`
       : mayPass

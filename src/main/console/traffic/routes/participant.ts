@@ -47,15 +47,15 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
       id: 'hold',
       at: 'before-pause',
       isRequired: operation.verb !== 'failover',
-      title: t`Hold new connections to ${held}`,
+      title: t`Hold new connections to ${listedNames(held)}`,
     },
-    { ...step, id: 'release', at: 'after-pause', title: t`Release the connections to ${held}` },
+    { ...step, id: 'release', at: 'after-pause', title: t`Release the connections to ${listedNames(held)}` },
   ]
   const verify: AddedStep = {
     ...step,
     id: 'verify',
     at: 'after',
-    title: t`Verify that the primary is reachable through ${held}`,
+    title: t`Verify that the primary is reachable through ${listedNames(held)}`,
     timeoutMs: 2 * STEP_TIMEOUT_MS,
     isRequired: true,
   }

@@ -2,6 +2,7 @@
 import type { Refusal } from '#contract/operations'
 import { listedNames, t } from '#core/base'
 import { formatBytes } from '#core/observe'
+import { namesOf } from '#console/operations/members'
 import type { ClusterSnapshot, Procedure, Verb, VerbRequest } from '#console/operations/verb'
 import type { EtcdContext, EtcdControl } from './control'
 import {
@@ -14,7 +15,6 @@ import {
   learnerRefusal,
   majorityOf,
   memberOf,
-  namesOf,
   permitted,
   rankVoters,
   toleratedBy,
@@ -107,7 +107,9 @@ export function defragmentation(
         : t`A member cannot serve clients while it is being defragmented.`,
       t`The member needs free disk space for a copy of its data, and must not be stopped during defragmentation.`,
       ...(relief?.warnings ?? []),
-      ...(leftOut === '' ? [] : [t`Members that are learners or have not caught up will be skipped: ${leftOut}.`]),
+      ...(leftOut === ''
+        ? []
+        : [t`Members that are learners or have not caught up will be skipped: ${listedNames(leftOut)}.`]),
     ],
     conditions: [
       {

@@ -3,7 +3,7 @@ import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { listedNames, present, t, TextError } from '#core/base'
 import { isUnknown, type ExpectedMember } from '#core/observation'
-import { bystandersCondition, mayBystandersHang, noResponse } from '#console/operations/members'
+import { bystandersCondition, mayBystandersHang, namesOf, noResponse } from '#console/operations/members'
 import { stalledLast } from '#console/operations/stalled-members'
 import {
   OperationError,
@@ -24,7 +24,6 @@ export type EtcdCondition = Condition<EtcdControl>
 export const CHECK_TIMEOUT_MS = 10_000
 const UNTIL_ACCEPTED = { timeoutMs: 12_000, intervalMs: 250 }
 
-export const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
 export const without = (members: readonly Member[], ...excluded: readonly Member[]): Member[] =>
   members.filter(({ id }) => !excluded.some((each) => each.id === id))
 export const votersOf = ({ moment }: ClusterSnapshot): Member[] => moment.expected.filter(({ voter }) => voter)
@@ -205,7 +204,7 @@ export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition 
   bystandersCondition(async (context) => without(bystanders, ...(await caughtUp(context, bystanders))), {
     text: t`The other voters are responding and caught up`,
     timeoutMs: CHECK_TIMEOUT_MS,
-    describe: (names) => t`Not responding or lagging: ${names}.`,
+    describe: (names) => t`Not responding or lagging: ${listedNames(names)}.`,
   })
 
 /** For a step that must not hit the leader. */

@@ -1,6 +1,6 @@
 /** What must hold before a leader steps down. NATS may elect any replica in its reach, so all of them must be fit. */
 import type { Explanation } from '#contract/plans'
-import { listedNames, remedy, t } from '#core/base'
+import { listed, listedNames, remedy, t } from '#core/base'
 import { bystandersCondition } from '#console/operations/members'
 import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import { retry } from '#console/platform/time/wait'
@@ -78,7 +78,7 @@ async function survey(context: NatsContext, group: Group): Promise<Record<State,
 export async function whyNotReady(context: NatsContext, group: Group): Promise<Explanation | null> {
   if (group.unfit.length > 0)
     return {
-      message: t`NATS may choose a replica that cannot lead: ${group.unfit.join(', ')}.`,
+      message: t`NATS may choose a replica that cannot lead: ${listed(group.unfit)}.`,
       advice: t`Repair or stop that replica first.`,
     }
   const { current, behind, silent, away } = await survey(context, group)
@@ -94,7 +94,7 @@ export async function whyNotReady(context: NatsContext, group: Group): Promise<E
       advice: t`Bring that replica back first, or choose another with ${remedy.flag('--to')}.`,
     }
   if (current.length + 1 > away.length) return null
-  return { message: t`There is no majority without ${away.join(', ')}.`, advice: t`Bring those servers back first.` }
+  return { message: t`There is no majority without ${listed(away)}.`, advice: t`Bring those servers back first.` }
 }
 
 export function explainRejection(

@@ -1,6 +1,7 @@
 /** The connection of an operation to one member's REST API. Only changes carry the operator login. */
 import type { Explanation } from '#contract/plans'
 import { bySurface, errorText, listedNames, remedy, t, TextError, truncate } from '#core/base'
+import { namesOf } from '#console/operations/members'
 import { OperationError, type Condition, type Context } from '#console/operations/verb'
 import type { HttpClient } from '#console/engines/connection/http-client'
 import { MemberConnection } from '#console/engines/connection/member-connection'
@@ -167,8 +168,6 @@ export async function ask<Value>({ name }: Member, read: () => Promise<Value>): 
     })
   }
 }
-
-export const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
 
 /** Patroni checks access only for changes, so the first one finds out. Its rejection changes nothing. */
 export const mayChange = (members: readonly Member[]): Condition<PatroniControl> => ({

@@ -1,9 +1,10 @@
 /** What `restart` and `reinitialize` share: whether a standby can be spared, and the wait until it is back. */
 import { listedNames, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
+import { namesOf } from '#console/operations/members'
 import type { Condition, Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
-import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
+import { ask, type Member, type PatroniContext, type PatroniControl } from './control'
 import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, keepsUp, leads, readStatuses } from './members'
 import { without, type Standby, type Topology } from './members'
 

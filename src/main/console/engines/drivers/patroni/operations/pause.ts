@@ -1,11 +1,12 @@
 /** `pause` and `resume`: Patroni's maintenance mode. Both work without a leader. */
 import type { Explanation } from '#contract/plans'
 import { listedNames, t, TextError } from '#core/base'
+import { namesOf } from '#console/operations/members'
 import { OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Step, Verb } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { lockHolderOf } from '../responses'
-import { formatChange, mayChange, namesOf, rejection } from './control'
+import { formatChange, mayChange, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'
 import { CHECK_TIMEOUT_MS, leads, membersOf, othersRespond, readCluster, readStatuses, without } from './members'
 

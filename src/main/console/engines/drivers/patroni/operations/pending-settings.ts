@@ -1,10 +1,11 @@
 /** What a restart must know, wait for and check so that pending settings take effect. */
 import { listed, listedNames, remedy, t, type Translations } from '#core/base'
+import { namesOf } from '#console/operations/members'
 import { OperationError, type Condition, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { pendingSettings } from '../pending-restart'
 import { walEndOf } from '../responses'
-import { ask, namesOf, type Member, type PatroniControl } from './control'
+import { ask, type Member, type PatroniControl } from './control'
 import { CHECK_TIMEOUT_MS, readStatuses, type Statuses, type Topology } from './members'
 
 const POLL_INTERVAL_MS = 250

@@ -1,11 +1,10 @@
 /** The steps that follow a promotion, with or without Sentinel. */
 import { listedNames, t, type Translations } from '#core/base'
-import { askOrNull } from '#console/operations/members'
+import { askOrNull, namesOf } from '#console/operations/members'
 import { OperationError, type Step } from '#console/operations/verb'
 import { isMasterLinkUp, isPrimary } from '../info'
 import { sharesHistory, type Roles, type Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'
-import { namesOf } from './group'
 import type { Fields } from '../fields'
 
 /** Allows for a full resynchronization. */

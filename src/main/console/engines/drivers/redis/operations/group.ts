@@ -2,6 +2,7 @@
 import { remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import { isUnknown, type GroupObservation } from '#core/observation'
+import { namesOf } from '#console/operations/members'
 import { memberName, type ClusterSnapshot, type VerbRequest } from '#console/operations/verb'
 import { DATA_GROUP_ID } from '../sentinel'
 
@@ -23,7 +24,6 @@ export interface Group {
   readonly master: string
 }
 
-export const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
 export const noCandidate = (message: Translations, advice: Translations): Refusal => ({
   code: 'no-candidate',
   message,

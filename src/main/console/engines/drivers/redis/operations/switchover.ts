@@ -1,6 +1,7 @@
 /** The verb `switchover`. Each of the three ways to run Redis has its own procedure. */
 import type { Refusal } from '#contract/operations'
 import { bySurface, listedNames, present, remedy, t } from '#core/base'
+import { namesOf } from '#console/operations/members'
 import {
   OperationError,
   type ClusterSnapshot,
@@ -12,7 +13,7 @@ import {
 import { inspectRoles, type Roles } from './candidate'
 import { clusterSwitchover } from './cluster-switchover'
 import type { RedisControl } from './control'
-import { groupsOf, namesOf, noCandidate, selectGroup, type Group, type Member } from './group'
+import { groupsOf, noCandidate, selectGroup, type Group, type Member } from './group'
 import { plainSwitchover } from './plain-switchover'
 import { sentinelSwitchover } from './sentinel-switchover'
 import { inspectSentinels, type Sentinels } from './sentinels'
