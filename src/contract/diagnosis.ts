@@ -71,6 +71,8 @@ export interface Quotation {
   readonly count: number
   /** The log grew faster than it was read, so there were more. */
   readonly isLowerBound: boolean
+  /** It reports no fault, and so never stands in for the cause. */
+  readonly isRoutine?: true
   readonly lastAtMs: number
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { renderMessage } from '#core/observe'
 import { CONSOLE_MESSAGES } from './console-messages'
 import type { Judgement } from './judgement'
-import { boundsMessage, incidentFields } from './judgement-fields'
+import { boundsMessage, durationBound, incidentFields } from './judgement-fields'
 
 test.each([
   [30_400, 31_200, '30 s to 32 s'],
@@ -17,4 +17,12 @@ test.each([
 test('the members to repair are unknown while the cluster is not observed', () => {
   const judgement = { cause: { kind: 'not-observed' }, writes: { state: 'unknown' }, lostWrites: null, toRepair: [] }
   expect(incidentFields(judgement as unknown as Judgement, 0).at(-1)?.value.key).toBe('field.unknown')
+})
+
+test.each([
+  [20_000, ''],
+  [28_000, '≥'],
+])('an incident of 19 s with a downtime of up to %i ms has the bound "%s"', (atMostMs, bound) => {
+  const judgement = { writes: { downtime: { atLeastMs: 18_000, atMostMs } } }
+  expect(durationBound({ sinceMs: 0, untilMs: 19_000, judgement } as never)).toBe(bound)
 })

@@ -49,6 +49,13 @@ export function boundsMessage({ atLeastMs, atMostMs }: DurationBounds): Localize
   return message(atLeastMs === 0 ? 'field.duration.at-most' : 'field.duration.between', { atLeastMs, forMs })
 }
 
+/** The polls before and after an outage add about this much to its upper bound. */
+const POLL_SLACK_MS = 2_000
+
+/** Returns the sign for an incident's duration, which is only what was seen: writes may have been down for longer. */
+export const durationBound = ({ sinceMs, untilMs, judgement }: Incident): '≥' | '' =>
+  untilMs !== null && (judgement.writes.downtime?.atMostMs ?? 0) > untilMs - sinceMs + POLL_SLACK_MS ? '≥' : ''
+
 function writesContent({ state, sinceMs, untilMs, downtime, isStartUnknown }: WriteImpact, nowMs: number): Content {
   if (state === 'unaffected') return { value: message('field.writes.unaffected'), tone: 'none' }
   const since = sinceMs !== null && {
@@ -125,7 +132,7 @@ export const causeQuotation = (
   evidence: Evidence | null | undefined,
 ): CountedLine | undefined =>
   evidence?.quotations && (cause === null || UNEXPLAINED_KINDS.includes(cause.kind))
-    ? newMessages(evidence)[0]
+    ? newMessages(evidence).find(({ isRoutine }) => !isRoutine)
     : undefined
 
 const quoted = (line: CountedLine): LocalizedMessage =>

@@ -91,6 +91,7 @@ export const JUDGEMENT_MESSAGES = {
   'title.same-id': t`Duplicate server ID on {names}`,
   'title.unsupported': t`Not monitored: unsupported product on {names}`,
   'title.not-observed': t`Quorate lost contact with {names}`,
+  'title.few-replicas': t`Too few replicas in sync`,
   'title.waiting': t`Requests waiting on {names}`,
   'title.split': t`Split brain between {names}`,
   'title.store': t`store {name} down`,

@@ -42,7 +42,7 @@ const ON_POSTGRES = {
   ],
   lock: 'begin; lock table written, bulk in access exclusive mode',
   expected: [
-    'table postgres.public.written: removed INSERT to app, index public.by_id',
+    'table postgres.public.written: removed GRANT INSERT TO app, index public.by_id',
     'role app: added CONNECTION LIMIT 0',
     'SET for role app: shop.password=?',
     'from 4MB to 9MB',

@@ -178,3 +178,17 @@ test('a standby that does not replicate heads the incident, rather than its idle
   })
   expect(causes(cluster)).toEqual(['standby-astray'])
 })
+
+test.each([{}, { refusesBy: 'min-replicas-to-write' }])(
+  'a primary that lacks replicas has lost no quorum: %j',
+  (how) => {
+    const cluster = new Standbys('redis').pass(20, {
+      groups: { n1: { waitsFor: { count: 2, among: ['n2'], ...how } } },
+    })
+    const titles = () => cluster.incidents().map(({ judgement }) => judgement.title.parameters['second'])
+    expect(firing(cluster)).toEqual(['quorum-lost'])
+    expect(titles()).toEqual(['Too few replicas in sync'])
+    cluster.pass(20, WELL)
+    expect(titles()).toEqual(['Too few replicas in sync'])
+  },
+)

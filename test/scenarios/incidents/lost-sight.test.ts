@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { withOpenRecords } from '#contract/ranking'
-import { Standbys } from './standbys'
+import { everyone, Standbys } from './standbys'
 
 const rule = 'patroni.read-only'
 const REFUSES = { says: { n1: { readings: [{ rule }] } }, groups: { n1: { writesRefused: rule } } } as const
@@ -32,4 +32,11 @@ test('the time in which no console ran is a gap', () => {
     expect(cluster.recorder.history?.writes.gaps(clusterId, { fromMs: closedAtMs - 5_000, toMs: Date.now() })).toEqual([
       { fromMs: expect.closeTo(closedAtMs, -3.5), toMs: expect.closeTo(closedAtMs + 60_000, -3.5) },
     ])
+})
+
+test.each(['n1', 'n2'])('a short loss of all tunnels stays a warning if %s is reached again first', (first) => {
+  const down = everyone('tunnel-down' as const)
+  const { [first]: _reached, ...others } = down
+  const cluster = new Standbys('postgres').pass(18, { down }).pass(8, { down: others }).pass(20, { down: {} })
+  expect(cluster.incidents().map(({ judgement }) => judgement.severity)).toEqual(['warning'])
 })

@@ -2,7 +2,7 @@
 import type { Evidence } from '#contract/diagnosis'
 import { changeCaveats, changeTime, type Incident } from '#contract/incidents'
 import { commandOf } from '#contract/judgement-command'
-import { actionMessage, incidentFields } from '#contract/judgement-fields'
+import { actionMessage, durationBound, incidentFields } from '#contract/judgement-fields'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { isUndated } from '#contract/logs'
 import type { LostCommits } from '#contract/lost-writes'
@@ -26,8 +26,9 @@ type NameOf = Scope['nameOf']
 export const startOf = ({ sinceMs, isStartUnknown }: Incident): string =>
   `${isStartUnknown ? 'before ' : ''}${briefTime(sinceMs)}`
 
-export function durationOf({ sinceMs, untilMs, isRecovering, isSilenced }: Incident): string {
-  if (untilMs !== null) return formatDuration(untilMs - sinceMs)
+export function durationOf(incident: Incident): string {
+  const { sinceMs, untilMs, isRecovering, isSilenced } = incident
+  if (untilMs !== null) return durationBound(incident) + formatDuration(untilMs - sinceMs)
   return `${isRecovering ? 'recovering' : 'open'}${isSilenced ? ', silenced' : ''}`
 }
 

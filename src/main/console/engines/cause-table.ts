@@ -99,6 +99,8 @@ export interface CauseTable {
   readonly processes?: RegExp
   /** The program whose messages may be in another language. It alone logs shutdowns. */
   readonly translated?: string
+  /** The engine also logs routine events as warnings, so that level alone is no sign of a fault. */
+  readonly hasRoutineWarnings?: true
   /** The highest log level that still shows a shutdown. Default: `info`. */
   readonly shutdownLevel?: LogSeverity
   /** The first match counts. Only if they include `stopped` does a silent end prove a kill. */

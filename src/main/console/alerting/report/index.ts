@@ -11,7 +11,7 @@ import {
 } from '#contract/diagnosis'
 import { causeSentence } from '#contract/judgement'
 import { entryText } from '#contract/logs'
-import { causeQuotation, fieldRows } from '#contract/judgement-fields'
+import { causeQuotation, durationBound, fieldRows } from '#contract/judgement-fields'
 import { changeCaveats, changeTime, type Incident, type ReportLanguage } from '#contract/incidents'
 import { inLanguage, textOf } from '#core/base'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '#core/observe'
@@ -72,7 +72,9 @@ function renderFacts({ incident, evidence, clusters, language, formatMessages, n
     [words.began, `${formatDateTime(sinceMs)} ${zoneAt(sinceMs)}`],
     [
       words.ended,
-      untilMs === null ? words.open : `${formatDateTime(untilMs)} (${formatDuration(untilMs - sinceMs, language)})`,
+      untilMs === null
+        ? words.open
+        : `${formatDateTime(untilMs)} (${durationBound(incident)}${formatDuration(untilMs - sinceMs, language)})`,
     ],
     ...fieldRows(judgement, nowMs, (each) => formatMessages([each]), evidence),
     [words.nextStep, judgement.nextStep ? formatMessages([judgement.nextStep.sentence]) : ''],

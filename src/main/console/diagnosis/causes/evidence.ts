@@ -6,6 +6,7 @@ import { redactSavedEntry } from '../logs/redact'
 import type { Capture, CapturedMember } from './capture'
 import { entryOfCounter } from './counters'
 import { quotationsIn, type Tables } from './diagnose'
+import { isRoutine } from './quotations'
 
 export async function tablesFor({ members }: Capture): Promise<Tables> {
   const load = async (engine: string) => [engine, (await engineOf({ engine })?.loadCauses?.())?.CAUSES] as const
@@ -26,12 +27,13 @@ export async function evidenceOf(capture: Capture, { chain }: Diagnosis): Promis
   const quoted = quotationsIn(capture, await tablesFor(capture))
   return {
     members: await Promise.all(capture.members.map(shownOf)),
-    quotations: quoted.map(({ lineId, novelty, count, isLowerBound, lastAtMs }) => ({
+    quotations: quoted.map(({ lineId, novelty, count, isLowerBound, lastAtMs, line, member }) => ({
       lineId,
       novelty,
       count,
       isLowerBound,
       lastAtMs,
+      ...(isRoutine(line, member) && { isRoutine: true }),
     })),
     unrecognisedIds: quoted
       .map(({ lineId }) => lineId)

@@ -1,7 +1,7 @@
 /** Failures that no pattern knows, from raw log lines to the cause and the quotations. */
 import { expect, test } from 'vitest'
 import { newMessages, rootCauseOf, visibleEvidence } from '#contract/diagnosis'
-import { fieldRows } from '#contract/judgement-fields'
+import { causeQuotation, fieldRows } from '#contract/judgement-fields'
 import { engineOf } from '../../engines'
 import { formatInEnglish } from '../../engines/messages'
 import { entriesOf } from '../logs/entries'
@@ -246,4 +246,19 @@ test('earlier complaints crowd out neither the reason for a fatal error, nor an 
     const { quoted } = await explain([...chatter, [seconds, `WARNING:  ${message}`], [5, 'FATAL:  odd']], DOWN)
     expect(quoted.map((each) => each.message)).toEqual(['failed to ping', message, 'odd'])
   }
+})
+
+test.each([
+  ['Diskless rdb transfer, done reading from pipe, 1 replicas still up.', false],
+  ['Setting secondary replication ID to 3af8, valid up to offset: 5960.', false],
+  ['CONFIG REWRITE executed with success.', false],
+  ['AOF write error looks solved, Redis can write again.', false],
+  ['WARNING: the new maxmemory value is smaller than the current memory usage.', true],
+  ['Failed to load the module.', true],
+])('the warning "%s" stands in for the cause: %s', async (text, isCause) => {
+  const { evidence, quoted } = await explain([[0, `7:M 09 Sep 2001 01:46:40.000 # ${text}`]], {
+    member: { engine: 'redis' },
+  })
+  expect(quoted).toHaveLength(1)
+  expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
 })

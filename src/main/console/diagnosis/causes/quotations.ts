@@ -8,6 +8,7 @@ import { isLastingFault } from './faults'
 import { byTime, type Case, type Member } from './finding'
 import { isError, isOfClient, isOwn } from './lines'
 import { isOrderly, restartsOf, withPhases, type PhasedLine } from './phases'
+import { systemErrorOf } from './system-errors'
 
 export interface Quoted extends Quotation {
   readonly key: string
@@ -64,6 +65,21 @@ const isPassing = (first: PhasedLine, { lastAtMs }: MessageCount, lines: readonl
 /** A start that warns about its host, or about what may fail later, has not failed for that reason. */
 const isStartupAdvice = ({ phase, message }: PhasedLine): boolean =>
   phase === 'down' && /^WARNING\b|\b(?:may|might) (?:fail|cause|lead to|result in)\b/.test(message)
+
+/** True if the line reports a recovery, or if a running member logged it and only its level suggests a fault. */
+export function isRoutine(line: PhasedLine, member: Member): boolean {
+  if (line.kind === 'routine' && line.clears !== undefined) return true
+  if (line.phase === 'down' || isError(line) || isOfClient(line) || speaksOfFailure(line) || carriesError(line))
+    return false
+  if (line.kind !== null) return ['routine', 'ready', 'promoted'].includes(line.kind)
+  return (
+    member.table?.hasRoutineWarnings === true &&
+    line.severity === 'warning' &&
+    isOwn(line) &&
+    !/^warning\b/i.test(line.message) &&
+    systemErrorOf(line) === undefined
+  )
+}
 
 function doubtOf(line: PhasedLine, count: number, member: Member, incident: Case): number {
   const isEveryday = isOfClient(line) || line.kind === 'routine'

@@ -11,6 +11,7 @@ import { Sheet } from '../../engines/readiness'
 import { ACCESS, listingOf, type CatalogObject } from '../../engines/readiness/catalog'
 import { readMembers } from '../../engines/readiness/survey'
 import { ClusterChanges, type ChangePorts } from './cluster-changes'
+import { sentenceOf } from './describe'
 import { unpack } from './fingerprint'
 
 beforeEach(() => void vi.useFakeTimers())
@@ -198,4 +199,9 @@ test('a healthy hour has few reads and one denial, which an incident names witho
   await scene.fail()
   expect(scene.counts).toEqual({ catalogs: 7, denials: 1, saves: 3 })
   expect(scene.comparison?.uncompared).toMatchObject([{ grant: 'GRANT' }])
+})
+
+test('a lost privilege is named as a grant', () => {
+  const change = { name: 'table a', nodeId: null, afterMs: 0, atMs: 0, from: 'INSERT to app, index b', to: '' }
+  expect(sentenceOf({ ...change, kind: 'schema' }, '').parameters['from']).toBe('GRANT INSERT TO app, index b')
 })

@@ -37,11 +37,15 @@ export function changesBefore({ members, journal }: Fingerprint, onset: Onset, d
   })
 }
 
+/** A table's privilege is stored as "INSERT to app", which does not read well after "removed". */
+const withGrants = (attributes: string): string => attributes.replaceAll(/(?<=^|, )([A-Z]+) to /g, 'GRANT $1 TO ')
+
 /** `name` names the members. */
 export function sentenceOf(change: Change, name: string): LocalizedMessage {
   const { kind, name: subject } = change
-  const from = change.from || "''"
-  const to = change.to || "''"
+  const shown = (value: string): string => (kind === 'access' || kind === 'schema' ? withGrants(value) : value)
+  const from = shown(change.from || "''")
+  const to = shown(change.to || "''")
   const say = (key: ConsoleMessageKey, values: Record<string, string>): LocalizedMessage => message(key, values)
   switch (kind) {
     case 'parameter':

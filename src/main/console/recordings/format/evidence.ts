@@ -55,7 +55,10 @@ const savedMember = fields({
   sessions: v.nullable(sessions),
 })
 
-const quotation = fields({ ...all(text, 'lineId', 'novelty'), count: v.number(), isLowerBound: flag, lastAtMs: time })
+const quotation = fields(
+  { ...all(text, 'lineId', 'novelty'), count: v.number(), isLowerBound: flag, lastAtMs: time },
+  { isRoutine: flag },
+)
 
 export const evidence = fields(
   { members: v.array(savedMember), unrecognisedIds: v.array(text) },

@@ -1,6 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Incident } from '#contract/incidents'
 import type { LocalizedMessage } from '#core/observe'
+import { durationBound } from '#contract/judgement-fields'
 import { useClusters } from '../clusters/clusters'
 import { useFormat } from '../format/format'
 import { useMessageFormatter } from '../message/useMessageFormatter'
@@ -24,7 +25,8 @@ export function useIncidentText() {
     cause: ({ judgement }: Incident): string =>
       phrase(judgement.cause?.sentence ?? { key: 'diagnosis.unknown', parameters: {} }),
     line: ({ sinceMs, judgement }: Incident): string => `${format.value.when(sinceMs)} ${phrase(judgement.title)}`,
-    lasted: ({ sinceMs, untilMs }: Incident): string => (untilMs === null ? '' : format.value.span(untilMs - sinceMs)),
+    lasted: (incident: Incident): string =>
+      incident.untilMs === null ? '' : durationBound(incident) + format.value.span(incident.untilMs - incident.sinceMs),
     /** Formats a time of day if it is today, otherwise the date, hour and minute. */
     short: (atMs: number): string =>
       new Date(atMs).toDateString() === new Date().toDateString()

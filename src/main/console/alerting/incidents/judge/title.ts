@@ -23,6 +23,9 @@ import type { SymptomFact } from './facts'
 /** By the advice of a rule that covers several faults. */
 const ADVICE_PHRASES: Readonly<Record<string, JudgementKey>> = {
   'advice.unsupported': 'title.unsupported',
+  'advice.restore-standbys': 'title.few-replicas',
+  'advice.compare-standbys': 'title.few-replicas',
+  'advice.isr.below-minimum': 'title.few-replicas',
   'advice.progress.uncertain': 'title.waiting',
   'advice.runs-out.quota': 'title.forecast.space',
   'advice.runs-out.watermark': 'title.forecast.space',

@@ -5,6 +5,7 @@ import { PAST } from './past'
 
 export const CAUSES: CauseTable = {
   processes: /^(redis|valkey)-(server|sentinel)$/,
+  hasRoutineWarnings: true,
   shutdownLevel: 'warning',
   counters: [
     stalls,
