@@ -39,6 +39,8 @@ export interface ClientWrites {
   readonly failure?: ClientFailure
   /** Writes have failed since the first poll and hardly any has succeeded, but it is too early for a `failure`. */
   readonly isInDoubt?: true
+  /** The watch has just begun, and has too few samples to tell an idle member from one whose writes all fail. */
+  readonly isTooEarly?: true
   /** Steady writes have ended. */
   readonly silence?: { readonly sinceMs: number; readonly earlierPerSecond: number }
   /** Logins keep failing while nothing is written. */

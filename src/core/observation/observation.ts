@@ -354,6 +354,8 @@ export interface GroupObservation {
    * member is ineligible.
    */
   readonly canLoseMax?: number
+  /** Reported by the primary: the settings that decide who may succeed it could not be read. */
+  readonly isFailoverUnknown?: true
   /** Reported by the leader, if the engine elects by a fixed order and regardless of progress: its next leader. */
   readonly successorId?: string
   /** Reported by a follower: the engine promotes one with the lowest. Default: 0. */

@@ -41,3 +41,7 @@ export function lineOf(summary: LocalizedMessage): LocalizedMessage | null {
   // The evidence can fill several lines, and the incident has it.
   return line?.key === 'progress.explained' ? { ...line, key: 'progress.plain' } : line
 }
+
+/** Returns the summary as it is shown beside its evidence: it does not vouch for writes before that is in. */
+export const besideEvidence = (summary: LocalizedMessage, evidenceKey: string | null | undefined): LocalizedMessage =>
+  summary.key === 'writes.go-on' && evidenceKey === 'evidence.early' ? { ...summary, key: 'writes.checking' } : summary

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { ClientWrites } from '../observation'
 import { leader, momentOf, NOW, responding } from './cluster.fixture'
-import { DEFAULT_THRESHOLDS, derive, ownWritesOf, renderMessage } from './index'
+import { besideEvidence, DEFAULT_THRESHOLDS, derive, ownWritesOf, renderMessage } from './index'
 import { issueOf } from './member-condition'
 
 const FAILURE = { sinceMs: NOW - 20_000, code: 'NOPERM', errorsPerSecond: 9, writesPerSecond: 1 }
@@ -61,4 +61,14 @@ test('failed logins alone are quoted with their code, and raise no issue', () =>
   const derivation = seen({ failingLogins: { code: 'WRONGPASS', errorsPerSecond: 2 } })
   expect(derivation).toMatchObject({ need: 'well', issues: seen({}).issues })
   expect(renderMessage(derivation.sentence)).toContain('2 errors/s (WRONGPASS)')
+})
+
+test.each([
+  [null, 'idle', 'writes.checking'],
+  [NOW, 'commits', 'writes.go-on'],
+])('a watch that has just begun vouches for writes only after a commit: %s', (committedAtMs, kind, headline) => {
+  const early = { ...leader('n2'), progress: { committedAtMs }, clientWrites: { isTooEarly: true } } as const
+  const derivation = derive(momentOf([early, responding('n1'), responding('n3')]), NOW)
+  expect(derivation).toMatchObject({ writes: 'accepted', need: 'well', issues: [], evidence: { kind } })
+  expect(besideEvidence(derivation.sentence, derivation.evidence?.sentence?.key).key).toBe(headline)
 })

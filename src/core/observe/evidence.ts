@@ -22,6 +22,8 @@ export function evidenceOf(
     }
   if (writes === 'partial' || responding.some(({ progress }) => progress?.hasObstacle))
     return { kind: 'none', sentence: message('evidence.obstacle') }
+  if (responding.some(({ clientWrites }) => clientWrites?.isTooEarly))
+    return { kind: times.length > 0 ? 'idle' : 'none', sentence: message('evidence.early') }
   const rejectsLogins = responding.some(({ clientWrites }) => clientWrites?.failingLogins)
   return times.length > 0
     ? { kind: 'idle', sentence: message(rejectsLogins ? 'evidence.obstacle' : 'evidence.idle') }

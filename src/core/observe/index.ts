@@ -1,5 +1,5 @@
 export { applyChange } from './apply-change'
-export { lineOf, remarksOf } from './brief'
+export { besideEvidence, lineOf, remarksOf } from './brief'
 export { StopWatch, waitingSinceMs } from './stop-watch'
 export { asUntimed, isConfirmedByMember, isUntimed } from './untimed'
 export * from './comeback'

@@ -167,6 +167,7 @@ export function effectOnGroup({ groupState, state }: Cohort, gone: Gone, hasWatc
   if (!(isr?.wanted ? voters : memberStates).some(({ id }) => gone.has(id))) return 'none'
   if (!groupState.quorum) return state === 'no-quorum' || state === 'stopped' ? 'already-stopped' : 'state-unknown'
   if (isClaimUnknown(groupState.moment, 'fault-tolerance')) return 'untested'
+  if (voters.some(({ id, group }) => group?.isFailoverUnknown && gone.has(id))) return 'state-unknown'
   if (wouldElectStalled(groupState, gone) && lostLeaderOf(groupState, gone)) return 'elects-stalled'
   if (groupState.rule !== 'primary') {
     const effect = effectOnQuorum(groupState, gone)

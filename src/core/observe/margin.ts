@@ -226,6 +226,9 @@ export function quorumStateOf(groupState: GroupState, prior: { readonly everLed:
   return memberStates.some(({ group }) => group !== null && group.leaderId !== null) ? 'unknown' : state
 }
 
+export const isToleranceUnknown = ({ moment, voters }: GroupState): boolean =>
+  isClaimUnknown(moment, 'fault-tolerance') || voters.some(({ group }) => group?.isFailoverUnknown)
+
 function singlePointsOfFailure(groupState: GroupState, faulty: number): string[] {
   const agreeing = agreeingVoters(groupState)
   const spare = spareAmong(groupState.voterSets, agreeing)
@@ -259,7 +262,7 @@ export function marginOf(groupState: GroupState, state: QuorumState): QuorumMarg
   // Only a watcher can tell whether the watchers have the quorum for a failover.
   const lacksWatchers =
     spare > 0 && groupState.memberStates.some(({ voter, observation }) => !voter && observation?.isWatcher)
-  const isOpen = isUnseen || (quorum && (lacksWatchers || isClaimUnknown(groupState.moment, 'fault-tolerance')))
+  const isOpen = isUnseen || (quorum && (lacksWatchers || isToleranceUnknown(groupState)))
   const canLose =
     state === 'unknown' || state === 'stopped' || isOpen ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
   return {

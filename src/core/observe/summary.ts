@@ -1,14 +1,6 @@
 /** The cluster summary: whether writes are accepted, who leads, and what is wrong. */
 import { textOf } from '../base'
-import {
-  DOMAIN_LEVELS,
-  FINDING_CODES,
-  isClaimUnknown,
-  isUnknown,
-  unreachableReasonOf,
-  untestedIn,
-  type Writes,
-} from '../observation'
+import { DOMAIN_LEVELS, FINDING_CODES, isUnknown, unreachableReasonOf, untestedIn, type Writes } from '../observation'
 import { accusationsOf } from './accusations'
 import {
   membershipFailureClause,
@@ -23,7 +15,7 @@ import { layoutMessages } from './layouts'
 import { cutOffMembers, PARTITION_ISSUE_KEY } from './link-issues'
 import { isrMessage } from './isr-issues'
 import type { CriticalDomain } from './loss'
-import { lacksMajority } from './margin'
+import { isToleranceUnknown, lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
 import { plannedStopClause } from './planned-stops'
 import { coPrimariesMessage, standbyMessages, primaryOutageDiagnosis } from './primary'
@@ -244,7 +236,7 @@ function marginMessages(
         margin.canLose === null ? message('margin.not-known') : message('margin.plain', { canLose }),
       ]),
     ]
-  if (isClaimUnknown(groupState.moment, 'fault-tolerance'))
+  if (isToleranceUnknown(groupState))
     return [...clauseAsMessages(failure), ...unobservedMessages(groupState), message('margin.not-known')]
   const hasUnreached = groupState.memberStates.some(
     ({ voter, observation }) => observation?.unreachedPeers ?? (!voter && observation?.isWatcher),

@@ -191,3 +191,15 @@ describe('a console that attaches during the fault', () => {
     })
   })
 })
+
+test.each([
+  [0, [true, true, true, false]],
+  [5, [true, false, false, false]],
+])('at %i writes per period, it is too early for a verdict: %j', (rate, expected) => {
+  const watch = new ClientWatch()
+  const seen = expected.map((_, period) => {
+    watch.record({ writes: rate * period, errors: {} }, 2_000 * period, { writes: 0, errors: 0 })
+    return watch.isTooEarly
+  })
+  expect(seen).toEqual(expected)
+})

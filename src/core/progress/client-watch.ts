@@ -30,6 +30,8 @@ const LOG_READS = { quick: 2, quickCount: 10, slow: 40, firstLookBackMs: 3_600_0
 const RUN_GAP_MS = 30_000
 /** A failed write casts doubt for this long, during the first periods of a watch. */
 const DOUBT = { forMs: 10_000, periods: 12 } as const
+/** Some engines update their counters of errors only after seconds. */
+const EARLY_PERIODS = 3
 const LIFETIME_WRITES_MIN = 100
 const TOLERATED_MAX = 128
 /** After this long, an idle member is no news, and a time of day is ambiguous. */
@@ -117,6 +119,11 @@ export class ClientWatch {
       this.verdict = undefined
     }
     this.#isSuspended = isSuspended
+  }
+
+  /** True until the first write, or until failing writes would have shown. */
+  get isTooEarly(): boolean {
+    return this.#periodCount < EARLY_PERIODS && !this.#periods.some(writesIn)
   }
 
   /** True for some seconds after writes have fallen steeply. */

@@ -23,7 +23,7 @@ export const AVAILABILITY_RULES = [
       'advice.form-view': STEPS.repairNetwork,
     },
     title: t`Quorum lost`,
-    description: t`Writes have stopped.`,
+    description: t`Writes have stopped, for lack of a majority or of the replicas that must be in sync.`,
     messages: {
       'advice.restore-attached': t`Bring members back until a majority responds. As a last resort, if they are lost permanently, copy the surviving members’ data and follow the engine’s procedure for a lost quorum, which can lose acknowledged writes.`,
       'cause.standbys-unlisted': t`All known members are replicating, but the primary counts too few of them as synchronous.`,

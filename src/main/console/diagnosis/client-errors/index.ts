@@ -74,11 +74,13 @@ export class ClientErrors {
 
   annotate(observation: NodeObservation): NodeObservation {
     const member = this.#members.get(observation.clusterId)?.get(observation.nodeId)
-    const { verdict, writesPerSecond } = member?.watch ?? {}
-    if (writesPerSecond === undefined || observation.reachability !== 'ok') return observation
+    if (member === undefined || observation.reachability !== 'ok') return observation
+    const { verdict, writesPerSecond, isTooEarly } = member.watch
     return {
       ...observation,
-      ...(member?.chart && { metrics: { ...observation.metrics, [member.chart]: writesPerSecond } }),
+      ...(member.chart &&
+        writesPerSecond !== undefined && { metrics: { ...observation.metrics, [member.chart]: writesPerSecond } }),
+      ...(isTooEarly && { clientWrites: { isTooEarly } }),
       ...(verdict && { clientWrites: verdict }),
     }
   }

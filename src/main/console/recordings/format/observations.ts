@@ -112,7 +112,15 @@ export const groupReport = fields(
   {
     ...all(code, 'kind', 'refill', 'failover', 'writesRefused', 'writesInDoubt', 'route', 'purpose', 'managerState'),
     ...all(number, 'needed', 'canLoseMax', 'rank', 'limitBytes', 'stalledSinceMs', 'behindSeconds'),
-    ...all(flag, 'wouldEvict', 'followsUnnamed', 'expelsMembers', 'isFedFromArchive', 'hasFailsafe'),
+    ...all(
+      flag,
+      'wouldEvict',
+      'followsUnnamed',
+      'expelsMembers',
+      'isFedFromArchive',
+      'hasFailsafe',
+      'isFailoverUnknown',
+    ),
     ...all(id, 'successorId', 'lackedBy'),
     rule: v.union([code, fields(all(number, 'read', 'write'))]),
     isr: fields({ ids, minimum: number, wanted: number }),
@@ -183,6 +191,7 @@ const clientWrites = fields(
     silence: fields({ sinceMs: time, earlierPerSecond: number }),
     failingLogins: fields({ errorsPerSecond: number }, { code: term }),
     isInDoubt: flag,
+    isTooEarly: flag,
   },
 )
 

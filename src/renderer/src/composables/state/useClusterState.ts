@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { fieldsOf, rosterFields, type Words } from '#contract/state-fields'
-import { conditionOf, lineOf, remarksOf } from '#core/observe'
+import { besideEvidence, conditionOf, lineOf, remarksOf } from '#core/observe'
 import { useFormat } from '../format/format'
 import { useMoments } from '../moments/moments'
 import { useStable } from '../moments/useStable'
@@ -23,7 +23,7 @@ export function useClusterState(clusterId: () => string) {
     const status = ranking.statusOf(clusterId())
     const condition = conditionOf(status)
     if (status === null) return { condition, headline: t('shell.header.waiting'), evidence: '', line: '', remarks: [] }
-    const { key, parameters } = status.sentence
+    const { key, parameters } = besideEvidence(status.sentence, summary.value?.evidenceKey)
     const whole = formatMessage({ key, parameters })
     const evidenceKey = status.writes === summary.value?.status.writes && summary.value.evidenceKey
     const evidence = evidenceKey && (derivation.value?.evidence?.sentence ?? { key: evidenceKey, parameters: {} })

@@ -62,6 +62,7 @@ export class ApiSession implements Session {
   #lag: bigint | undefined
   #dcsDueAtMs = 0
   #needsDcsRead = false
+  #hasTriedSettings = false
   #needsSettingsRead = false
   readonly #isDcsDue = createRefreshSchedule()
   readonly #areSettingsDue = createRefreshSchedule('rarely')
@@ -143,6 +144,7 @@ export class ApiSession implements Session {
     }
     const result: ApiPollResult = {
       ...partialResult,
+      isConfigUnread: this.#hasTriedSettings && this.#dcs.settings === null,
       history: this.#history,
       lag: own.xlog && !acceptsWrites(own) ? this.#lag : undefined,
       isSwitchingOver: this.#isSwitchingOver(partialResult),
@@ -180,6 +182,7 @@ export class ApiSession implements Session {
     if (cluster === null) this.#needsSettingsRead ||= withSettings
     else {
       if (withSettings) await this.#recorded('/config', seen, this.#dcs.readSettings(seen))
+      this.#hasTriedSettings = true
       await this.#readForkPoint(seen, cluster, withSettings)
     }
     this.#lag =

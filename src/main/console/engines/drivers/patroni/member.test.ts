@@ -23,9 +23,9 @@ async function listen(answer: (part: Buffer, socket: Socket) => void) {
 }
 
 async function playedMember(name: string, own: string, store: () => string) {
-  const state = { own, hangs: false, isCutOff: false }
+  const state = { own, hangs: false, isCutOff: false, config: config() }
   const api = await listen((part, socket) => {
-    const page = part.includes('GET /patroni') ? state.own : part.includes('GET /cluster') ? store() : config()
+    const page = part.includes('GET /patroni') ? state.own : part.includes('GET /cluster') ? store() : state.config
     if (!state.hangs && !state.isCutOff) socket.end(`HTTP/1.0 200 OK\r\n\r\n${page}`)
   })
   const database = await listen(
@@ -149,3 +149,11 @@ test.each([
   },
   30_000,
 )
+
+test('a configuration that cannot be read is not taken for the default', async () => {
+  const { p1, look } = await playedCluster()
+  p1.state.config = '<html>Blocked</html>'
+  expect(await look()).toMatchObject({ writes: 'accepted', canLose: null, codes: ['patroni.config-unread'] })
+  p1.state.own = primary({ replication: [] })
+  expect(await look()).toMatchObject({ writes: 'unknown' })
+})

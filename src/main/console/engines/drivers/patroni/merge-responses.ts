@@ -36,7 +36,7 @@ function requiredAcksOf(
 }
 
 function mergeGroups(patroni: GroupObservation, postgres: GroupObservation, managesSync: boolean): GroupObservation {
-  const { groupId, failover, hasFailsafe, canLoseMax, forkedAt, role } = patroni
+  const { groupId, failover, hasFailsafe, isFailoverUnknown, canLoseMax, forkedAt, role } = patroni
   const { waitsFor: _own, ...server } = postgres
   const ineligible = [...(patroni.ineligible ?? []), ...(postgres.ineligible ?? [])]
   // To PostgreSQL, the leader of a standby cluster is a standby of a server that is not a member.
@@ -50,6 +50,7 @@ function mergeGroups(patroni: GroupObservation, postgres: GroupObservation, mana
     ...(role === 'replica' && postgres.role === 'standby' && { role }),
     ...(waitsFor && { waitsFor }),
     ...(hasFailsafe && { hasFailsafe }),
+    ...(isFailoverUnknown && { isFailoverUnknown }),
     ...(canLoseMax !== undefined && { canLoseMax }),
     ...(forkedAt && { forkedAt }),
     ...(ineligible.length > 0 && { ineligible }),

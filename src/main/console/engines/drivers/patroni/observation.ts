@@ -123,6 +123,7 @@ function strictModeFields(
   peers: readonly PeerObservation[],
 ): Pick<GroupObservation, 'waitsFor' | 'writesInDoubt'> {
   const { own, cluster, settings } = result
+  if (result.isConfigUnread && own.replication.length === 0) return { writesInDoubt: 'patroni.config-unread' }
   if (!commitsWait(result) || !settings?.synchronous_mode_strict) return {}
   const isCandidate = ({ id }: PeerObservation): boolean =>
     cluster?.members.some(({ name, tags }) => memberIdOf(name) === id && !isNeverSynchronous(own, tags)) ?? true
@@ -141,6 +142,7 @@ function primaryFields(result: ApiPollResult, peers: readonly PeerObservation[])
   const fork = history?.find(([timeline]) => timeline + 1n === own.timeline)
   return {
     ...strictModeFields(result, peers),
+    ...(result.isConfigUnread && { isFailoverUnknown: true }),
     ...(fork && { forkedAt: walPosition(own, fork[0], fork[1]) }),
     ...(settings?.postgresql.parameters.default_transaction_read_only && { writesRefused: 'patroni.read-only' }),
     ...((settings?.failsafe_mode === true || own.failsafe_mode_is_active) && { hasFailsafe: true }),
@@ -247,6 +249,7 @@ function readingsOf(result: ApiPollResult, group: GroupObservation): Reading[] {
       own.replication_state !== 'streaming' &&
       sourceLostReading(result),
     ...archiveReadings(result),
+    result.isConfigUnread === true && group.writesInDoubt === undefined && { rule: 'patroni.config-unread' },
     own.watchdog_failed && { rule: 'patroni.watchdog' },
     own.pause && { rule: 'patroni.paused', about: null },
     switchover !== null && { rule: 'patroni.switchover', about: null, detail: switchover },

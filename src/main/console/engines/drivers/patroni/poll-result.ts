@@ -22,6 +22,8 @@ export interface ApiPollResult
   readonly cluster: Cluster | null
   /** The dynamic configuration as last read; null if it never was. */
   readonly settings: Settings | null
+  /** The member serves `/cluster`, but every request for `/config` has failed. */
+  readonly isConfigUnread?: boolean
   readonly history?: History
   /** The bytes of the leader's WAL that this standby lacks. Omitted if unknown. */
   readonly lag?: bigint | undefined

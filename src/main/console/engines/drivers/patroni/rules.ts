@@ -71,6 +71,17 @@ export const RULES: readonly EngineRule[] = [
     advice: t`Look for the SyncRep wait event in pg_stat_activity, or add a database login so that Quorate can check this for you.`,
   },
   {
+    code: 'patroni.config-unread',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 60_000,
+    source: 'Quorate',
+    shows: [],
+    title: t`Patroni’s configuration cannot be read`,
+    message: t`Quorate cannot read /config on {name}, so the synchronous mode and the limits on failover are unknown.`,
+    advice: t`Request GET /config from the member’s REST API, and check that no proxy blocks that path.`,
+  },
+  {
     code: 'patroni.db-login',
     limitsSight: true,
     severity: 'warning',
