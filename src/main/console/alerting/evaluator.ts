@@ -59,6 +59,7 @@ export interface EvaluatorPorts {
   readonly describe: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind'> | undefined
   readonly pollIntervalMs: (clusterId: string) => number
   readonly lab: (clusterId: string) => IncidentSnapshot['lab']
+  readonly lastResponses?: (clusterId: string) => ClusterUpdate['moment']['observations']
   /** True while a cluster's silence or delay may be the console's own. */
   readonly mayBeImpaired?: (clusterId: string) => boolean
   /** Returns for how much longer a member's silence may be the console's own. */
@@ -308,6 +309,7 @@ export class Evaluator {
       switchover: switchovers.phase,
       isHandingOver: operation?.isHandingOver === true,
       repeatedFailures,
+      lastResponseOf: (id) => this.ports.lastResponses?.(clusterId).find(({ nodeId }) => nodeId === id),
       deviationsBefore: (atMs) => this.ports.anomalies.deviationsBefore(moment, atMs),
     })
   }

@@ -4,6 +4,7 @@ import { derive } from '#core/observe'
 import { responding, expectedMembers, momentOf, NOW, unreachable } from '#core/observe/cluster.fixture'
 import { IncidentTracker } from './incident-tracker'
 import { toIncidentCard } from './card'
+import { assessLostWrites, FailoverTracker } from './failovers'
 import { lostAmount } from '#core/observe/furthest'
 
 const gtids = (counts: Record<string, bigint>): Position => ({
@@ -52,4 +53,33 @@ test('each shard has its own failover', () => {
   expect(book.incidents.map(({ record }) => toIncidentCard(record).lostWrites)).toMatchObject([
     [{ groupId: 'a', formerPrimaryId: 'a1', newPrimaryId: 'a2', verdict: 'lost', atLeast: 3 }],
   ])
+})
+
+const bytes = (value) => ({ unit: 'bytes', lineage: 'a', value: BigInt(value) })
+
+function server(id, role, offset, atMs, fields = {}) {
+  const report = responding(id, { rule: 'primary', role, leader: role === 'primary' ? id : 'n1' })
+  const log = { last: bytes(offset), committed: bytes(offset), applied: bytes(offset) }
+  return { ...report, atMs, groups: [{ ...report.groups[0], log, ...fields }] }
+}
+
+test.each([
+  ['before the failure', NOW + 1_000, { verdict: 'lost', atLeast: 400 }],
+  ['after a restart', NOW + 3_000, { verdict: 'none-known' }],
+])('a response of the primary that was in no snapshot, from %s', (_when, atMs, finding) => {
+  const tracker = new FailoverTracker()
+  function step(...observations) {
+    const moment = momentOf(observations, expectedMembers(['n1', 'n2']))
+    const snapshot = {
+      moment,
+      derivation: derive(moment, NOW),
+      lastResponseOf: () => server('n1', 'primary', 500, atMs),
+    }
+    tracker.step(snapshot, false)
+    return snapshot
+  }
+  step(server('n1', 'primary', 100, NOW), server('n2', 'replica', 100, NOW))
+  const promoted = server('n2', 'primary', 100, NOW + 2_000, { forkedAt: bytes(100) })
+  const last = step(unreachable('n1', 'refused', NOW + 2_000), promoted)
+  expect(assessLostWrites(last, tracker.recent[0])).toMatchObject({ finding })
 })

@@ -80,7 +80,9 @@ export class FailoverTracker {
   recent: Failover[] = []
   private readonly groups = new Map<string, Group>()
 
-  step({ moment: { observations }, derivation: { atMs, rule } }: IncidentSnapshot, isGuarded: boolean): void {
+  step(snapshot: IncidentSnapshot, isGuarded: boolean): void {
+    const { observations } = snapshot.moment
+    const { atMs, rule } = snapshot.derivation
     if (rule !== 'primary' && this.groups.size === 0) return
     this.recent = this.recent.filter(
       ({ from, atMs: promotedAtMs }) =>
@@ -88,7 +90,7 @@ export class FailoverTracker {
     )
     const update = (primary: Primary | null, groupId: string): void => {
       if (primary === null) return
-      updatePrimary(primary, groupId, observations)
+      updatePrimary(primary, groupId, snapshot)
       updateCopies(primary, groupId, observations)
     }
     for (const [groupId, { primary }] of this.groups) update(primary, groupId)
@@ -136,11 +138,20 @@ export class FailoverTracker {
  * Freezes the position at the first failure: what a member writes after a restart, such as a checkpoint, is not a lost
  * write.
  */
-function updatePrimary(primary: Primary, groupId: string, observations: readonly NodeObservation[]): void {
-  const observation = observations.find(({ nodeId }) => nodeId === primary.nodeId)
+function updatePrimary(primary: Primary, groupId: string, { moment, lastResponseOf }: IncidentSnapshot): void {
+  const observation = moment.observations.find(({ nodeId }) => nodeId === primary.nodeId)
   if (observation === undefined || primary.failedAtMs !== null) return
-  const group = observation.groups.find((each) => each.groupId === groupId)
-  if (group?.role !== 'primary') return void (primary.failedAtMs = observation.atMs)
+  const isLed = (each: GroupObservation): boolean => each.groupId === groupId && each.role === 'primary'
+  const group = observation.groups.find(isLed)
+  if (group !== undefined) return notePosition(primary, observation, group)
+  primary.failedAtMs = observation.atMs
+  const last = lastResponseOf?.(primary.nodeId)
+  const lastGroup = last?.groups.find(isLed)
+  if (last && lastGroup && last.atMs > primary.seenAtMs && last.atMs <= observation.atMs)
+    notePosition(primary, last, lastGroup)
+}
+
+function notePosition(primary: Primary, observation: NodeObservation, group: GroupObservation): void {
   const position = positionIn(group)
   if (position === null) return
   const committedAtMs = observation.progress?.committedAtMs

@@ -34,6 +34,8 @@ export interface IncidentSnapshot {
   readonly isHandingOver?: boolean
   /** Takes the symptoms that nobody has brought about on purpose. */
   readonly repeatedFailures?: { step(symptoms: readonly Symptom[], atMs: number): void }
+  /** It may be in no snapshot: a console that is starved or behind polls without judging. */
+  readonly lastResponseOf?: (nodeId: string) => ClusterMoment['observations'][number] | undefined
   readonly deviationsBefore?: (atMs: number) => readonly IncidentChange[]
 }
 
