@@ -299,7 +299,7 @@ export const CONSOLE_MESSAGES = {
   'notice.file-set-aside': t`A file in the data directory could not be read. It was kept as {file}.`,
   'notice.file-unreadable': t`{file} could not be read. It is ignored, and was left unchanged.`,
   'notice.entries-invalid': t`Invalid entries in {file} are ignored: {entries}. They stay in the file. Stop the console before you correct or remove them.`,
-  'notice.maintenance-overdue': t`Maintenance on {host} has overrun. The host stays reserved, and its members are no longer silenced. End the maintenance, or start it again to extend it.`,
+  'notice.maintenance-overdue': t`Maintenance on {host} has overrun. The host stays reserved, and its members may still be down. End the maintenance, or start it again to extend it.`,
   'notice.operation-interrupted': t`Operation {id} on {cluster} was interrupted, and writes may be paused. Continue or undo it.`,
   'notice.config-invalid': t`The configuration file {file} has an error at line {line}. The previous configuration stays in force.`,
   'notice.config-incomplete': t`Since the last run, the configuration file {file} has lost its {section} section and may be truncated. Restore the section or write "{section}: []", then reload the file. The heartbeat is suspended until then.`,

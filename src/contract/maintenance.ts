@@ -23,6 +23,8 @@ const memberSchema = v.object({
   endpoint: v.string(),
   /** It was not known to be down, so the end of the maintenance waits for it. */
   wasRunning: v.boolean(),
+  /** When it was first seen running after the maintenance had expired. From then on, its absence is a failure. */
+  backAtMs: v.exactOptional(v.number()),
   /** The conditions that were met when it was stopped. Some cannot be checked while it is down. */
   checked: v.exactOptional(v.array(v.string())),
 })

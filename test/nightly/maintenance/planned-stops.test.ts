@@ -41,6 +41,25 @@ test.runIf(canRun(postgres)).concurrent('a stop and a maintenance are no inciden
   expect(await incidentsOf(site)).toMatchObject([{ nodeIds: { length: 1 }, isSilenced: false }])
 })
 
+test
+  .runIf(canRun(postgres))
+  .concurrent('an expired maintenance sends one warning, and a later crash alerts', async () => {
+    await using site = await deploy(postgres, {
+      hasRoute: false,
+      config: { rules: { 'host-cpu': { enabled: false } } },
+    })
+    const host = site.bed.host('n2')
+    await site.quorate.succeed('maintenance', 'start', 'n2', '--stop', '--yes', '--for', '20s')
+    await until('the warning', PATIENCE_MS, async () => (await firing(site)).includes('maintenance-overdue'))
+    await observedAfter(site, 'n2', QUIET_MS)
+    expect([await incidentsOf(site), await firing(site)]).toEqual([[], ['maintenance-overdue']])
+
+    await host.start(postgres.service)
+    await until('n2 to respond', PATIENCE_MS, async () => (await observedAfter(site, 'n2', 0)).reachability === 'ok')
+    await host.kill(postgres.service)
+    await until('the alert', PATIENCE_MS, async () => (await firing(site)).includes('node-failed'))
+  })
+
 test.runIf(canRun(postgres)).concurrent('three crash recoveries are one incident, and alert', async () => {
   await using site = await deploy(postgres, { hasRoute: false })
   for (let crashes = 0; crashes < 3; crashes += 1) {

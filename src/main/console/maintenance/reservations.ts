@@ -20,7 +20,7 @@ const EXPECTED_EFFECTS = ['absence', 'catch-up', 'reboot'] as const
 const HONOURED = t`The cluster keeps its quorum without the hosts that are in maintenance`
 
 type Ports = Pick<MaintenancePorts, 'cluster' | 'membersOf' | 'subjectOf' | 'evictedIn' | 'nowMs'> & {
-  readonly ha: Pick<MaintenancePorts['ha'], 'idOf'>
+  readonly ha: Pick<MaintenancePorts['ha'], 'idOf' | 'role'>
 }
 
 export class Reservations {
@@ -104,9 +104,10 @@ export class Reservations {
         ({ clusterId, id }) => clusterId === observation.clusterId && id === observation.nodeId,
       )
       if (member === undefined) continue
-      // Its absence is expected for as long as its alerts are silenced.
-      const isInTime = silenceIds.length > 0 && this.#ports.nowMs(untilMs) < untilMs
-      const isPlanned = isInTime && member.wasRunning && mayBeStopped(observation)
+      // An absence that outlasts the term is no new failure: `maintenance-overdue` warns of it.
+      const mayBeAbsent = silenceIds.length > 0 && member.wasRunning && (member.backAtMs ?? 0) < untilMs
+      const isPlanned = mayBeAbsent && mayBeStopped(observation)
+      if (mayBeAbsent && !isPlanned) this.#noteRunning(entry, member)
       return {
         ...observation,
         reservedHost: host,
@@ -142,6 +143,16 @@ export class Reservations {
 
   whyNotSpared(clusterId: string, own: readonly string[], handsOver: boolean): Reason | null {
     return whyNotSpared(this.#ports.subjectOf(clusterId), own, this.out(clusterId), handsOver)
+  }
+
+  #noteRunning(entry: Reservation, { clusterName, name }: MaintainedMember): void {
+    const backAtMs = this.#ports.nowMs(entry.untilMs)
+    // Only the active server changes a reservation.
+    if (backAtMs < entry.untilMs || this.#ports.ha.role() === 'standby') return
+    const members = entry.members.map((each) =>
+      each.clusterName === clusterName && each.name === name ? { ...each, backAtMs } : each,
+    )
+    this.put({ ...entry, members })
   }
 
   #takenOutBy({ cluster, verb, input, restartedIds }: PlannedOperation): string[] {
