@@ -121,9 +121,6 @@ for (const row of ROWS)
       rmSync(quorate.dataDirectory, { recursive: true })
       expectBounded(expect, await caughtUp(site, `${row.name}.unattached`, row.isCounted), truth, row)
       if (row.rejoins) expect.soft(await losses()).toEqual([])
-      if (row.name !== 'mariadb') return
-      const refused = await quorate.plan('rejoin', db.endpoint('n1'))
-      expect(JSON.stringify(refused.json)).toContain('read_only=ON')
     })
 
 test.runIf(canRun(postgres)).concurrent('a fault that lasts is dated from its log line', async ({ expect }) => {

@@ -3,6 +3,7 @@ import { asTranslations, errorText, mapText, redactMessage, t, TextError } from 
 import type { Explanation } from '#contract/plans'
 import { fenced, NO_FENCE, type Fence } from './fence'
 import type { Logins, MemberControl, OperableCluster, OperationsPorts } from './ports'
+import { isKnownByAddress } from './unidentified'
 import { memberName, OperationError, type ClusterSnapshot, type Context } from './verb'
 
 const ERROR_CHARACTERS_MAX = 1_000
@@ -164,14 +165,15 @@ export class Session {
 
   /**
    * The plan may be another server's. Where ids come from a process's first sight, as Redis's run ids do, that server
-   * knows a restarted member under another id, so the member is found by its address.
+   * knows a restarted member under another id, so the member is found by its address. So is one that had
+   * never responded when the plan was made.
    */
   ownId(memberId: string): string {
-    if (this.fence === NO_FENCE) return memberId
+    const planned = this.snapshot.moment.expected.find(({ id }) => id === memberId)
+    if (!planned?.endpoint || (this.fence === NO_FENCE && !isKnownByAddress(planned))) return memberId
     const { expected } = this.cluster.view().moment
-    const planned = this.snapshot.moment.expected.find(({ id }) => id === memberId)?.endpoint
-    if (!planned || expected.some(({ id }) => id === memberId)) return memberId
-    return expected.find(({ endpoint }) => endpoint === planned)?.id ?? memberId
+    if (expected.some(({ id }) => id === memberId)) return memberId
+    return expected.find(({ endpoint }) => endpoint === planned.endpoint)?.id ?? memberId
   }
 
   #open(memberId: string, mayChange: boolean): MemberControl {

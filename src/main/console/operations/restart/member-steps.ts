@@ -5,6 +5,7 @@ import { t, TextError } from '#core/base'
 import { isDown } from '#core/observation'
 import { waitUntil } from '../../platform/time/wait'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
+import { currentIdOf } from '../unidentified'
 import { memberName, OperationError, type ClusterSnapshot, type Context, type Step } from '../verb'
 import { CatchUp } from '#core/observe'
 import { observationOf, responds } from './readiness'
@@ -120,7 +121,9 @@ export function catchUp<Control>(
   prefix: string,
   whyStuck?: (context: Context<Control>) => Promise<Explanation | null>,
 ): Step<Control> {
-  const [name, progress, before] = [memberName(cluster, memberId), new CatchUp(memberId), cluster.derivation]
+  const name = memberName(cluster, memberId)
+  const before = cluster.derivation
+  let progress: CatchUp | undefined
   return {
     id: `${prefix}catch-up`,
     memberId,
@@ -133,6 +136,7 @@ export function catchUp<Control>(
       const reason = await whyStuck?.(context)
       if (reason) throw new OperationError(reason)
       const view = await context.observe()
+      progress ??= new CatchUp(currentIdOf(view.moment, memberId))
       const { state, margin } = view.derivation
       const isAsBefore =
         state === 'quorate' || (before.state !== 'quorate' && (margin.canLose ?? -1) >= (before.margin.canLose ?? -1))

@@ -7,11 +7,14 @@ import {
   type NodeObservation,
 } from '#core/observation'
 import { derive, storesNothing, type ClusterDerivation } from '#core/observe'
+import { currentIdOf } from '../unidentified'
 
 type View = Pick<ClusterView, 'moment' | 'derivation'>
 
-export const observationOf = ({ observations }: ClusterMoment, memberId: string): NodeObservation | undefined =>
-  observations.find(({ nodeId }) => nodeId === memberId)
+export function observationOf(moment: ClusterMoment, memberId: string): NodeObservation | undefined {
+  const find = (id: string): NodeObservation | undefined => moment.observations.find(({ nodeId }) => nodeId === id)
+  return find(memberId) ?? find(currentIdOf(moment, memberId))
+}
 
 export const responds = (moment: ClusterMoment, memberId: string): boolean =>
   observationOf(moment, memberId)?.reachability === 'ok'

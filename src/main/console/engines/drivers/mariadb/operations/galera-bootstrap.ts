@@ -12,6 +12,7 @@ import { provenCondition, startStep, stopStep } from '#console/operations/repair
 import { OperationError } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { bootstrapOf, repairFor } from '../../mysql-family/operations/bootstrap'
+import { whyStartsAlone } from '../../mysql-family/operations/bootstrap-option'
 import type { SqlContext, SqlControl } from '../../mysql-family/operations/control'
 import {
   argumentsOf,
@@ -20,7 +21,7 @@ import {
   targetOf,
   type Installation,
 } from '../../mysql-family/operations/installation'
-import { MARIADB_REPAIR, primaryComponent, seedsOf, wasGalera, whyStartsAlone } from './mariadb-repair'
+import { MARIADB_REPAIR, primaryComponent, seedsOf, wasGalera } from './mariadb-repair'
 import { observationOf, type Member } from '../../mysql-family/operations/state'
 
 const POLL_INTERVAL_MS = 500

@@ -29,7 +29,7 @@ import { quote, type SqlContext } from '../../mysql-family/operations/control'
 import { setGlobal, type ReplicationDialect } from '../../mysql-family/operations/dialect'
 import { isGalera } from '../../mysql-family/operations/layout'
 import { modeBy, readOnHost, UNKNOWN_MODE } from '../../mysql-family/operations/start-options'
-import { queryColumn, wrongServerError, type Member } from '../../mysql-family/operations/state'
+import { queryColumn, mayBeServer, wrongServerError, type Member } from '../../mysql-family/operations/state'
 
 const DISCONNECT = { timeoutMs: 2_000, intervalMs: 5 }
 const { count, flag, name } = FIELDS
@@ -91,7 +91,7 @@ async function readState(context: SqlContext, member: Member): Promise<MariadbSt
   const sources = v.parse(rows(channelSchema), await connection.read(QUERIES.sources))
   const variables = v.parse(variableRowsSchema, await connection.read(SETTINGS))
   const server = v.parse(settingsSchema, Object.fromEntries(variables.map((row) => [row.Variable_name, row.Value])))
-  if (server.server_id === member.id) return { server, sources }
+  if (mayBeServer(member, server.server_id)) return { server, sources }
   throw wrongServerError(member, server.server_id)
 }
 

@@ -1,21 +1,18 @@
 /** MariaDB's side of a repair. */
 import * as v from 'valibot'
-import type { Explanation } from '#contract/plans'
 import { t, TextError } from '#core/base'
 import { isUnknown } from '#core/observation'
-import type { Repair } from '#console/operations/repair/hook'
 import { foreignConfiguration, lastReports } from '#console/operations/repair/start-role'
 import type { ClusterSnapshot } from '#console/operations/verb'
-import { launchOf } from '#console/operations/deployment'
 import { parseGtids } from '../gtid'
 import { FIELDS } from '../../mysql-family/responses'
 import { needsBootstrap } from '../../mysql-family/operations/bootstrap'
+import { whyStartsAlone } from '../../mysql-family/operations/bootstrap-option'
 import { quote } from '../../mysql-family/operations/control'
 import { addressProof, isSet } from '../../mysql-family/operations/installation'
 import { isGalera } from '../../mysql-family/operations/layout'
 import { MARIADB_REPLICATION, optionGroups, positionOf } from './mariadb-dialect'
 import type { GtidRange, RepairDialect, StoredOptions } from '../../mysql-family/operations/repair-dialect'
-import { BOOTSTRAP_COMMAND } from '../../mysql-family/operations/start-options'
 import { queryColumn } from '../../mysql-family/operations/state'
 
 /** Undefined if no member has been heard. */
@@ -33,19 +30,12 @@ export const seedsOf = (options: StoredOptions): string[] | undefined =>
     ?.split(',')
     .filter(Boolean)
 
-export const whyStartsAlone = ({ member: { name }, service }: Repair, options: StoredOptions): Explanation | null =>
-  seedsOf(options)?.length === 0 || BOOTSTRAP_COMMAND.test(launchOf(service))
-    ? {
-        message: t`${name} would bootstrap a separate cluster.`,
-        advice: t`List the other nodes in this node’s wsrep_cluster_address, and start it without --wsrep-new-cluster.`,
-      }
-    : null
-
 export const MARIADB_REPAIR: RepairDialect = {
   replication: MARIADB_REPLICATION,
   programs: { server: 'mariadbd mysqld', client: 'mariadb mysql', decoder: 'mariadb-binlog mysqlbinlog' },
   optionGroups,
   idVariable: 'server_id',
+  readStoredId: (_context, _target, options) => Promise.resolve(options['server_id']?.value),
   proof(repair, options) {
     const id = options['server_id']?.value
     // Galera's nodes may share a server ID.

@@ -1,6 +1,6 @@
 /** What differs between MariaDB and MySQL when a member is started or rejoined. */
 import type { Explanation } from '#contract/plans'
-import type { Repair } from '#console/operations/repair/hook'
+import type { Repair, Target } from '#console/operations/repair/hook'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext } from './control'
 import type { SqlStep, ReplicationDialect } from './dialect'
@@ -21,6 +21,10 @@ export interface RepairDialect {
   optionGroups(series: string): string[]
   /** The variable that holds a member's id. */
   readonly idVariable: string
+  /** Reads from a stopped server's files the id with which it would start. */
+  readStoredId(context: SqlContext, target: Target, options: StoredOptions): Promise<string | undefined>
+  /** That id, during the repair of a member that the console knows only by its address. */
+  readonly storedId?: string
   /** Returns the shell lines that prove the directory. Throws if the options are another server's. */
   proof(repair: Repair, options: StoredOptions): string
   /** The options that keep a starting server from writing, with their values. All are off by default. */

@@ -17,7 +17,6 @@ import {
 } from '#console/operations/repair/steps'
 import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
-import { assertPolled } from '../unpolled-member'
 import { permitted } from './accounts'
 import type { SqlContext, SqlControl } from './control'
 import type { Copier } from './copier/copier'
@@ -57,6 +56,8 @@ const SCAN_TIMEOUT_MS = 8_000
 const INCOMPLETE = t`The member’s data is missing or incomplete.`
 
 interface RejoinFacts {
+  /** See `RepairDialect`. */
+  readonly storedId?: string
   readonly source: Source
   readonly warnings: readonly Translations[]
   /** Null for a running server that only has to follow. */
@@ -70,6 +71,8 @@ interface StartFacts {
   /** A repair has begun to replace its data. */
   readonly isIncomplete: boolean
 }
+
+export type SqlRepairHook = Required<RepairHook<SqlControl, RejoinFacts, StartFacts>>
 
 /** Only MySQL, which persists variables, syncs its binary log by default. */
 const isSynced = ({ replication }: RepairDialect, { options }: Installation): boolean =>
@@ -127,7 +130,6 @@ async function inspect(
   copier: Copier,
   repair: Rejoin,
 ): Promise<RejoinFacts> {
-  assertPolled(repair, dialect)
   const { cluster, request } = repair
   const [member, leader] = [memberIn(cluster, repair.member), memberIn(cluster, repair.leader)]
   const [source, isUp] = [await readSource(context, dialect, repair), respondsIn(cluster, member)]
@@ -268,10 +270,7 @@ async function inspectStart(context: SqlContext, dialect: RepairDialect, repair:
   }
 }
 
-export const repairHookOf = (
-  dialect: RepairDialect,
-  copier: Copier,
-): RepairHook<SqlControl, RejoinFacts, StartFacts> => ({
+export const repairHookOf = (dialect: RepairDialect, copier: Copier): SqlRepairHook => ({
   async findLostWrites(context, repair) {
     const installation = await readInstallation(context, dialect, repair)
     const { isEmpty } = await survey(context, targetOf(dialect, repair, installation))

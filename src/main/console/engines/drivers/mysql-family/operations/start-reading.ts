@@ -3,14 +3,14 @@ import { readHost } from '#console/operations/repair/host'
 import { failedPrimaryOf } from '#console/operations/repair/start-role'
 import type { StartReader, StartReading } from '#console/operations/restart/hook'
 import type { ClusterSnapshot } from '#console/operations/verb'
-import { launchOf } from '#console/operations/deployment'
 import { REPLICATION_FILTERS } from '../responses'
+import { bootstrapOptionOf } from './bootstrap-option'
 import type { SqlContext, SqlControl } from './control'
 import { memberIn, readInstallation, targetOf } from './installation'
 import { isGalera } from './layout'
 import { parseScan, scanner } from './lost-writes'
-import type { GtidRange, RepairDialect } from './repair-dialect'
-import { BOOTSTRAP_COMMAND, isOn, modeBy, readOnHost, type Options } from './start-options'
+import type { GtidRange, RepairDialect, StoredOptions } from './repair-dialect'
+import { modeBy, readOnHost } from './start-options'
 import { observationOf, readColumn, respondsIn } from './state'
 
 /** Variables that keep clients or load away from a server. */
@@ -26,18 +26,10 @@ const readEnabled = (control: SqlControl, table: string, names: readonly string[
     `SELECT LOWER(VARIABLE_NAME) FROM ${table} WHERE VARIABLE_NAME IN ('${names.join("', '")}') AND VARIABLE_VALUE NOT IN ('OFF', 'NONE')`,
   )
 
-function bootstrapIn(options: Options): StartReading {
-  const address = options.get('wsrep_cluster_address')
-  if (address && /^gcomm:\/\/(\?|$)/.test(address.value))
-    return { bootstrapsBy: `wsrep_cluster_address=gcomm:// (${address.origin})` }
-  const flag = options.get('group_replication_bootstrap_group')
-  return flag && isOn(flag) ? { bootstrapsBy: `group_replication_bootstrap_group=ON (${flag.origin})` } : {}
-}
-
 /** Where the option files cannot be read, a running Galera node is taken to start as it last did. */
-async function readRunningBootstrap(control: SqlControl): Promise<StartReading> {
+async function readRunningAddress(control: SqlControl): Promise<StoredOptions> {
   const [value = ''] = await readColumn(control, 'SELECT @@wsrep_cluster_address')
-  return bootstrapIn(new Map([['wsrep_cluster_address', { value, origin: 'SHOW VARIABLES' }]]))
+  return { wsrep_cluster_address: { value, origin: 'SHOW VARIABLES' } }
 }
 
 /** Only the transactions that the member wrote itself count, since a replica may have errant ones. */
@@ -79,7 +71,6 @@ export const startReaderOf =
         ? await readEnabled(control, 'performance_schema.persisted_variables', names).catch((): string[] => [])
         : []
     const switches = enabled.filter((name) => !persisted.includes(name))
-    // A Galera node is known by its address, so `readState` would reject its server ID.
     const sources = isGalera(cluster) ? [] : (await replication.readState(context, member)).sources
     const channel = sources.find(({ Connection_name }) => Connection_name === '')
     const filters = VOLATILE_FILTERS.flatMap((column) => (channel?.[column] ? column.toLowerCase() : []))
@@ -92,10 +83,10 @@ export const startReaderOf =
         ...[...switches, ...filters].filter((name) => OFF.test(options.get(name)?.value ?? '')),
         ...(isWritableNode && modeBy(options, 'read_only').isReadOnly ? ['read_only=OFF'] : []),
       ],
-      ...(isInGroup && bootstrapIn(options)),
+      groupOptions: isInGroup ? Object.fromEntries(options) : {},
     }))
-    const [bootstrapsBy] = BOOTSTRAP_COMMAND.exec(launchOf(cluster.services[memberId] ?? {})) ?? []
-    const running = reading === null && isGalera(cluster) ? await readRunningBootstrap(control) : {}
+    const groupOptions = reading?.groupOptions ?? (isGalera(cluster) ? await readRunningAddress(control) : {})
+    const bootstrapsBy = bootstrapOptionOf(cluster.services[memberId], groupOptions)
     // Filters usually come from an option file, and switches from a statement.
-    return { resets: switches, ...running, ...reading, ...(bootstrapsBy && { bootstrapsBy }) }
+    return { resets: reading?.resets ?? switches, ...(bootstrapsBy && { bootstrapsBy }) }
   }

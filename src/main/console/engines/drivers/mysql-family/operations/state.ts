@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { t } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { askOrFail, askOrNull } from '#console/operations/members'
+import { isKnownByAddress } from '#console/operations/unidentified'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { rows, type CommonSource, type CommonStatus } from '../responses'
 import type { SqlContext, SqlControl } from './control'
@@ -50,6 +51,8 @@ export type Replica<Own extends State = State> = Server<Own> & { readonly channe
 interface Reader {
   readState(context: SqlContext, member: Member): Promise<State>
 }
+
+export const mayBeServer = (member: Member, id: string): boolean => id === member.id || isKnownByAddress(member)
 
 export function wrongServerError(member: Member, id: string): OperationError {
   return new OperationError({

@@ -132,7 +132,7 @@ entries "$new/quorate-clone" -type d -printf '%P\n' | while read -r folder; do
 done
 entries "$new/quorate-clone" -exec mv -t "$new" {} +
 rm -r "$new/quorate-seed" "$new/quorate-clone"
-printf '[auto]\nserver-uuid=%s\n' ${shellQuote(rebuild.target.member.id)} >"$new/auto.cnf"`
+printf '[auto]\nserver-uuid=%s\n' ${shellQuote(rebuild.dialect.storedId ?? rebuild.target.member.id)} >"$new/auto.cnf"`
 
 /**
  * A clone compares versions, plugins and settings first. It then lacks space (error 3873), or begins to copy. Either

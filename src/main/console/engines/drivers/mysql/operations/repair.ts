@@ -1,9 +1,11 @@
 /** MySQL's side of a repair. */
 import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
+import { fieldsOf, readHost } from '#console/operations/repair/host'
 import { OperationError } from '#console/operations/verb'
 import { needsBootstrap } from '../../mysql-family/operations/bootstrap'
-import { addressProof, isSet } from '../../mysql-family/operations/installation'
+import { whyStartsAlone } from '../../mysql-family/operations/bootstrap-option'
+import { addressProof } from '../../mysql-family/operations/installation'
 import type { GtidRange, RepairDialect } from '../../mysql-family/operations/repair-dialect'
 import { readColumn } from '../../mysql-family/operations/state'
 import { parseGtidSet } from '../gtid'
@@ -22,6 +24,8 @@ if overrides; then
 fi
 ! overrides || fail "Remove read_only and super_read_only from $file."`
 
+const READ_UUID = `echo "uuid=$(sed -n 's/^server-uuid=//p' "$dir/auto.cnf" 2>/dev/null)"`
+
 const rangesOf = (set: string): GtidRange[] =>
   [...parseGtidSet(set)].flatMap(([source, intervals]) =>
     intervals.map(([first, last]): GtidRange => [source, Number(first), Number(last)]),
@@ -32,6 +36,7 @@ export const MYSQL_REPAIR: RepairDialect = {
   programs: { server: 'mysqld', client: 'mysql', decoder: 'mysqlbinlog' },
   optionGroups,
   idVariable: 'server_uuid',
+  readStoredId: async (context, target) => fieldsOf(await readHost(context, target, READ_UUID))['uuid']?.toLowerCase(),
   proof: (repair, options) => `if [ -n "$(entries "$dir" -print -quit)" ]; then
   grep -qixF ${shellQuote(`server-uuid=${repair.member.id}`)} "$dir/auto.cnf" || fail "$dir/auto.cnf does not have its UUID."
 else ${addressProof(repair, options)}; fi`,
@@ -49,12 +54,10 @@ else ${addressProof(repair, options)}; fi`,
     (await readColumn(context.control(id), 'SELECT @@gtid_purged')).flatMap(rangesOf),
   exclude: (held) => [`--exclude-gtids=${held.map(([source, first, last]) => `${source}:${first}-${last}`).join()}`],
   whyNoRejoin: (cluster) => (wasGroup(cluster) && insideGroup(cluster).length === 0 ? needsBootstrap(cluster) : null),
-  whyNoGroupStart({ cluster, member: { name } }, options) {
-    if (isSet(options, 'group_replication_bootstrap_group'))
-      return {
-        message: t`${name} would bootstrap a separate group.`,
-        advice: t`Remove group_replication_bootstrap_group from the member’s options.`,
-      }
+  whyNoGroupStart(repair, options) {
+    const { cluster } = repair
+    const startsAlone = whyStartsAlone(repair, options)
+    if (startsAlone !== null) return startsAlone
     if (!wasGroup(cluster)) return undefined
     return insideGroup(cluster).length === 0 ? needsBootstrap(cluster) : null
   },

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { t, TextError } from '#core/base'
 import type { SqlContext } from '../../mysql-family/operations/control'
-import { wrongServerError, type Member } from '../../mysql-family/operations/state'
+import { mayBeServer, wrongServerError, type Member } from '../../mysql-family/operations/state'
 import { setGlobal, type Settings } from '../../mysql-family/operations/dialect'
 import { variableRowsSchema } from '../../mysql-family/responses'
 import { formatSet, type GtidSet } from '../gtid'
@@ -28,7 +28,7 @@ export async function readState(context: SqlContext, member: Member): Promise<My
   const channels = await readChannels(query)
   if (channels === null) throw new TextError(t`The monitoring user lacks REPLICATION CLIENT on ${member.name}`)
   const server = v.parse(settingsSchema, valuesOf(await query(QUERIES.variables)))
-  if (server.server_uuid === member.id)
+  if (mayBeServer(member, server.server_uuid))
     return { server, sources: channels, executed: formatSet(await readExecuted(query)) }
   throw wrongServerError(member, server.server_uuid)
 }

@@ -2,7 +2,11 @@ import { expect, test } from 'vitest'
 import { asTranslations } from '#core/base'
 import { planRescue } from './files'
 
-const repair = { cluster: { moment: { observations: [] } }, member: { id: 'a', name: 'pg1' }, leader: { id: 'b' } }
+const repair = {
+  cluster: { moment: { expected: [], observations: [] } },
+  member: { id: 'a', name: 'pg1' },
+  leader: { id: 'b' },
+}
 
 test('unreadable files of a former primary need a waiver, unless the plan states their loss', () => {
   const unreadable = { message: asTranslations('Permission denied.') }
