@@ -10,7 +10,7 @@ import { formatHistory, type History } from './history'
 import { controlOf, judge } from './oracle'
 import { drawOutage, OUTAGE_SEEDS_FROM, type OutageDraw } from './outages/draw'
 import { formatOutageHistory } from './outages/history'
-import type { OutageKit } from './outages/kits'
+import { OUTAGE_KITS, type OutageKit } from './outages/kits'
 import { judgeOutage } from './outages/oracle'
 import { deployFor, playOutage } from './outages/round'
 import { drawRepair, INSTALLATION_SEEDS_FROM, type RepairDraw } from './repairs/draw'
@@ -27,8 +27,10 @@ export { SUBJECTS } from './subjects'
 
 const RESULTS = path.join(import.meta.dirname, '../../../test-results/nemesis')
 /** How many fresh rounds each range of seeds gets. */
-const ROUNDS = { operations: 5, plainRepairs: 3, installations: 10, outages: 5 }
+const ROUNDS = { operations: 5, plainRepairs: 3, installations: 10, outages: 5, plainOutages: 2 }
 const ROUND_TIMEOUT_MS = 440_000
+/** A round that still runs after this long saves its logs, since its timeout would leave none. */
+const HUNG_MS = ROUND_TIMEOUT_MS - 10_000
 const STALL_WARNING_MS = 2_500
 const LOG_CHARACTERS = 30_000
 
@@ -46,6 +48,7 @@ class Report {
   readonly #name: string
   readonly #lines: string[]
   readonly #logs: string[] = []
+  readonly #hungAtMs = performance.now() + HUNG_MS
 
   constructor(name: string, title: string) {
     this.#name = name
@@ -61,7 +64,12 @@ class Report {
   /** Keeps the hosts' logs as they are when `work` ends. */
   watching<Value>(bed: Bed, title: string, work: () => Promise<Value>): Promise<Value> {
     const began = `=== ${title}, from ${new Date().toISOString()}`
-    return work().finally(() => this.#logs.push(began, bed.logs(LOG_CHARACTERS)))
+    const saveLogs = (): void => this.#save('log', [...this.#logs, began, bed.logs(LOG_CHARACTERS)])
+    const timer = setTimeout(saveLogs, this.#hungAtMs - performance.now())
+    return work().finally(() => {
+      clearTimeout(timer)
+      this.#logs.push(began, bed.logs(LOG_CHARACTERS))
+    })
   }
 
   warnOf({ stallMs }: { readonly stallMs: number }): void {
@@ -140,18 +148,25 @@ function range(from: number, length: number): number[] {
 }
 
 /** For the plain installation, unless `NEMESIS_INSTALLATION=drawn`. */
-function freshSeeds(hasKit: boolean): number[] {
+function freshSeeds(hasKit: boolean, hasOutageKit: boolean): number[] {
   if (process.env['NEMESIS_INSTALLATION'] === 'drawn')
     return range(INSTALLATION_SEEDS_FROM, hasKit ? ROUNDS.installations : 0)
-  return [...range(REPAIR_SEEDS_FROM, ROUNDS.plainRepairs), ...range(0, ROUNDS.operations)]
+  return [
+    ...range(REPAIR_SEEDS_FROM, ROUNDS.plainRepairs),
+    ...range(0, ROUNDS.operations),
+    ...range(OUTAGE_SEEDS_FROM, hasOutageKit ? ROUNDS.plainOutages : 0),
+  ]
 }
 
 /** Fresh rounds, or those of `NEMESIS_SEEDS`. On the plain installation, several subjects take turns. */
 export function nemesis(name: string, ...subjects: readonly Subject[]): void {
   const kit = subjects[0]?.kit
-  const seeds = namedSeeds() ?? freshSeeds(kit !== undefined)
+  const outageKit = Object.values(OUTAGE_KITS).find(({ engine }) => engine.name === name)
+  const seeds = namedSeeds() ?? freshSeeds(kit !== undefined, outageKit !== undefined)
   describe.skipIf(!canRun(...subjects.map(({ engine }) => engine)))('npm run nightly --', () => {
     test.concurrent.for(seeds)(`nemesis ${name} --seed %d`, { timeout: ROUND_TIMEOUT_MS }, (seed) => {
+      if (outageKit && seed >= OUTAGE_SEEDS_FROM)
+        return checkOutage(`${name}-${seed}`, outageKit, drawOutage(outageKit.traits, seed))
       if (kit && seed >= INSTALLATION_SEEDS_FROM)
         return checkRepair(`${name}-${seed}`, kit, drawRepair(kit.traits, seed))
       const subject = present(subjects[seed % subjects.length], 'a seed is a whole number')
