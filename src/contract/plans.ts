@@ -281,6 +281,8 @@ export interface Run {
   readonly pausedAtLeastMs?: number
   /** It ended without seeing a route lead to the primary, so the clients of that may be unable to write. */
   readonly isRouteInDoubt?: true
+  /** A failover that has promoted nobody, and of whose commands only the old primary's stop can still act. */
+  readonly awaitsOnlyFence?: true
   /** Why it did not complete. */
   readonly failure: Explanation | null
   /** What a step reports, such as the checksum of a backup. */

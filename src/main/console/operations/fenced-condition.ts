@@ -1,6 +1,6 @@
 /** The condition of a failover that the old primary takes no more writes, and the step that meets it. */
 import type { ControlledService } from '#contract/operation-settings'
-import { errorText, joined, remedy, t } from '#core/base'
+import { errorText, joined, remedy, t, type Translations } from '#core/base'
 import { isDown } from '#core/observation'
 import { commandFailure } from './command-failure'
 import { observationOf } from './restart/readiness'
@@ -30,6 +30,9 @@ export const fencedCondition = <Control>(
   },
 })
 
+export const stopByHand = (name: string, host: string): Translations =>
+  t`Stop ${name} on ${host} yourself, or kill its process if it hangs. Then plan again with ${remedy.flag('--waive', FENCED)}.`
+
 /**
  * `foundNoServer` matches what the engine's own client prints when the server has already died. A refused poll alone
  * does not excuse a failed stop command, because a firewall refuses connections too.
@@ -40,7 +43,7 @@ export function fencingStep<Control>(
   foundNoServer: RegExp,
 ): Step<Control> {
   const { host, stop: command } = service
-  const advice = t`Stop ${name} on ${host} yourself, or kill its process if it hangs. Then plan again with ${remedy.flag('--waive', FENCED)}.`
+  const advice = stopByHand(name, host)
   return {
     id: 'stop-primary',
     memberId: id,

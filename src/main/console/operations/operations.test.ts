@@ -6,10 +6,11 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { isRunning, PLAN_LIFETIME_MS } from '#contract/plans'
 import { asTranslations } from '#core/base'
 import { derive, INITIAL_DERIVATION_STATE, thresholdsFor } from '#core/observe'
-import { expectedMembers, leader, NOW, responding } from '#core/observe/cluster.fixture'
+import { expectedMembers, leader, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import { Operations } from '.'
 import { CommandTracker } from './command-tracker'
 import { NO_FLEET } from './gate/fleet.fixture'
+import { GONE } from './host-command'
 import { OperationError } from './verb'
 
 const t = (en) => asTranslations(en)
@@ -41,7 +42,7 @@ function setUp() {
       summary: t(`To ${to}.`),
       candidate: { memberId: to, why: null },
       tolerates: { during: 1, after: 1 },
-      pause: { expectedMs: 10, capMs: 60_000 },
+      pause: { expectedMs: 10, capMs: world.capMs ?? 60_000 },
       undo: t('Switch back.'),
       conditions: world.conditions,
       steps: [
@@ -78,7 +79,9 @@ function setUp() {
   }
   const view = () => {
     const ids = ['n1', 'n2', 'n3']
-    const observations = ids.map((id) => (id === cluster.leader ? leader : responding)(id, { leader: cluster.leader }))
+    const observations = ids
+      .map((id) => (id === cluster.leader ? leader : responding)(id, { leader: cluster.leader }))
+      .map((each) => world.polled?.(each) ?? each)
     const moment = { clusterId: 'c', atMs: NOW, expected: expectedMembers(ids), observations }
     return { moment, derivation: derive(moment, NOW, thresholdsFor(1_000)) }
   }
@@ -104,6 +107,7 @@ function setUp() {
         verbs: async () => [verb, { ...verb, id: 'failover' }],
         openControl: () => world.openControl(),
         settings: world.reader,
+        readStart: world.readStart,
         view,
         observe: async () => view(),
       }),
@@ -733,6 +737,61 @@ test('only a failover with a waiver passes a stopped run', async () => {
   expect(await finish('apply', await plan('failover', []))).toMatchObject({ code: 'conditions-not-met' })
   world.cluster.caughtUp = true
   expect(await finish('apply', await plan('failover', ['no-other-operation']))).toMatchObject({ state: 'done' })
+})
+
+/** A run whose first step is a stop command that hangs until `host.hasEnded`. */
+async function hangOnStop(verb) {
+  const world = setUp()
+  const host = { hasEnded: false }
+  async function shell(_service, script, _signal, register) {
+    await register?.()
+    return script === 'halt' ? new Promise(() => {}) : { exitCode: 0, output: host.hasEnded ? GONE : '' }
+  }
+  world.settings.services = { n3: { host: 'db3', stop: 'halt', start: 'boot' } }
+  world.hasNewStep = true
+  world.cluster.overrides.new = { memberId: 'n3', send: (context) => context.shell('n3', 'halt'), timeoutMs: 100 }
+  const console = world.startConsole({ shell })
+  const plan = async (next) =>
+    (await console.call('plan', { clusterId: 'c', verb: next, input: { to: 'n2' }, waive: [] })).plan
+  expect(await console.finish('apply', await plan(verb))).toMatchObject({ state: 'unknown' })
+  return { world, host, console, plan }
+}
+
+test.each([
+  ['failover', false],
+  ['switchover', true],
+])('whether the hung stop of a %s holds up a failover and alerts: %s', async (verb, holdsUp) => {
+  const { console, plan } = await hangOnStop(verb)
+  expect((await plan('switchover')).canApply).toBe(false)
+  expect((await plan('failover')).canApply).toBe(!holdsUp)
+  expect('operation' in console.operations.annotate({ ...responding('n2'), clusterId: 'c' })).toBe(holdsUp)
+})
+
+test('a failover whose stop hung ends as soon as the old primary has been killed', async () => {
+  const { world, host, console } = await hangOnStop('failover')
+  host.hasEnded = true
+  world.polled = (each) => (each.nodeId === 'n3' ? unreachable('n3', 'refused', Date.now()) : each)
+  await reaches(watching(console), { state: 'rolled-back' })
+}, 30_000)
+
+test.each([
+  [60_000, true],
+  [100, false],
+])('with an engine that allows a pause of %d ms, a rollback advises --max-pause: %s', async (capMs, isAdvised) => {
+  const world = Object.assign(setUp(), { capMs })
+  world.cluster.caughtUp = false
+  const { failure } = await world.console.perform({ maxPauseMs: 200 })
+  expect(failure.advice.en.includes('--max-pause')).toBe(isAdvised)
+})
+
+test('a plan warns of a start whose configuration cannot be read', async () => {
+  const world = setUp()
+  world.cluster.overrides.repoint = { effects: [{ kind: 'starts', memberId: 'n3' }] }
+  world.readStart = async () => ({})
+  expect((await world.console.plan()).warnings).toEqual([])
+  world.readStart = () => Promise.reject(new Error('Permission denied for hunter22'))
+  const warnings = [{ en: expect.stringMatching(/n3.*Permission denied for \*{3}/) }]
+  expect(await world.console.plan()).toMatchObject({ canApply: true, warnings })
 })
 
 test('a run of an earlier release keeps its own steps', async () => {

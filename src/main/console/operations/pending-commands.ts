@@ -221,8 +221,10 @@ export class PendingCommands {
     }
     const deployment = session.snapshot.services[memberId]?.deployment
     const lingersMs = Math.max(STOP_LINGERS_MS, deployment?.stopTimeoutMs ?? 0)
+    // A failover's rollback starts nothing, so a member that is down has had its stop.
+    const isFenced = this.#progress.plan.verb === 'failover' && isDown(reachability)
     if (quietSinceMs !== undefined)
-      return this.#progress.isDone(command.stepIndex) || Date.now() - quietSinceMs >= lingersMs
+      return isFenced || this.#progress.isDone(command.stepIndex) || Date.now() - quietSinceMs >= lingersMs
     const script = cancellation(id, kind !== 'script')
     if (kind === 'start' && reachability === 'ok') return true
     // The stop of a container is a request to its daemon, which nothing withdraws.

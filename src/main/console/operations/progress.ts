@@ -52,6 +52,7 @@ export const RESULT_CHECK_KEY = 'result-check'
 /** Is `yes` while the run has changed what must not wait for the user. The next console then recovers it unasked. */
 export const RECOVERS_KEY = 'recovers-unasked'
 const savedWritesSchema = v.pipe(v.string(), v.parseJson(), lostWritesSchema)
+const onlyStopsSchema = v.pipe(v.string(), v.parseJson(), v.array(v.object({ kind: v.literal('stop') })))
 const checkSchema = v.pipe(v.string(), v.parseJson(), resultCheckSchema)
 
 export class Progress {
@@ -154,6 +155,11 @@ export class Progress {
     return (this.memory.get(PENDING_KEY) ?? '[]') !== '[]'
   }
 
+  get #awaitsOnlyFence(): boolean {
+    const isRollingBack = this.#run?.state === 'unknown' && this.#recovery === 'undo'
+    return this.plan.verb === 'failover' && isRollingBack && v.is(onlyStopsSchema, this.memory.get(PENDING_KEY))
+  }
+
   /** The last step that has paused writes, or still may; -1 if none. */
   get pauseIndex(): number {
     return this.plan.steps.findLastIndex(
@@ -188,6 +194,7 @@ export class Progress {
         pausedForMs: Number.isNaN(Number(clientsMs)) ? null : Math.max(this.#run.pausedForMs ?? 0, Number(clientsMs)),
       }),
       ...(this.memory.get(ROUTE_IN_DOUBT_KEY) === 'true' && { isRouteInDoubt: true }),
+      ...(this.#awaitsOnlyFence && { awaitsOnlyFence: true }),
       ...(this.#recovery && { recovery: isLatest ? this.#recovery : 'watch' }),
       steps: this.#statuses.map((status, i) => this.#kept.get(i) ?? (status === 'rejected' ? 'failed' : status)),
       canCancel: canContinue || state === 'running',

@@ -128,6 +128,8 @@ export type Busy = Explanation & { readonly canWaive?: true }
 /** Returns why the latest run of a cluster keeps one of `nextVerb` from starting, or null. */
 export function whyBlocking(run: Run | null, nextVerb: string, writes: Writes): Busy | null {
   if (run === null || !(isRunning(run) || needsDecision(run)) || yieldsTo(run, nextVerb, writes)) return null
+  // A late stop of the old primary only helps the next failover.
+  if (run.awaitsOnlyFence && nextVerb === 'failover') return null
   const { id, verb } = run.plan
   if (isRunning(run)) return { ...STARTING, message: t`Operation ${id} (${verb}) is in progress.` }
   const message =

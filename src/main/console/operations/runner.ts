@@ -446,13 +446,16 @@ export class Runner {
     { title, advice }: Pick<Step<unknown>, 'title' | 'advice'>,
     { isOverBudget, detail }: { readonly isOverBudget: boolean; readonly detail: Translations | undefined },
   ): Explanation {
-    const budget = formatDuration(this.#progress.plan.pause?.budgetMs ?? 0)
+    const budgetMs = this.#progress.plan.pause?.budgetMs ?? 0
+    const budget = formatDuration(budgetMs)
     const what = isOverBudget
       ? t`The write pause exceeded its budget of ${budget} during the step "${title}".`
       : t`"${title}" did not complete.`
-    const usual = isOverBudget
-      ? t`Check the members. Then plan the operation again at a quieter time, or allow a longer pause with ${remedy.flag('--max-pause')}.`
-      : t`Check the member and its log.`
+    const tryAgain =
+      budgetMs === this.#procedure.pause?.capMs
+        ? t`Check the members. Then plan the operation again at a quieter time, or raise the engine’s failure timeout, which limits the write pause.`
+        : t`Check the members. Then plan the operation again at a quieter time, or allow a longer pause with ${remedy.flag('--max-pause')}.`
+    const usual = isOverBudget ? tryAgain : t`Check the member and its log.`
     return { message: joined(what, detail), advice: advice ?? usual }
   }
 

@@ -15,7 +15,9 @@ function nextOf(run: Run): UnfinishedOperation['next'] {
 }
 
 export function withUnfinishedRun(observation: NodeObservation, run: Run | null): NodeObservation {
-  if (run === null || !(isRunning(run) ? isOverdue(run, observation.atMs) : needsDecision(run))) return observation
+  // The outage is not the run's doing, and its next step is still a failover.
+  if (run === null || run.awaitsOnlyFence) return observation
+  if (!(isRunning(run) ? isOverdue(run, observation.atMs) : needsDecision(run))) return observation
   const state = run.state === 'unknown' ? 'unknown' : run.pausedSinceMs === null ? 'stopped' : 'paused'
   return { ...observation, operation: { id: run.plan.id, verb: run.plan.verb, state, next: nextOf(run) } }
 }

@@ -6,6 +6,7 @@ import type { Explanation } from '#contract/plans'
 import { isUnknown } from '#core/observation'
 import { formatBytes } from '#core/observe'
 import { commandFailure } from '#console/operations/command-failure'
+import { FENCED, stopByHand } from '#console/operations/fenced-condition'
 import { OperationError, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { joinHostPort } from '#console/engines/polling/membership'
@@ -62,7 +63,6 @@ import {
 } from './succession'
 import { listedCount, requiredCount, withCountAtMost } from './sync-names'
 
-const FENCED = 'old-primary-fenced'
 const HOST_TIMEOUT_MS = 5_000
 const STOP_TIMEOUT_MS = 120_000
 /** The default of wal_receiver_timeout, for a standby that has disabled it. */
@@ -238,6 +238,7 @@ const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
 function stopStep(host: Host): PgStep {
   const { id, name, service } = host
   const canCheck = service.pgdata !== undefined
+  const advice = stopByHand(name, service.host)
   return {
     id: 'stop-old-primary',
     memberId: id,
@@ -246,19 +247,16 @@ function stopStep(host: Host): PgStep {
     command: [service.stop, ...(canCheck ? [host.preamble, IS_RUNNING] : [])].join('\n'),
     lapses: true,
     timeoutMs: STOP_TIMEOUT_MS,
-    advice: CONFIRM_FENCED,
+    advice,
     async send(context) {
       const result = await context.shell(id, service.stop)
       const { output } = canCheck ? await runWithPreamble(context, host, IS_RUNNING) : { output: '' }
       if (/^running$/m.test(output))
-        throw new OperationError({
-          message: t`${name} is still running after its stop command.`,
-          advice: CONFIRM_FENCED,
-        })
+        throw new OperationError({ message: t`${name} is still running after its stop command.`, advice })
       if (result.exitCode === 0) return
       const hasCrashed = /^stopped$/m.test(output) || NOT_RUNNING.test(result.output)
       if (!hasCrashed || (await context.control(id).state()) !== 'down')
-        throw new OperationError({ ...commandFailure(host, result), advice: CONFIRM_FENCED })
+        throw new OperationError({ ...commandFailure(host, result), advice })
     },
   }
 }
