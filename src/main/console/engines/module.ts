@@ -29,7 +29,6 @@ import type { Engine } from './engine'
 import { registerWithGate } from './fleet'
 import { hostAccessHandlers } from './host-access'
 import { OVERLOAD_TIMEOUT_FACTOR } from './polling/console-load'
-import { Overload } from './polling/overload'
 import { Prometheus, prometheusCollection } from './prometheus'
 import { SharedIds } from './shared-ids'
 
@@ -59,7 +58,6 @@ export class EnginesModule implements Module {
   readonly sharedIds: SharedIds
   readonly #modules: Needs
   readonly #confirmedDown: ConfirmedDown
-  readonly #overload = new Overload()
   #loaded: Promise<void> = Promise.resolve()
   #pollTimer: NodeJS.Timeout | undefined
 
@@ -259,7 +257,7 @@ export class EnginesModule implements Module {
       clusters: { cadence },
     } = this.#modules
     const before = cadence.stretch
-    cadence.stretch = this.#overload.onRound(this.engines.isInRound)
+    cadence.stretch = platform.overload.onRound(this.engines.isInRound)
     if (cadence.stretch !== before)
       platform.options.log.warn(`The poll interval is now ${cadence.roundMs} ms, to match the console's load.`)
     return cadence.roundMs

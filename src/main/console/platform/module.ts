@@ -24,6 +24,7 @@ import { systemHandlers } from './system/handlers'
 import { portOwner } from './system/port-owner'
 import { reportingInvalidData } from './system/stored-data-notices'
 import { createClock, type Clock } from './time/clock'
+import { Overload } from './time/overload'
 import { SpareTime } from './time/spare-time'
 
 interface Needs {
@@ -50,6 +51,7 @@ export class PlatformModule implements Module {
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
   readonly clock: Clock
+  readonly overload = new Overload(this.hooks.awaitsFirstPolls)
   readonly spareTime: SpareTime
   readonly startedAtMs: number
   readonly notices: Notices
@@ -77,7 +79,7 @@ export class PlatformModule implements Module {
     const isForCommand = runsForCommand(options.mode)
     this.directory = directory
     this.clock = createClock(options.nowMs)
-    this.spareTime = new SpareTime({ isEnabled: !isForCommand, awaitsFirstPolls: this.hooks.awaitsFirstPolls })
+    this.spareTime = new SpareTime({ isEnabled: !isForCommand, overload: this.overload })
     this.startedAtMs = options.nowMs()
     this.notices = createNotices(options.nowMs, () => this.#publishStatus(), options.log)
     this.disk = isForCommand ? null : new DiskWatch(directory, this.notices)

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { chooseDue } from './due'
-import { Overload } from './overload'
 
 const clustersOf = (length: number, restMs: number, isUnreachable = false) =>
   Array.from({ length }, () => ({
@@ -31,20 +30,4 @@ test('many unreachable clusters take turns, and the others miss no round', () =>
   const [lost, others] = [clustersOf(100, 0, true), clustersOf(10, 0)]
   expect([...new Set(run([...lost, ...others]))]).toEqual([35])
   expect([longestWaits(lost), longestWaits(others)]).toEqual([[2_000], [500]])
-})
-
-test('the interval grows until the rounds fit, stays there, and returns', () => {
-  const usage = { active: 0, idle: 0 }
-  const overload = new Overload(() => ({ ...usage }))
-  let stretch = 1
-  const stretchesWith = (workMs: number): number[] =>
-    Array.from({ length: 60 }, () => {
-      const lengthMs = 5_000 * stretch
-      usage.active += Math.min(workMs, lengthMs)
-      usage.idle += Math.max(0, lengthMs - workMs)
-      return (stretch = overload.onRound(workMs > lengthMs))
-    }).filter((each, at, all) => each !== all[at - 1])
-  expect(stretchesWith(4_900)).toEqual([1])
-  expect(stretchesWith(12_000)).toEqual([1, 1.5, 2, 3])
-  expect(stretchesWith(1_000).slice(-3)).toEqual([2, 1.5, 1])
 })

@@ -133,6 +133,7 @@ export class ObservedCluster {
   /** A member has turned a poll away, and the others may not have named it as their leader yet. */
   #hasUnconfirmedRejection = false
   #suspectedAtMs: number | null = null
+  #isDiscovering = false
   #closed = false
 
   constructor(options: ObservedClusterOptions) {
@@ -143,6 +144,7 @@ export class ObservedCluster {
       latest: this.#latest,
       poll: (nodeId) => this.#pollQuickly(nodeId),
       intervalMsMin: options.engine.intervalMsMin ?? 0,
+      isDiscovering: () => this.#isDiscovering,
     })
     this.#membership = options.membership ?? newMembership(options.target.endpoints)
     this.#roster = buildRoster(this.#membership, options.engine)
@@ -270,7 +272,8 @@ export class ObservedCluster {
 
   /** Polls every member that can be found. Takes further samples while work waits that has not been seen to move. */
   async discover(): Promise<void> {
-    await this.#findMembers()
+    this.#isDiscovering = true
+    await this.#findMembers().finally(() => (this.#isDiscovering = false))
     if (this.#hasUnconfirmedRejection) await this.observeAll()
     for (const pauseMs of SAMPLE_PAUSES_MS) {
       if (this.#closed || !this.#progress.needsSample) return

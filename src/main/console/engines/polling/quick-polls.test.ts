@@ -118,6 +118,17 @@ test('a healthy cluster gets its regular polls and no other', async () => {
   expect([toy.polled.length, toy.published.length]).toEqual([30, 30])
 })
 
+test('reports that change while the members are being found start no quick polls', async () => {
+  const { toy, cluster } = createToy()
+  cluster.onRegularRound()
+  await cluster.observeAll()
+  toy.elect('a')
+  await cluster.discover()
+  toy.forget()
+  await pass(QUICK_POLLS.settleMs)
+  expect(toy.polled).toEqual([])
+})
+
 test('a killed leader and its successor are published at once, and the polls between them are not', async () => {
   const toy = await startToy()
   toy.kill('a')

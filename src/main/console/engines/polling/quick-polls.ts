@@ -50,6 +50,8 @@ export interface QuickPollPorts {
   readonly poll: (nodeId: string) => boolean
   /** The engine's minimum interval between regular rounds. Quick rounds get a tenth of it. */
   readonly intervalMsMin: number
+  /** True while the members are being found. Their reports of each other then change without any failover. */
+  readonly isDiscovering: () => boolean
 }
 
 const responds = (observation: NodeObservation | undefined): boolean => observation?.reachability === 'ok'
@@ -151,6 +153,7 @@ export class QuickPolls {
   #onChange(change: Change): void {
     const [wasLeaderless, nowMs] = [this.#isLeaderless, performance.now()]
     this.#isLeaderless = lacksLeader([...this.#ports.latest.values()])
+    if (change === 'leadership' && !wasLeaderless && !this.#isLeaderless && this.#ports.isDiscovering()) return
     // The elections that a minority holds in vain do not extend the wait.
     if (this.#isLeaderless && (change === 'liveness' || !wasLeaderless)) this.#untilMs = nowMs + QUICK_POLLS.failoverMs
     if (!this.#isLeaderless && (change === 'leadership' || wasLeaderless)) this.#untilMs = nowMs + QUICK_POLLS.settleMs
