@@ -10,7 +10,7 @@ async function withAllVerbs(modules: Modules, clusterId: string): Promise<Operab
   const { engines } = modules.engines
   await modules.engines.loaded()
   const info = registry.get(clusterId)
-  if (info?.isManaged) return withMaintenanceVerb(managed.operable(info))
+  if (info?.isManaged) return withMaintenanceVerb(await managed.operable(info))
   const cluster = info && (await engines.operable(info, () => live.view(clusterId)))
   const own = canFire('primary-unconfirmed', engines.attached(clusterId)) ? [traffic.discovery.confirmVerb] : []
   return withMaintenanceVerb(

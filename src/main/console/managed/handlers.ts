@@ -28,7 +28,7 @@ import type { ChangeEvents } from './verbs/target'
 const MEMBERS_CHANGED = 'operation-members-changed'
 
 export interface ManagedHandlersOptions {
-  readonly commandsOf: (caller: Caller) => ManagedCommands
+  readonly commandsOf: (caller: Caller) => Promise<ManagedCommands>
   readonly managed: ManagedClusters
   readonly hosts: Hosts
   readonly registry: Registry
@@ -452,13 +452,13 @@ function memberHandlers(options: ManagedHandlersOptions): MemberHandlers {
       options.onConnectRequested()
       const host = 'host' in change ? await resolveMemberHost(change.host, input, options) : null
       if (host?.ok === false) return host
-      const changed = await commandsOf(caller).changeMembers(input.clusterId, change, host?.value)
+      const changed = await (await commandsOf(caller)).changeMembers(input.clusterId, change, host?.value)
       if (!changed.ok && host && !managed.cluster(input.clusterId)?.operations.busyError)
         managed.closeIfUnused(host.value)
       return changed
     },
     'sandbox.transfer': async ({ clusterId, to, group }, { caller }) => {
-      const done = await commandsOf(caller).transferLeadership(clusterId, to, group)
+      const done = await (await commandsOf(caller)).transferLeadership(clusterId, to, group)
       const key = to === null ? 'event.leadership-handed-on' : 'event.leadership-handed-to'
       outcomeRecorder(clusterId, options)(
         to,
@@ -469,9 +469,9 @@ function memberHandlers(options: ManagedHandlersOptions): MemberHandlers {
       )
       return done
     },
-    'sandbox.restartTerms': ({ clusterId, name }, { caller }) =>
+    'sandbox.restartTerms': async ({ clusterId, name }, { caller }) =>
       confirmsName(name, registry.get(clusterId)?.name ?? '')
-        ? commandsOf(caller).restartTerms(clusterId)
+        ? (await commandsOf(caller)).restartTerms(clusterId)
         : fail('name-mismatch', t`The specified name does not match this cluster’s name.`),
     'sandbox.recover': async ({ clusterId, name }, { caller }) => {
       const known = registry.get(clusterId)
@@ -482,7 +482,7 @@ function memberHandlers(options: ManagedHandlersOptions): MemberHandlers {
           t`The specified name does not match this cluster’s name.`,
           t`The cluster’s name is ${known.name}.`,
         )
-      const done = await commandsOf(caller).recover(clusterId)
+      const done = await (await commandsOf(caller)).recover(clusterId)
       return done.ok ? ok({ nodeId: done.value.nodeId, ...(done.value.losses && { losses: done.value.losses }) }) : done
     },
   }
@@ -563,8 +563,9 @@ type OptionsHandlers = Pick<
 function optionsHandlers({ managed, commandsOf }: ManagedHandlersOptions): OptionsHandlers {
   return {
     'sandbox.planOptions': ({ clusterId, options }) => managed.planOptions(clusterId, options),
-    'sandbox.setOptions': ({ clusterId, options }, { caller }) => commandsOf(caller).setOptions(clusterId, options),
-    'sandbox.upgrade': ({ clusterId }, { caller }) => commandsOf(caller).upgrade(clusterId),
-    'sandbox.cancel': ({ clusterId, kind }, { caller }) => commandsOf(caller).cancel(clusterId, kind),
+    'sandbox.setOptions': async ({ clusterId, options }, { caller }) =>
+      (await commandsOf(caller)).setOptions(clusterId, options),
+    'sandbox.upgrade': async ({ clusterId }, { caller }) => (await commandsOf(caller)).upgrade(clusterId),
+    'sandbox.cancel': async ({ clusterId, kind }, { caller }) => (await commandsOf(caller)).cancel(clusterId, kind),
   }
 }

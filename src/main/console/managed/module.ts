@@ -12,12 +12,12 @@ import type { EnginesModule } from '../engines/module'
 import type { HostsModule } from '../hosts/module'
 import type { Lifecycle, Module } from '../module'
 import type { OperationsModule } from '../operations/module'
+import type { OperableCluster } from '../operations/ports'
 import { isReadOnly, runsForCommand } from '../options'
 import { runInBackground } from '../platform/background'
 import type { PlatformModule } from '../platform/module'
 import { ManagedClusters, type ClusterFile } from '.'
 import { Backfill } from './backfill'
-import { ManagedCommands } from './commands'
 import { conflictHandlers } from './conflicts'
 import type { ConsistencyTests } from './consistency-test'
 import { openConsistencyTests } from './consistency-test/handlers'
@@ -29,14 +29,12 @@ import {
   startAndReport,
   type ManagedHandlersOptions,
 } from './handlers'
-import { resumeInterrupted } from './interrupted'
 import { registerManagedClusters } from './registry-sync'
 import { Sandbox, SANDBOX } from './sandbox'
 import { shardHandlers } from './shards/handlers'
 import { openTheory, type TheoryRuns } from './theory/handlers'
 import { transactionHandlers } from './transactions'
 import { openTuner, type Tuner } from './tuning/handlers'
-import { operableManagedCluster } from './verbs'
 
 interface Needs {
   readonly platform: PlatformModule
@@ -81,6 +79,7 @@ export class ManagedModule implements Module {
       onState: (state) => this.onState(state),
       onMembers: expectMembers,
       onStarted: async (clusterId) => {
+        const { resumeInterrupted } = await import('./interrupted')
         const cluster = this.clusters.cluster(clusterId)
         if (cluster) await resumeInterrupted(cluster, modules.operations.operations)
       },
@@ -96,7 +95,10 @@ export class ManagedModule implements Module {
       notices,
       onConnectRequested: () => prompts.clearRefusals(),
       managed: this.clusters,
-      commandsOf: ({ name }) => new ManagedCommands(this.clusters, modules.operations.operations, name),
+      commandsOf: async ({ name }) => {
+        const { ManagedCommands } = await import('./commands')
+        return new ManagedCommands(this.clusters, modules.operations.operations, name)
+      },
       states: createTopic<ManagedClusterState>(),
       loads: createTopic<LoadState>(),
       nowMs: options.nowMs,
@@ -140,7 +142,9 @@ export class ManagedModule implements Module {
     }
   }
 
-  operable(info: ClusterInfo): ReturnType<typeof operableManagedCluster> {
+  /** Most servers have no managed cluster, so the verbs are loaded on first use. */
+  async operable(info: ClusterInfo): Promise<OperableCluster | null> {
+    const { operableManagedCluster } = await import('./verbs')
     return operableManagedCluster(info, () => this.modules.clusters.live.view(info.id), {
       managed: this.clusters,
       events: changeEvents(info.id, this.context),

@@ -17,6 +17,7 @@ export function shardHandlers({ managed, commandsOf }: ManagedHandlersOptions): 
     'shards.state': ({ clusterId }) => withCluster(clusterId, shardsState),
     'shards.losses': ({ clusterId }) => withCluster(clusterId, planRecovery),
     'shards.plan': ({ clusterId, change }) => withCluster(clusterId, (cluster) => planShards(cluster, change)),
-    'shards.change': ({ clusterId, change }, { caller }) => commandsOf(caller).changeShards(clusterId, change),
+    'shards.change': async ({ clusterId, change }, { caller }) =>
+      (await commandsOf(caller)).changeShards(clusterId, change),
   }
 }
