@@ -265,6 +265,24 @@ describe('alerts of a console', () => {
     expect(heard).toEqual([60, 69])
   })
 
+  test('in a storm, a failure that fires reaches the receivers at once, and the windows with the next second', () => {
+    const here = world()
+    const health = here.start()
+    const issues = Array.from({ length: 60 }, (_, at) => failed(`n${at}`))
+    const observeAfter = (ms: number): void =>
+      health.batch(() => health.observe(derivation((here.clock.nowMs += ms), issues)))
+    observeAfter(0)
+    issues.push(failed('last'))
+    observeAfter(health.rule('c1', 'node-failed').pendingForMs - 100)
+    const heard: string[] = []
+    health.handlers['health.watch']({}, { push: ([first]) => heard.push(`window ${first.phase}`), end: () => {} })
+    health.onChange(() => heard.push(`receiver ${health.open()[0].phase}`))
+    observeAfter(100)
+    expect(heard).toEqual(['window pending', 'receiver firing'])
+    observeAfter(1_000)
+    expect(heard.at(-1)).toBe('window firing')
+  })
+
   test('a watcher hears the present state at once, then each change', () => {
     const here = world()
     const health = here.start()

@@ -21,6 +21,7 @@ import {
 } from '#core/observe'
 import type { CommonErrorCode } from '#contract/define'
 import type { CallContext, Handlers } from '#wire/handlers'
+import { createTopic } from '#wire/topic'
 import type { Resources } from '../../platform/resources'
 import type { ExpiryClock } from '../../platform/time/clock'
 import { Acknowledgements, type Sharing } from './acknowledgements'
@@ -101,6 +102,7 @@ export class Health {
   private readonly ports: HealthPorts
   private readonly trackers = new Map<string, AlertTracker>()
   private readonly listeners = new Set<() => void>()
+  private readonly viewers = createTopic<void>()
   readonly rules: RuleRegistry
   readonly silences: Silences
   private readonly acknowledgements: Acknowledgements | undefined
@@ -117,6 +119,8 @@ export class Health {
   >()
   private isBatching = false
   private hasUnpublishedChanges = false
+  /** A failure has fired or escalated, so the listeners must not wait for the throttle. */
+  private hasUrgentChange = false
   private lastPublishedAtMs = -Infinity
   /** The open alerts as of the last change, shared by all subscribers. */
   private published: readonly AlertState[] | null = null
@@ -182,7 +186,7 @@ export class Health {
     },
     'health.watch': (_input, sink) => {
       sink.push(this.open())
-      return ok(this.onChange(() => sink.push((this.published ??= Object.freeze(this.open())))))
+      return ok(this.viewers.subscribe(() => sink.push((this.published ??= Object.freeze(this.open())))))
     },
   } satisfies Handlers<typeof healthContract & typeof silencesContract>
 
@@ -252,6 +256,8 @@ export class Health {
         memberIdsKey(previous) !== memberIdsKey(alert)
       )
     })
+    // Clusters go out of sight by the hundred, which is what the throttle is for.
+    this.hasUrgentChange ||= transitions.some(({ phase, code }) => phase === 'firing' && code !== 'not-observed')
     if (transitions.length > 0) this.ports.alerts.save(transitions, atMs)
     for (const alert of transitions)
       if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
@@ -345,6 +351,7 @@ export class Health {
     } finally {
       this.isBatching = false
       if (this.hasUnpublishedChanges && !this.isThrottled()) this.publishChange()
+      else if (this.hasUrgentChange) this.tellListeners()
     }
   }
 
@@ -572,6 +579,12 @@ export class Health {
     if (this.isBatching) return
     this.lastPublishedAtMs = this.ports.nowMs()
     this.published = null
+    this.tellListeners()
+    this.viewers.publish()
+  }
+
+  private tellListeners(): void {
+    this.hasUrgentChange = false
     for (const listener of this.listeners) listener()
   }
 }
