@@ -53,6 +53,11 @@ export interface MemberSummary {
 export interface ClusterSummary extends OverviewMetrics {
   readonly clusterId: string
   readonly status: Status
+  /**
+   * The last response of any member, by the console's clock, if the sentence says how long ago that was. A window gets
+   * no update as that duration grows, and computes it from this.
+   */
+  readonly silentSinceMs?: number | null
   /** Null if unknown. */
   readonly canLose: number | null
   readonly evidence?: NonNullable<ClusterDerivation['evidence']>['kind']
@@ -157,6 +162,8 @@ function membersOf({ observations }: ClusterMoment, { topology }: ClusterDerivat
 /** Three significant digits, so that noise is not sent. */
 const rounded = (value: Measured<number>): Measured<number> => (isUnknown(value) ? value : Number(value.toPrecision(3)))
 
+const SILENCE_KEYS = ['state.unknown.silent', 'state.unknown.last-seen']
+
 /** `traffic` is the metric that the engine counts instead of requests. */
 export function summarize(
   { moment, derivation, thresholds }: ClusterView,
@@ -178,6 +185,7 @@ export function summarize(
       ...(isDependencyAtRisk && { isDependencyAtRisk }),
       ...(margin && { margin: { canLose: margin.canLose } }),
     },
+    silentSinceMs: SILENCE_KEYS.includes(sentence.key) ? moment.atMs - Number(sentence.parameters['forMs']) : null,
     canLose: isCurrent ? derivation.margin.canLose : null,
     evidence: evidence?.kind ?? 'none',
     evidenceKey: evidence?.kind === 'commits' ? 'evidence.recent' : (evidence?.sentence?.key ?? null),

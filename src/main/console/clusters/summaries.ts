@@ -119,6 +119,7 @@ export class SharedSummaries {
     const [atMs, before] = [nowMs(), this.#sent]
     this.#stopGathering()
     this.#sent = new Map()
+    const isShown = this.#pace === SUMMARY_PACES.shown
     function next(cluster: ClusterInfo, last: Sent | undefined): Sent {
       const view = viewOf(cluster.id)
       const status = derivedStatus(cluster, view, atMs)
@@ -128,7 +129,13 @@ export class SharedSummaries {
       if (isSame && (last.isCurrent || !areNumbersDue(status))) return last
       const signature = isSame ? last.signature : signatureOf(status, view)
       if (last?.signature === signature && !areNumbersDue(status)) return { ...last, status, isCurrent: false }
-      return { summary: summarize(view, status, trafficOf(cluster.kind)), signature, status, isCurrent: true }
+      const fresh = summarize(view, status, trafficOf(cluster.kind))
+      const hasOnlyAged =
+        last?.signature === signature &&
+        fresh.silentSinceMs !== null &&
+        fresh.silentSinceMs === last.summary.silentSinceMs
+      const summary = isShown && hasOnlyAged ? { ...fresh, status: last.summary.status } : fresh
+      return { summary, signature, status, isCurrent: true }
     }
     const changes = clusters().flatMap((cluster) => {
       const last = before.get(cluster.id)

@@ -18,17 +18,20 @@ export const useSummaries = defineStore('summaries', () => {
   const summaries = shallowReactive(new Map<string, ClusterSummary>())
   const heardAtMs = shallowRef(Date.now())
   const isSilent = computed(() => nowMs.value - heardAtMs.value > SILENCE_MS_MAX)
+  /** By how much the console's clock is ahead of the window's. */
+  let clockLeadMs = 0
 
   function apply(change: SummaryChange): void {
     summaries.set(change.clusterId, { ...summaries.get(change.clusterId), ...change } as ClusterSummary)
   }
-  function onUpdate({ changes }: SummaryUpdate, missed: number): void {
+  function onUpdate({ atMs, changes }: SummaryUpdate, missed: number): void {
     if (missed > 0) {
       close()
       close = open()
       return
     }
     heardAtMs.value = Date.now()
+    clockLeadMs = atMs - heardAtMs.value
     for (const change of changes) apply(change)
   }
   const open = (): (() => void) => client.open('clusters.summaries', { isShown: true }, onUpdate)
@@ -36,12 +39,19 @@ export const useSummaries = defineStore('summaries', () => {
   onScopeDispose(() => close())
   useStream('sites.summaries', {}, apply)
 
+  function withCurrentDuration(summary: ClusterSummary): ClusterSummary {
+    const { status, silentSinceMs = null } = summary
+    if (silentSinceMs === null) return summary
+    const parameters = { ...status.sentence.parameters, forMs: Math.max(0, nowMs.value + clockLeadMs - silentSinceMs) }
+    return { ...summary, status: { ...status, sentence: { ...status.sentence, parameters } } }
+  }
+
   /** Null until one has arrived, and while the cluster's site is not connected. */
   function of(clusterId: string): ClusterSummary | null {
     const summary = summaries.get(clusterId)
     if (summary === undefined || sites.of(clusterId)?.server === null) return null
     const { state, need } = summary.status
-    if (!isSilent.value || state === 'behind') return summary
+    if (!isSilent.value || state === 'behind') return withCurrentDuration(summary)
     const sentence = consoleBehindMessage(state, nowMs.value - heardAtMs.value)
     return { ...summary, status: { state: 'behind', need, writes: 'unknown', sentence }, evidenceKey: null }
   }
