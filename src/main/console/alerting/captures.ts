@@ -5,6 +5,22 @@ import type { DiagnosisModule } from '../diagnosis/module'
 import type { Health } from './health'
 import type { Incidents } from './incidents'
 
+/** A capture asks once for each of its members, all at the same time, so they share one query. */
+function earlierIncidentsIn(incidents: Incidents): IncidentPorts['earlierOf'] {
+  const answers = new Map<string, ReturnType<IncidentPorts['earlierOf']>>()
+  return ({ clusterId, sinceMs: toMs }, fromMs) => {
+    const key = `${clusterId} ${fromMs} ${toMs}`
+    const periods =
+      answers.get(key) ??
+      incidents
+        .list({ clusterId, fromMs, toMs, limit: 20 })
+        .flatMap(({ sinceMs, untilMs }) => (untilMs !== null && untilMs < toMs ? { sinceMs, untilMs } : []))
+    answers.set(key, periods)
+    queueMicrotask(() => answers.delete(key))
+    return periods
+  }
+}
+
 /** Returns the function that stops it. */
 export function captureEvidence(
   incidents: Incidents,
@@ -16,12 +32,7 @@ export function captureEvidence(
       affectedClusterIds(incident)
         .flatMap((clusterId) => health.open(clusterId))
         .filter(({ id }) => incident.alertIds.includes(id)),
-    earlierOf: (incident, fromMs) =>
-      incidents
-        .list({ clusterId: incident.clusterId, fromMs, toMs: incident.sinceMs, limit: 20 })
-        .flatMap(({ sinceMs, untilMs }) =>
-          untilMs !== null && untilMs < incident.sinceMs ? { sinceMs, untilMs } : [],
-        ),
+    earlierOf: earlierIncidentsIn(incidents),
     publish: (incidentId, diagnosis) => incidents.setDiagnosis(incidentId, diagnosis),
   }
   return incidents.watch((incident) => {

@@ -5,6 +5,7 @@ import type { AlertState } from '#contract/health'
 import type { Incident } from '#contract/incidents'
 import { isOperationInProgress } from '#contract/managed-change'
 import { isRunning, type Run } from '#contract/plans'
+import { diff } from '#core/base'
 import {
   hostIssuesOf,
   isConfirmedByMember,
@@ -112,6 +113,8 @@ export class Evaluator {
   private readonly knownSinceMs = new Map<string, number>()
   /** Of the managed clusters that have accepted no write since their start. */
   private readonly startedAtMs = new Map<string, number>()
+  /** Of the unobserved clusters that await no deadline: what their last evaluation rested on, apart from the polls. */
+  private readonly settled = new Map<string, { readonly alerts: readonly AlertState[]; readonly unpolled: string }>()
   /** The ids of the latest alerts that ended without a recovery. */
   private abandoned: readonly string[] = []
   /** When observations were last evaluated for alerts. */
@@ -173,7 +176,7 @@ export class Evaluator {
 
   /** True if an alert may fire or resolve although the members report nothing new. */
   needsUpdates(clusterId: string): boolean {
-    if (this.health.hasOpen(clusterId) || this.incidents.hasOpen(clusterId)) return true
+    if (this.health.hasOpen(clusterId) || this.incidents.hasOpen(clusterId)) return !this.isSettled(clusterId)
     const hosts = this.ports.hosts(clusterId)
     const isEnabled = (code: string): boolean => this.health.rule(clusterId, code)?.enabled === true
     return (
@@ -181,6 +184,16 @@ export class Evaluator {
       this.foreseenIssues(clusterId).length > 0 ||
       (hosts.length > 0 &&
         hostIssuesOf(clusterId, hosts, this.ports.thresholds(clusterId)).some(({ code }) => isEnabled(code)))
+    )
+  }
+
+  /** True if the cluster is unobserved, all its alerts have fired, and only a poll can change them or its incidents. */
+  isSettled(clusterId: string): boolean {
+    const last = this.settled.get(clusterId)
+    return (
+      last !== undefined &&
+      diff(last.alerts, this.health.open(clusterId)) === undefined &&
+      last.unpolled === this.unpolledIssuesKey(clusterId)
     )
   }
 
@@ -219,6 +232,7 @@ export class Evaluator {
 
   private evaluate({ moment, observations, events, derivation, quietMs = 0 }: ClusterUpdate): void {
     const { clusterId } = moment
+    this.settled.delete(clusterId)
     if (this.waking.isReconnecting(clusterId, moment.observations, this.ports.nowMs())) return
     const isImpaired = this.isImpaired(moment)
     const isInDoubt = isUntimed(moment) && !derivation.issues.some(isConfirmedByMember)
@@ -312,6 +326,29 @@ export class Evaluator {
       lastResponseOf: (id) => this.ports.lastResponses?.(clusterId).find(({ nodeId }) => nodeId === id),
       deviationsBefore: (atMs) => this.ports.anomalies.deviationsBefore(moment, atMs),
     })
+    if (derivation.state === 'unknown' && excuses.length === 0 && lab === null) this.noteIfSettled(derivation)
+  }
+
+  private noteIfSettled({ clusterId, atMs }: ClusterUpdate['derivation']): void {
+    const alerts = this.health.open(clusterId)
+    const isSettled =
+      alerts.every(({ phase, seenAtMs }) => phase === 'firing' && seenAtMs === atMs) &&
+      // The excuses of a maintenance expire.
+      !this.ports.maintenance?.(clusterId).silenceIds.length &&
+      this.incidents.isSettled(clusterId, atMs)
+    if (isSettled) this.settled.set(clusterId, { alerts, unpolled: this.unpolledIssuesKey(clusterId) })
+  }
+
+  /** Changes when an issue that no poll brings begins, ends or changes its severity. */
+  private unpolledIssuesKey(clusterId: string): string {
+    const hosts = this.ports.hosts(clusterId)
+    return [
+      ...(hosts.length > 0 ? hostIssuesOf(clusterId, hosts, this.ports.thresholds(clusterId)) : []),
+      ...this.foreseenIssues(clusterId),
+      ...(this.ports.disputes?.(clusterId) ?? []),
+    ]
+      .map(({ key, severity }) => `${key} ${severity}`)
+      .join()
   }
 
   /** An excuse never ends an alert that is firing. */
@@ -392,6 +429,7 @@ export class Evaluator {
     }
     for (const each of [
       this.summaries,
+      this.settled,
       this.switchovers,
       this.repeatedFailures,
       this.runs,

@@ -333,9 +333,10 @@ export class AlertingModule implements Module {
     clusters.hooks.thresholds.register((clusterId, defaults) => this.health.thresholds(clusterId, defaults))
     clusters.cadence.demands.push((clusterId) => this.evaluator.needsUpdates(clusterId))
     if (clusters.activeRecorder) clusters.skipped.subscribe((round) => this.evaluator.onSkipped(round))
-    clusters.hooks.tick.register((refreshViews) => {
+    clusters.hooks.isSettled.register((clusterId) => this.evaluator.isSettled(clusterId))
+    clusters.hooks.inTransaction.register((publish) => {
       this.health.tick()
-      this.evaluator.batch(refreshViews)
+      this.evaluator.batch(publish)
     })
     if (clusters.activeRecorder)
       operations.operations.subscribe((run) => {

@@ -45,8 +45,10 @@ export class ClustersModule implements Module {
     slowdownOf: createHook<(clusterId: string) => number>(),
     /** Applies the limits of the user's rules. */
     thresholds: createHook<(clusterId: string, defaults: Thresholds) => Thresholds>(),
-    /** Runs `refreshViews`, and evaluates its updates in one transaction. */
-    tick: createHook<(refreshViews: () => void) => void>(),
+    /** Runs `publish`, and evaluates its updates in one transaction. It is called at least with every tick. */
+    inTransaction: createHook<(publish: () => void) => void>(),
+    /** True if time alone cannot change the alerts and incidents of an unreachable cluster. */
+    isSettled: createHook<(clusterId: string) => boolean>(),
   }
   readonly registry: Registry
   readonly isFirstStart: boolean
@@ -58,7 +60,7 @@ export class ClustersModule implements Module {
   readonly live: Live
   readonly placements: Placements
   readonly lists = createTopic<readonly ClusterInfo[]>()
-  /** The rounds of quiet clusters that were judged, but not published. */
+  /** The rounds of quiet or dormant clusters that were judged, but not published. */
   readonly skipped = createTopic<ClusterUpdate>()
   /** Twice a second, for work that cannot wait for the next update of a quiet cluster. */
   readonly ticks = createTopic<void>()
@@ -106,6 +108,8 @@ export class ClustersModule implements Module {
     this.live = createLive({
       cadence: this.cadence,
       onSkipped: (round) => this.skipped.publish(round),
+      isSettled: this.hooks.isSettled,
+      inTransaction: this.hooks.inTransaction,
       annotate: this.sight.annotate,
       clockOffsetMs: modules.platform.clock.offsetMs,
       nowMs: options.nowMs,
@@ -195,7 +199,7 @@ export class ClustersModule implements Module {
       nowMs: clock.steadyMs,
       onTick: () => {
         this.sight.tick(ownDelayMs())
-        this.hooks.tick(this.live.tick)
+        this.hooks.inTransaction(this.live.tick)
         this.ticks.publish()
         limitHeapGrowth()
       },

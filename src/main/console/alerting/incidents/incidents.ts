@@ -341,6 +341,18 @@ export class Incidents {
     this.trackers.get(round.moment.clusterId)?.onSkipped(round)
   }
 
+  /** True if the cluster has open incidents, and none waits to be confirmed, to page, to leave its parent or to end. */
+  isSettled(clusterId: string, atMs: number): boolean {
+    const open = this.trackers.get(clusterId)?.incidents.filter(({ record }) => record.untilMs === null) ?? []
+    const isSettled = ({ record, symptoms }: TrackedIncident): boolean => {
+      if (record.isDraft || record.isOutOfSight || record.wellSinceMs !== null || this.parents.has(record)) return false
+      // A fault that recurs pages again only once it has lasted.
+      const settleMs = record.times > 1 ? INCIDENT_LIMITS.flapMs : INCIDENT_LIMITS.aftermathMs
+      return [record, ...symptoms].every(({ sinceMs }) => atMs - sinceMs >= settleMs)
+    }
+    return open.length > 0 && open.every(isSettled)
+  }
+
   /** Also counts drafts. */
   hasOpen(clusterId: string): boolean {
     return this.trackers.get(clusterId)?.incidents.some(({ record }) => record.untilMs === null) === true

@@ -21,10 +21,12 @@ interface Batch {
 export class Batches<Item> {
   readonly #nowMs: () => number
   readonly #onDue: (item: Item) => void
+  readonly #inTransaction: (flush: () => void) => void
   readonly #waiting = new Map<Item, Batch>()
   #open: Batch | null = null
 
-  constructor(nowMs: () => number, onDue: (item: Item) => void) {
+  constructor(nowMs: () => number, onDue: (item: Item) => void, inTransaction = (flush: () => void): void => flush()) {
+    this.#inTransaction = inTransaction
     this.#nowMs = nowMs
     this.#onDue = onDue
   }
@@ -61,6 +63,10 @@ export class Batches<Item> {
 
   #end(batch: Batch): void {
     if (this.#open === batch) this.#open = null
+    this.#inTransaction(() => this.#flushSlice(batch))
+  }
+
+  #flushSlice(batch: Batch): void {
     const startedAtMs = this.#nowMs()
     for (const [item, own] of [...this.#waiting]) {
       if (own !== batch || !this.#waiting.delete(item)) continue

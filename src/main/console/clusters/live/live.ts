@@ -59,6 +59,10 @@ export interface LiveOptions {
   readonly cadence?: Cadence
   /** Called with each round that is not published. Its derivation is the last one, which still holds. */
   readonly onSkipped?: (round: ClusterUpdate) => void
+  /** True if time alone cannot change the alerts and incidents of an unreachable cluster. */
+  readonly isSettled?: (clusterId: string) => boolean
+  /** Lets the updates of one batch share a write to the disk. */
+  readonly inTransaction?: (publish: () => void) => void
 }
 
 interface Entry {
@@ -69,6 +73,8 @@ interface Entry {
   /** The last complete round of a quiet cluster, unless it was published. */
   held: ClusterMoment | null
   readonly quiet: Quiet
+  /** The cluster stays unreachable and nothing is due, so neither time nor a repeated failure causes an update. */
+  isDormant: boolean
   changed: boolean
   /** True if the last view was derived from new observations. */
   hadObservations?: boolean
@@ -92,6 +98,7 @@ const emptyEntry = (clusterId: string, atMs: number, isInDemand = (): boolean =>
   pending: [],
   held: null,
   quiet: new Quiet(atMs, isInDemand),
+  isDormant: false,
   changed: false,
   publishedAtMs: atMs,
   disturbedAtMs: atMs,
@@ -138,6 +145,7 @@ function deriveUpdate(entry: Entry, options: Omit<LiveOptions, 'onUpdate'>): Clu
   const quietMs = Math.min(entry.quiet.confirmedAtMs, moment.atMs) - entry.publishedAtMs
   Object.assign(entry, {
     pending: [],
+    isDormant: false,
     changed: false,
     hadObservations: observations.length > 0,
     publishedAtMs: moment.atMs,
@@ -157,7 +165,7 @@ const staysUnreachable = ({ state, issues }: ClusterDerivation): boolean =>
   issues.length > 0 &&
   issues.every(({ code, severity }) => code === 'not-observed' && severity === 'critical')
 
-const staysFresh = ({ moment, thresholds }: ClusterView, nowMs: number): boolean =>
+const staysFresh = ({ moment, thresholds }: Pick<ClusterView, 'moment' | 'thresholds'>, nowMs: number): boolean =>
   moment.observations.every((each) => nowMs + 2 * STABLE_REFRESH_AFTER_MS - each.atMs < thresholds.staleAfterMs)
 
 /**
@@ -183,6 +191,27 @@ const staysDown = ({ disturbedAtMs }: Entry, view: ClusterView, nowMs: number): 
   // A planned stop becomes overdue with time alone.
   view.moment.observations.every(({ reachability, plannedStop }) => reachability !== 'ok' && !plannedStop) &&
   staysFresh(view, nowMs)
+
+/** Whether the last view of an unreachable cluster still holds, except for its durations. */
+function mayLieDormant({ view, moment, quiet, publishedAtMs }: Entry, nowMs: number, options: LiveOptions): boolean {
+  if (view === null || !staysUnreachable(view.derivation) || !isRarelyPolled(view.thresholds)) return false
+  const thresholds = options.thresholds(moment.clusterId)
+  return (
+    view.thresholds === thresholds &&
+    // A pause of the console must reach the incidents as a gap.
+    Math.abs(nowMs - Math.max(publishedAtMs, quiet.confirmedAtMs)) < STABLE_REFRESH_AFTER_MS &&
+    staysFresh({ moment, thresholds }, nowMs) &&
+    moment.observations.every(({ plannedStop }) => !plannedStop) &&
+    options.isSettled?.(moment.clusterId) === true
+  )
+}
+
+function repeatsLastPoll({ observations }: ClusterMoment, observation: NodeObservation): boolean {
+  const last = observations.find(({ nodeId }) => nodeId === observation.nodeId)
+  return last !== undefined && diff({ ...last, atMs: observation.atMs }, observation) === undefined
+}
+
+const skipsUpdates = ({ quiet, isDormant }: Entry): boolean => quiet.isOn || isDormant
 
 function isDue({ view, hadObservations, publishedAtMs }: Entry, nowMs: number): boolean {
   if (view === null) return true
@@ -297,7 +326,7 @@ const asRecorded = (update: ClusterUpdate, pace: Pace): ClusterUpdate => ({
   ),
 })
 
-/** Dates the derivation of a quiet cluster by when it was last found to hold. */
+/** Dates the derivation of a quiet or dormant cluster by when it was last found to hold. */
 const confirmedView = ({ view, quiet: { confirmedAtMs: atMs } }: Entry): ClusterView | null =>
   view !== null && atMs > view.derivation.atMs ? { ...view, derivation: { ...view.derivation, atMs } } : view
 
@@ -369,7 +398,7 @@ export function createLive(options: LiveOptions) {
     releaseHeld(entry)
     emit(entry)
   }
-  const batches = new Batches(options.nowMs, publish)
+  const batches = new Batches(options.nowMs, publish, options.inTransaction)
   const schedule = (entry: Entry, isUrgent = false): void => {
     entry.changed = true
     batches.add(entry, isUrgent)
@@ -389,16 +418,36 @@ export function createLive(options: LiveOptions) {
     if (isSkipped) options.onSkipped?.({ moment, observations, events: [], changed: false, derivation })
     else schedule(entry)
   }
+  /** The failed polls of a dormant cluster are published together, as often as the responses of a quiet one. */
+  const holdRepeat = (entry: Entry, observation: NodeObservation): void => {
+    addObservation(entry, observation)
+    const { moment, view, publishedAtMs } = entry
+    const pace = cadence?.paceOf(moment.clusterId, false)
+    if (pace && view && moment.atMs - publishedAtMs < publishIntervalMs(pace) - pace.intervalMs / 2)
+      options.onSkipped?.({
+        moment,
+        observations: [observation],
+        events: [],
+        changed: false,
+        derivation: view.derivation,
+      })
+    else schedule(entry)
+  }
   /** It may be called during an update, so it publishes only with the next batch. */
   const wake = (clusterId: string): void => {
     const entry = entries.get(clusterId)
-    if (entry?.quiet.isOn && !closed) batches.add(entry)
+    if (entry && skipsUpdates(entry) && !closed) batches.add(entry)
     entry?.quiet.end(options.nowMs())
   }
-  /** A quiet cluster needs no view because time has passed. */
+  /** A quiet or dormant cluster needs no view because time has passed. */
   const needsView = (entry: Entry, nowMs: number): boolean => {
     const { quiet, moment, view } = entry
-    if (!quiet.isOn || view === null) return isDue(entry, nowMs)
+    if (mayLieDormant(entry, nowMs, options) && !isInDemand(moment.clusterId)) {
+      entry.isDormant = true
+      quiet.confirmedAtMs = nowMs - options.delayMs()
+      return false
+    }
+    if (!quiet.isOn || view === null) return entry.isDormant || isDue(entry, nowMs)
     quiet.tick(nowMs - options.delayMs(), moment, view)
     if (!quiet.isOn || view.thresholds !== options.thresholds(moment.clusterId)) batches.add(entry)
     return false
@@ -409,7 +458,7 @@ export function createLive(options: LiveOptions) {
     /** For news that no poll brings: a quiet cluster is evaluated with the next batch, and may stay quiet. */
     reevaluate: (clusterId: string): void => {
       const entry = entries.get(clusterId)
-      if (entry?.quiet.isOn && !closed) batches.add(entry)
+      if (entry && skipsUpdates(entry) && !closed) batches.add(entry)
     },
     /** True once each member's last response allows for a longer wait. */
     isQuiet: (clusterId: string): boolean => {
@@ -433,6 +482,11 @@ export function createLive(options: LiveOptions) {
       if (entry.pending.some(({ nodeId, reachability }) => nodeId === observation.nodeId && reachability === 'ok'))
         publish(entry)
       const annotated = (entry.links ??= new LinkQuality()).annotate(options.annotate?.(observation) ?? observation)
+      if (entry.isDormant) {
+        if (repeatsLastPoll(entry.moment, annotated)) return holdRepeat(entry, annotated)
+        // The time until now belongs to the old state.
+        publish(entry)
+      }
       const [before, { quiet, view }] = [entry.responses.get(observation.nodeId), entry]
       quiet.judge(before, annotated, view)
       const pace = quiet.isOn ? cadence?.paceOf(observation.clusterId, true) : undefined
@@ -504,7 +558,7 @@ export function createLive(options: LiveOptions) {
       for (const [clusterId, entry] of entries) {
         if (only !== null && only !== clusterId) continue
         // A whole fleet is derived in batches, so that it delays no poll.
-        if (only !== null && entry.quiet.isOn) publish(entry)
+        if (only !== null && skipsUpdates(entry)) publish(entry)
         wake(clusterId)
         if (entry.view !== null)
           listener((entry.snapshot ??= Object.freeze({ clusterId, patch: [entry.view] as const })))
@@ -521,7 +575,7 @@ export function createLive(options: LiveOptions) {
       const startedAtMs = options.nowMs()
       const due = [...entries.values()].filter((entry) => !batches.has(entry) && needsView(entry, startedAtMs))
       for (const entry of due.sort((one, other) => one.publishedAtMs - other.publishedAtMs)) {
-        if (!republishIfStable(entry, options)) publish(entry)
+        if (entry.isDormant || !republishIfStable(entry, options)) publish(entry)
         if (options.nowMs() - startedAtMs > TICK_MS_MAX) return
       }
     },
