@@ -1,4 +1,4 @@
-/** Judges the console's load: whether chores must wait, and whether the poll interval must grow. Times are monotonic. */
+/** Judges the console's load: whether chores must wait, and whether the poll interval must grow. */
 import { performance as eventLoop } from 'node:perf_hooks'
 
 /** The start counts as over after this long, even if a first poll is still outstanding. */
