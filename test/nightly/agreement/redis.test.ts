@@ -366,6 +366,7 @@ agreement<Replication>('Redis replication', {
       canLose: 1,
       alerts: ['standby-astray'],
       passing: ['node-failed'],
+      step: 'read-log',
     },
   ],
 })
@@ -517,7 +518,7 @@ const loseShard = (coverage: string) => async (redis: RedisCluster) => {
   await redis.kill(redis.replicas[0] ?? '')
   await redis.breakOne()
 }
-const SHARD_LOST = ['node-failed', 'quorum-lost', 'redis.slots-failed (pending)']
+const SHARD_LOST = ['node-failed', 'quorum-lost', 'redis.slots-failed']
 
 agreement<RedisCluster>('Redis Cluster', {
   isInstalled: redisInstalled(),
@@ -575,6 +576,7 @@ agreement<RedisCluster>('Redis Cluster', {
       },
       says: /^Writes go on\. Each of 3 shards can lose 1\.$/,
       alerts: ['redis.stale-node'],
+      followsRestart: true,
       passing: ['node-failed', 'quorum-at-risk'],
     },
     {

@@ -28,6 +28,8 @@ export class ClientCounting {
   /** The commands of this session that the server has denied. */
   ownDenials = 0
   #failedWrites = 0
+  /** `ignored`: the NOAUTH errors that are attributed to replicas. */
+  #handshakes = { syncs: NaN, errors: NaN, ignored: 0 }
   /** As of the last read of the command statistics. */
   #last = { errors: NaN, failedCalls: NaN, atMs: -Infinity }
 
@@ -48,8 +50,17 @@ export class ClientCounting {
     return { chart: 'redis.writes', writes, errors, kinds: KINDS, failedWrites: this.#failedWrites }
   }
 
+  /** A replica sends PING before it logs in, so each of its attempts to sync counts as NOAUTH. */
+  #handshakeErrors(info: Fields): number {
+    const last = this.#handshakes
+    const syncs = numericField(info, 'sync_full', 0) + numericField(info, 'sync_partial_ok', 0)
+    const errors = errorCount(info, 'NOAUTH') || 0
+    this.#handshakes = { syncs, errors, ignored: last.ignored + (syncs > last.syncs ? errors - last.errors : 0) }
+    return this.#handshakes.ignored
+  }
+
   #errorsOf(info: Fields): Record<string, number> {
-    const errors: Record<string, number> = { NOPERM: -this.ownDenials }
+    const errors: Record<string, number> = { NOPERM: -this.ownDenials, NOAUTH: -this.#handshakeErrors(info) }
     for (const name of info.keys()) {
       if (!name.startsWith(PREFIX)) continue
       const code = name.slice(PREFIX.length)

@@ -140,10 +140,11 @@ export const RULES: readonly EngineRule[] = [
     code: 'redis.slots-failed',
     severity: 'warning',
     limit: { value: 0, unit: 'count' },
-    pendingForMs: 5 * MINUTE_MS,
+    // To a console that has never seen a member of the shard, nothing else shows this outage.
+    pendingForMs: 10_000,
     isEffect: true,
     stops: 'some',
-    source: MIXIN,
+    source: QUORATE_SOURCE,
     shows: ['leadership', 'writes'],
     title: t`Slots have failed`,
     message: t`The primary serving {value} slots has failed, as reported by {reporters}.`,

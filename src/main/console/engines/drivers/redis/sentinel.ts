@@ -56,6 +56,7 @@ export function parseHello(message: string): Hello | null {
 }
 
 export const isSentinel = ({ notes }: KnownMember): boolean => notes?.['master'] !== undefined
+const hasRunId = ({ notes }: KnownMember): boolean => notes?.['run'] !== undefined
 const distinct = (members: readonly KnownMember[]): KnownMember[] =>
   members.filter(({ id }, at) => members.findIndex((each) => each.id === id) === at)
 
@@ -65,7 +66,10 @@ const distinct = (members: readonly KnownMember[]): KnownMember[] =>
  */
 export function identifyMember(known: readonly KnownMember[], address: string, run = '', master?: string): KnownMember {
   const isRun = ID.test(run)
-  const existing = known.find(({ notes }) => notes?.['run'] === run) ?? findMemberByAddress(known, address)
+  const existing =
+    known.find(({ notes }) => notes?.['run'] === run) ??
+    findMemberByAddress(known.filter(hasRunId), address) ??
+    findMemberByAddress(known, address)
   const id = existing?.id ?? (isRun ? run.slice(0, ID_CHARACTERS) : endpointId(canonicalEndpoint(address)))
   return {
     id,
@@ -81,6 +85,10 @@ const selfOf = ({ known, endpoint }: PollContext, run: string, master?: string):
   ...identifyMember(known, endpoint, run, master),
   addresses: [],
 })
+
+/** While a server is first polled, another may report it by its address alone, which makes it a second member. */
+const standInsAt = ({ known, endpoint }: PollContext): string[] =>
+  known.flatMap((each) => (!hasRunId(each) && findMemberByAddress([each], endpoint) ? each.id : []))
 
 /** Sentinels that monitor several primaries belong to several clusters, which the `master` option distinguishes. */
 const clusterIdOf = (master: string | undefined): string =>
@@ -180,6 +188,7 @@ export function buildServerResponse(
     clusterId: clusterIdOf(master),
     memberId: self.id,
     members,
+    replaces: standInsAt(context),
     label: labelOf(info, isMonitored),
     ...(clusterName !== undefined && { clusterName }),
     ...positionCheckpointOf(info),
