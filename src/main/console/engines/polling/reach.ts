@@ -25,10 +25,12 @@ type Verdict = Partial<Pick<NodeObservation, 'reachability' | 'reason' | 'locali
 
 function isSeenBy(peers: readonly Peer[], id: string): boolean {
   if (peers.some(({ observation }) => observation.peerStatus?.[id] === 'down')) return false
+  // Followers may merely hold a connection to each other, but their leader hears from all.
+  const leader = peers.find(({ observation: { groups } }) => groups.length === 1 && groups[0]?.role === 'leader')
   return peers.some(
     ({ sees, observation: { peerStatus, links, groups } }) =>
       peerStatus?.[id] === 'up' ||
-      sees?.includes(id) ||
+      (leader?.sees ?? sees)?.includes(id) ||
       links.some(({ peerId, connected }) => peerId === id && connected === true) ||
       groups[0]?.leaderId === id ||
       (groups[0]?.rule === 'primary' && groups[0].peers.some((peer) => peer.id === id)),

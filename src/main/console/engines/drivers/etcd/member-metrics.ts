@@ -21,6 +21,8 @@ export interface ScrapeResult {
   /** The last scrape; null if there is no recent one. */
   readonly metrics: Metrics | null
   readonly peerStatus: PeerStatus
+  /** The peers that sent nothing between the last two scrapes. */
+  readonly silentIds?: readonly string[]
   /** The median of the latest WAL flushes; null if none was seen. */
   readonly lastFlushMs?: number | null
   /** The quickest commit of the database since then; null if none was seen. */
@@ -41,6 +43,7 @@ export class MetricsScraper {
   readonly #leaderChanges = new HourCount()
   #memberMetrics = allUnknown('not-measured')
   #peerStatus: PeerStatus = {}
+  #silentIds: readonly string[] = []
   #lastFlushMs: number | null = null
   #laterCommitMs: number | null = null
   #certificateExpiresAtMs: Measured<number> = unknown('not-measured')
@@ -62,6 +65,7 @@ export class MetricsScraper {
       vitals,
       metrics: this.#previous?.metrics ?? null,
       peerStatus: this.#peerStatus,
+      silentIds: this.#silentIds,
       lastFlushMs: this.#lastFlushMs,
       laterCommitMs: this.#laterCommitMs,
     }
@@ -150,6 +154,7 @@ export class MetricsScraper {
     const leaderChanges = increase('leaderChanges') - (previous?.metrics.leaderChanges === 0 ? 1 : 0)
     if (increase('snapshots') > 0) this.#snapshotAtMs = Date.now()
     this.#peerStatus = peerStatusOf(previous?.metrics, metrics)
+    this.#silentIds = previous ? [...metrics.activePeers.keys()].filter((id) => this.#peerStatus[id] !== 'up') : []
     this.#lastFlushMs = percentileMs(added.flush, 0.5) ?? this.#lastFlushMs
     this.#laterCommitMs = percentileMs(added.commit, 0.01) ?? (added.flush.get(Infinity) ? null : this.#laterCommitMs)
     this.#previous = { metrics, atMs: toMs }

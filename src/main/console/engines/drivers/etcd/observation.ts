@@ -191,11 +191,17 @@ export function buildMemberResponse(response: EtcdResponse, known: readonly Know
     clusterId: header.cluster_id,
     memberId: header.member_id,
     members: members?.map(toKnownMember) ?? null,
-    sees: [...(response.health?.metrics?.activePeers ?? [])].flatMap(([id, connections]) =>
-      connections > 0 ? id : [],
-    ),
+    ...(response.health?.metrics && { sees: seenPeersOf(response) }),
     report: buildObservation(response, known),
   }
+}
+
+/** A frozen peer can stay active indefinitely. Its silence tells, except to a follower, which hears only the leader. */
+function seenPeersOf({ status, health }: EtcdResponse): string[] {
+  const isFollower = health?.metrics?.activePeers.has(status.leader ?? '') === true
+  return [...(health?.metrics?.activePeers ?? [])].flatMap(([id, connections]) =>
+    connections > 0 && (isFollower || !health?.silentIds?.includes(id)) ? id : [],
+  )
 }
 
 /** etcd retains the metrics of removed peers, and has none for a member that never started. */
