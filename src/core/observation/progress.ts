@@ -187,6 +187,8 @@ export interface ProgressObservation extends Localized<'rejectsClients'> {
   readonly hasObstacle?: true
   /** The poll failed with this error, which every new client of the running member gets. */
   readonly rejectsClients?: string
+  /** That error is about a certificate that has expired, or is not valid yet. */
+  readonly hasInvalidCertificate?: true
   /** Those that reject clients, and the fullest. */
   readonly limits?: readonly ClientLimit[]
   readonly findings?: readonly ProgressFinding[]

@@ -26,6 +26,8 @@ function issueOf(
     sentence: rejects
       ? message(`issue.limit-reached.${usage ? 'full' : 'counted'}`, {
           ...parameters,
+          // This sentence has the setting in brackets already.
+          ...(usage && limit.scope !== undefined && { setting: `${limit.setting}, ${limit.scope}` }),
           effectKey: `limit.effect.${limit.of}`,
         })
       : message(`issue.limit-near.${isClusterWide ? 'cluster' : 'member'}`, {

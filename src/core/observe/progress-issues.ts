@@ -55,6 +55,7 @@ function rejectionIssue(groupState: GroupState, member: MemberState, error: Text
   return {
     ...issueOf(groupState, member, { kind: 'connect', sinceMs: groupState.nowMs, ...(mayLead && { stops: 'some' }) }),
     sentence: message('progress.rejects-clients', { name: member.name, evidence: asClause(error) }),
+    ...(member.observation?.progress?.hasInvalidCertificate && { advice: 'advice.renew-certificate' }),
   }
 }
 

@@ -112,7 +112,7 @@ test.concurrent.runIf(installed('postgresql', program('postgres')))('PostgreSQL'
     .expect(lock)
     .toEqual({ table: 'public.orders', application: 'daily-report', sessionId: `${report.processID}` })
   await report.query('commit')
-  await untilSaid(/2 of 2 are in use \(CONNECTION LIMIT \(ROLE app\)/)
+  await untilSaid(/2 of 2 are in use \(CONNECTION LIMIT, ROLE app\)/)
   await untilSaid(/^partial.*2 of 2 are in use \(max_prepared_transactions/)
 })
 
@@ -154,7 +154,7 @@ test.concurrent.for([
   await untilSaid(/^accepted/)
   for (const name of 'ab') await (await session('app')).query(`PREPARE ${name} FROM 'SELECT 1'`)
   await context.expect(admin.query(`PREPARE c FROM 'SELECT 1'`)).rejects.toThrow('max_prepared_stmt_count')
-  await untilSaid(/2 of 2 are in use \(max_user_connections \(app\)/, () => session('app'))
+  await untilSaid(/2 of 2 are in use \(max_user_connections, app\)/, () => session('app'))
   await untilSaid(/^partial.*2 of 2 are in use \(max_prepared_stmt_count/)
   if (id === 'mysql') return untilSaid(/ER_USER_LIMIT_REACHED/, () => session('app'))
 

@@ -43,6 +43,9 @@ export function reviseHead(incident: TrackedIncident, symptom: Symptom, snapshot
   else if (rank < head.rank) record.head = toDiagnosis(symptom)
   else if (rank === head.rank && (symptom.cause === head.cause || symptom.family === 'member'))
     record.head = extendDiagnosis(snapshot, head, symptom)
+  // A fault can show a poll before the first write that it rejects.
+  if (symptom.stopsWrites && symptom.cause === record.head.cause && !record.head.stopsWrites)
+    record.head = { ...record.head, stopsWrites: true }
 }
 
 /** `previousMs` is null after a gap in observation, and while connections are re-established. */

@@ -47,6 +47,7 @@ export interface ConnectionError extends Localized<'message' | 'hint'> {
    * `if-followed`: a proxy before a dead member fails alike, so it counts only while others name it as their leader.
    */
   readonly rejectsClients?: true | 'if-followed'
+  readonly hasInvalidCertificate?: true
   /** A limit on the monitoring user turned it away. Other users may still connect. */
   readonly isOwnLimit?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
@@ -258,6 +259,7 @@ export function fromTlsError(
         t`Renew the member's certificate, and check the clocks of both machines.`,
       ),
       rejectsClients: true,
+      hasInvalidCertificate: true,
     }
   }
   if (SELF_SIGNED.includes(code) || (UNKNOWN_ISSUER.includes(code) && !given.ca)) {

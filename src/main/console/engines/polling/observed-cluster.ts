@@ -628,7 +628,10 @@ export class ObservedCluster {
         ...(untested ? { untested } : relative !== undefined && { relative }),
         ...outcome.connectionError.intent,
         ...(this.#rejectsClients(target.nodeId, outcome.connectionError) && {
-          progress: localize({ rejectsClients: message }),
+          progress: {
+            ...localize({ rejectsClients: message }),
+            ...(outcome.connectionError.hasInvalidCertificate && { hasInvalidCertificate: true }),
+          },
         }),
         ...(unreachedHost !== undefined && { unreachedHost }),
         ...(members.length === 0 && !untested && { isUnidentified: true }),

@@ -175,6 +175,7 @@ const progress = fields(
     committedAtMs: number,
     hasObstacle: flag,
     rejectsClients: text,
+    hasInvalidCertificate: flag,
     localized,
     limits: v.array(limit),
     findings: v.array(finding),
