@@ -133,8 +133,12 @@ const COMPONENTS = {
 }
 const SIMULATOR = { Simulator: simulation('simulator', () => vitest('simulation', ['simulation'], NICE.computing)) }
 const replay = (name, ...flags) => check(name, process.execPath, [inRoot('scripts', 'replay.mjs'), ...flags])
+/** Those of `agreement` take too long, and are left to the nightly entry `replay`. */
 const ALL_TAPES = {
-  'All tapes': async () => [await replay('all tapes'), await replay('planted bugs on tapes', '--planted')],
+  'All tapes': async () => [
+    await replay('tapes of faults', '--skip=agreement'),
+    await replay('planted bugs on tapes', '--planted'),
+  ],
 }
 const quickTests = ({ endToEnd, electron }) => ({
   'A real local cluster': () => vitest('cluster', ['cluster']),

@@ -95,7 +95,8 @@ function* marksOfImpact({ severity, writes, lostWrites }: Judgement, atMs: numbe
 }
 
 function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>, facts: Facts): Iterable<Mark> {
-  if (facts.truth.row) return yield* marksOfRow(verdict, facts.truth.row)
+  const { row } = facts.truth
+  if (row) return yield* marksOfRow(verdict, facts.mode === 'late' ? { ...row, ...row.late } : row)
   if (facts.truth.isHarmless) return yield* marksOfHarmless(snapshots, facts)
   if (facts.mode === 'no-patterns') {
     if (!quotesDecisiveLine(verdict, facts.truth)) yield ['unknown', 'the decisive line is not quoted']

@@ -6,6 +6,7 @@ const USAGE = `npm run replay -- [NAME...] [OPTION...]
 A NAME is a tape such as redis.full-disk, an engine such as redis, a situation such as full-disk, or agreement.
 
   --quick         one tape of each engine
+  --skip NAME     leave out these tapes
   --mode MODE     only watched, late, closed, no-hosts or no-patterns
   --show          print the transcripts and unrecorded requests, and save each verdict in test-results/replay
   --complete      fail if a tape lacks a request
@@ -23,7 +24,11 @@ export function exitWithUsage(mistake) {
 }
 
 export function readOptions() {
-  const options = { mode: { type: 'string' }, ...Object.fromEntries(FLAGS.map((name) => [name, { type: 'boolean' }])) }
+  const options = {
+    mode: { type: 'string' },
+    skip: { type: 'string' },
+    ...Object.fromEntries(FLAGS.map((name) => [name, { type: 'boolean' }])),
+  }
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true })
     if (!values.help) return { ...values, names: positionals }

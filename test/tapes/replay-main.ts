@@ -75,7 +75,9 @@ async function check(name: string): Promise<void> {
     const conclusions = conclusionsOf(played.verdict, tape.cues.fault).join('; ')
     if (options.show) show(`${name}.${mode}`, section, played)
     failures.push(...played.errors.map((text) => `ERROR: ${name}, ${mode}: ${text}`))
-    if (isAdopting && mode === 'watched' && conclusions !== tape.live.join('; '))
+    // A row allows for the races in which a replay and its live run may differ.
+    const matchesRow = truth.row !== undefined && now === 'right'
+    if (isAdopting && mode === 'watched' && !matchesRow && conclusions !== tape.live.join('; '))
       failures.push(`NOT ADOPTED: ${name} gave "${tape.live.join('; ')}" live, and "${conclusions}" in its replay.`)
     if (before && isWorse(now, before) && !options['accept-worse'])
       failures.push(`WORSE: ${name}, ${mode}: from ${before} to ${now} (${reason}).`)
@@ -117,6 +119,7 @@ function report(): void {
 const filters: string[] = options.quick ? QUICK : options.names
 const names = globSync(`*${EXTENSION}`, { cwd: folder })
   .map((file) => path.basename(file, EXTENSION))
+  .filter((name) => options.skip === undefined || !isChosen(name, [options.skip]))
   .sort()
 for (const filter of isAdopting ? [] : filters)
   if (!names.some((name) => isChosen(name, [filter]))) exitWithUsage(`No tape in ${folder} matches ${filter}.`)

@@ -55,6 +55,8 @@ export interface Row {
   readonly severities: readonly string[]
   readonly steps: readonly string[]
   readonly followsRestart?: true
+  /** What is true instead for a console that attaches late, and why. */
+  readonly late?: { readonly because: string } & Partial<Pick<Row, 'alerts' | 'severities' | 'steps'>>
 }
 
 /** What was injected. It is stated before the recording, and never taken from Quorate's output. */

@@ -12,10 +12,16 @@ const TIMEOUT_MS_MIN = 900
 const IN_TRANSIT_MS = 50
 
 type Span = Pick<Sample, 'sentMs' | 'endMs'>
-type Request = Pick<Exchange<unknown>, 'request' | 'role' | 'isLog'>
+type Request = Pick<Exchange<unknown>, 'request' | 'role' | 'isLog' | 'database'>
 
 const isHang = ({ sentMs, endMs }: Span): boolean => endMs - sentMs > HANG_MS
+const isTimeout = ({ outcome, sentMs, endMs }: Sample): boolean =>
+  outcome === 'unanswered' && endMs - sentMs >= TIMEOUT_MS_MIN
 export const isError = ({ outcome }: Sample): boolean => outcome === 'rejected' || outcome === 'broken'
+
+/** Returns the database that a rejected login names. */
+const rejectedDatabaseOf = ({ outcome, text }: Sample): string | undefined =>
+  outcome === 'rejected' ? /database(?:: | \\")(\w+)/.exec(text)?.[1] : undefined
 
 export class Timeline {
   /** The failures of connections, in order. */
@@ -47,7 +53,11 @@ export class Timeline {
 
   /** Returns until when the request gets no response, or undefined if it does not hang. */
   hangsUntil({ request, role }: Request, nowMs: number): number | undefined {
-    const last = this.#requests[request]?.findLast(({ sentMs }) => sentMs <= nowMs)
+    const samples = this.#requests[request] ?? []
+    // One that never got a response hangs, even if the replay sends it at another time than the recorder did.
+    if (role !== 'script' && samples.every(({ outcome }) => outcome === 'unanswered') && samples.some(isTimeout))
+      return nowMs + HANG_MS
+    const last = samples.findLast(({ sentMs }) => sentMs <= nowMs)
     const own = last && isHang(last) ? [last] : []
     // Scripts are rare and slow, so only one that never ended shows a silent host.
     const hangs =
@@ -61,8 +71,9 @@ export class Timeline {
    * Returns the latest sample. A rare request gets the nearest one instead, but none from beyond a change of phase or a
    * lost connection while there is another.
    */
-  sampleFor({ request, role, isLog }: Request, nowMs: number) {
-    const samples = this.#requests[request] ?? []
+  sampleFor({ request, role, isLog, database }: Request, nowMs: number) {
+    const all = this.#requests[request] ?? []
+    const samples = database === undefined ? all : this.#loginsTo(database, all, nowMs)
     const isUsable = ({ outcome }: Sample): boolean =>
       outcome !== 'unanswered' && (outcome !== 'broken' || role !== 'session')
     const before = samples.findLast((each) => each.endMs <= nowMs && isUsable(each))
@@ -89,9 +100,16 @@ export class Timeline {
       .sort((one, other) => other.sentMs - one.sentMs)[0]?.text
   }
 
+  /** The logins to all databases are one request, but a rejection that names a database holds only for that one. */
+  #loginsTo(database: string, logins: readonly Sample[], nowMs: number): Sample[] {
+    const isInPhase = ({ endMs }: Sample): boolean => this.#phasesMs.every((atMs) => atMs <= endMs === atMs <= nowMs)
+    const rejections = logins.filter((each) => rejectedDatabaseOf(each) === database && isInPhase(each))
+    return rejections.length > 0 ? rejections : logins.filter((each) => rejectedDatabaseOf(each) === undefined)
+  }
+
   /** A request that timed out keeps hanging until it next got a response, or until the repair. */
   #timeoutOf(request: string, last: Sample | undefined): Span[] {
-    if (last?.outcome !== 'unanswered' || last.endMs - last.sentMs < TIMEOUT_MS_MIN) return []
+    if (last === undefined || !isTimeout(last)) return []
     const responsesMs = (this.#requests[request] ?? [])
       .filter(({ outcome, endMs }) => outcome !== 'unanswered' && endMs > last.sentMs)
       .map(({ endMs }) => endMs)

@@ -255,6 +255,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
     writes: 'accepted',
     canLose: 1,
     alerts: ['mariadb.sql-stopped'],
+    step: 'resume-replication',
   },
   {
     name: 'a replica with an errant GTID that later writes have passed',

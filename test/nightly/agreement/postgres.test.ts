@@ -165,7 +165,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: `the CONNECTION LIMIT of the ${scope} is reached`,
     writes: 'partial',
     mayBeReader: scope.startsWith('ROLE'),
-    says: new RegExp(String.raw`3 of 3 are in use \(CONNECTION LIMIT \(${scope}\)`),
+    says: new RegExp(String.raw`3 of 3 are in use \(CONNECTION LIMIT, ${scope}\)`),
     alerts: ['limit-reached'],
     async arrange(cluster) {
       for (let held = 0; held < 3; held++) await hold(cluster)
@@ -496,6 +496,7 @@ const PROGRESS: readonly Situation<Cluster>[] = [
     writes: 'accepted',
     canLose: 1,
     says: /pg_ls_waldir/,
+    late: { because: 'a privilege that was missing from the start is named in the summary', alerts: [] },
     alerts: ['request-failing'],
     step: 'read-log',
     arrange: ({ db }) => db.sql('p1', 'revoke execute on function pg_ls_waldir from pg_monitor'),
@@ -507,6 +508,7 @@ const PROGRESS: readonly Situation<Cluster>[] = [
     says: /max_connections 40 < 50/,
     alerts: ['postgres.setting-too-low'],
     passing: ['node-failed', 'no-leader', 'standby-astray'],
+    step: ['postgres.setting-too-low', 'raise-setting'],
     severity: AFTER_A_FAILOVER,
     arrange: (cluster) => restartWith(cluster, { max_connections: '50' }),
   },

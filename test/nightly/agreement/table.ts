@@ -10,7 +10,7 @@ import { OF_THE_MACHINE, watch, type Watched } from '../../integration/engines/s
 import { value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'
-import type { Attachment, Truth } from '../../tapes/tape'
+import type { Attachment, Row as TapedRow, Truth } from '../../tapes/tape'
 import { injectOn, IS_TAPING, Taping } from '../../tapes/taping'
 import { allowedFor, expectIncident, type ExpectedIncident } from './incident'
 import { report } from './report'
@@ -52,6 +52,7 @@ export interface Situation<Cluster> extends ExpectedIncident {
   readonly alerts: readonly string[]
   /** Alerts that may fire and resolve on the way there. */
   readonly passing?: readonly string[]
+  readonly late?: TapedRow['late']
   /** Shorter delays for rules that would wait for minutes, by code. */
   readonly pendingForMs?: Readonly<Record<string, number>>
 }
@@ -95,8 +96,10 @@ const incidentOf = <Cluster>(row: Situation<Cluster>) => ({
 })
 
 function truthOf<Cluster>(row: Situation<Cluster>): Truth {
-  const { writes, mayBeReader, canLose, alerts, passing, followsRestart } = row
-  return { row: { writes, mayBeReader, canLose, alerts, passing, followsRestart, ...allowedFor(incidentOf(row)) } }
+  const { writes, mayBeReader, canLose, alerts, passing, followsRestart, late } = row
+  return {
+    row: { writes, mayBeReader, canLose, alerts, passing, followsRestart, late, ...allowedFor(incidentOf(row)) },
+  }
 }
 
 async function knownEndpoints({ endpoints }: Target, watched: Watched): Promise<string[]> {

@@ -34,6 +34,8 @@ hashiCorpAgreement('vault', [
     writes: 'partial',
     says: /New connections to n\d.*has expired/,
     alerts: ['certificate-expiry', 'connections-rejected'],
+    // Both say to renew it. A console that attaches late has only the failed handshake.
+    step: ['certificate-expiry', 'connections-rejected'],
   },
   {
     name: 'the disk of the active node hangs, and the token may list requests',

@@ -1,6 +1,7 @@
 import pg from 'pg'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
 import { isQueryError, type PgConnection } from '#console/engines/drivers/postgres/connection'
+import { DEFAULTS } from '#console/engines/drivers/postgres/constants'
 import { CLOCK_QUERY, SERVER_INFO_QUERY } from '#console/engines/drivers/postgres/queries'
 import type { Deck, Playback } from '../deck'
 import { Session } from './session'
@@ -25,7 +26,7 @@ export async function postgres(
 ): Promise<PgConnection> {
   const session = new Session<PgConnection>(deck, 'postgres', transport, isQueryError)
   const statements = new Map<string, string>()
-  await session.connect(open)
+  await session.connect(open, undefined, transport.access.options?.['database'] || DEFAULTS.database)
   const pid = session.wire?.pid ?? OWN_PID
 
   /** The name of a prepared statement depends on the session, so its text identifies it. */

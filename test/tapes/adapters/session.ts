@@ -29,10 +29,11 @@ export class Session<Wire> {
     return !this.#socket.destroyed
   }
 
-  async connect(open: () => Promise<Wire>, onPush?: Listener['onPush']): Promise<void> {
+  async connect(open: () => Promise<Wire>, onPush?: Listener['onPush'], database?: string): Promise<void> {
     await this.#exchange({
       request: '(connect)',
       role: 'connect',
+      database,
       send: async () => void (this.wire = await open()),
       unavailable: unreachable,
     })
