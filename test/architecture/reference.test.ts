@@ -50,8 +50,8 @@ it('docs/reference/openapi.json is up to date (run `npm run docs`)', async () =>
 
 /** Returns the error, or null if the program accepts the command. The shell splits it into arguments. */
 async function parseError(command: string): Promise<string | null> {
-  // The shell would run the rest of a pipeline or list.
-  const [first] = command.split(/ (?:\||\|\||&&) /)
+  // The shell would run the rest of a pipeline or list, and write to the file of a redirection.
+  const [first] = command.split(/ (?:\||\|\||&&|>) /)
   const [, ...argv] = execFileSync('sh', ['-c', `printf '%s\\n' ${first}`], { encoding: 'utf8' })
     .trim()
     .split('\n')

@@ -1,8 +1,0 @@
-quorate
-cluster
-setup
-db1
---yes
---operations
---canary
---script
