@@ -12,9 +12,7 @@ export const GATE = [
   'upgrade/single',
   'upgrade/ha',
   // A false page, or a missing one
-  'faults/etcd',
-  'faults/postgres',
-  'faults/redis',
+  'replay',
   'service/bad-days',
   'service/ha-alerts',
   'service/waking',
@@ -30,6 +28,7 @@ export const GATE = [
   'nemesis-installations/mariadb',
   'nemesis-installations/postgres',
   'cases/gate',
+  'compose/postgres',
   'rejoin/etcd',
   'rejoin/mysql-copies',
   'rejoin/patroni',

@@ -222,6 +222,12 @@ export const PARTS = {
     estimatedSeconds: 300,
     of: (engine) => ({ argv: vitest('--project=nightly', 'test/nightly/tapes'), env: { SITUATIONS: engine } }),
   },
+  replay: {
+    about: 'All of `npm run replay`: the whole console on every [tape](tapes.md)',
+    guards: [OBSERVING, ALL_DRIVERS, HOSTS, modules('alerting', 'diagnosis'), core('evidence'), 'test/tapes'],
+    argv: [inRoot('scripts', 'replay.mjs'), '--complete'],
+    estimatedSeconds: 1_200,
+  },
   advice: byFile('advice', {
     about: 'Faults whose next steps are followed until the cluster has recovered',
     guards: [modules('diagnosis', 'alerting'), OBSERVING, OPERATING, BED, 'test/bed/causes'],

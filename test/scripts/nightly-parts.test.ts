@@ -47,3 +47,8 @@ test('the gate has entries of known duration, and takes at most two hours', () =
   expect(gate.map(({ name }) => name).sort()).toEqual(GATE.toSorted())
   expect(totalSeconds(gate, ledger)).toBeLessThanOrEqual(2 * 60 * 60)
 })
+
+test('the gate replays the tapes, and repairs a Compose project', () => {
+  const parts = entries.filter(({ name }) => GATE.includes(name)).map(({ part }) => part)
+  expect(parts).toEqual(expect.arrayContaining(['replay', 'compose']))
+})

@@ -229,5 +229,6 @@ describe('--gate', () => {
     await expect(gate([counting('a', 1, 0)])).rejects.toThrow('uncommitted changes')
     expect(read()).toEqual({})
     expect(() => parse('--gate', { NEMESIS_SEEDS: '1' })).toThrow('without NEMESIS_SEEDS')
+    expect(() => parse('--gate', { REWRITE: '1' })).toThrow('without REWRITE')
   })
 })
