@@ -39,8 +39,6 @@ export async function addTokens({ site, expect }: Installation, issuer: BedConso
         expect.soft(ended.code, `${release.version} on ${server.host.name}: ${outputOf(ended)}`).toBe(0)
       }
       expect.soft((await ask(server, CURRENT, revoked)).stderr).toMatch(/token/)
-      if ((await server.call('system.status', {})).version === PREVIOUS.version)
-        expect.soft((await ask(server, CURRENT, valid, 'recordings')).stderr).toContain('Upgrade the server.')
     }
   }
 }

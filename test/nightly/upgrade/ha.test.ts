@@ -5,6 +5,7 @@ import { canMakeBed, canRun, etcd, postgres, sentinel, type BedConsole } from '.
 import { addContents, addTokens } from './contents'
 import { hasHistory } from './history'
 import { Installation } from './installation'
+import { repairedFailover } from './past'
 import { buildPrevious } from './releases'
 
 vi.mock('node:fs', async (original) => (await import('./history')).withPreviousManual(await original()))
@@ -36,7 +37,7 @@ describe.runIf(hasHistory && canMakeBed()).concurrent('the upgrade', { timeout: 
   })
 
   test.runIf(canRun(postgres, etcd))('of two servers with postgres, whose route needs one', async (context) => {
-    const installation = await Installation.start(context, postgres, 2)
+    const installation = await Installation.start(context, postgres, 2, repairedFailover)
     await installation.switchOver(await upgradeBoth(installation))
     await installation.finish()
   })
