@@ -12,6 +12,7 @@ import { ENGINES } from '#console/engines/driver-table'
 import { hasMariadb, MariadbCluster, MONITOR } from '../integration/engines/support/mariadb'
 import { etcdInstalled, EtcdTestCluster } from '../integration/support/etcd-cluster'
 import { mayHaveHosts, startHosts } from '../integration/support/ssh-hosts'
+import { expectDiagnoses, expectFailover } from './jobs'
 
 const PATIENCE = { timeout: 120_000, interval: 250 }
 const trial = await openTrial()
@@ -139,7 +140,7 @@ it('quits, and leaves no process', async () => {
   expect(await quorate('sandbox', 'status')).toMatchObject({ code: 3, stdout: '' })
 })
 
-it('runs the same cluster without a display, takes a value from standard input, and ends with Ctrl-C', async () => {
+it('runs the same cluster without a display, takes a value from standard input, fails over, and ends with Ctrl-C', async () => {
   const serve = trial.start(['serve'])
   await printed(serve, '#token=')
   expect(await (await fetch(/http\S+/.exec(serve.said.stdout)?.[0] ?? '')).text()).toContain('<title>Quorate')
@@ -154,8 +155,11 @@ it('runs the same cluster without a display, takes a value from standard input, 
   await expect
     .poll(() => quorate('data', 'get', 'greeting'), PATIENCE)
     .toEqual({ code: 0, stdout: expect.stringMatching(/^你好\n?$/) as string, stderr: '' })
+  await expectFailover(quorate)
   await endsWhole(serve, 'SIGINT')
 })
+
+it('diagnoses a log file and a broken cluster', () => expectDiagnoses(quorate, trial.home))
 
 it('runs a JavaScript module as a function, with its own executable', async () => {
   const file = path.join(trial.home, 'hook.js')

@@ -7,6 +7,7 @@ import path from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { ALL_VARIANTS } from '../variants'
+import { expectDiagnoses, expectFailover, type Quorate } from './jobs'
 
 const PATIENCE = { timeout: 60_000, interval: 250 }
 const GENERATED = ['.git', 'node_modules', 'out', 'dist', 'test-results']
@@ -63,18 +64,16 @@ const filesOf = (prefix: string): string[] =>
     .map((name) => `${name} ${statSync(path.join(prefix, name)).mtimeMs}`)
     .sort()
 
-/** Serves the page, forms a local cluster, writes, kills the leader, and reads the value from the next one. */
+/** Serves the page, fails a local cluster over, and diagnoses without a console. */
 async function expectMainJob(prefix: string, command: string, PATH: string): Promise<void> {
   const installed = filesOf(prefix)
   expect(installed.filter((name) => /node_modules\/(electron|vite)/.test(name))).toEqual([])
   const data = mkdtempSync(path.join(folder, 'data-'))
-  const quorate = (...words: string[]) => run(folder, PATH, command, ...words, '--data', data)
-  const leader = async (): Promise<unknown> =>
-    (
-      JSON.parse(
-        await quorate('observe', 'Local cluster', '--json').catch((error: { stdout: string }) => error.stdout),
-      ) as { summary?: { leaderId: unknown } }
-    ).summary?.leaderId
+  const quorate: Quorate = (...words) =>
+    run(folder, PATH, command, ...words, '--data', data).then(
+      (stdout) => ({ code: 0, stdout, stderr: '' }),
+      ({ code, stdout, stderr }) => ({ code, stdout, stderr }),
+    )
 
   const serve = spawn(command, ['serve', '--data', data], {
     cwd: folder,
@@ -90,17 +89,13 @@ async function expectMainJob(prefix: string, command: string, PATH: string): Pro
   const script = /<script[^>]+src="([^"]+)"/.exec(await (await fetch(address)).text())?.[1] ?? 'none'
   expect((await fetch(new URL(script, address))).status).toBe(200)
 
-  await expect.poll(() => quorate('data', 'put', 'greeting', 'hello'), PATIENCE).toBeDefined()
-  let first: unknown
-  await expect.poll(async () => (first = await leader()), PATIENCE).toBeTypeOf('string')
-  await quorate('cluster', 'fault', 'kill', String(first))
-  await expect.poll(leader, PATIENCE).toSatisfy((next) => typeof next === 'string' && next !== first)
-  await expect.poll(() => quorate('data', 'get', 'greeting'), PATIENCE).toMatch(/^hello/)
+  await expectFailover(quorate)
   expect(existsSync(path.join(data, 'history.db'))).toBe(true)
-  expect(await quorate('open', 'failover')).toContain('transactions lost')
+  expect((await quorate('open', 'failover')).stdout).toContain('transactions lost')
 
   serve.kill()
   expect(await ended).toEqual([0, null])
+  await expectDiagnoses(quorate, mkdtempSync(path.join(folder, 'diagnose-')))
   expect(filesOf(prefix)).toEqual(installed)
 }
 
