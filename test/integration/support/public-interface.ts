@@ -13,6 +13,7 @@ import { built } from './built'
 import { runHere } from './command-here'
 import { EtcdTestCluster } from './etcd-cluster'
 import { temporaryFolder } from './folders'
+import { FULL_DISK_LOG } from './full-disk-log'
 import { freePorts } from './ports'
 import { until } from './until'
 
@@ -107,6 +108,9 @@ const WITHOUT_CONSOLE = steps(`
   config check MISSING
   restore MISSING DATA
   anomalies MISSING
+  diagnose --logs FULL_DISK_LOG --json DATA
+  diagnose --logs MISSING DATA
+  diagnose ETCD_URL --for 1s --json DATA
 `)
 
 /** These run with --data. */
@@ -220,6 +224,7 @@ const WITH_CONSOLE = steps(`
   site list --json
   approve --json
   audit verify --json
+  cluster setup orders --yes --skip-hosts --json
   sandbox detach orders --json
   sandbox remove demo
   sandbox remove demo --yes --json
@@ -250,7 +255,12 @@ function writeInputs(folder: string): Record<string, string[]> {
     ['invoke :f :write :value 1', 'ok :f :write :value 1', 'invoke :f :read :value nil', `ok :f :read :value ${read}`]
       .map((event) => `{:process 0 :type :${event}}\n`)
       .join('')
-  const files = { LINEARIZABLE: history(1), STALE: history(2), SSH_CONFIG: 'Host one\n  HostName 127.0.0.1\n' }
+  const files = {
+    FULL_DISK_LOG,
+    LINEARIZABLE: history(1),
+    STALE: history(2),
+    SSH_CONFIG: 'Host one\n  HostName 127.0.0.1\n',
+  }
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text, { mode: 0o600 })
   return Object.fromEntries([...Object.keys(files), 'MISSING'].map((name) => [name, [path.join(folder, name)]]))
 }
@@ -268,7 +278,7 @@ async function describeRoutes(url: string, data: string): Promise<string[]> {
 }
 
 /** These start threads or processes of the build. Other commands of today's build run in this process. */
-const NEEDS_PROCESS = /^(sim|probe|sandbox up|data lock) /
+const NEEDS_PROCESS = /^(sim|probe|diagnose|sandbox up|data lock) /
 /**
  * Repeated like the steps with `=>`. The outcome of a write is unknown while the last member still leads, and the
  * console has a fault only once a delivery has failed.
