@@ -488,30 +488,43 @@ function electedTerm(
       }
 }
 
+type Replicating = Pick<MemberState, 'id' | 'group'>
+
 /** True if the writes of `from` replicate to `to`, directly or through other primaries. */
-function replicatesTo(from: MemberState, to: MemberState, byId: GroupState['byId']): boolean {
+function replicatesTo(from: Replicating, to: Replicating, byId: ReadonlyMap<string, Replicating>): boolean {
   const upstream = new Set(to.group?.sources)
   for (const id of upstream) for (const next of byId.get(id)?.group?.sources ?? []) upstream.add(next)
   return upstream.has(from.id)
 }
 
-export const replicateMutually = (one: MemberState, other: MemberState, byId: GroupState['byId']): boolean =>
-  replicatesTo(one, other, byId) && replicatesTo(other, one, byId)
+export const replicateMutually = (
+  one: Replicating,
+  other: Replicating,
+  byId: ReadonlyMap<string, Replicating>,
+): boolean => replicatesTo(one, other, byId) && replicatesTo(other, one, byId)
 
-export const isOtherSource = ({ id, group }: Pick<MemberState, 'id' | 'group'>): boolean =>
+export const isOtherSource = ({ id, group }: Replicating): boolean =>
   group?.ineligible?.some(({ memberId, reason }) => memberId === id && reason === 'other-source') === true
 
 /**
  * True if two primaries are meant to accept writes concurrently: they replicate from each other, or to one multi-source
  * replica.
  */
-const areCoPrimaries = (primary: MemberState, other: MemberState, byId: GroupState['byId']): boolean =>
+const areCoPrimaries = (primary: Replicating, other: Replicating, byId: ReadonlyMap<string, Replicating>): boolean =>
   replicateMutually(primary, other, byId) ||
   isOtherSource(other) ||
   [...byId.values()].some(
     ({ group }) =>
       group !== null && !isLeaderRole(group) && [primary, other].every(({ id }) => group.sources?.includes(id)),
   )
+
+/** True if both members respond as co-primaries, so that neither has replaced the other. */
+export function shareWrites(oneId: string | null, otherId: string | null, { observations }: ClusterMoment): boolean {
+  const byId = new Map(observations.map(({ nodeId: id, groups }) => [id, { id, group: groups[0] ?? null }]))
+  const [one, other] = [oneId, otherId].map((id) => byId.get(id ?? ''))
+  if (one === other || one?.group?.role !== 'primary' || other?.group?.role !== 'primary') return false
+  return areCoPrimaries(one, other, byId)
+}
 
 /** Returns `primary` with its co-primaries and their direct or cascading standbys, among `members`. */
 export function followersOf(

@@ -11,7 +11,7 @@ import {
   type Position,
 } from '#core/observation'
 import { formatBytes, isWritableKind, type HealthIssue } from '#core/observe'
-import { epochLabel } from '#core/observe/group-state'
+import { epochLabel, shareWrites } from '#core/observe/group-state'
 import { incumbentOver } from '#core/observe/rivals'
 import { lostAmount } from '#core/observe/furthest'
 import { incidentMessage, type RecordedLoss } from './incident-record'
@@ -100,6 +100,9 @@ export class FailoverTracker {
       if (incumbentOver(observation, observations) !== undefined) continue
       for (const group of observation.groups) if (hasPrimary(group)) this.recordRole(observation, group, isGuarded)
     }
+    this.recent = this.recent.filter(
+      ({ from, toId }) => !(from?.failedAtMs === null && shareWrites(from.nodeId, toId, snapshot.moment)),
+    )
   }
 
   private recordRole({ nodeId, atMs }: NodeObservation, group: GroupObservation, isGuarded: boolean): void {

@@ -1,5 +1,6 @@
 /** Tracks the leader of a cluster, and reports leaderless periods and elections as symptoms. Pure. */
 import { isOrderedEpoch, leaderOf, isWritableKind, type LocalizedMessage } from '#core/observe'
+import { shareWrites } from '#core/observe/group-state'
 import { incidentMessage } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 import { memberName, type IncidentSnapshot, type Symptom } from './symptoms'
@@ -140,6 +141,10 @@ export class LeaderTermTracker {
         (period.from ?? reportedTerm).leaderId === reportedTerm.leaderId
     if (now !== null) period.filled ??= { by: now, atMs }
     const { from, sinceMs, filled } = period
+    if (from && filled?.atMs === sinceMs && shareWrites(from.leaderId, filled.by.leaderId, snapshot.moment)) {
+      this.leaderlessPeriod = null
+      return null
+    }
     const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
     const hasPrimary = snapshot.derivation.rule === 'primary'
     const causeAndAdvice = hasPrimary
