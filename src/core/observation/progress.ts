@@ -23,6 +23,7 @@ export interface ProgressReason {
   readonly subject?: string
   /** A wait event, an error or a session. Never a statement's text. */
   readonly detail?: Text
+  /** Empty for a lock whose holder is unknown. */
   readonly blocker?: Blocker
   /** A shorter patience, where this state is never normal for that long. Only with `rule`. */
   readonly afterMs?: number

@@ -42,7 +42,9 @@ function issueOf(groupState: GroupState, reporter: MemberState, finding: Progres
     }),
     cause: `cause.progress.${kind}`,
     advice: `advice.progress.${kind}`,
-    ...((kind === 'table-lock' || kind === 'row-lock') && { lock: { ...blocker, ...(subject && { table: subject }) } }),
+    ...((kind === 'table-lock' || kind === 'row-lock' || (kind === 'stalled' && blocker)) && {
+      lock: { ...blocker, ...(subject && { table: subject }) },
+    }),
     ...(stops === 'all' && !reporter.answering && { stopsWrites: true }),
     ...(stops === 'some' && groupState.thresholds.rulesOff?.includes(code) !== true && { stopsSomeWrites: true }),
   }

@@ -70,7 +70,10 @@ class ManagerSession implements Session {
     const [info, listing] = await Promise.all([this.#readInfo(waitMs), this.#readListing(waitMs)])
     const managers = typeof listing === 'string' ? [] : listing
     if (info !== null && managers.length === 0) this.#expectManager(info, known)
-    const memberId = info?.Swarm.NodeID || before?.id
+    // A manager that is locked or has failed reports no ID.
+    const [namesake, other] = known.filter(({ name }) => name === info?.Name)
+    const isUnclaimed = other === undefined && namesake?.addresses.length === 0
+    const memberId = info?.Swarm.NodeID || (before ?? (isUnclaimed ? namesake : undefined))?.id
     if (memberId === undefined || (known.length === 0 && managers.length === 0)) throw this.#unidentifiedError(listing)
     const { dateMs, certificateEndsAtMs } = ping.value
     return {

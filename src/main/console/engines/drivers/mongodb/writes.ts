@@ -139,11 +139,14 @@ function admissionWait(baseline: Sample, now: Sample): WaitingWrites | null {
   const isFlowing =
     positionOf(appliedOpTime) !== positionOf(baseline.status.optimes.appliedOpTime) &&
     (appliedOpTime?.ts.counter ?? 0) > 2
-  const wait = (what: Text, waiters: number): WaitingWrites => ({
+  const wait = (what: Text, waiters: number, isOnLock = false): WaitingWrites => ({
     on: 'commit',
     count: waiters,
     ...(silentMs > 0 && { oldestMs: silentMs }),
-    reason: { detail: blocking?.blockers ? listed([what, blocking.blockers], 'clauses') : what },
+    reason: {
+      detail: blocking?.blockers ? listed([what, blocking.blockers], 'clauses') : what,
+      ...(isOnLock && { blocker: {} }),
+    },
   })
   if (isFlowing) return null
   if (count === 0)
@@ -158,6 +161,7 @@ function admissionWait(baseline: Sample, now: Sample): WaitingWrites | null {
         ? t`no write ticket is free: the ticket holders are waiting for a collection lock`
         : t`no write ticket is free`,
       count,
+      isOnTable,
     )
   if (server?.flowControl?.isLagged) return wait(t`flow control`, count)
   // Otherwise it may be a lone schema change, which holds up nobody yet.
