@@ -15,8 +15,8 @@ export interface Exchange<Reply> {
   readonly peer: string
   /** Without secrets and random parts. */
   readonly request: string
-  /** For a connection: the database that it logs in to. */
-  readonly database?: string
+  /** Whether a recorded error is about this request's login or about another. Undefined if it is about none. */
+  readonly concernsLogin?: (error: string) => boolean | undefined
   /** `connect` opens a `session`, and a `script` runs on a host. Omitted for a request that connects by itself. */
   readonly role?: 'connect' | 'session' | 'script'
   /** The reply is a log, so a later one serves too. `decode` must drop the lines of the future. */

@@ -25,7 +25,10 @@ function* marksOfIncidents({ summary, alerts, incidents }: Verdict, row: Row): I
   const counted = incidents.filter(({ untilMs }) => !row.followsRestart || untilMs === null)
   if (counted.length > 1) yield ['misleading', `${counted.length} incidents for one fault`]
   if (row.alerts.every(isNote)) {
-    for (const { cause, judgement } of counted.filter((each) => !row.passing?.includes(each.cause)))
+    // A tape can outlast the delay of a pending alert.
+    const isExpected = (cause: string): boolean =>
+      row.passing?.includes(cause) || row.alerts.includes(`${cause} (pending)`)
+    for (const { cause, judgement } of counted.filter((each) => !isExpected(each.cause)))
       yield [judgement.severity === 'critical' ? 'wrong' : 'misleading', `a false alarm: ${cause}`]
     return
   }

@@ -12,16 +12,12 @@ const TIMEOUT_MS_MIN = 900
 const IN_TRANSIT_MS = 50
 
 type Span = Pick<Sample, 'sentMs' | 'endMs'>
-type Request = Pick<Exchange<unknown>, 'request' | 'role' | 'isLog' | 'database'>
+type Request = Pick<Exchange<unknown>, 'request' | 'role' | 'isLog' | 'concernsLogin'>
 
 const isHang = ({ sentMs, endMs }: Span): boolean => endMs - sentMs > HANG_MS
-const isTimeout = ({ outcome, sentMs, endMs }: Sample): boolean =>
-  outcome === 'unanswered' && endMs - sentMs >= TIMEOUT_MS_MIN
+const isAbandoned = ({ outcome, sentMs, endMs }: Sample): boolean =>
+  outcome === 'unanswered' && endMs - sentMs > IN_TRANSIT_MS
 export const isError = ({ outcome }: Sample): boolean => outcome === 'rejected' || outcome === 'broken'
-
-/** Returns the database that a rejected login names. */
-const rejectedDatabaseOf = ({ outcome, text }: Sample): string | undefined =>
-  outcome === 'rejected' ? /database(?:: | \\")(\w+)/.exec(text)?.[1] : undefined
 
 export class Timeline {
   /** The failures of connections, in order. */
@@ -43,7 +39,7 @@ export class Timeline {
       .sort((one, other) => one.endMs - other.endMs)
     this.breaks = this.#responses.filter(({ outcome }) => outcome === 'broken')
     this.#silences = all
-      .filter((each) => isHang(each) || (each.outcome === 'unanswered' && each.endMs - each.sentMs > IN_TRANSIT_MS))
+      .filter((each) => isHang(each) || isAbandoned(each))
       .map(({ sentMs }) => ({
         sentMs,
         endMs: this.#responses.find(({ endMs }) => endMs > sentMs + IN_TRANSIT_MS)?.endMs ?? Infinity,
@@ -55,7 +51,7 @@ export class Timeline {
   hangsUntil({ request, role }: Request, nowMs: number): number | undefined {
     const samples = this.#requests[request] ?? []
     // One that never got a response hangs, even if the replay sends it at another time than the recorder did.
-    if (role !== 'script' && samples.every(({ outcome }) => outcome === 'unanswered') && samples.some(isTimeout))
+    if (role !== 'script' && samples.every(({ outcome }) => outcome === 'unanswered') && samples.some(isAbandoned))
       return nowMs + HANG_MS
     const last = samples.findLast(({ sentMs }) => sentMs <= nowMs)
     const own = last && isHang(last) ? [last] : []
@@ -71,9 +67,9 @@ export class Timeline {
    * Returns the latest sample. A rare request gets the nearest one instead, but none from beyond a change of phase or a
    * lost connection while there is another.
    */
-  sampleFor({ request, role, isLog, database }: Request, nowMs: number) {
-    const all = this.#requests[request] ?? []
-    const samples = database === undefined ? all : this.#loginsTo(database, all, nowMs)
+  sampleFor(sent: Request, nowMs: number) {
+    const { role, isLog } = sent
+    const samples = this.#samplesOf(sent, nowMs)
     const isUsable = ({ outcome }: Sample): boolean =>
       outcome !== 'unanswered' && (outcome !== 'broken' || role !== 'session')
     const before = samples.findLast((each) => each.endMs <= nowMs && isUsable(each))
@@ -100,16 +96,19 @@ export class Timeline {
       .sort((one, other) => other.sentMs - one.sentMs)[0]?.text
   }
 
-  /** The logins to all databases are one request, but a rejection that names a database holds only for that one. */
-  #loginsTo(database: string, logins: readonly Sample[], nowMs: number): Sample[] {
-    const isInPhase = ({ endMs }: Sample): boolean => this.#phasesMs.every((atMs) => atMs <= endMs === atMs <= nowMs)
-    const rejections = logins.filter((each) => rejectedDatabaseOf(each) === database && isInPhase(each))
-    return rejections.length > 0 ? rejections : logins.filter((each) => rejectedDatabaseOf(each) === undefined)
+  /** The samples of all logins are mixed, but a rejection of one login holds throughout its phase, and for no other. */
+  #samplesOf({ request, concernsLogin }: Request, nowMs: number): readonly Sample[] {
+    const all = this.#requests[request] ?? []
+    if (concernsLogin === undefined) return all
+    const isOwn = ({ outcome, text }: Sample) => (outcome === 'rejected' ? concernsLogin(text) : undefined)
+    const phaseAt = (timeMs: number): number => this.#phasesMs.findLastIndex((atMs) => atMs <= timeMs)
+    const rejections = all.filter((each) => isOwn(each) && phaseAt(each.endMs) === phaseAt(nowMs))
+    return rejections.length > 0 ? rejections : all.filter((each) => isOwn(each) !== false)
   }
 
   /** A request that timed out keeps hanging until it next got a response, or until the repair. */
   #timeoutOf(request: string, last: Sample | undefined): Span[] {
-    if (last === undefined || !isTimeout(last)) return []
+    if (last?.outcome !== 'unanswered' || last.endMs - last.sentMs < TIMEOUT_MS_MIN) return []
     const responsesMs = (this.#requests[request] ?? [])
       .filter(({ outcome, endMs }) => outcome !== 'unanswered' && endMs > last.sentMs)
       .map(({ endMs }) => endMs)

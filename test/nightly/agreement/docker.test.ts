@@ -90,6 +90,7 @@ agreement<Swarm>('Docker Swarm', {
       name: 'the leader is cut off',
       writes: 'accepted',
       canLose: 0,
+      late: { because: 'writes have resumed by then', severities: ['warning'] },
       alerts: ['docker.leaderless', 'members-disagree'],
       passing: ELECTION,
       severity: 'critical',

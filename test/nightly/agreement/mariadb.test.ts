@@ -278,6 +278,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
     canLose: 1,
     says: /log_bin=OFF/,
     alerts: [],
+    followsRestart: true,
     passing: ['node-failed'],
   },
   {
@@ -460,6 +461,7 @@ const GALERA: readonly Situation<GaleraCluster>[] = [
     writes: 'refused',
     unknownBecause: 'A locked node looks like a donor, which may take writes.',
     alerts: ['mariadb.donor (pending)'],
+    passing: ['writes-waiting'],
   },
   {
     name: 'flow control pauses all writes',

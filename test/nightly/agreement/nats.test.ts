@@ -129,7 +129,8 @@ const OF_CURRENT: Situation<Nats>[] = [
         const { replicas = [] } = (await cluster.request('$JS.API.STREAM.INFO.OUTER')).cluster ?? {}
         return replicas.filter(({ current }) => current).length === 2
       })
-      await untilSeen('five servers', ({ moment }) => moment.observations.length === 5)
+      const five = await untilSeen('five servers', ({ moment }) => moment.observations.length === 5)
+      await untilSeen('enough polls of them for a tape', ({ moment }) => moment.atMs > five.moment.atMs + 8_000)
       for (const name of SPARES) await cluster.servers.kill(name)
       await untilFiring('quorum-lost')
       const { derivation } = await untilSeen('no quorum', (seen) => seen.derivation.writes === 'partial')

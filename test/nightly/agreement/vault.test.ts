@@ -17,7 +17,7 @@ const FULL_AUDIT_DISK: Situation<HashiCorpCluster> = {
     fillDisk(folder, 0)
   },
   writes: 'refused',
-  says: /Authenticated requests to n\d fail \(status 500/,
+  says: /Authenticated requests to n\d are failing \(status 500/,
   alerts: ['vault.requests-failing'],
   step: 'read-log',
 }

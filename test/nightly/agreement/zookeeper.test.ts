@@ -147,6 +147,7 @@ table({ hasObserver: true, properties: ['zookeeper.enforceQuota=true'] }, [
     },
     restore,
     writes: 'accepted',
+    late: { because: 'the member responds at the address that it advertises', alerts: [] },
     alerts: ['not-observed'],
     step: 'check-route',
   },

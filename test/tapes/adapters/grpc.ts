@@ -24,6 +24,7 @@ export function grpc(deck: Deck, endpoint: string, open: () => GrpcChannel): Omi
         send: () => send(request).then((reply) => (reply instanceof GrpcError ? Promise.reject(reply) : reply)),
         timeout: { ms: request.timeoutMs, error: deadlineExceeded },
         outcomeOf,
+        concernsLogin: (error) => (error.includes('user name is empty') ? !request.metadata['token'] : undefined),
         encode: (reply) => JSON.stringify([...reply]),
         decode: (text) => Buffer.from(JSON.parse(text)),
         unavailable: () => {

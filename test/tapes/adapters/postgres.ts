@@ -26,7 +26,10 @@ export async function postgres(
 ): Promise<PgConnection> {
   const session = new Session<PgConnection>(deck, 'postgres', transport, isQueryError)
   const statements = new Map<string, string>()
-  await session.connect(open, undefined, transport.access.options?.['database'] || DEFAULTS.database)
+  await session.connect(open, undefined, (error) => {
+    const database = /database(?:: | \\")(\w+)/.exec(error)?.[1]
+    return database ? database === (transport.access.options?.['database'] || DEFAULTS.database) : undefined
+  })
   const pid = session.wire?.pid ?? OWN_PID
 
   /** The name of a prepared statement depends on the session, so its text identifies it. */

@@ -29,11 +29,15 @@ export class Session<Wire> {
     return !this.#socket.destroyed
   }
 
-  async connect(open: () => Promise<Wire>, onPush?: Listener['onPush'], database?: string): Promise<void> {
+  async connect(
+    open: () => Promise<Wire>,
+    onPush?: Listener['onPush'],
+    concernsLogin?: Exchange<void>['concernsLogin'],
+  ): Promise<void> {
     await this.#exchange({
       request: '(connect)',
       role: 'connect',
-      database,
+      concernsLogin,
       send: async () => void (this.wire = await open()),
       unavailable: unreachable,
     })
