@@ -50,6 +50,8 @@ export function kafka(deck: Deck, transport: MemberConnection, open: () => Wire)
     })
     return real
   })
+  // A channel that is closed at once never sends.
+  connected.catch(ignore)
   return {
     get failure() {
       return real?.failure ?? (session.isOpen ? null : session.failure)
