@@ -50,6 +50,8 @@ function stateOf(node: TopologyNode, { record, symptoms }: TrackedIncident): Rep
   // A member that cannot follow seems to catch up at each attempt.
   const last = record.facts?.members.find(({ nodeId }) => nodeId === node.id)?.state
   if (state === 'catching-up' && alerted !== undefined && alerted === last) return alerted
+  const isFiring = symptoms.some(({ alert, nodeIds }) => alert?.phase === 'firing' && nodeIds.includes(node.id))
+  if (last === 'diverged' && isFiring) return last
   // The manager of a member that has just come back is still rewinding or connecting it.
   const fault = confirmed.length > 0 ? (state ?? alerted) : null
   const isSplit = present.some(({ cause }) => cause === 'two-primaries')

@@ -127,7 +127,9 @@ function subjectOf(record: BaseIncidentRecord, facts: Facts, member: PendingRepa
   const { nodeId, name, state } = member
   const risk = factOf(record, member)?.risk
   const loss = losses.findLast(({ finding }) => finding.formerPrimaryId === nodeId)
-  const wasReplaced = loss ? loss.formerPrimary !== 'rejoined' : failover?.from === name && failover.to !== name
+  // A member that has diverged seems to rejoin at each attempt to stream.
+  const hasRejoined = loss?.formerPrimary === 'rejoined' && factOf(record, member)?.state !== 'diverged'
+  const wasReplaced = loss ? !hasRejoined : failover?.from === name && failover.to !== name
   if (risk === 'superseded' || (cost.hasPrimary && wasReplaced && !facts.hasLeader && failover?.to !== name))
     return null
   return {
