@@ -22,6 +22,15 @@ const QUICK = [
   'mysql.conflicting-row',
   'mongodb.bursts',
   'etcd.freeze',
+  'consul.both-followers-are-killed.agreement',
+  'docker-swarm.a-manager-restarts-with-autolock.agreement',
+  'k8s.one-api-server-is-cut-off-from-etcd.agreement',
+  'kafka.one-replica-with-a-minimum-of-two.agreement',
+  'nats.a-replica-hangs.agreement',
+  'nomad.both-followers-are-killed.agreement',
+  'rabbitmq.two-members-are-stopped-on-running-nodes.agreement',
+  'vault.both-followers-are-killed.agreement',
+  'zookeeper.the-disk-of-a-standalone-server-hangs.agreement',
 ]
 const VERDICTS = 'test-results/replay'
 const SHOWN_CHARACTERS_MAX = 240

@@ -177,6 +177,7 @@ const WITHOUT_LOGIN: readonly Row[] = [
     },
     writes: 'accepted',
     says: /Patroni may promote it/,
+    late: { because: 'no loss was seen, and this step begins with a backup too', steps: ['rebuild-by-hand'] },
     alerts: ['data-lost', 'patroni.diverged-candidate', 'standby-astray'],
     passing: ['no-leader', 'node-failed', 'patroni.not-running'],
     severity: 'critical',

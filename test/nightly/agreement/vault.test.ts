@@ -80,5 +80,6 @@ hashiCorpAgreement('vault', [
     alerts: [],
     // The active node does not respond while it restores.
     passing: ['node-failed'],
+    followsRestart: true,
   },
 ])
