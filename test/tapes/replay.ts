@@ -2,7 +2,7 @@
 import { existsSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { newMessages, type Evidence } from '#contract/diagnosis'
-import { present, truncate } from '#core/base'
+import { truncate } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
 import { resetPhases } from '#console/engines/polling/phase'
 import { sleep } from '#console/platform/time/wait'
@@ -70,7 +70,8 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
   }
   const unrecorded = [...player.unrecorded]
   return {
-    verdict: present(verdict, 'a span has the verdict'),
+    // A console that is still attaching at that time has shown nothing.
+    verdict: verdict ?? { atMs: verdictMs, summary: null, alerts: [], incidents: [], evidence: [] },
     snapshots,
     transcript: transcript.lines,
     unrecorded,
