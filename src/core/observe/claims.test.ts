@@ -274,6 +274,16 @@ describe('blindness is no outage', () => {
     expect(seen(['n1', 'n2'].map((id) => away(id, 'refused')))).toMatchObject({ state: 'no-quorum', writes: 'refused' })
   })
 
+  test('a majority that has died behind a port proxy is an outage once the last voter has no leader', () => {
+    const stateWith = (follows: string | null, own = {}) =>
+      seen([away('n1', 'unknown', own), away('n2', 'unknown', own), responding('n3', { leader: follows })]).state
+    expect([stateWith(null), stateWith('n1'), stateWith(null, { isOwnLimit: true })]).toEqual([
+      'no-quorum',
+      'unknown',
+      'unknown',
+    ])
+  })
+
   test('a silent primary is down only once the others miss it too', () => {
     expect(seen([away('n1', 'timeout'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({
       writes: 'unknown',

@@ -32,9 +32,20 @@ function isKnownDown(
   )
 }
 
+/**
+ * True if a voter's poll fails with an error, as behind a port proxy, and the voters that respond have no leader. That
+ * proves as much as a timeout does.
+ */
+function isMissed({ rule, voters, unobserved }: GroupState, { id, stale, observation }: MemberState): boolean {
+  if (rule === 'primary' || stale || unobserved.has(id)) return false
+  if (observation?.reachability !== 'unknown' || !isRemote(observation) || observation.isOwnLimit) return false
+  const responding = voters.filter(({ answering }) => answering)
+  return responding.length > 0 && responding.every(({ group }) => group?.leaderId === null)
+}
+
 /** True if the member may be participating without the console's knowledge. */
 function mayParticipateUnseen(groupState: GroupState, member: MemberState, othersRespond: boolean): boolean {
-  if (!member.answering) return !isKnownDown(groupState, member, othersRespond)
+  if (!member.answering) return !isKnownDown(groupState, member, othersRespond) && !isMissed(groupState, member)
   return (
     member.group === null ||
     hasUnreachableSource(member.group) ||
