@@ -64,13 +64,6 @@ const inShards = (count, options, rest) => ({
   of: (shard) => ({ argv: [E2E, ...options, `--shard=${shard}/${count}`] }),
   ...rest,
 })
-const TAPED = ['etcd', 'mariadb', 'mongodb', 'mysql', 'patroni', 'postgres', 'redis', 'sentinel']
-/** Tapes test the judgement in CI. For an engine without tapes, only the live runs do. */
-const UNTAPED_GUARDS = Object.fromEntries(
-  enginesIn('agreement')
-    .filter((engine) => !TAPED.includes(engine))
-    .map((engine) => [engine, [...OBSERVING, ...modules('alerting', 'diagnosis')]]),
-)
 /** More beds of these at once overload a small machine. */
 const BEDS_MAX = { kafka: '1', opensearch: '1', rabbitmq: '2' }
 const ensureRepairTools = () => ensureCurrentEngines(['mysql-client'])
@@ -87,14 +80,12 @@ export const PARTS = {
   agreement: byFile('agreement', {
     about: "[The summary's claims](../reference/summary.md#how-the-claims-are-tested) against writes, and `faults`",
     guards: [CLIENTS, LOOPBACK],
-    guardsOf: UNTAPED_GUARDS,
     env: { ...CURRENT, AGREEMENT_REPORT },
     before: ensurePlatforms,
   }),
   faults: {
     about: '[Generic faults and harmless loads](test-bed.md#generic-faults-and-false-alarms)',
     guards: [CLIENTS, BED, 'test/bed/progress'],
-    guardsOf: UNTAPED_GUARDS,
     // An engine that stores no users' data has no generic faults.
     engines: enginesIn('agreement').filter((engine) => !['docker', 'k8s'].includes(engine)),
     of: (engine) => ({
@@ -207,7 +198,8 @@ export const PARTS = {
   causes: {
     about: 'Faults whose [cause](../reference/causes.md) the incident must name',
     guards: [CLIENTS, modules('diagnosis/logs', 'hosts/detection'), BED, 'test/bed/causes'],
-    guardsOf: UNTAPED_GUARDS,
+    // Its tapes have no logs.
+    guardsOf: { kafka: [OBSERVING, modules('alerting', 'diagnosis')] },
     engines: [...enginesIn('nemesis'), 'kafka'],
     of: (engine) => ({
       argv: vitest('--project=nightly', 'test/nightly/causes'),
@@ -218,7 +210,7 @@ export const PARTS = {
   tapes: {
     about: 'Records each situation of the [tapes](tapes.md) again, into `test-results/tapes`',
     guards: [BED, 'test/tapes/adapters', 'test/tapes/situations'],
-    engines: TAPED,
+    engines: ['etcd', 'mariadb', 'mongodb', 'mysql', 'patroni', 'postgres', 'redis', 'sentinel'],
     estimatedSeconds: 300,
     of: (engine) => ({ argv: vitest('--project=nightly', 'test/nightly/tapes'), env: { SITUATIONS: engine } }),
   },
