@@ -180,7 +180,7 @@ async function compare<Cluster extends { target(): Target }>(
   expect(await tryWrite(cluster), 'the situation lasted').toBe(row.writes)
   await expectIncident(watched, sinceMs, incidentOf(row))
   await taping?.leave(holds, row.alerts.includes('connections-rejected') ? FIRST_PROBE_MS : undefined)
-  await taping?.save(`${engine}.${row.name.replaceAll('.', '-')}.agreement`, { writer: null, truth: truthOf(row) })
+  await taping?.save(`${engine}.${row.name.replaceAll(/\W+/g, '_')}.agreement`, { writer: null, truth: truthOf(row) })
 
   if (mismatch) throw mismatch
 
