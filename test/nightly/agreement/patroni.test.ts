@@ -31,6 +31,16 @@ async function makeSynchronous(cluster: PatroniCluster, isStrict: boolean): Prom
   await until('a synchronous standby', PATIENCE_MS, () => cluster.stored('sync').includes('"sync_standby":"p'))
 }
 
+/** Patroni restarts the leader's PostgreSQL for this. Until it runs again, the cluster really has no leader. */
+async function makeStandbyCluster(cluster: PatroniCluster, source: object): Promise<void> {
+  await cluster.call('PATCH', '/config', { standby_cluster: source })
+  await until('a running standby leader', PATIENCE_MS, async () => {
+    const response = await fetch(`http://${cluster.endpointOf(await cluster.leader())}/patroni`)
+    const { role, state } = (await response.json()) as { role?: string; state?: string }
+    return role === 'standby_leader' && state === 'running'
+  })
+}
+
 const PAUSED = 'patroni.paused (pending)'
 
 const STOPPED_FOR_UPGRADE: Row = {
@@ -125,7 +135,7 @@ const WITHOUT_LOGIN: readonly Row[] = [
   },
   {
     name: 'a standby cluster',
-    arrange: configure({ standby_cluster: { restore_command: 'false' } }),
+    arrange: (cluster) => makeStandbyCluster(cluster, { restore_command: 'false' }),
     writes: 'refused',
     says: /standby cluster/,
     alerts: [],
@@ -133,8 +143,7 @@ const WITHOUT_LOGIN: readonly Row[] = [
   },
   {
     name: 'a standby cluster is receiving nothing from its source',
-    arrange: async (cluster) =>
-      configure({ standby_cluster: { host: '127.0.0.1', port: (await freePorts(1))[0] } })(cluster),
+    arrange: async (cluster) => makeStandbyCluster(cluster, { host: '127.0.0.1', port: (await freePorts(1))[0] }),
     writes: 'refused',
     says: /is not receiving WAL/,
     alerts: ['patroni.source-lost'],
