@@ -214,6 +214,8 @@ agreement<RabbitMq>('RabbitMQ', {
       canLose: 1,
       alerts: ['delivery-stalled'],
       step: 'check-consumers',
+      // RabbitMQ does not tell when it last delivered, so each console has to see the count stand still.
+      lateNeedsMs: 65_000,
       async arrange(cluster, { untilFiring }) {
         await (await cluster.hold(SECOND, '/')).hoard('orders')
         for (const node of NODES) await cluster.publish(node, '/', 'orders')

@@ -53,6 +53,8 @@ export interface Situation<Cluster> extends ExpectedIncident {
   /** Alerts that may fire and resolve on the way there. */
   readonly passing?: readonly string[]
   readonly late?: TapedRow['late']
+  /** How much longer the tape runs, if a console that attaches late needs that long to see the fault. */
+  readonly lateNeedsMs?: number
   /** Shorter delays for rules that would wait for minutes, by code. */
   readonly pendingForMs?: Readonly<Record<string, number>>
 }
@@ -179,7 +181,7 @@ async function compare<Cluster extends { target(): Target }>(
   const mismatch = await expectClaims(row, cluster.target(), watched, sinceMs).catch((error: unknown) => error)
   expect(await tryWrite(cluster), 'the situation lasted').toBe(row.writes)
   await expectIncident(watched, sinceMs, incidentOf(row))
-  await taping?.leave(holds, row.alerts.includes('connections-rejected') ? FIRST_PROBE_MS : undefined)
+  await taping?.leave(holds, row.alerts.includes('connections-rejected') ? FIRST_PROBE_MS : row.lateNeedsMs)
   await taping?.save(`${engine}.${row.name.replaceAll(/\W+/g, '_')}.agreement`, { writer: null, truth: truthOf(row) })
 
   if (mismatch) throw mismatch

@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net'
+import { onTestFinished } from 'vitest'
 import type { Target } from '#contract/engines'
 import { present } from '#core/base'
 import { canStallDisks, firewallBefore, stallDisk, type Firewall } from '../../integration/engines/support/hanging'
@@ -240,6 +241,10 @@ table({ words: 'srvr,mntr,conf,cons', settings: ['maxClientCnxns=20', `maxSessio
       for (let count = 0; count < 20; count += 1) await ensemble.connectFrom(APPLICATION)
       ensemble.application = APPLICATION
       await ensemble.disturb([])
+      // Other hosts keep writing. Commits that ended with the first rejection would show that a writer is locked out.
+      let host = 0
+      const others = setInterval(() => void ensemble.connectFrom(`127.0.1.${(host++ % 250) + 1}`), 1_000)
+      onTestFinished(() => clearInterval(others))
     },
     writes: 'partial',
     mayBeReader: true,
