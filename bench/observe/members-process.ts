@@ -38,16 +38,21 @@ export interface RoundsSeen {
   readonly longestGapMs: number
 }
 
-let polls: { cluster: number; count: number; lastAtMs: number; longestGapMs: number }[] = []
+type Polled = Record<'cluster' | 'count' | 'lastAtMs' | 'longestGapMs', number>
+
+let polls: Polled[] = []
 let countedSinceMs = performance.now()
 let silentClusters = 0
 
 function roundsSeen({ intervalMs }: Rounds): RoundsSeen {
   const nowMs = performance.now()
   const due = Math.floor((nowMs - countedSinceMs) / intervalMs) - 1
+  const gapOf = ({ longestGapMs, lastAtMs }: Polled): number => Math.max(longestGapMs, nowMs - lastAtMs)
+  // In a run of few rounds, the allowance would hide a skipped one.
+  const missedOf = (each: Polled): number => Math.max(0, due - each.count, Math.round(gapOf(each) / intervalMs) - 1)
   const seen = {
-    missed: polls.reduce((sum, { count }) => sum + Math.max(0, due - count), 0),
-    longestGapMs: Math.max(...polls.map(({ longestGapMs, lastAtMs }) => Math.max(longestGapMs, nowMs - lastAtMs))),
+    missed: polls.reduce((sum, each) => sum + missedOf(each), 0),
+    longestGapMs: Math.max(...polls.map(gapOf)),
   }
   for (const each of polls) Object.assign(each, { count: 0, longestGapMs: 0 })
   countedSinceMs = nowMs
