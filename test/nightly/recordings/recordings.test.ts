@@ -1,5 +1,5 @@
-/** Makes the shipped recordings. The export reads what the last staging kept, so it can run alone. */
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+/** Makes the shipped recordings. The check reads what the last staging kept, so it can run alone. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
@@ -11,7 +11,7 @@ import type { WriteReport } from '../../integration/engines/support/operations-w
 import { temporaryFolder } from '../../integration/support/folders'
 import { run } from '../../integration/support/quorate'
 import { SCENES } from './scenes'
-import { PACE, stage } from './stage'
+import { PACE, RECORDING, stage } from './stage'
 
 const IS_UPDATE = process.env['RECORDINGS'] === 'update'
 const TARGET = inRoot(IS_UPDATE ? 'resources' : 'test-results', 'recordings')
@@ -32,13 +32,8 @@ describe.runIf(canBoot())('recordings', () => {
   // One at a time: three stacks starve their consoles on two cores.
   test.for(SHIPPED_RECORDINGS)('stage %s', { timeout: 900_000 }, (name) => stage(SCENES[name], folderOf(name)))
 
-  test.for(SHIPPED_RECORDINGS)('export %s', async (name) => {
-    const [data, file] = [temporaryFolder(), path.join(temporaryFolder(), name + RECORDING_EXTENSION)]
-    cpSync(path.join(folderOf(name), 'data'), data, { recursive: true })
-    const { incidents } = await quorate(data, 'incidents', '--since', '365d')
-    expect(incidents).toMatchObject([{ rootCause: { kind: SCENES[name].cause }, toRepair: [] }])
-    await quorate(data, 'incidents', 'export', incidents[0].id, file)
-
+  test.for(SHIPPED_RECORDINGS)('check %s', async (name) => {
+    const file = path.join(folderOf(name), RECORDING)
     const writer: WriteReport = JSON.parse(readFileSync(path.join(folderOf(name), 'writer.json'), 'utf8'))
     const content = readFileSync(file)
     const { title, loss, writes } = (await quorate(temporaryFolder(), 'open', file)).incident
@@ -51,11 +46,12 @@ describe.runIf(canBoot())('recordings', () => {
     expect(downtime.atMostMs).toBeGreaterThanOrEqual(writer.longestPauseMs - WRITER_DELAY_MS)
 
     const text = gunzipSync(content).toString()
+    expect(text.includes('"lostCommits"'), 'it lists the lost commits').toBe(writer.lost > 0)
     expect(OF_THIS_MACHINE.exec(text)?.[0]).toBeUndefined()
     expect([inRoot(), cacheDirectory(), PASSWORD].filter((each) => text.includes(each))).toEqual([])
     if (IS_UPDATE) expect(text.includes('"isUntimed"'), 'the console was starved').toBe(false)
     expect(content.length).toBeLessThan(BYTES_MAX)
     mkdirSync(TARGET, { recursive: true })
-    writeFileSync(path.join(TARGET, path.basename(file)), content)
+    writeFileSync(path.join(TARGET, name + RECORDING_EXTENSION), content)
   })
 })

@@ -1,5 +1,5 @@
-/** Plays a scene under a writer, and keeps the console's data directory with what the writer saw. */
-import { cpSync, rmSync, statSync, writeFileSync } from 'node:fs'
+/** Plays a scene under a writer, and keeps its recording with what the writer saw. */
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect } from 'vitest'
 import type { Incident } from '#contract/incidents'
@@ -13,6 +13,7 @@ import type { Scene } from './scenes'
 import { deployStack, HOSTS, type Stack } from './stack'
 
 export const PACE = { clients: 2, writeMs: 120, retryMs: 300, reconnectMs: Infinity }
+export const RECORDING = 'incident.qrec'
 /** Before the fault and after the repair, so that charts show the normal state. */
 const CALM_MS = { before: 30_000, after: 12_000 }
 const POLL = { timeout: 2 * PATIENCE_MS, interval: 500 }
@@ -51,17 +52,24 @@ async function play(stack: Stack, scene: Scene): Promise<WriteReport> {
   }
 }
 
-/** Replaces `folder` with `data` and `writer.json`. */
+/** Exports while the hosts still run, because the lost commits are read on the former primary's. */
+async function exportIncident({ db, quorate }: Stack, { cause }: Scene): Promise<string> {
+  const { incidents } = JSON.parse((await quorate.succeed('incidents')).stdout)
+  expect(incidents).toMatchObject([{ rootCause: { kind: cause }, toRepair: [] }])
+  const file = path.join(db.bed.directory, RECORDING)
+  await quorate.succeed('incidents', 'export', incidents[0].id, file)
+  return file
+}
+
+/** Replaces `folder` with `RECORDING` and `writer.json`. */
 export async function stage(scene: Scene, folder: string): Promise<void> {
+  rmSync(folder, { recursive: true, force: true })
   const cgroup = new Cgroup()
   try {
     await using bed = await Bed.start([...HOSTS, 'app', 'console'], { sshUser: 'plain' })
     const stack = await deployStack(bed, cgroup, scene.cluster)
     const report = await play(stack, scene)
-    await stack.quorate.host.stop('quorate')
-    rmSync(folder, { recursive: true, force: true })
-    const filter = (file: string): boolean => !statSync(file).isSocket()
-    cpSync(stack.quorate.dataDirectory, path.join(folder, 'data'), { recursive: true, filter })
+    cpSync(await exportIncident(stack, scene), path.join(folder, RECORDING))
     writeFileSync(path.join(folder, 'writer.json'), JSON.stringify(report))
   } finally {
     await cgroup.remove()
