@@ -3,13 +3,14 @@
  * is writable, so the plan asks the hosts that it can, and the run first rewrites the file unchanged.
  */
 import { listedNames, remedy, t } from '#core/base'
+import { namesOf } from '#console/operations/members'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { parseConninfo, secretsOf } from '../conninfo'
 import { asOwner, hostOf, runWithPreamble } from './host'
 import type { PgCondition } from './promotion-conditions'
 import { QUICK_MS, setStatement, type PgStep } from './promotion-steps'
-import { namesOf, readServer, readSetting, type Member, type PgContext } from './server'
+import { readServer, readSetting, type Member, type PgContext } from './server'
 
 export const ALTER_SYSTEM = 'alter-system'
 const SETTING = 'primary_conninfo'

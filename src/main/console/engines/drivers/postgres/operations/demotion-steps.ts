@@ -1,5 +1,6 @@
 /** The steps that turn the primary into a standby. SQL cannot do that, so they run on its host. */
 import { commandFailure } from '#console/operations/command-failure'
+import { namesOf } from '#console/operations/members'
 import { runStart } from '#console/operations/restart/transition'
 import { joined, listedNames, remedy, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
@@ -9,7 +10,7 @@ import { besideServer } from '#console/operations/deployment'
 import { timelineOf } from '../wal-positions'
 import { asOwner, outputOf, parseControlData, runWithPreamble, type Host } from './host'
 import { readLog, type PgStep } from './promotion-steps'
-import { namesOf, readPosition, readStatus, type Member, type Named, type PgContext } from './server'
+import { readPosition, readStatus, type Member, type Named, type PgContext } from './server'
 import type { Follower } from './succession'
 
 export interface Demotion {

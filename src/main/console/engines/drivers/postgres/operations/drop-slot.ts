@@ -1,11 +1,12 @@
 /** Drops a replication slot that nothing is connected to, which releases the WAL that it retains. */
 import { listedNames, t } from '#core/base'
+import { namesOf } from '#console/operations/members'
 import type { ClusterSnapshot, Verb } from '#console/operations/verb'
 import type { PostgresControl } from './control'
 import { privilegesCondition, REPLICATION } from './privileges'
 import type { PgCondition } from './promotion-conditions'
 import { dropSlotsStep } from './promotion-steps'
-import { asking, named, namesOf, readStatus, type Named } from './server'
+import { asking, named, readStatus, type Named } from './server'
 import { toSlotObservation } from '../slots'
 
 const slotsByMember = ({ moment }: ClusterSnapshot) =>

@@ -7,6 +7,7 @@ import { isUnknown } from '#core/observation'
 import { formatBytes } from '#core/observe'
 import { commandFailure } from '#console/operations/command-failure'
 import { FENCED, stopByHand } from '#console/operations/fenced-condition'
+import { namesOf } from '#console/operations/members'
 import { OperationError, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { joinHostPort } from '#console/engines/polling/membership'
@@ -43,7 +44,6 @@ import {
   hasUpstream,
   membersIn,
   named,
-  namesOf,
   readMember,
   readResponding,
   upstreamOf,

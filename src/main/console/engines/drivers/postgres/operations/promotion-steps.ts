@@ -2,10 +2,11 @@
 import pg from 'pg'
 import * as v from 'valibot'
 import { listed, listedNames, t } from '#core/base'
+import { namesOf } from '#console/operations/members'
 import { OperationError, type Step } from '#console/operations/verb'
 import { formatConninfo, secretsOf, type Conninfo } from '../conninfo'
 import { IN_RECOVERY, type PostgresControl } from './control'
-import { namesOf, readConninfo, readSetting, readStatus, type Named, type PgContext, type SettingName } from './server'
+import { readConninfo, readSetting, readStatus, type Named, type PgContext, type SettingName } from './server'
 import { changesSyncNames, followsPromptly, missingSlotsOf, type Follower, type Succession } from './succession'
 import { requiredCount } from './sync-names'
 

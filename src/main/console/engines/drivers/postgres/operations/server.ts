@@ -203,8 +203,6 @@ export const membersIn = (cluster: ClusterSnapshot, servers: Servers): Member[] 
     const server = servers[member.id]
     return server === undefined ? [] : [{ ...member, server }]
   })
-export const namesOf = (members: readonly Pick<Named, 'name'>[]): string => members.map(({ name }) => name).join(', ')
-
 export const observationOf = ({ moment }: ClusterSnapshot, id: string): NodeObservation | undefined =>
   moment.observations.find(({ nodeId }) => nodeId === id)
 

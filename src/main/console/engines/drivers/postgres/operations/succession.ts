@@ -1,12 +1,13 @@
 /** How the members are configured once a standby has become the primary. Pure. */
 import { listedNames, t, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
+import { namesOf } from '#console/operations/members'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { addressesOf, type Conninfo } from '../conninfo'
 import { DEFAULTS } from '../constants'
 import { isLocalHost } from '../identity'
-import { applicationNameOf, isDelayed, namesOf, type Member, type Server } from './server'
+import { applicationNameOf, isDelayed, type Member, type Server } from './server'
 import { listedCount, requiredCount } from './sync-names'
 
 export interface Address {

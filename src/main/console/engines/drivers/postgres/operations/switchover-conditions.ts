@@ -4,6 +4,7 @@ import * as v from 'valibot'
 import type { Explanation } from '#contract/plans'
 import { bySurface, listedNames, remedy, t } from '#core/base'
 import { commandFailure } from '#console/operations/command-failure'
+import { namesOf } from '#console/operations/members'
 import { ATTACH_PROJECT, whyOutsideVolume } from '#console/operations/repair/host'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import { shellQuote } from '#main/ssh/shell'
@@ -16,7 +17,6 @@ import { CANDIDATE_READY, CHECK_TIMEOUT_MS, PLAN_AGAIN, settingProblem, type PgC
 import {
   asking,
   formatLsn,
-  namesOf,
   reaches,
   readMember,
   readPosition,

@@ -7,6 +7,7 @@ import { joined, listed, listedNames, present, remedy, t, type Translations } fr
 import type { Refusal } from '#contract/operations'
 import { managerOf } from '#core/observation'
 import { managedBy } from '#console/operations/managers'
+import { namesOf } from '#console/operations/members'
 import type { ClusterSnapshot, Procedure, Verb } from '#console/operations/verb'
 import { ALTER_SYSTEM, alterSystemCondition, alterSystemStep } from './alter-system'
 import { casualtyWarnings, readCasualties, type Casualties } from './casualties'
@@ -35,7 +36,6 @@ import {
   isDelayed,
   membersIn,
   named,
-  namesOf,
   reaches,
   readPosition,
   readResponding,
