@@ -43,7 +43,7 @@ describe.runIf(canRun(mysql)).concurrent('mysql', () => {
     const { code, run } = await applying
     // The clone may have given way. The member's delay is then that which the console has last heard.
     if (code !== 0) {
-      expect(run?.failure?.message).toMatch(/gave way|writes/)
+      expect(run?.failure?.message).toMatch(/gave way|Writes on .* stalled/)
       await performOnce(site, ...rebuild)
     }
     expect.soft(await db.query('n3', 'SELECT @@max_connections')).toBe('77')

@@ -62,6 +62,7 @@ export const BY_HAND: Readonly<Record<string, Instruction>> = {
   'step.await-failover': onlyLook,
   'step.await-writes': onlyLook,
   'step.await-catch-up': onlyLook,
+  'step.await-logs': onlyLook,
   'step.await-end': onlyLook,
   'step.check-directly': onlyLook,
   'step.await-operation': awaitOperation,
