@@ -13,6 +13,7 @@ import { cliIn, CURRENT, install, INSTALLED, PREVIOUS } from './releases'
 
 export const LISTEN = '127.0.0.1:8123'
 const PAGER_PORT = 9000
+const SERVER_NICE = -10
 /** Longer than a new server's grace for stored alerts, and than it takes to find a stall. */
 const QUIET_MS = 30_000
 /** Of the engines whose grants stand on another engine's page. */
@@ -32,6 +33,16 @@ async function stateOf(server: BedConsole, cluster = CLUSTER) {
 
 export async function untilHealthy(server: BedConsole, cluster = CLUSTER): Promise<void> {
   await until(`a healthy ${cluster}`, PATIENCE_MS, async () => (await stateOf(server, cluster)) === 'quorate')
+}
+
+/**
+ * A real server does not share its cores with the databases and with another test. A starved one rightly pages.
+ * Where Linux schedules by session, only the session's nice value counts, and each service of the bed is one.
+ */
+async function prioritize({ host }: BedConsole): Promise<void> {
+  await host.run(`pid=$(cat /run/services/quorate.pid)
+    renice ${SERVER_NICE} -g $pid
+    [ ! -e /proc/$pid/autogroup ] || echo ${SERVER_NICE} >/proc/$pid/autogroup`)
 }
 
 async function notifyingAlerts(server: BedConsole) {
@@ -97,6 +108,7 @@ export class Installation {
         ...(isDeclared && { settings: { pollInterval: '1s' }, receivers: [{ name: 'pager', kind: 'webhook', url }] }),
       },
     })
+    for (const server of site.consoles) await prioritize(server)
     const route = `route add ${CLUSTER} --host app --listen ${app.address}:${ROUTE.port}`
     await site.quorate.succeed(...route.split(' '), ...(engine.name === 'nats' ? ['--group', 'APP/WRITTEN'] : []))
     if (!isDeclared) await site.quorate.succeed('alerts', 'receivers', 'add', '--name', 'pager', '--url', url)
@@ -140,6 +152,7 @@ export class Installation {
     const state = await stateOf(server)
     await server.host.stop('quorate')
     await server.start()
+    await prioritize(server)
     if (this.site.consoles.length > 1)
       await until('a standby', PATIENCE_MS, async () => (await server.call('system.status', {})).ha?.role === 'standby')
     await until('the earlier state, or health', PATIENCE_MS, async () =>
