@@ -19,6 +19,7 @@ import {
   type DerivedGroup,
 } from './derive-group'
 import type { DerivationState } from './derivation-state'
+import { duplicatesOf, withoutDuplicates } from './duplicates'
 import { withoutSupersededIssues } from './engine-issues'
 import { multiGroupSummary } from './multi-group-summary'
 import { groupMomentOf, type GroupRanking, type GroupRow, type Placement, type GroupVerdict } from './group-table'
@@ -325,7 +326,8 @@ export function deriveMultiGroup(
     groupStateOf(membersOnlyMoment(ranking), asOfMs, thresholds),
   ]
   const writers = totals.kinds.reduce((sum, { kind, total }) => sum + (isWritableKind(kind) ? total : 0), 0)
-  const topology = topologyOfAll(ranking, groupState, totals, derivedOf)
+  const duplicates = duplicatesOf(groupState, totals)
+  const topology = withoutDuplicates(topologyOfAll(ranking, groupState, totals, derivedOf), duplicates)
   const found = withoutSupersededIssues(
     withoutExplainedIssues([
       ...aggregatedIssues(ranking, derivedOf, writers),
@@ -333,7 +335,7 @@ export function deriveMultiGroup(
       ...metricIssuesOf(groupState, prior.metricIssues),
     ]),
     thresholds,
-  )
+  ).filter(({ code, nodeId = '' }) => code !== 'node-failed' || !duplicates.byName.includes(nodeId))
   const verdicts = [...ranking.cohorts].flatMap(([each, [first]]) =>
     writers === 0 || (first !== undefined && isWritableKind(first.kind)) ? [each] : [],
   )
@@ -367,7 +369,7 @@ export function deriveMultiGroup(
     state,
     need: attentionWith(issues),
     sentence: withNotes(
-      multiGroupSummary(ranking, findings, groupOverviewOf(row.groupId, worst, verdict.need), groupState),
+      multiGroupSummary(ranking, findings, groupOverviewOf(row.groupId, worst, verdict.need), groupState, duplicates),
       findings,
       groupState,
     ),

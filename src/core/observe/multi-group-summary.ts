@@ -12,6 +12,7 @@ import {
 } from './summary'
 import { controlLimit, isUncontrolled } from './control-limit'
 import { NO_FAILOVER, type MarginLimit } from './dependency'
+import type { Duplicates } from './duplicates'
 import { GROUP_CONDITION_TESTS } from './group-ranking'
 import { WRITE_ISSUE_CODES } from './derive-group'
 import type { GroupRanking, GroupVerdict } from './group-table'
@@ -141,13 +142,18 @@ export function multiGroupSummary(
   worst: SummaryInput,
   overview: Pick<GroupOverview, 'groupId' | 'kind' | 'writes' | 'ailment'>,
   members: GroupState,
+  duplicates: Duplicates,
 ): LocalizedMessage {
   const tallies = GROUP_KINDS.filter(isWritableKind)
     .map((kind) => tallyOf(ranking, kind))
     .filter(({ noun }) => noun.total > 0)
   const writers = tallies.reduce((sum, { noun }) => sum + noun.total, 0)
   const input = { ...worst, issues: worst.issues.filter(({ code }) => !COVERED_ISSUE_CODES.includes(code)) }
-  const unreachable = members.memberStates.filter(({ answering, voter }) => voter && !answering)
+  // The summary of a single group calls its members by their names.
+  const omitted = writers === 1 ? duplicates.byAddress : duplicates.byName
+  const unreachable = members.memberStates.filter(
+    ({ id, answering, voter }) => voter && !answering && !omitted.includes(id),
+  )
   const describeUnreachable = (subset: typeof unreachable): LocalizedMessage[] =>
     unreachableMessages({ groupState: members, prior: worst.prior }, subset)
   if (!members.memberStates.some(({ answering }) => answering)) return summaryOf(input)
