@@ -21,6 +21,7 @@ function clusterOf(
   endpoints: string[],
   answers: Record<string, MemberResponse>,
   withheld: ConnectionError | null = null,
+  traits: Pick<Engine, 'forgetsMembers' | 'isSidePort'> = { forgetsMembers: true },
 ) {
   const [asked, clock] = [[] as string[], { nowMs: 0 }]
   const engine: Engine = {
@@ -31,7 +32,7 @@ function clusterOf(
     fields: [],
     rules: [],
     greeting: { send: '', pattern: /toy/ },
-    forgetsMembers: true,
+    ...traits,
     driver: async () =>
       createSessionDriver(engine, ({ endpoint }) => ({
         read: async () => {
@@ -223,6 +224,23 @@ test('a member without an address does not ask for one that the user has given a
   expect(cluster.moment().observations.find(({ nodeId }) => nodeId === 'b')?.reason).toContain(
     'This member’s address may be dead:1, but no member has responded there.',
   )
+})
+
+test.for([
+  ['refused', 'down', ['dead:1', 'dead:2']],
+  ['unknown', 'up', ['dead:1', 'dead:2']],
+  ['unknown', 'down', ['dead:1']],
+  ['unknown', 'down', ['dead:1', 'foreign:1']],
+] as const)('two members without an address are %s if one is %s, and %j is left over', async ([expected, c, given]) => {
+  const own = says('a', {
+    members: [member('a'), ...['b', 'c'].map((id) => ({ ...member(id), addresses: [] }))],
+    report: buildObservation({ rttMs: 1, groups: [], version: '1', peerStatus: { b: 'down', c } }),
+  })
+  const answers = { 'a:1': own, 'foreign:1': says('x', { clusterId: 'other', members: null }) }
+  const { cluster, seen } = clusterOf(['a:1', ...given], answers, null, { isSidePort: true })
+  await cluster.discover()
+  expect(seen()).toEqual({ a: 'ok', b: expected, c: expected })
+  expect(cluster.expected.map(({ endpoint }) => endpoint)).toEqual(['a:1', '', ''])
 })
 
 test('a password that was not kept is not said to be rejected', async () => {

@@ -115,6 +115,8 @@ export class ObservedCluster {
   readonly #refusedHints = new Map<string, NodeObservation>()
   /** The hints at which a replica certainly runs, but that lead nowhere from here. */
   readonly #unreachedHints = new Set<string>()
+  /** The given endpoints that refused their last connection. */
+  readonly #closedPorts = new Set<string>()
   /** When each hinted endpoint was last tried. */
   readonly #hintTriedAtMs = new Map<string, number>()
   /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
@@ -479,6 +481,8 @@ export class ObservedCluster {
     const counts = this.expected.some((member) => member.id === polled.nodeId)
     if (!counts && polled.reachability === 'auth-failed') this.#refusedHints.set(target.endpoint, polled)
     else this.#refusedHints.delete(target.endpoint)
+    if (polled.reachability !== 'refused') this.#closedPorts.delete(target.endpoint)
+    else if (this.#membership.given.includes(target.endpoint)) this.#closedPorts.add(target.endpoint)
     if (this.#closed || !counts || !isEvidence) return polled
     const facts = outcome.ok ? outcome.response.progress : undefined
     this.#options.onPoll?.(polled, facts)
@@ -566,7 +570,7 @@ export class ObservedCluster {
         ok: false,
         connectionError: connectionError(
           'unreachable',
-          'unknown',
+          this.#areUnaddressedMembersDown() ? 'refused' : 'unknown',
           'dns',
           t`${target.name} does not advertise a client address.`,
           unclaimed.length > 0
@@ -723,6 +727,23 @@ export class ObservedCluster {
         ? [...this.#latest.values()].map(({ peerStatus }) => peerStatus?.[nodeId])
         : []
     return reports.includes('up') && !reports.includes('down')
+  }
+
+  /**
+   * True if the others report each member without an address as down, and as many given endpoints are left over, all of
+   * them closed. That takes a complete member list, and does not tell which endpoint is whose.
+   */
+  #areUnaddressedMembersDown(): boolean {
+    const { isSidePort, forgetsMembers } = this.#options.engine
+    if (!isSidePort || forgetsMembers) return false
+    const unaddressed = this.#roster.targets.filter(({ endpoint }) => endpoint === '')
+    const unclaimed = this.#roster.targets.filter(({ memberId }) => memberId === null)
+    const observations = [...this.#latest.values()]
+    return (
+      unclaimed.length === unaddressed.length &&
+      unclaimed.every(({ endpoint }) => this.#closedPorts.has(endpoint)) &&
+      unaddressed.every(({ nodeId }) => observations.some(({ peerStatus }) => peerStatus?.[nodeId] === 'down'))
+    )
   }
 
   #applyReport(report: MembershipReport & { readonly dropsNobody: boolean | undefined }): void {
