@@ -261,6 +261,11 @@ agreement<Nats>('NATS', {
       says: /lame duck/,
       alerts: [],
       passing: ['nats.lame-duck'],
+      late: {
+        because: 'only open connections learn of the mode: the port is closed, and the peers report the server offline',
+        alerts: ['node-failed'],
+        steps: ['start-by-hand'],
+      },
       arrange: async (cluster) => cluster.enterLameDuckMode(leaving(await leaderOf(cluster, 'ORDERS'))),
     },
     {
