@@ -46,14 +46,10 @@ function failedWritesBetween(before: ClientSample, now: ClientSample): number {
   const lookups = Math.ceil((rise('handler_external_lock') - usualLocks) / LOCKS.perLookupBeyond)
   const withoutRow = rise('com_insert') - ((now.rowsOffered ?? NaN) - (before.rowsOffered ?? NaN))
   const denied = rise('access_denied_errors') - rise('aborted_connects')
-  const bounds = [
-    rolledBack,
-    uncommitted,
-    withoutRow,
-    Math.min(withoutEffect, lookups),
-    Math.min(withoutEffect, denied),
-  ]
-  return Math.max(0, ...bounds.filter(Number.isFinite))
+  const bounds = [uncommitted, withoutRow, Math.min(withoutEffect, lookups), Math.min(withoutEffect, denied)]
+  // Writes that queue behind a lock have begun without effect too. One more thread may be just another poll.
+  const queued = Math.max(0, rise('threads_running') - 1)
+  return Math.max(0, rolledBack || 0, ...bounds.map((each) => each - queued).filter(Number.isFinite))
 }
 
 /** Returns a function that takes the sample of each poll. Create one per session. */
