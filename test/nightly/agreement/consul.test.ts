@@ -9,6 +9,8 @@ hashiCorpAgreement('consul', [
     name: 'a client exceeds the rpc_rate of the leader',
     ...COUNTED_LIMIT,
     mayBeReader: true,
+    // The counter must rise in three reads, which are 10 s apart.
+    lateNeedsMs: 35_000,
     says: /is rejecting some requests: rpc_rate/,
     async arrange(cluster) {
       const [leader, { servers }] = [await cluster.leader(), cluster]

@@ -336,6 +336,8 @@ table(
   withStrace(
     ...['the leader', 'a follower'].map((where, rank): Situation<Cluster> => ({
       name: `all disks are slow, and writes at ${where} time out`,
+      // Behind firewalls, chance decides at which of two addresses a slow member is polled, and a tape has only one.
+      prepare: async (cluster) => (cluster.endpoints = [...cluster.etcd.endpoints]),
       arrange: (cluster) => cluster.slowDown(rank),
       writes: 'refused',
       needsHistoryBecause: 'the log still moves every few seconds',
