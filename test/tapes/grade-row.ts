@@ -18,6 +18,9 @@ function* marksOfMargin({ summary }: Verdict, { canLose }: Row): Iterable<Mark> 
   else yield [claimed > canLose ? 'wrong' : 'misleading', `the margin is called ${claimed}, and is ${canLose}`]
 }
 
+/** The incident of a killed member is named after the closed port, and not after its alert. */
+const alertOf = (cause: string): string => (cause === 'refused' ? 'node-failed' : cause)
+
 function* marksOfIncidents({ summary, alerts, incidents }: Verdict, row: Row): Iterable<Mark> {
   const active = alerts.filter(({ phase }) => phase !== 'resolved')
   const isNote = (code: string): boolean =>
@@ -27,7 +30,7 @@ function* marksOfIncidents({ summary, alerts, incidents }: Verdict, row: Row): I
   if (row.alerts.every(isNote)) {
     // A tape can outlast the delay of a pending alert.
     const isExpected = (cause: string): boolean =>
-      row.passing?.includes(cause) || row.alerts.includes(`${cause} (pending)`)
+      row.passing?.includes(alertOf(cause)) || row.alerts.includes(`${cause} (pending)`)
     for (const { cause, judgement } of counted.filter((each) => !isExpected(each.cause)))
       yield [judgement.severity === 'critical' ? 'wrong' : 'misleading', `a false alarm: ${cause}`]
     return
