@@ -284,6 +284,17 @@ describe('blindness is no outage', () => {
     ])
   })
 
+  test.each([
+    ['no standby follows it', null, 'refused'],
+    ['only a cascading standby still has its source', 'n2', 'refused'],
+    ['a standby still follows it', 'n1', 'unknown'],
+  ])('a primary fails its polls behind a port proxy, and %s', (_, source, writes) => {
+    expect(seen([away('n1', 'unknown'), member('n2', null), member('n3', source)])).toMatchObject({
+      writes,
+      codes: writes === 'refused' ? ['node-failed', 'no-leader!'] : ['not-observed'],
+    })
+  })
+
   test('a silent primary is down only once the others miss it too', () => {
     expect(seen([away('n1', 'timeout'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({
       writes: 'unknown',

@@ -34,13 +34,15 @@ function isKnownDown(
 
 /**
  * True if a voter's poll fails with an error, as behind a port proxy, and the voters that respond have no leader. That
- * proves as much as a timeout does.
+ * proves as much as a timeout does. A cascading standby still follows its own source then.
  */
-function isMissed({ rule, voters, unobserved }: GroupState, { id, stale, observation }: MemberState): boolean {
-  if (rule === 'primary' || stale || unobserved.has(id)) return false
+function isMissed({ rule, voters, byId, unobserved }: GroupState, { id, stale, observation }: MemberState): boolean {
+  if (stale || unobserved.has(id)) return false
   if (observation?.reachability !== 'unknown' || !isRemote(observation) || observation.isOwnLimit) return false
   const responding = voters.filter(({ answering }) => answering)
-  return responding.length > 0 && responding.every(({ group }) => group?.leaderId === null)
+  const cascades = ({ group }: MemberState): boolean =>
+    rule === 'primary' && typeof group?.leaderId === 'string' && byId.get(group.leaderId)?.answering === true
+  return responding.length > 0 && responding.every((each) => each.group?.leaderId === null || cascades(each))
 }
 
 /** True if the member may be participating without the console's knowledge. */

@@ -306,7 +306,8 @@ export function fromTlsError(
     return fromSocketError(endpoint, error)
   return connectionError(
     'tls-failed',
-    'auth-failed',
+    // A port proxy closes the connection if its member is dead, so that does not prove that the member runs.
+    ['ECONNRESET', 'EPIPE'].includes(code) ? 'unknown' : 'auth-failed',
     'tls',
     t`The TLS handshake with ${endpoint} failed: ${errorText(error)}.`,
     t`Check that the port uses TLS for clients.`,

@@ -90,6 +90,19 @@ describe('why it failed', () => {
     expect(await member.poll(100)).toMatchObject({ connectionError: { reachability: 'timeout' } })
   })
 
+  test('a port proxy that closes the connection during the TLS handshake has rejected no credentials', async () => {
+    const proxy = createServer((socket) => socket.destroy())
+    await once(proxy.listen(0, '127.0.0.1'), 'listening')
+    const { port } = proxy.address() as AddressInfo
+    const tls = { ca: null, certificate: null, key: null, serverName: null }
+    const member = new EtcdMemberConnection(`127.0.0.1:${port}`, { tls, auth: null, tunnel: null })
+    onTestFinished(() => {
+      member.close()
+      proxy.close()
+    })
+    expect(await member.poll(30_000)).toMatchObject({ connectionError: { reachability: 'unknown' } })
+  })
+
   test('an unknown name is told as one', () => {
     expect(fromSocketError('nowhere.invalid:1', Object.assign(new Error('x'), { code: 'ENOTFOUND' }))).toMatchObject({
       step: 'dns',
