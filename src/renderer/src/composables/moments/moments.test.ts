@@ -1,6 +1,6 @@
 import { createPinia, disposePinia } from 'pinia'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { createApp } from 'vue'
+import { computed, createApp, ref } from 'vue'
 import type { NodeObservation } from '#core/observation'
 import { conditionOf } from '#core/observe'
 import { createConsoleClient } from '#wire/client'
@@ -77,6 +77,19 @@ it('shows no cluster as healthy while the console is silent', async () => {
   expect(new Set(ranking.ranked.map(({ condition }) => condition))).toEqual(new Set(['unknown']))
   await pass(100)
   expect(ranking.ranked.map(({ condition }) => condition)).not.toContain('unknown')
+})
+
+it('shows no cluster as healthy while its writes are being checked', async () => {
+  const { moments, pinia } = await open()
+  const summary = moments.summaryOf('orders').value
+  const evidenceKey = ref('evidence.early')
+  vi.spyOn(moments, 'summaryOf').mockReturnValue(
+    computed(() => summary && { ...summary, evidenceKey: evidenceKey.value }),
+  )
+  const ranking = useRanking(pinia)
+  expect(ranking.of('orders')).toMatchObject({ condition: 'unknown', need: 'well' })
+  evidenceKey.value = 'evidence.idle'
+  expect(ranking.of('orders')?.condition).toBe('healthy')
 })
 
 it('the sidebar and the status bar change state together with the header', async () => {

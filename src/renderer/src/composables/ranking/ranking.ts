@@ -4,7 +4,7 @@ import { isClusterSilenced, rankOf, withOpenRecords, type OpenRecords, type Stat
 import { isSilenceActive } from '#contract/silences'
 import { statusWithoutLink } from '#contract/sites'
 import { diff } from '#core/base'
-import { conditionOf } from '#core/observe'
+import { besideEvidence, conditionOf, type Condition } from '#core/observe'
 import { useAlerts } from '../alerts/alerts'
 import { useSilences } from '../alerts/silences'
 import { useClusters } from '../clusters/clusters'
@@ -58,6 +58,14 @@ export const useRanking = defineStore('ranking', () => {
     if (site !== null && site.state !== 'connected' && (time.isFleetLive || summary === null))
       return statusWithoutLink(site, time.nowMs)
     return summary && withOpenRecords(summary.status, recordsOf(clusterId))
+  }
+  /** A cluster is not shown as healthy while its headline says that writes are still being checked. */
+  function shownConditionOf(clusterId: string): Condition {
+    const status = statusOf(clusterId)
+    const condition = conditionOf(status)
+    if (status === null || condition !== 'healthy') return condition
+    const { key } = besideEvidence(status.sentence, moments.summaryOf(clusterId).value?.evidenceKey)
+    return key === 'writes.checking' ? 'unknown' : condition
   }
   function isSilenced(clusterId: string): boolean {
     // A site's silence does not cover the link to it.
@@ -115,7 +123,7 @@ export const useRanking = defineStore('ranking', () => {
       })
       .sort(worstFirst)
       // Only a row's place waits for a change to last. Its state is the same everywhere at once.
-      .map((each) => (time.isFleetLive ? { ...each, condition: conditionOf(statusOf(each.cluster.id)) } : each)),
+      .map((each) => (time.isFleetLive ? { ...each, condition: shownConditionOf(each.cluster.id) } : each)),
   )
   const byId = computed(() => new Map(ranked.value.map((each) => [each.cluster.id, each])))
   /** True while no data has arrived for the cluster, so that it has no urgency yet. */
@@ -125,6 +133,7 @@ export const useRanking = defineStore('ranking', () => {
     ranked,
     of: (clusterId: string): RankedCluster | undefined => byId.value.get(clusterId),
     statusOf,
+    shownConditionOf,
     isLoading,
   }
 })

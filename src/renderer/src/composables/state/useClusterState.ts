@@ -21,7 +21,7 @@ export function useClusterState(clusterId: () => string) {
 
   const state = useStable(() => {
     const status = ranking.statusOf(clusterId())
-    const condition = conditionOf(status)
+    const condition = ranking.shownConditionOf(clusterId())
     if (status === null) return { condition, headline: t('shell.header.waiting'), evidence: '', line: '', remarks: [] }
     const { key, parameters } = besideEvidence(status.sentence, summary.value?.evidenceKey)
     const whole = formatMessage({ key, parameters })
@@ -39,6 +39,8 @@ export function useClusterState(clusterId: () => string) {
     }
   })
 
+  /** Roles and fault tolerance are known before writes have been checked. */
+  const membersCondition = computed(() => conditionOf(ranking.statusOf(clusterId())))
   const fields = useStable(() => {
     const words: Words = {
       t: (key, parameters = {}) => t(key, parameters, Number(parameters['n'] ?? 1)),
@@ -48,10 +50,10 @@ export function useClusterState(clusterId: () => string) {
       format: format.value,
       formatMessage,
     }
-    const { condition } = state.value
+    const condition = membersCondition.value
     return derivation.value
       ? fieldsOf(derivation.value, condition, words)
       : rosterFields(summary.value?.roster, condition, words)
   })
-  return { summary, state, fields, terms }
+  return { summary, state, membersCondition, fields, terms }
 }

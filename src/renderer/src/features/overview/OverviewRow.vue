@@ -20,7 +20,7 @@ const [format, translate, moments, time] = [useFormat(), useTranslation(), useMo
 const ranking = useRanking()
 const cluster = computed(() => props.ranked.cluster)
 useHistorySubscription(() => cluster.value.id, 'row')
-const { summary, state, fields, terms } = useClusterState(() => cluster.value.id)
+const { summary, state, membersCondition, fields, terms } = useClusterState(() => cluster.value.id)
 const kind = computed(() =>
   [
     cluster.value.isSandbox && t('sandbox.badge'),
@@ -47,7 +47,7 @@ const loadStatus = computed(() => {
   return ranking.isLoading(cluster.value.id) ? 'loading' : 'unavailable'
 })
 const cells = useStable((): Record<'margin' | 'traffic' | 'lag', Measured<string>> => {
-  const { condition } = state.value
+  const condition = membersCondition.value
   if (condition === 'stopped') return { margin: '', traffic: '', lag: '' }
   if (summary.value === null || summary.value.status.state === 'behind') {
     const missing = unknown('not-measured')
