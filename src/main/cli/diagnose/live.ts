@@ -29,6 +29,8 @@ interface LiveRequest extends Request {
 
 const PATIENTLY = { timeoutMs: Math.max(VIA_SSH_TIMEOUT_MS, RECORDING_LIMITS.timeoutMs) }
 const EXAMPLES = `For example: quorate diagnose ${EXAMPLE_ADDRESS}, or quorate diagnose --logs FILE`
+const USE_AN_ADDRESS =
+  'To diagnose a cluster without attaching it, specify a member as HOST:PORT, or compose://PROJECT.'
 
 async function examine(request: LiveRequest, calls: Calls, clusterId: string, isStored = false): Promise<Outcome> {
   const { hosts, watchMs, sinceMs, progress, isUnattached = false } = request
@@ -75,7 +77,8 @@ async function examineNamed(request: LiveRequest, name: string): Promise<Outcome
   if (!found.ok && existsSync(name)) abort('usage', `${name} is a file.`, 'To read the file as a log, add --logs.')
   if (!found.ok && isEmbedded && hasDeclaredClusters(context.flags.data))
     abort('not-found', found.error.message, 'If a configuration file declares the cluster, add --config FILE.')
-  const { id: clusterId, name: fullName, isDeclared } = must(found)
+  if (!found.ok) abort(found.error.code, found.error.message, `${found.error.hint ?? ''} ${USE_AN_ADDRESS}`)
+  const { id: clusterId, name: fullName, isDeclared } = found.value
   if (!isEmbedded && hosts.names.length === 0) return examine(request, context, clusterId, true)
   const { configFile } = await context.call('system.status', {})
   if (isDeclared && configFile !== undefined) return examineDeclared(request, fullName, configFile)
@@ -91,6 +94,8 @@ async function examineNamed(request: LiveRequest, name: string): Promise<Outcome
 export async function diagnoseLive(given: Request, [text, another]: readonly string[]): Promise<Outcome> {
   const { context, environment, progress } = given
   const { flags } = context
+  if (another !== undefined && flags.hosts !== undefined)
+    abort('usage', 'Specify only one cluster.', 'Separate addresses and hosts with commas, as in --hosts db1,db2,db3')
   if (text === undefined || another !== undefined)
     abort('usage', 'Specify one cluster, or log files after --logs.', EXAMPLES)
   const { sshConfig } = sshOptions(flags)
