@@ -83,6 +83,7 @@ export const BY_HAND: Readonly<Record<string, Instruction>> = {
   'step.rebuild-by-hand': copyAndRebuild,
   'step.save-writes': copyAndRebuild,
   'step.isolate-member': isolate,
+  'step.isolate-standby': isolate,
   'step.stop-copy': stopCopy,
   async 'step.isolate-copy'(stage, member) {
     await isolate(stage, member)

@@ -41,6 +41,8 @@ interface Primary {
   readonly copies: Map<string, Position>
   /** The standbys that followed it, and have since been seen at every poll without another source. */
   readonly followers: Set<string>
+  /** The polls saw both its predecessor and its promotion. */
+  readonly isTakeoverSeen: boolean
   /** It has responded since `failedAtMs`. */
   hasReturned?: true
 }
@@ -105,6 +107,10 @@ export class FailoverTracker {
     )
   }
 
+  hasSeenTakeover(groupId: string): boolean {
+    return this.groups.get(groupId)?.primary?.isTakeoverSeen === true
+  }
+
   private recordRole({ nodeId, atMs }: NodeObservation, group: GroupObservation, isGuarded: boolean): void {
     const { groupId, role, forkedAt } = group
     const known = this.groups.get(groupId) ?? { primary: null, standbys: new Set() }
@@ -125,6 +131,7 @@ export class FailoverTracker {
         failedAtMs: null,
         copies: new Map(),
         followers: new Set(),
+        isTakeoverSeen: from?.nodeId === nodeId ? from.isTakeoverSeen : isPromoted && from !== null,
       }
     }
     // It has joined the other primary in a ring, and not replaced it.
@@ -275,9 +282,10 @@ const lostInFiles = ({ onHost }: RecordedLoss): number => (onHost?.unit === 'tra
 
 export const hasLostWrites = (loss: RecordedLoss): boolean => wasLossPolled(loss) || lostInFiles(loss) > 0
 
-export function adviceOnLoss({ formerPrimary, onHost, isWipe }: RecordedLoss): string {
+export function adviceOnLoss({ formerPrimary, onHost, isWipe, holderId }: RecordedLoss): string {
   if (isWipe) return 'advice.loss-wiped'
   if (onHost?.state === 'saved' || onHost?.state === 'on-disk') return `advice.loss-${onHost.state}`
+  if (holderId !== undefined) return 'advice.loss-on-standby'
   return formerPrimary === undefined ? 'advice.save-former-primary' : `advice.loss-${formerPrimary}`
 }
 

@@ -67,6 +67,8 @@ const loss = v.object({
   isListed: flag,
   /** The failover fell into a gap in observation. */
   isReconstructed: flag,
+  /** The standby whose log proves the loss, if the failover was not observed. */
+  holderId: v.exactOptional(v.string()),
   /** There was no failover: the primary came back empty, and its replicas copied that. */
   isWipe: flag,
   /** Set once the loss is reported; null if the rule was disabled. */

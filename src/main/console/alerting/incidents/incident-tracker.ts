@@ -69,6 +69,7 @@ import {
   type IncidentSnapshot,
   type Symptom,
 } from './symptoms'
+import { recordUnseenLosses } from './unseen-failover'
 
 const PART_KIND_BY_EVENT: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
   'node-down': 'member',
@@ -195,6 +196,7 @@ export class IncidentTracker {
     this.failovers.step(snapshot, isPlanned || snapshot.isHandingOver === true)
     for (const { record } of this.open()) completeFailover(record, snapshot)
     for (const failover of this.failovers.recent) this.recordLostWrites(failover, snapshot)
+    recordUnseenLosses(this.incidents, snapshot, this.failovers)
     for (const { record } of this.incidents)
       for (const loss of record.losses ?? []) {
         noteRejoin(loss, snapshot)

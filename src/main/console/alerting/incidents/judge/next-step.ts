@@ -144,6 +144,19 @@ const restoreWrites: Choice = ({ record, facts, toRepair }) => {
   return symptom && symptomStep(record, symptom)
 }
 
+/** While the former primary is unknown, a diverged standby has the only known copy of the lost writes. */
+const saveStandby: Choice = ({ record, facts, toRepair }) => {
+  const holder = toRepair.find(
+    ({ nodeId, state }) =>
+      (state === 'not-replicating' || state === 'diverged') &&
+      record.losses?.some(({ holderId, finding }) => holderId === nodeId && finding.formerPrimaryId === null),
+  )
+  if (holder === undefined || !facts.hasLeader) return null
+  const isolation = { ...step(record, 'isolate-standby', open('member'), holder), code: 'isolate-member' }
+  const repair = repairStep(record, { ...holder, state: 'diverged' })
+  return repair ? leadingOn(isolation, repair) : isolation
+}
+
 /** These bring no member back, so any other repair comes first. */
 const HELD_STEPS = ['reach-member', 'unblock-repair', 'keep-down']
 
@@ -206,6 +219,7 @@ const CHOICES = [
   removeCause,
   replacePrimary,
   restoreWrites,
+  saveStandby,
   repairMember,
   followAdvice,
   awaitCatchUp,
