@@ -131,6 +131,22 @@ describe('blindness', () => {
     ])
   })
 
+  test.each([
+    ['no-leader', {}],
+    ['mysql.needs-bootstrap', { n1: { readings: [{ rule: 'mysql.needs-bootstrap', about: null, detail: 'n1' }] } }],
+  ] as const)('members that first respond with %s continue their incident', (cause, says) => {
+    const cluster = new Standbys('mysql').pass(30, {
+      down: everyone('refused' as const),
+      says: everyone({ isUnidentified: true } as const),
+    })
+    expect(cluster.incidents()).toMatchObject([{ cause: 'not-observed' }])
+    cluster.pass(20, { down: {}, says, primary: null })
+    expect(firing(cluster)).toContain(cause)
+    expect(cluster.incidents()).toMatchObject([
+      { untilMs: null, judgement: { severity: 'critical', writes: { state: 'stopped' } } },
+    ])
+  })
+
   test('a member that is found dead afterwards is another incident', () => {
     expect(
       new Standbys()

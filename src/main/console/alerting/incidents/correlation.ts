@@ -82,9 +82,12 @@ function hasOtherCause(incident: TrackedIncident, symptom: Symptom): boolean {
   if (family !== 'member' && faultIds.length === 0 && hasSameSubject(record, symptom)) return false
   if (isStanding(symptom) || isStanding(head) || sinceMs < record.sinceMs - LIMITS.precursorMs) return true
   if (lacksAccess(symptom)) return !isSameMember || symptom.isWhollyUnobserved === true
-  // Members that have never responded turn out to be down once their hosts can be read.
-  if (head.sentence.key === NEVER_RESPONDED_KEY && ((family === 'member' && isSameMember) || cause === 'quorum-lost'))
-    return false
+  if (head.sentence.key === NEVER_RESPONDED_KEY) {
+    // Members that have never responded turn out to be down once their hosts can be read.
+    if ((family === 'member' && isSameMember) || cause === 'quorum-lost') return false
+    // Or they come back, and show that their outage goes on.
+    if (record.blindness?.isWhole && (symptom.alert?.severity === 'critical' || cause === 'stepped-down')) return false
+  }
   if (lacksAccess(head)) return !isOutage(record) && !(isSameMember && disruptsQuorum(incident))
   // A warning that comes true is merged into the incident of its failure.
   if (!hasFailed(incident))
