@@ -41,7 +41,10 @@ function isMissed({ rule, voters, byId, unobserved }: GroupState, { id, stale, o
   if (observation?.reachability !== 'unknown' || !isRemote(observation) || observation.isOwnLimit) return false
   const responding = voters.filter(({ answering }) => answering)
   const cascades = ({ group }: MemberState): boolean =>
-    rule === 'primary' && typeof group?.leaderId === 'string' && byId.get(group.leaderId)?.answering === true
+    rule === 'primary' &&
+    group?.role !== 'primary' &&
+    typeof group?.leaderId === 'string' &&
+    byId.get(group.leaderId)?.answering === true
   return responding.length > 0 && responding.every((each) => each.group?.leaderId === null || cascades(each))
 }
 
