@@ -46,6 +46,15 @@ describe('what was recorded stays', () => {
     ])
   })
 
+  test('an outage ends when a cluster is read-only by design again', () => {
+    const rule = 'patroni.standby-cluster'
+    const cluster = new Standbys('patroni')
+      .pass(5, { groups: { n1: { writesRefused: rule } }, says: { n1: { readings: [{ rule, about: null }] } } })
+      .pass(20, { down: { n1: 'refused' }, primary: null })
+      .pass(60, { down: {}, primary: 'n1' })
+    expect(cluster.incidents()).toMatchObject([{ judgement: { writes: { state: 'resumed' } } }])
+  })
+
   test('a second outage of one cause is added to the first', () => {
     const waiting = { n3: { waitsFor: { count: 2, among: ['n2'] } } }
     expect(failOver(new Standbys()).pass(60).pass(4, { groups: waiting }).pass(5, { groups: {} }).cards()).toEqual([

@@ -150,13 +150,15 @@ const rankOf = ({ code, stopsWrites, isEffect }: SymptomFact): number =>
 function stopOf(
   { record: { cost, refusal, facts } }: TrackedIncident,
   symptoms: readonly SymptomFact[],
-  { derivation: { atMs, writes, issues } }: IncidentSnapshot,
+  { derivation: { atMs, writes, issues, isReadOnly } }: IncidentSnapshot,
 ): Facts['stop'] {
   const last = facts?.stop
   const outageSinceMs = cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null
-  const isRefused = writes === 'refused' || writes === 'partial'
+  // A cluster that is read-only by design recovers without accepting a write.
+  const isAsIntended = writes === 'accepted' || isReadOnly === true
+  const isRefused = !isAsIntended && writes !== 'unknown'
   if (outageSinceMs === null && !(isRefused && symptoms.some(({ stopsWrites }) => stopsWrites)))
-    return last?.untilMs === null && writes === 'accepted' ? { ...last, untilMs: atMs } : last
+    return last?.untilMs === null && isAsIntended ? { ...last, untilMs: atMs } : last
   const failingSinceMs = issues.find(({ clientsFailSinceMs }) => clientsFailSinceMs)?.clientsFailSinceMs
   const sinceMs = outageSinceMs ?? failingSinceMs ?? (last?.untilMs === null ? last.sinceMs : atMs)
   const forMs = atMs - sinceMs
