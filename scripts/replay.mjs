@@ -27,11 +27,12 @@ async function buildProgram() {
   return bundle(inRoot('test', 'tapes', 'replay-main.ts'), program)
 }
 
+/** With more than two at once, hosts time out, and stay slow on the tape. */
 const record = () =>
   runInForeground(
     process.execPath,
     [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', '--project=nightly', 'test/nightly/tapes'],
-    { ...place, env: { ...place.env, SITUATIONS: options.names.join() } },
+    { ...place, env: { ...place.env, SITUATIONS: options.names.join(), TEST_CONCURRENCY: '2' } },
   )
 
 async function replay() {

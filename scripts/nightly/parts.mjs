@@ -212,7 +212,10 @@ export const PARTS = {
     guards: [BED, 'test/tapes/adapters', 'test/tapes/situations'],
     engines: ['etcd', 'mariadb', 'mongodb', 'mysql', 'patroni', 'postgres', 'redis', 'sentinel'],
     estimatedSeconds: 300,
-    of: (engine) => ({ argv: vitest('--project=nightly', 'test/nightly/tapes'), env: { SITUATIONS: engine } }),
+    of: (engine) => ({
+      argv: vitest('--project=nightly', 'test/nightly/tapes'),
+      env: { SITUATIONS: engine, TEST_CONCURRENCY: '2' },
+    }),
   },
   replay: {
     about: 'All of `npm run replay`: the whole console on every [tape](tapes.md)',

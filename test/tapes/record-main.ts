@@ -47,20 +47,34 @@ async function survey(watcher: TapeConsole, clusterId: string): Promise<void> {
   await Promise.allSettled([...reads, watcher.call('readiness.get', { clusterId, isFresh: true })])
 }
 
+async function untilHealthy({ snapshot }: TapeConsole): Promise<void> {
+  const isHealthy = async (): Promise<boolean> => (await snapshot()).summary?.state === 'quorate'
+  if (!(await waitUntil(isHealthy, UNTIL_HEALTHY))) throw new Error('The cluster did not become healthy.')
+}
+
 async function record({ setup, password }: { setup: Setup; password: string }): Promise<void> {
   const recorder = new Recorder()
   connectDeck(recorder)
-  const open = (each: Setup) => openConsole(each, createHome(homes, password), console.error)
+  const open = (each: Setup, home = createHome(homes, password)) => openConsole(each, home, console.error)
   const watcher = await open(setup)
   // A replay may poll at any time, so no cluster may become quiet.
   watcher.service['modules'].clusters.cadence.demands.push(() => true)
   const surveyAll = (): Promise<unknown> => Promise.all(watcher.clusters.map(({ id }) => survey(watcher, id)))
-  const isHealthy = async (): Promise<boolean> => (await watcher.snapshot()).summary?.state === 'quorate'
   const end = Promise.withResolvers<void>()
 
-  /** Records the requests of a first attach. */
-  async function visit(): Promise<void> {
-    const visitor = await open(setupOf('late', setup))
+  /** Of the console that is closed during the fault. What it remembers changes its requests. */
+  const closedHome = createHome(homes, password)
+
+  async function visitBeforeFault(): Promise<void> {
+    const visitor = await open(setupOf('closed', setup), closedHome)
+    await untilHealthy(visitor)
+    await Promise.all(visitor.clusters.map(({ id }) => survey(visitor, id)))
+    await visitor.service.stop()
+  }
+
+  /** Records the requests of a console that starts now. */
+  async function visit(mode: 'late' | 'closed'): Promise<void> {
+    const visitor = await open(setupOf(mode, setup), mode === 'closed' ? closedHome : undefined)
     await Promise.race([end.promise, Promise.all([surveyAll(), sleep(VISIT_MS)])])
     await visitor.service.stop()
   }
@@ -71,12 +85,15 @@ async function record({ setup, password }: { setup: Setup; password: string }): 
   while (cues.end === undefined) {
     const cue = (await readLine()) as Cue
     if (cue === 'start') {
-      if (!(await waitUntil(isHealthy, UNTIL_HEALTHY))) throw new Error('The cluster did not become healthy.')
+      await untilHealthy(watcher)
       await surveyAll()
+      if ('clusters' in setup) await visitBeforeFault()
     }
     cues[cue] = Date.now()
     if (cue === 'fault' || cue === 'injected' || cue === 'reopen') recorder.forgetScripts()
-    if (cue === 'attach' || cue === 'reopen') visits.push(visit())
+    if (cue === 'attach' || cue === 'reopen') visits.push(visit(cue === 'attach' ? 'late' : 'closed'))
+    // Scripts take no time in a replay, which thus gets further than the live console has by now.
+    if (cue === 'end' && 'clusters' in setup) await Promise.all(visits)
     if (cue === 'heal') live = conclusionsOf(await watcher.snapshot(), cues.fault ?? 0)
     console.log(JSON.stringify(cue === 'end' ? { cues, live, samples: recorder.finish() } : null))
   }
