@@ -95,6 +95,8 @@ export interface Capture {
   readonly clusterId: string
   /** The incident's start, or the failure that last reopened it. */
   readonly sinceMs: number
+  /** When writes began to fail. A stall or a surge of errors is noticed only once it has lasted. */
+  readonly failingSinceMs?: number | null
   /** The incident's end. Nothing later can have caused it. */
   readonly untilMs?: number
   /** The fault may be older than `sinceMs`, because Quorate had only just begun to watch. */

@@ -388,6 +388,7 @@ export class Causes {
     return (job.capture = {
       clusterId,
       sinceMs,
+      failingSinceMs: incident.judgement.writes.sinceMs,
       ...(known?.earlier && { earlier: known.earlier }),
       ...(known?.isBackdated && { isBackdated: true }),
       earliestMs:

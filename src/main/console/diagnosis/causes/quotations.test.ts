@@ -98,6 +98,15 @@ test('a flood of an everyday error is quoted with its count, and steady errors a
   expect(quoted).toMatchObject([{ message: expect.stringContaining('timeout'), novelty: 'surging', count: 240 }])
 })
 
+test('a flood that began with the failed writes comes first, although they were noticed later', async () => {
+  const log: Log = [
+    ...series(-16, 60, TIMEOUT),
+    [20, 'LOG:  could not receive data from client: Connection reset by peer'],
+  ]
+  expect((await explain(log, { failingSinceMs: at(-16) })).quoted[0]).toMatchObject({ atMs: at(-16), count: 76 })
+  expect((await explain(log, { failingSinceMs: at(0) })).quoted[0]).toMatchObject({ atMs: at(20) })
+})
+
 test('a flood that began long before attaching is compared with the log before it', async () => {
   const log = [...series(-3_000, 60, DUPLICATE, 20), ...series(-900, 60, TIMEOUT, 5)]
   expect((await explain(log, { isOnsetUnseen: true })).quoted).toMatchObject([{ atMs: at(-900), novelty: 'new' }])

@@ -126,7 +126,7 @@ function novelOf(member: Member, members: readonly Member[], incident: Case, res
     const novelty =
       noveltyOf({ count, spanMs: lastAtMs - line.atMs }, usual) ?? (atOnset === 'surging' ? atOnset : null)
     if (novelty === null) return []
-    const isOlder = atOnset === null
+    const isOlder = atOnset === null && line.atMs < (incident.failingSinceMs ?? Infinity) - TIMING.leadMs
     const isFault = isError(line) || isLastingFault(line.kind ?? '')
     // A member that ran on for a while after a mere warning did not go down of it.
     if (!isFault && member.downtime?.upAtMs && lastAtMs < onsetMs - TIMING.togetherMs) return []
