@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { createInterface } from 'node:readline'
 import { socketsScript } from '#console/diagnosis/causes/sockets'
+import { readCatalog } from '#console/diagnosis/changes/read'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { sleep, waitUntil } from '#console/platform/time/wait'
 import { connectDeck } from './adapters'
@@ -47,6 +48,15 @@ async function survey(watcher: TapeConsole, clusterId: string): Promise<void> {
   await Promise.allSettled([...reads, watcher.call('readiness.get', { clusterId, isFresh: true })])
 }
 
+/** Without a leader, a replay may read the shared catalog from any member. */
+async function readCatalogs({ service }: TapeConsole, clusterId: string): Promise<void> {
+  const { engines, hosts, readiness } = service['modules']
+  const { surveyed } = await readiness.checker.check(clusterId, false)
+  const ports = { inspect: engines.inspect.bind(engines), operatorUserOf: () => null, hosts: hosts.members }
+  const reading = { ...surveyed, earlier: undefined, signal: AbortSignal.timeout(SURVEY_TIMEOUT_MS) }
+  await Promise.all(surveyed.members.map((member) => readCatalog(ports, reading, member, true)))
+}
+
 async function untilHealthy({ snapshot }: TapeConsole): Promise<void> {
   const isHealthy = async (): Promise<boolean> => (await snapshot()).summary?.state === 'quorate'
   if (!(await waitUntil(isHealthy, UNTIL_HEALTHY))) throw new Error('The cluster did not become healthy.')
@@ -68,7 +78,7 @@ async function record({ setup, password }: { setup: Setup; password: string }): 
   async function visitBeforeFault(): Promise<void> {
     const visitor = await open(setupOf('closed', setup), closedHome)
     await untilHealthy(visitor)
-    await Promise.all(visitor.clusters.map(({ id }) => survey(visitor, id)))
+    await Promise.all(visitor.clusters.map(({ id }) => readCatalogs(visitor, id)))
     await visitor.service.stop()
   }
 

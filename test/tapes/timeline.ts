@@ -51,8 +51,8 @@ export class Timeline {
   hangsUntil({ request, role }: Request, nowMs: number): number | undefined {
     const samples = this.#requests[request] ?? []
     // One that never got a response hangs, even if the replay sends it at another time than the recorder did.
-    if (role !== 'script' && samples.every(({ outcome }) => outcome === 'unanswered') && samples.some(isAbandoned))
-      return nowMs + HANG_MS
+    const hasHung = role === 'script' ? isHang : isAbandoned
+    if (samples.every(({ outcome }) => outcome === 'unanswered') && samples.some(hasHung)) return nowMs + HANG_MS
     const last = samples.findLast(({ sentMs }) => sentMs <= nowMs)
     const own = last && isHang(last) ? [last] : []
     // Scripts are rare and slow, so only one that never ended shows a silent host.
