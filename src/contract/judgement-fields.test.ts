@@ -14,8 +14,11 @@ test.each([
   expect(renderMessage(boundsMessage({ atLeastMs, atMostMs }), CONSOLE_MESSAGES)).toBe(text)
 })
 
-test('the members to repair are unknown while the cluster is not observed', () => {
-  const judgement = { cause: { kind: 'not-observed' }, writes: { state: 'unknown' }, lostWrites: null, toRepair: [] }
+test.each([
+  ['the cluster is not observed', { kind: 'not-observed' }, 'unknown'],
+  ['writes are stopped and no known member is broken', null, 'stopped'],
+])('the members to repair are unknown while %s', (_situation, cause, state) => {
+  const judgement = { cause, writes: { state, sinceMs: null }, lostWrites: null, toRepair: [] }
   expect(incidentFields(judgement as unknown as Judgement, 0).at(-1)?.value.key).toBe('field.unknown')
 })
 

@@ -113,6 +113,8 @@ function repairContent(
   const [first] = pending
   const isUnobserved = cause?.kind === 'not-observed' && writes.state === 'unknown'
   if (first === undefined && isUnobserved) return { value: message('field.unknown') }
+  // The fault may lie with a member that nobody reports. Notifications have nothing to add here.
+  if (first === undefined && writes.state === 'stopped') return { value: message('field.unknown'), tone: 'none' }
   if (first === undefined) return { value: message('field.repair.none'), tone: 'none' }
   const alike = pending.filter(({ state }) => state === first.state)
   const others = pending.filter(({ state }) => state !== first.state)

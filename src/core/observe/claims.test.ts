@@ -270,6 +270,12 @@ describe('blindness is no outage', () => {
     })
   })
 
+  test('members that are named after their hosts are listed once', () => {
+    const { text } = seen(['n1', 'n2', 'n3'].map((id) => away(id, 'tunnel-down', { unreachedHost: id })))
+    expect(text).toContain('Quorate cannot reach n1, n2 and n3.')
+    expect(text).not.toContain('cannot observe')
+  })
+
   test('known members that refuse connections are an outage', () => {
     expect(seen(['n1', 'n2'].map((id) => away(id, 'refused')))).toMatchObject({ state: 'no-quorum', writes: 'refused' })
   })

@@ -86,6 +86,8 @@ export function notObservedIssues({
   const { kind, cause, advice } = found
   const named = unseen.filter((member) => kindOf(member) === kind)
   const hosts = [...new Set(named.flatMap(({ observation }) => observation?.unreachedHost ?? []))].join(', ')
+  const areNamedAfterHosts =
+    kind === 'host' && named.every(({ name, observation }) => name === observation?.unreachedHost)
   const isWholeCluster = state !== 'no-quorum' && !groupState.memberStates.some(({ answering }) => answering)
   return [
     {
@@ -96,7 +98,7 @@ export function notObservedIssues({
       nodeIds: unseen.map(({ id }) => id),
       by: [CONSOLE],
       sentence: membersMessage(
-        `issue.not-observed.${kind}`,
+        `issue.not-observed.${areNamedAfterHosts ? 'own-host' : kind}`,
         named,
         kind === 'host'
           ? { hosts }

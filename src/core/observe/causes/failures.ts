@@ -42,7 +42,7 @@ export const FAILURES = [
       heap: { text: t`{names} ran out of heap memory.` },
     },
     step: STEPS.freeMemory,
-    background: t`Free up memory on the host or lower the memory settings, so that the process is not killed again.`,
+    background: t`The process may be killed again unless it gets more memory or is configured to use less.`,
   },
   {
     kind: 'watchdog',

@@ -18,7 +18,7 @@ export const FAULTS = [
       inodes: { text: t`The disk on {names} was full: no inodes left on {mount}.` },
     },
     step: STEPS.freeDisk,
-    background: t`Free up space on the volume, or enlarge it. Never delete the engine’s data or write-ahead log by hand.`,
+    background: t`If no space can be freed, enlarge the volume. Deleting data files or the write-ahead log by hand can destroy the data.`,
   },
   {
     kind: 'disk-error',
@@ -27,7 +27,7 @@ export const FAULTS = [
     prevents: 'running',
     text: t`The disk on {names} returned I/O errors, or became read-only.`,
     step: STEPS.repairDisk,
-    background: t`Check the disk and its file system before the member writes to it again.`,
+    background: t`Further writes to a faulty disk or file system can damage the member’s data.`,
   },
   {
     kind: 'no-permission',
@@ -36,7 +36,7 @@ export const FAULTS = [
     prevents: 'start',
     text: t`{names} was denied permission to access its files. | {names} were denied permission to access their files.`,
     step: STEPS.correctPermissions,
-    background: t`Correct the owner and mode of the files named in the member’s log.`,
+    background: t`The account that runs the server needs access to its files and their parent directories.`,
   },
   {
     kind: 'quota',
@@ -114,7 +114,7 @@ export const FAULTS = [
     evidence: 'current',
     text: t`The upstream server refused the replication login from {names}.`,
     step: STEPS.correctLogin,
-    background: t`Correct the replication login, or the source’s access rules.`,
+    background: t`The source must accept the replication user, its password, and the address that it connects from.`,
   },
   {
     kind: 'buffer-limit',

@@ -44,7 +44,7 @@ export const INFERENCES = [
     text: t`A network partition cut {names} off from {peers}.`,
     variants: { packets: { text: t`A network partition dropped packets between {names} and {peers}.` } },
     step: STEPS.repairNetwork,
-    background: t`Repair the network between these hosts: a restart will not help.`,
+    background: t`A restart will not help while these hosts cannot reach each other.`,
   },
   { kind: 'store-down', text: t`The store {store} stopped accepting writes.` },
 ] as const satisfies readonly Cause[]

@@ -37,7 +37,7 @@ export const AVAILABILITY_RULES = [
         t`Bring members back until a majority responds. Force a recovery without them only if they are lost permanently. To see what a recovery would lose, run quorate cluster recover.`,
         t`Bring members back until a majority responds. Force a recovery without them only if they are lost permanently. The recovery plan shows what would be lost.`,
       ),
-      'advice.restore-standbys': t`Bring one of the synchronous members back. Lower the number of members that must confirm commits only if you accept the risk of data loss.`,
+      'advice.restore-standbys': t`Writes will resume once enough synchronous members are back. Lower the number of members that must confirm commits only if you accept the risk of data loss.`,
     },
   },
   {
@@ -243,6 +243,7 @@ export const AVAILABILITY_RULES = [
     messages: {
       'issue.not-observed.no-secret': t`Quorate lacks the password or key for {names}.`,
       'issue.not-observed.host': t`Quorate cannot reach {hosts}, so it cannot observe {names}.`,
+      'issue.not-observed.own-host': t`Quorate cannot reach {names}.`,
       'issue.not-observed.tunnel-down': t`The tunnel to {names} is down.`,
       'issue.not-observed.auth-failed': t`{names} is rejecting Quorate’s credentials. | {names} are rejecting Quorate’s credentials.`,
       'issue.not-observed.unidentified': t`No member has ever responded at {names}.`,
