@@ -21,6 +21,9 @@ import { projectAddressOf } from '../docker/groups'
 
 type Unattached = AttachedProject['failed'][number]
 
+const PASSWORDS_HINT =
+  'Add --env-passwords to use the password configured in the containers, or use --user and --password-file.'
+
 async function requestOf(address: string, flags: TargetFlags, environment: NodeJS.ProcessEnv): Promise<ProjectRequest> {
   if (isRemote()) must({ ok: false, error: localOnly('Using Docker') })
   const { via, daemon, relay, user, dbUser, ca = null, cert = null, key = null, serverName = null } = flags
@@ -65,9 +68,7 @@ function unattachedOutcome(cluster: Unattached): Outcome {
   return failed({
     ...failure,
     message: `${engineOf({ engine })?.name ?? engine}: ${failure.message}`,
-    ...(needsPassword(cluster) && {
-      hint: 'Add --env-passwords to use the password configured in the containers, or use --user and --password-file.',
-    }),
+    ...(needsPassword(cluster) && { hint: PASSWORDS_HINT }),
   })
 }
 
@@ -162,7 +163,9 @@ async function observeRequested(request: ProjectRequest, options: ObserveOptions
     const outcomes = found.map(async ({ target, failure, hasUnusedPassword }): Promise<Outcome> => {
       const { engine = '', endpoints } = target
       if (failure !== null) return unattachedOutcome({ engine, endpoints, failure, hasUnusedPassword })
-      const outcome = await observeMembers({ kind: 'address', target }, options, tunnels)
+      // A server that was too slow for the scan asks for its password only now.
+      const hinted = hasUnusedPassword ? { ...options, loginHint: PASSWORDS_HINT } : options
+      const outcome = await observeMembers({ kind: 'address', target }, hinted, tunnels)
       return options.json && found.length > 1 && outcome.stdout
         ? { ...outcome, document: JSON.parse(outcome.stdout) as object }
         : outcome

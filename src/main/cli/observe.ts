@@ -55,6 +55,8 @@ export interface ObserveOptions {
   readonly acceptNew: boolean
   /** Allows the SSH configuration and the kubeconfig to run local commands. */
   readonly allowCommands: boolean
+  /** Replaces the advice for a failed login. */
+  readonly loginHint?: string
 }
 
 export function observe(address: AddressTarget, options: ObserveOptions): Promise<Outcome> {
@@ -69,7 +71,7 @@ export async function observeMembers(
   options: ObserveOptions,
   tunnels: Tunnels | null,
 ): Promise<Outcome> {
-  const { timeoutMs, group } = options
+  const { timeoutMs, group, loginHint } = options
   const engine = present(engineOf(target), 'an address was made for an engine of the list')
   const tls = await loadTls(target.tls, Date.now())
   if (!tls.ok) return failed(tls.error)
@@ -125,11 +127,12 @@ export async function observeMembers(
           : requestedView
       if (!view.ok) return view
       earlier = advanceDerivationState(earlier, moment, thresholds)
+      const failure = needsReason ? await diagnoseConnection(engine, target, tunnels) : null
       return ok({
         cluster: identity,
         moment: view.value.moment,
         derivation: view.value.derivation,
-        failure: needsReason ? await diagnoseConnection(engine, target, tunnels) : null,
+        failure: failure?.code === 'auth-failed' && loginHint ? { ...failure, hint: loginHint } : failure,
       })
     })
   } finally {

@@ -11,7 +11,7 @@ import { fittedHelp, HELP_LAYOUT, helpCommand, REGROUPED, type HelpGroup } from 
 import { CommandError, must, applyOutputFormat, failed, type Finish, type Outcome } from './outcome'
 import type { ServeCommandOptions } from './serve-command'
 import { acceptServer, selectServer, withServerLast } from './server-option'
-import { suggestSubcommand } from './suggest-subcommand'
+import { suggestForUnknown, suggestSubcommand } from './suggest-subcommand'
 
 export interface ProgramOptions extends ClusterCommandOptions, ServeCommandOptions {
   readonly version: string
@@ -112,6 +112,10 @@ function warnOfRepeatedOptions(command: Command, write: ProgramOptions['write'])
   }
 }
 
+/** Omits Commander's prefix, and the value of an unknown option, which may be a secret. */
+const usageMessage = (error: string): string =>
+  error.replace(/^error: (?:command-argument )?/, '').replace(/^(unknown option '[\w-]+)=.*'/s, "$1'")
+
 /** Makes every subcommand throw instead of exiting the process, and write to the program's output streams. */
 function configureCommandTree(command: Command, write: ProgramOptions['write']): Command {
   acceptClusterBothWays(command)
@@ -126,10 +130,8 @@ function configureCommandTree(command: Command, write: ProgramOptions['write']):
       writeOut: (text) => write.out(fittedHelp(text)),
       writeErr: (text) => write.err(fittedHelp(text)),
       outputError: (text, writeError) => {
-        const suggestion = suggestSubcommand(command)
-        writeError(
-          `✗ ${text.replace(/^error: (?:command-argument )?/, '')}${suggestion === null ? '' : `  ${suggestion}\n`}`,
-        )
+        const suggestion = suggestForUnknown(command, text) ?? suggestSubcommand(command)
+        writeError(`✗ ${usageMessage(text)}${suggestion === null ? '' : `  ${suggestion}\n`}`)
       },
     })
 }
@@ -215,11 +217,7 @@ export async function runProgram(given: readonly string[], options: ProgramOptio
       // Commander has printed the message. Arguments after -- belong to another program.
       flags = { json: argv.find((arg) => arg === '--json' || arg === '--') === '--json' }
       outcome = {
-        ...failed({
-          code: 'usage',
-          message: error.message.replace(/^error: (?:command-argument )?/, ''),
-          hint: 'See --help.',
-        }),
+        ...failed({ code: 'usage', message: usageMessage(error.message), hint: 'See --help.' }),
         stderr: '',
         // For check and probe, exit code 2 is a verdict.
         exitCode: argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage,

@@ -72,7 +72,7 @@ const CREDENTIALS_IN_TARGET_ERROR = usageError(
 )
 
 const CONTAINERS_HELP = ['  Containers', 'compose://PROJECT[/SERVICE], container://NAME']
-export const ADDRESSES_HELP = `Addresses (one member is enough; separate several with commas):\n${formatColumns([...ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]), CONTAINERS_HELP])}`
+export const ADDRESSES_HELP = `Addresses (list all members, with commas: some may not be discovered):\n${formatColumns([...ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]), CONTAINERS_HELP])}`
 
 function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
   const overHttp = /^https?$/.test(scheme)

@@ -187,7 +187,7 @@ function* clusterMistakes(entries: Entries): Iterable<KeyMistake> {
       yield [['rules', code], t`${engine.name} has no such rule.`]
 }
 
-const address = required(clusterAddress, 'As for `quorate cluster attach`, without a password. One member is enough.')
+const address = required(clusterAddress, 'As for `quorate cluster attach`, without a password. List all members.')
 
 const formerNameKey = {
   formerName: optional(clusterName, 'Its previous name, to keep its history when name and address change together.'),
