@@ -89,10 +89,13 @@ export class Timeline {
     return ahead ?? before ?? after
   }
 
+  /** A reply from before the last lost connection may be that of another process, in another role. */
   latest(prefix: string, nowMs: number): string | undefined {
+    const fromMs = this.breaks.findLast(({ endMs }) => endMs <= nowMs)?.endMs ?? 0
     return Object.entries(this.#requests)
       .filter(([request]) => request.startsWith(prefix))
       .flatMap(([, samples]) => samples.findLast(({ outcome, endMs }) => outcome === 'replied' && endMs <= nowMs) ?? [])
+      .filter(({ endMs }) => endMs > fromMs)
       .sort((one, other) => other.sentMs - one.sentMs)[0]?.text
   }
 
