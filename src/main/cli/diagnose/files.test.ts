@@ -134,6 +134,13 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
     expect((await run(files, ...flags)).out).toMatch(text)
   })
 
+  it('reports a replica’s full sync only if it repeats', async () => {
+    const sync = '7:S 01 Mar 2026 12:00:01.000 * Partial resynchronization not possible (no cached master)'
+    const started = redisStart('Ready to accept connections')
+    expect(await run({ cache: [...started, sync] })).toMatchObject({ code: 0 })
+    expect(await run({ cache: [...started, ...Array(12).fill(sync)] })).toMatchObject({ code: 1 })
+  })
+
   const TIMEOUT = 'ERROR:  canceling statement due to statement timeout'
   const busy = (from: number, to: number): string[] =>
     Array.from({ length: to - from }, (_, at) => lineAt(from + at, at % 300 ? `LOG:  duration: ${at} ms` : TIMEOUT))

@@ -76,7 +76,8 @@ function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explai
     .filter((line) => !line.isUnrelated && (isFault(line) || isEvent(line) || (complains(line) && !isOrderly(line))))
   return [...Map.groupBy(lines, keyOf).values()].flatMap((all) => {
     const isGrave = all.some((line) => isFault(line) || (isError(line) && line.kind === null && !isOfClient(line)))
-    const series = isGrave || isExcerpt ? lastSeriesOf(all) : surgeOf(all, startMs)
+    const isRemark = all.length < FLOOD_COUNT_MIN && all.every((line) => line.kind === 'routine' && !isError(line))
+    const series = isGrave || (isExcerpt && !isRemark) ? lastSeriesOf(all) : surgeOf(all, startMs)
     const [first] = series
     return first ? { fromMs: first.atMs, toMs: series.at(-1)?.atMs ?? first.atMs, lines: [first] } : []
   })

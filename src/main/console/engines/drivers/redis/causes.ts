@@ -41,6 +41,8 @@ export const CAUSES: CauseTable = {
     ['promoted', /((MASTER|PRIMARY) MODE enabled|Failover election won)/],
     ['starting', /oO0OoO0OoO0Oo \w+ is starting/],
     ['ready', /(Ready to accept connections|Sentinel ID is)/],
+    // Every first sync logs these.
+    ['routine', /Partial resynchronization not (possible|accepted: Replication ID mismatch)/],
     ['routine', /AOF write error looks solved/, { clears: 'disk-full' }],
     ['routine', /Background saving terminated with success/, { clears: 'no-permission' }],
   ],
