@@ -40,3 +40,28 @@ test.each(['n1', 'n2'])('a short loss of all tunnels stays a warning if %s is re
   const cluster = new Standbys('postgres').pass(18, { down }).pass(8, { down: others }).pass(20, { down: {} })
   expect(cluster.incidents().map(({ judgement }) => judgement.severity)).toEqual(['warning'])
 })
+
+test.each([
+  ['n1', 'timeout'],
+  ['n2', 'timeout'],
+  ['n2', 'tunnel-down'],
+] as const)('a lost connection blames no member if %s is reached a poll before the others (%s)', (first, failure) => {
+  const down = everyone(failure)
+  const { [first]: _reached, ...others } = down
+  const cluster = new Standbys('postgres').pass(40, { down }).pass(0.5, { down: others }).pass(30, { down: {} })
+  expect(cluster.incidents()).toMatchObject([
+    { cause: 'not-observed', nodeIds: ['n1', 'n2', 'n3'], judgement: { writes: { downtime: null } } },
+  ])
+})
+
+test('a member that stays silent after a lost connection is reported', () => {
+  const cluster = new Standbys('postgres').pass(40, { down: everyone('timeout') }).pass(10, { down: { n3: 'timeout' } })
+  expect(cluster.incidents()).toMatchObject([{ cause: 'silent', nodeIds: ['n3'], untilMs: null }])
+})
+
+test('a primary that was down at the first poll does not take over from itself', () => {
+  const cluster = new Standbys('postgres')
+  cluster.restart(60_000)
+  cluster.pass(10, { primary: null, down: { n1: 'refused' } }).pass(30, { primary: 'n1', down: {} })
+  expect(cluster.cards()).toEqual([expect.stringContaining('n1 became leader in timeline 1.')])
+})

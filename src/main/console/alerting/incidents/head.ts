@@ -14,8 +14,11 @@ import {
 
 /** What comes late is a consequence, unless no cause was known. */
 function mayHead(incident: TrackedIncident, symptom: Symptom): boolean {
-  const { head, struckAtMs, isDraft } = incident.record
+  const { head, struckAtMs, isDraft, blindness } = incident.record
   if (symptom.cause === REPEATED_FAILURE) return false
+  // A connection returns to one member after another, and the last ones seem to have failed meanwhile.
+  if (isUnobserved(head) && blindness?.isWhole && !isDraft && !symptom.isConfirmed && symptom.cause !== 'refused')
+    return false
   if (!hasFailed(incident) || head.cause === symptom.cause) return true
   const afterMs = symptom.sinceMs - struckAtMs
   if (isUnobserved(symptom)) return afterMs <= LIMITS.aftermathMs

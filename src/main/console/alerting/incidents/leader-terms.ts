@@ -238,7 +238,9 @@ export function describeOutcome(
   if (isWait || by.leaderId === null || (isAppointed(by) && isSameTerm(from, by)))
     return incidentMessage(isPartlySeen ? 'incident.went-on.unseen' : 'incident.went-on', { afterMs })
   const parameters = { leader: memberName(snapshot, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
-  const how =
-    `${by.leaderId === formerLeaderId ? 'led-again' : 'took-over'}${by.fence === '' ? '.unfenced' : ''}` as const
+  const fencing = by.fence === '' ? '.unfenced' : ''
+  // The same member may have led before the console started.
+  if (formerLeaderId === null && from === null) return incidentMessage(`incident.led${fencing}`, parameters)
+  const how = `${by.leaderId === formerLeaderId ? 'led-again' : 'took-over'}${fencing}` as const
   return incidentMessage(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
 }
