@@ -377,6 +377,7 @@ test.each([
 })
 
 const NO_HISTORY = { alertsOf: () => [], earlierOf: () => [] }
+const OPEN = { id: 'i', untilMs: null, judgement: { writes: { sinceMs: null } } }
 
 test('an incident that reopens withdraws its cause, and names that of the new failure', async ({ onTestFinished }) => {
   const head = { clusterId: 'c', sinceMs: at(0), nodeIds: ['n1'] }
@@ -394,7 +395,7 @@ test('an incident that reopens withdraws its cause, and names that of the new fa
   } as unknown as CausePorts)
   onTestFinished(() => causes.close())
   const diagnosis = diagnose(first, await tablesFor(first))
-  causes.onIncident({ ...head, id: 'i', cause: 'refused', untilMs: null, diagnosis } as unknown as Incident, {
+  causes.onIncident({ ...OPEN, ...head, cause: 'refused', diagnosis } as unknown as Incident, {
     ...NO_HISTORY,
     publish: (_id, each) => published.push(each),
   })
@@ -427,7 +428,7 @@ test('a host that hangs is listed as unread until it responds', async ({ onTestF
     load: () => null,
     save: () => undefined,
   } as unknown as CausePorts)
-  causes.onIncident({ id: 'i', clusterId: 'c', sinceMs: at(0), nodeIds: [], cause: 'silent', untilMs: null } as never, {
+  causes.onIncident({ ...OPEN, clusterId: 'c', sinceMs: at(0), nodeIds: [], cause: 'silent' } as never, {
     ...NO_HISTORY,
     publish: (_id, diagnosis) => (unread = diagnosis.unread.map(({ code }) => code)),
   })
