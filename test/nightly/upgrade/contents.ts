@@ -34,9 +34,11 @@ export async function addTokens({ site, expect }: Installation, issuer: BedConso
     host.exec(`env QUORATE_TOKEN=${token} node ${cliIn(directory)} ${command} --server http://${LISTEN}/`.split(' '))
   return async () => {
     for (const server of site.consoles) {
+      // A loss that nobody has acknowledged leaves the cluster degraded.
+      const code = (await server.alerts()).some((alert) => alert.code === 'data-lost') ? 1 : 0
       for (const release of [PREVIOUS, CURRENT]) {
         const ended = await ask(server, release, valid)
-        expect.soft(ended.code, `${release.version} on ${server.host.name}: ${outputOf(ended)}`).toBe(0)
+        expect.soft(ended.code, `${release.version} on ${server.host.name}: ${outputOf(ended)}`).toBe(code)
       }
       expect.soft((await ask(server, CURRENT, revoked)).stderr).toMatch(/token/)
     }
