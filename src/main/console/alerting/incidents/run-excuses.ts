@@ -1,7 +1,7 @@
 /** Gives each effect that a plan expects its term, as the run proceeds. Pure. */
-import { isRunning, type ExpectedEffect, type Run } from '#contract/plans'
+import { isRunning, type ExpectedEffect, type Plan, type Run } from '#contract/plans'
 import type { ClusterMoment } from '#core/observation'
-import { ownWritesOf, type ClusterDerivation, type Excuse } from '#core/observe'
+import { ownWritesOf, type ClusterDerivation, type Excuse, type PlannedEffect } from '#core/observe'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 
 interface Term {
@@ -15,8 +15,25 @@ interface Term {
 const concernsLeader = ({ effect }: Pick<Excuse, 'effect'>): boolean =>
   effect === 'write-pause' || effect === 'hand-over'
 
+/** A server of an earlier release declares no effects, so they are inferred from the members that its steps name. */
+function inferEffects({ verb, steps, candidate }: Plan): ExpectedEffect[] {
+  if (verb === 'failover') return []
+  const successorIds = candidate ? [candidate.memberId] : []
+  return steps.flatMap(({ memberId, pausesWrites }, firstStep) => {
+    const ownIds = memberId === null ? [] : [memberId]
+    const lastStep = pausesWrites ? steps.length - 1 : steps.findLastIndex((each) => each.memberId === memberId)
+    const expected = (effects: readonly PlannedEffect[], memberIds: readonly string[]): ExpectedEffect[] =>
+      effects.map((effect) => ({ effect, memberIds, firstStep, lastStep }))
+    return [
+      ...(memberId === null || memberId === candidate?.memberId ? [] : expected(['absence', 'catch-up'], ownIds)),
+      ...(pausesWrites ? expected(['write-pause', 'hand-over'], [...ownIds, ...successorIds]) : []),
+    ]
+  })
+}
+
 export class RunExcuses {
   run: Run
+  readonly #expects: readonly ExpectedEffect[]
   #changedAtMs = 0
   /** By the effect's index in the plan. */
   readonly #terms = new Map<number, Term>()
@@ -25,6 +42,7 @@ export class RunExcuses {
 
   constructor(run: Run, firingKeys: ReadonlySet<string>) {
     this.run = run
+    this.#expects = run.plan.expects ?? inferEffects(run.plan)
     this.#earlierKeys = firingKeys
   }
 
@@ -33,7 +51,7 @@ export class RunExcuses {
     this.run = run
     this.#changedAtMs = nowMs
     if (!isRunning(run) && run.state !== 'done' && run.state !== 'rolled-back') return this.#terms.clear()
-    for (const [index, { firstStep, lastStep }] of (run.plan.expects ?? []).entries()) {
+    for (const [index, { firstStep, lastStep }] of this.#expects.entries()) {
       const term = this.#terms.get(index)
       const isUnderWay = isRunning(run) && run.steps[firstStep] !== 'pending' && run.steps[lastStep] !== 'done'
       if (isUnderWay && term?.endedAtMs !== null)
@@ -55,10 +73,10 @@ export class RunExcuses {
     moment: ClusterMoment,
     { issues, ...status }: Pick<ClusterDerivation, 'issues' | 'writes' | 'ownWrites'>,
   ): { readonly excuses: readonly Excuse[]; readonly isHandingOver: boolean } {
-    const { expects = [], verb, members } = this.run.plan
+    const { verb, members } = this.run.plan
     // A member that the run removes and adds again, as a rebuild of etcd does, has a new id.
     const addedIds = moment.expected.flatMap(({ id }) => (id in members ? [] : id))
-    const excuses = expects.flatMap((expected, index): Excuse[] => {
+    const excuses = this.#expects.flatMap((expected, index): Excuse[] => {
       const term = this.#terms.get(index)
       if (term === undefined) return []
       const untilMs = this.#untilMs(expected, term)
