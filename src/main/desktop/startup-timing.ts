@@ -3,8 +3,8 @@ import type { WebContents } from 'electron'
 import { output } from '../terminal/output'
 
 /**
- * Runs in the page, on the page's clock. The app counts as usable once the overview has drawn a healthy cluster, whose
- * row names the leader.
+ * Runs in the page, on the page's clock. The app counts as usable once the overview has drawn a cluster whose members are
+ * healthy. Its row names the leader, though the writes of an idle cluster are still being checked.
  */
 const TIMING_SCRIPT = `new Promise((resolve) => {
   let shellAtMs
@@ -15,7 +15,7 @@ const TIMING_SCRIPT = `new Promise((resolve) => {
   const look = () => {
     const [paint] = performance.getEntriesByName('first-contentful-paint')
     if (document.querySelector('main')) shellAtMs ??= Date.now()
-    if (!paint || !document.querySelector('main .healthy')) return setTimeout(look, 10)
+    if (!paint || !document.querySelector('main [data-members=healthy]')) return setTimeout(look, 10)
     requestAnimationFrame(() => resolve({ firstPaintAtMs: Math.round(performance.timeOrigin + paint.startTime), lastKnownAtMs, shellAtMs, usableAtMs: Date.now() }))
   }
   look()

@@ -86,6 +86,7 @@ const cells = useStable((): Record<'margin' | 'traffic' | 'lag', Measured<string
     class="row"
     :class="[state.condition, { old: loadStatus !== 'ready' }]"
     :aria-busy="loadStatus === 'loading'"
+    :data-members="membersCondition"
     @click="$emit('open')"
     @focusin="$emit('focusin')"
     @keydown.enter.self="$emit('open')"
