@@ -15,10 +15,16 @@ test.each([
 })
 
 test.each([
-  ['the cluster is not observed', { kind: 'not-observed' }, 'unknown'],
-  ['writes are stopped and no known member is broken', null, 'stopped'],
-])('the members to repair are unknown while %s', (_situation, cause, state) => {
-  const judgement = { cause, writes: { state, sinceMs: null }, lostWrites: null, toRepair: [] }
+  ['the cluster is not observed', { kind: 'not-observed' }, 'unknown', null],
+  ['writes are stopped and no known member is broken', null, 'stopped', null],
+  [
+    'the whole cluster has lost its data',
+    null,
+    'unaffected',
+    { verdict: 'lost', count: null, unit: null, member: null },
+  ],
+])('the members to repair are unknown while %s', (_situation, cause, state, lostWrites) => {
+  const judgement = { cause, writes: { state, sinceMs: null }, lostWrites, toRepair: [] }
   expect(incidentFields(judgement as unknown as Judgement, 0).at(-1)?.value.key).toBe('field.unknown')
 })
 

@@ -6,15 +6,7 @@ import { formatBytes, formatDuration } from '#core/observe/messages'
 import { personOf } from './approvals'
 import { newMessages, type CountedLine, type Evidence } from './diagnosis'
 import type { Incident } from './incidents'
-import type {
-  DurationBounds,
-  JudgedCause,
-  JudgedLoss,
-  Judgement,
-  PendingRepair,
-  TakenAction,
-  WriteImpact,
-} from './judgement'
+import type { DurationBounds, JudgedCause, JudgedLoss, Judgement, TakenAction, WriteImpact } from './judgement'
 import { judgementMessage as message } from './judgement-messages'
 import { entryText } from './logs'
 
@@ -105,16 +97,14 @@ function lossContent(loss: JudgedLoss | null): Content {
   }
 }
 
-function repairContent(
-  pending: readonly PendingRepair[],
-  cause: JudgedCause | null,
-  writes: Judgement['writes'],
-): Content {
+function repairContent({ toRepair: pending, cause, writes, lostWrites }: Judgement): Content {
   const [first] = pending
   const isUnobserved = cause?.kind === 'not-observed' && writes.state === 'unknown'
   if (first === undefined && isUnobserved) return { value: message('field.unknown') }
-  // The fault may lie with a member that nobody reports. Notifications have nothing to add here.
-  if (first === undefined && writes.state === 'stopped') return { value: message('field.unknown'), tone: 'none' }
+  // A stop may lie with a member that nobody reports, and a wiped cluster may need a restore.
+  const isWiped = lostWrites?.verdict === 'lost' && lostWrites.member === null && lostWrites.count === null
+  if (first === undefined && (writes.state === 'stopped' || isWiped))
+    return { value: message('field.unknown'), tone: 'none' }
   if (first === undefined) return { value: message('field.repair.none'), tone: 'none' }
   const alike = pending.filter(({ state }) => state === first.state)
   const others = pending.filter(({ state }) => state !== first.state)
@@ -148,20 +138,19 @@ function causeContent(cause: JudgedCause | null, evidence: Evidence | null | und
 }
 
 /** Always the same four, in the order in which they are shown. With `evidence`, the cause may quote a log. */
-export const incidentFields = (
-  { cause, writes, lostWrites, toRepair }: Judgement,
-  nowMs: number,
-  evidence?: Evidence | null,
-): IncidentField[] => [
-  { id: 'cause', label: message('field.cause'), ...causeContent(cause, evidence) },
-  {
-    id: 'writes',
-    label: message(writes.isPartial ? 'field.some-writes' : 'field.writes'),
-    ...writesContent(writes, nowMs),
-  },
-  { id: 'lost-writes', label: message('field.loss'), ...lossContent(lostWrites) },
-  { id: 'to-repair', label: message('field.repair'), ...repairContent(toRepair, cause, writes) },
-]
+export function incidentFields(judgement: Judgement, nowMs: number, evidence?: Evidence | null): IncidentField[] {
+  const { cause, writes, lostWrites } = judgement
+  return [
+    { id: 'cause', label: message('field.cause'), ...causeContent(cause, evidence) },
+    {
+      id: 'writes',
+      label: message(writes.isPartial ? 'field.some-writes' : 'field.writes'),
+      ...writesContent(writes, nowMs),
+    },
+    { id: 'lost-writes', label: message('field.loss'), ...lossContent(lostWrites) },
+    { id: 'to-repair', label: message('field.repair'), ...repairContent(judgement) },
+  ]
+}
 
 /** Their titles take the subject as their object. Others have one, as "Terminate a session" does. */
 const TRANSITIVE_VERBS = ['start', 'stop', 'restart', 'rejoin', 'reinitialize']
