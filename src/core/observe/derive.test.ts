@@ -96,13 +96,13 @@ describe('the state in words', () => {
     [
       'nothing heard for long',
       { ...quorate(NOW - 120_000), atMs: NOW },
-      'Unknown. No response for 2 min; last seen quorate.',
+      'Unknown. No response for 2 min; last seen up.',
       [quorate(NOW - 120_000)],
     ],
     [
       'a console that is late',
       quorate(NOW - 6_000),
-      'This console is lagging. Its data is 6 s old; the cluster was last seen quorate.',
+      'This console is lagging. Its data is 6 s old; the cluster was last seen up.',
     ],
     [
       'a console that is late, before the first election',
@@ -122,7 +122,7 @@ describe('the state in words', () => {
     [
       'every question timed out, so the console itself may be cut off',
       momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id))),
-      'Unknown. No response for 30 s; last seen quorate.',
+      'Unknown. No response for 30 s; last seen up.',
       [quorate(NOW - 30_000)],
     ],
     [
@@ -696,10 +696,10 @@ describe('a cluster that has gone silent', () => {
   const timedOut = (id: string): NodeObservation => unreachable(id, 'timeout', START + 500)
 
   test.each([
-    ['quorate', 'one poll timed out first', after(500, timedOut('n3'))],
-    ['quorate', 'two polls timed out first', after(500, timedOut('n2'), timedOut('n3'))],
+    ['up', 'one poll timed out first', after(500, timedOut('n3'))],
+    ['up', 'two polls timed out first', after(500, timedOut('n2'), timedOut('n3'))],
     [
-      'quorate',
+      'up',
       'one response went stale first',
       after(DEFAULT_THRESHOLDS.staleAfterMs, responding('n3', { atMs: START - 100 })),
     ],

@@ -155,9 +155,9 @@ export const MESSAGES = {
   'refill.others': t`the others to report their views`,
   'refill.view': t`a later view`,
   'refill.checkpoint': t`the next checkpoint`,
-  'last.quorate': t`quorate`,
+  'last.quorate': t.context('last seen')`up`,
   'last.at-risk': t`at risk`,
-  'last.no-quorum': t`without a quorum`,
+  'last.no-quorum': t.context('last seen')`down`,
 
   'fence.raft-term': t`term`,
   'fence.ballot': t`ballot`,

@@ -246,7 +246,7 @@ export const AVAILABILITY_RULES = [
       'issue.not-observed.own-host': t`Quorate cannot reach {names}.`,
       'issue.not-observed.tunnel-down': t`The tunnel to {names} is down.`,
       'issue.not-observed.auth-failed': t`{names} is rejecting Quorate’s credentials. | {names} are rejecting Quorate’s credentials.`,
-      'issue.not-observed.unidentified': t`No member has ever responded at {names}.`,
+      'issue.not-observed.unidentified': t`Quorate has had no response from {names}.`,
       'issue.not-observed.unreachable': t`Quorate cannot reach {names}.`,
       'issue.not-observed.unread': t`Quorate cannot reach {names}. {reason}`,
       'issue.not-observed.login': t`Quorate cannot log in to {names}. {reason}`,
