@@ -163,6 +163,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.start-primary': t`Start {name} before you resort to a failover, which may lose writes.`,
   'step.start-again': t`Fix the startup error in {name}’s log, and start it again.`,
   'step.rejoin': t`Rejoin {name}, so that it follows the leader.`,
+  'step.rejoin-former': t`Rejoin {name} through Quorate. Starting this former primary another way may make it a second primary, or erase writes that only it has.`,
   'step.save-and-rejoin': t`Rejoin {name} through Quorate, which saves its lost writes first. Starting it another way may erase them.`,
   'step.start-by-hand': t`Start {name} on its host.`,
   'step.start-beside-primary': t`If {name} is a former primary, copy its data first. Make sure that {name} cannot become a second primary, and start it on its host.`,

@@ -73,7 +73,7 @@ describe('a copy that was promoted for a drill', () => {
     const cluster = new Resolved().pass(10, DRILL).pass(5, { down: { n1: 'refused' } })
     const step = await cluster.stepAfter({ down: { n1: 'refused', n3: 'refused' } })
     expect(step).toMatch(/^reach-member n1: Keep clients away from n3/)
-    expect(await cluster.stepAfter({ down: { n3: 'refused' } })).toMatch(/^rejoin n3/)
+    expect(await cluster.stepAfter({ down: { n3: 'refused' } })).toMatch(/^rejoin n3.*may make it a second primary/)
   })
 
   test('is not confirmed when the primary dies, since a standby has more', async () => {

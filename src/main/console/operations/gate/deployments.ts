@@ -220,7 +220,7 @@ function warningsOf(fate: Fate, verb: string): Translations[] {
         t`${name} will also start whenever its container runtime starts.`,
         edit(deployment, t`replace \`${'restart: always'}\` with \`${'restart: unless-stopped'}\``),
       ),
-    isRepaired && t`Do not start ${name} or run \`compose up\` until the repair has finished.`,
+    isRepaired && t`Do not start ${name} until the repair has finished. A plain \`compose up\` would start it.`,
     isRepaired &&
       deployment.mounts.some(({ path }) => path === directory) &&
       t`${repairVolume.path} is the volume ${repairVolume.name}, which is retained until you remove it.`,

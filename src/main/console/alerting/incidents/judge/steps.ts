@@ -167,7 +167,8 @@ function plannedStep(
   const { nodeId, state } = member
   const input = { member: nodeId, ...(verb === 'rejoin' && state === 'damaged' && { rebuild: true }) }
   const wording = verb === 'start' || (verb === 'rejoin' && state !== 'damaged') ? verb : 'rebuild'
-  const code = subject.hasUnsavedWrites ? 'save-and-rejoin' : wording
+  const isUnsafeToStart = wording === 'rejoin' && subject.isFormerPrimary && factOf(record, member)?.state === 'down'
+  const code = subject.hasUnsavedWrites ? 'save-and-rejoin' : isUnsafeToStart ? 'rejoin-former' : wording
   return { ...step(record, code, operation(verb, input), member), code: verb }
 }
 
