@@ -66,7 +66,14 @@ function commandFor(
 /** Null if no command follows the step. Members choose their own names, so none may become an option. */
 export function commandOf(step: NextStep | null, context: CommandContext): string | null {
   const command = step && commandFor(step, context)
-  if (!command) return null
+  return command ? lineOf(command) : null
+}
+
+/** The command that must precede an operation on a read-only cluster. */
+export const allowingCommand = (clusterName: string): string =>
+  lineOf({ name: 'cluster mode', operands: [clusterName, 'operate'] })
+
+function lineOf(command: Command): string {
   const operands = command.operands?.filter((each) => each !== undefined) ?? []
   const options = Object.entries(command.options ?? {}).flatMap(([name, value]) =>
     !value ? [] : value === true ? `--${name}` : [`--${name}`, value],

@@ -1,7 +1,7 @@
 /** An incident as text. Its judgement decides what is said. */
 import type { Evidence } from '#contract/diagnosis'
 import { changeCaveats, changeTime, type Incident } from '#contract/incidents'
-import { commandOf } from '#contract/judgement-command'
+import { allowingCommand, commandOf } from '#contract/judgement-command'
 import { actionMessage, durationBound, incidentFields } from '#contract/judgement-fields'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { isUndated } from '#contract/logs'
@@ -68,14 +68,15 @@ export const savedPlaces = (incident: Incident): string[] =>
 function nextStepLines(incident: Incident, nameOf: NameOf, hasDetail = false, isStored = true): string[] {
   const step = incident.judgement.nextStep
   if (step === null) return []
-  const command = commandOf(step, {
-    clusterName: nameOf(step.clusterId) ?? step.clusterId,
-    incidentId: shownIdOf(incident),
-  })
+  const clusterName = nameOf(step.clusterId) ?? step.clusterId
+  const commands = [
+    step.sentence.key === 'step.first.allow' ? allowingCommand(clusterName) : null,
+    commandOf(step, { clusterName, incidentId: shownIdOf(incident) }),
+  ]
   return [
     ...wrapped(`  ${oneLine(formatInEnglish(step.sentence))}`, 2),
     ...(hasDetail && step.detail ? [`  ${oneLine(formatInEnglish(step.detail))}`] : []),
-    ...(command === null || !isStored ? [] : [`  ${pasteable(command)}`]),
+    ...commands.flatMap((command) => (command === null || !isStored ? [] : `  ${pasteable(command)}`)),
   ]
 }
 
