@@ -82,3 +82,16 @@ export async function serveProxy(scheme: 'http' | 'https' | 'socks5', identity?:
   })
   return { tunnels, url: (await listen(server, scheme)).href.replace('//', '//me:p%40ss@') }
 }
+
+/** Joins each connection to `address` on loopback, once `delay` has resolved. */
+export function serveSlowRelay(address: string, delay: () => Promise<unknown>): Promise<URL> {
+  const port = Number(address.split(':')[1])
+  async function join(client: Socket): Promise<void> {
+    await delay()
+    if (!client.destroyed) pipeline(client, connect(port, '127.0.0.1'), client, () => undefined)
+  }
+  return listen(
+    createServer((client) => void join(client)),
+    'tcp',
+  )
+}

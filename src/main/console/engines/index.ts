@@ -320,7 +320,7 @@ export class Engines {
 
   /** Switches to a prepared connection if `save` succeeds, without yielding in between. Then it polls the members. */
   async connect<Code extends string>(prepared: Prepared, save: (attachment: Attachment) => Result<null, Code>) {
-    const { attachment, isNew } = prepared
+    const { attachment, isNew, testedEndpoints } = prepared
     const [{ id }, refusal] = [attachment.info, this.refusal(prepared)]
     if (refusal !== null) return refusal
     if (isNew) this.#ports.onAttaching(id)
@@ -330,7 +330,8 @@ export class Engines {
     this.#add(attachment)
     if (isNew) this.#ports.onAttached(attachment.info)
     else this.#ports.onReconnected(id)
-    await (attachment.record.membership.members.length === 0 ? attachment.observed.discover() : this.observeAll(id))
+    const hasMembers = attachment.record.membership.members.length > 0
+    await (hasMembers ? this.observeAll(id) : attachment.observed.discover(testedEndpoints))
     if (this.#attached.get(id) === attachment) attachment.updateVersion()
     return ok(this.#listed(attachment))
   }

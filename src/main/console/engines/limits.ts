@@ -4,6 +4,8 @@ import { TIMEOUT_BOUNDS_MS } from '#core/foresight'
 export const POLL_TIMEOUT_MS = TIMEOUT_BOUNDS_MS.initial
 /** The timeout for the connection test of one endpoint, all steps together. */
 export const CONNECTION_TEST_TIMEOUT_MS = 5_000
+/** For an endpoint that has passed the connection test. It may be slow, and the only one that can name the members. */
+export const FIRST_POLL_TIMEOUT_MS = 2 * CONNECTION_TEST_TIMEOUT_MS
 /**
  * A request that is outstanding for this long is aborted, and its connection closed. No other request is sent until
  * then.

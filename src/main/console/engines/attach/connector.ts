@@ -36,6 +36,8 @@ export interface Prepared {
   readonly isNew: boolean
   /** No other attached cluster may have it. */
   readonly identity: AttachedIdentity
+  /** Those of a new cluster that responded to the connection test. */
+  readonly testedEndpoints?: readonly string[]
 }
 
 export interface ChangeOptions {
@@ -88,7 +90,8 @@ export class Connector {
       paused: false,
     }
     const attachment = await this.#open({ engine, info }, target, files, newMembership(target.endpoints))
-    return ok({ attachment, identity, isNew: true })
+    const testedEndpoints = report.observations.map(({ source }) => source.endpoint)
+    return ok({ attachment, identity, isNew: true, testedEndpoints })
   }
 
   /** Fails unless the target leads to the same cluster. */

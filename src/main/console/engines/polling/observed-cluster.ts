@@ -18,7 +18,7 @@ import { withPodManager } from '../managers/pod-marks'
 import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
 import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from '../engine'
-import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX } from '../limits'
+import { DISCOVERY_ROUNDS_MAX, FIRST_POLL_TIMEOUT_MS, HINT_RETRY_MS, MEMBERS_MAX } from '../limits'
 import {
   applyMembershipReport,
   applyBootstrapResponse,
@@ -136,6 +136,8 @@ export class ObservedCluster {
   #hasUnconfirmedRejection = false
   #suspectedAtMs: number | null = null
   #isDiscovering = false
+  /** The endpoints that have passed the connection test, until their first poll. */
+  #tested = new Set<string>()
   #closed = false
 
   constructor(options: ObservedClusterOptions) {
@@ -273,7 +275,8 @@ export class ObservedCluster {
   }
 
   /** Polls every member that can be found. Takes further samples while work waits that has not been seen to move. */
-  async discover(): Promise<void> {
+  async discover(testedEndpoints: readonly string[] = []): Promise<void> {
+    this.#tested = new Set(testedEndpoints)
     this.#isDiscovering = true
     await this.#findMembers().finally(() => (this.#isDiscovering = false))
     if (this.#hasUnconfirmedRejection) await this.observeAll()
@@ -451,7 +454,8 @@ export class ObservedCluster {
 
   async #poll(target: PollTarget): Promise<NodeObservation> {
     const [learnt, fromMs] = [this.#timeoutOf(target.endpoint), performance.now()]
-    const { withheld, isStarved, timeoutMs = this.#underLoad(learnt.ms, isStarved?.()) } = this.#options
+    const usualMs = this.#tested.delete(target.endpoint) ? FIRST_POLL_TIMEOUT_MS : learnt.ms
+    const { withheld, isStarved, timeoutMs = this.#underLoad(usualMs, isStarved?.()) } = this.#options
     const restMs = this.#restBefore(target)
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
     const { outcome, isEvidence } = await discountingOwnLoad(
