@@ -157,7 +157,7 @@ export const MESSAGES = {
   'refill.checkpoint': t`the next checkpoint`,
   'last.quorate': t.context('last seen')`up`,
   'last.at-risk': t`at risk`,
-  'last.no-quorum': t.context('last seen')`down`,
+  'last.no-quorum': t`in an outage`,
 
   'fence.raft-term': t`term`,
   'fence.ballot': t`ballot`,
