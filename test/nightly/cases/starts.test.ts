@@ -10,7 +10,7 @@ const { redis, mariadb } = REPAIRABLE
 const LOSS = ['loss-accepted: not-met', 'starts-with-data: not-met']
 const INTENT = ['keeps-intent: unknown']
 
-const blockers = async ({ quorate }: Site, ...argv: string[]) => blockersOf((await quorate.plan(...argv)).plan)
+const blockers = async ({ quorate }: Site, ...argv: string[]) => blockersOf((await quorate.plan(...argv)).plan).sort()
 
 describe.runIf(canRun(redis)).concurrent('Redis', () => {
   test('a primary with an AOF starts without a waiver, unless the AOF is gone', async ({ expect }) => {
@@ -46,7 +46,7 @@ describe.runIf(canRun(redis)).concurrent('Redis', () => {
     await bed.host('n1').kill(redis.service)
 
     const refused = await quorate.plan('start', n1, '--waive', 'starts-with-data')
-    expect(blockersOf(refused.plan)).toEqual(LOSS)
+    expect(blockersOf(refused.plan).sort()).toEqual(LOSS)
     expect.soft(refused.plan).toMatchObject({ risk: 'can-lose-data' })
     expect.soft(outputOf(refused)).toMatch(/discarding (at least )?\d[^]*failover --to/)
     expect.soft(await blockers(site, 'restart', n1)).toEqual(LOSS)
@@ -130,7 +130,7 @@ describe.concurrent('a member that would bootstrap a second cluster is not resta
   test.runIf(canRun(REPAIRABLE.galera))('Galera', async ({ expect }) => {
     await using site = await deploy(REPAIRABLE.galera, REPAIR_LAYOUT)
     // The bed also makes n1 writable only at run time.
-    expect((await blockers(site, 'restart', '--all')).sort()).toEqual([...INTENT, ...LOSS])
+    expect(await blockers(site, 'restart', '--all')).toEqual([...INTENT, ...LOSS])
     expect(await blockers(site, 'restart', 'n2')).toEqual([])
     await site.db.query('n2', 'SET GLOBAL wsrep_desync = ON')
     expect(await blockers(site, 'restart', 'n2')).toEqual(INTENT)
@@ -142,7 +142,7 @@ describe.concurrent('a member that would bootstrap a second cluster is not resta
     await using site = await deploy(etcd, REPAIR_LAYOUT)
     await site.bed.host('n1').run(`echo 'force-new-cluster: true' >${configFile}`)
     await site.bed.host('n2').run(`echo 'force-new-cluster: false' >${configFile}`)
-    expect((await blockers(site, 'restart', 'n1')).sort()).toEqual(LOSS)
+    expect(await blockers(site, 'restart', 'n1')).toEqual(LOSS)
     expect(await blockers(site, 'restart', 'n2')).toEqual([])
   })
 })
