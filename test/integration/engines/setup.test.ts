@@ -38,12 +38,14 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
   await operated.restart()
   const rest = ['--operations', '--canary', '--login-prefix', 'second']
   const script = operated.file((await setUp(...rest, '--script')).stdout)
-  const run = (): string => {
+  const run = (): string[][] => {
     const env = { ...process.env, REDISCLI_AUTH: ADMIN_PASSWORD }
     execFileSync('sh', [script, 'database', '-u', `redis://${endpoint}`], { env })
-    return readFileSync(users, 'utf8')
+    // Redis 7.0 writes a user's rules in the order of a hash table, which changes when the table is rehashed.
+    const lines = readFileSync(users, 'utf8').split('\n')
+    return lines.map((line) => line.split(' ').toSorted())
   }
-  expect(run()).toBe(run())
+  expect(run()).toEqual(run())
   const complete = await setUp(...rest, '--yaml')
   expect(complete.code, complete.stderr).toBe(0)
   expect(parse(complete.stdout).clusters).toMatchObject([
