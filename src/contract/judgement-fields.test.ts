@@ -35,3 +35,21 @@ test.each([
   const judgement = { writes: { downtime: { atLeastMs: 18_000, atMostMs } } }
   expect(durationBound({ sinceMs: 0, untilMs: 19_000, judgement } as never)).toBe(bound)
 })
+
+const fieldsOf = (judgement: object) =>
+  incidentFields(
+    { cause: null, writes: { state: 'unaffected' }, lostWrites: null, toRepair: [], ...judgement } as never,
+    0,
+  )
+
+test.each([
+  [5_000, 5_000, 'field.period'],
+  [3_000, 11_000, 'field.period.about'],
+])('a downtime of %i to %i ms has the period %s', (atLeastMs, atMostMs, key) => {
+  const writes = { state: 'resumed', sinceMs: 0, untilMs: 5_000, downtime: { atLeastMs, atMostMs } }
+  expect(fieldsOf({ writes })[1]?.detail?.key).toBe(key)
+})
+
+test('an unknown loss says why it is unknown', () => {
+  expect(fieldsOf({ lostWrites: { verdict: 'unknown' } })[2]?.detail?.key).toBe('field.loss.not-compared')
+})

@@ -70,12 +70,11 @@ function writesContent({ state, sinceMs, untilMs, downtime, isStartUnknown }: Wr
         }
   if (isStartUnknown && downtime !== null)
     return { value: message('field.duration.at-least', { forMs: downtime.atLeastMs }), ...since }
-  return {
-    value: downtime === null ? message('field.writes.resumed') : boundsMessage(downtime),
-    ...(sinceMs !== null &&
-      untilMs !== null &&
-      untilMs - sinceMs >= 1_000 && { detail: message('field.period', { sinceAtMs: sinceMs, untilAtMs: untilMs }) }),
-  }
+  const value = downtime === null ? message('field.writes.resumed') : boundsMessage(downtime)
+  if (sinceMs === null || untilMs === null || untilMs - sinceMs < 1_000) return { value }
+  // Exact times would contradict a duration that is known only within bounds.
+  const key = downtime === null || value.key === 'field.duration' ? 'field.period' : 'field.period.about'
+  return { value, detail: message(key, { sinceAtMs: sinceMs, untilAtMs: untilMs }) }
 }
 
 function lossContent(loss: JudgedLoss | null): Content {
@@ -85,7 +84,9 @@ function lossContent(loss: JudgedLoss | null): Content {
   if (verdict === 'unknown')
     return {
       value: message('field.unknown'),
-      ...(loss.atMostBytes && { detail: message('field.loss.at-most', { amount: formatBytes(loss.atMostBytes) }) }),
+      detail: loss.atMostBytes
+        ? message('field.loss.at-most', { amount: formatBytes(loss.atMostBytes) })
+        : message('field.loss.not-compared'),
     }
   return {
     value:
