@@ -18,7 +18,7 @@ import { allowHosts, findHosts, reuseServices, withPeersOn, type AllowedHosts, t
 import { withOwnConsole } from './own-console'
 import { report } from './report'
 import type { Request } from './request'
-import { watch } from './watch'
+import { readAndWatch } from './watch'
 
 interface LiveRequest extends Request {
   readonly hosts: AllowedHosts
@@ -39,11 +39,7 @@ async function examine(request: LiveRequest, calls: Calls, clusterId: string, is
     return [...ofHosts, ...(await calls.call('incidents.catchUp', { clusterId, sinceMs }, PATIENTLY)).unread]
   }
   progress('Finding the members and their logs')
-  const reading = readPast()
-  const [unread] = await Promise.all([
-    reading,
-    isStored ? null : watch(calls, clusterId, { watchMs, reading, progress }),
-  ])
+  const unread = await (isStored ? readPast() : readAndWatch(calls, clusterId, readPast, { watchMs, progress }))
   return report(request, calls, { clusterId, sinceMs, isStored, isUnattached, unread })
 }
 

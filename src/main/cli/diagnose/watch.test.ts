@@ -1,11 +1,30 @@
 import { expect, test } from 'vitest'
 import type { Calls } from '../context'
-import { watch } from './watch'
+import { readAndWatch } from './watch'
 
-test('the watch goes on while the polls show a sign that is no issue yet', { timeout: 30_000 }, async () => {
+const OPTIONS = { watchMs: 0, progress: () => undefined }
+
+function consoleWith(memberIds: readonly string[], signs: boolean[] = []): Calls {
+  function respond(name: string) {
+    if (name === 'clusters.view') return { moment: { expected: memberIds.map((id) => ({ id })) } }
+    return name === 'incidents.suspicion' ? { atMs: signs.shift() ? Date.now() : null } : []
+  }
+  return { call: async (name: string) => respond(name) } as unknown as Calls
+}
+
+test.concurrent('the watch goes on while the polls show a sign that is no issue yet', { timeout: 30_000 }, async () => {
   const signs = [...Array.from({ length: 16 }, () => true), false]
-  const call = (name: string) =>
-    Promise.resolve(name === 'incidents.suspicion' ? { atMs: signs.shift() ? Date.now() : null } : [])
-  await watch({ call } as unknown as Calls, 'db', { watchMs: 0, reading: Promise.resolve(), progress: () => undefined })
-  expect(signs).toEqual([])
+  let readings = 0
+  await readAndWatch(consoleWith(['pg1'], signs), 'db', async () => readings++, OPTIONS)
+  expect({ signs, readings }).toEqual({ signs: [], readings: 1 })
+})
+
+test.concurrent('members that are found during the watch are read too', { timeout: 30_000 }, async () => {
+  const memberIds = ['pg1']
+  async function read() {
+    const readIds = [...memberIds]
+    memberIds[1] = 'pg2'
+    return readIds
+  }
+  expect(await readAndWatch(consoleWith(memberIds), 'db', read, OPTIONS)).toEqual(['pg1', 'pg2'])
 })

@@ -17,16 +17,14 @@ const UNHASTENED_RULES = ['host-cpu']
 
 interface WatchOptions {
   readonly watchMs: number
-  /** The reading of the hosts and of the past, which the watch outlasts. */
-  readonly reading: Promise<unknown>
   readonly progress: (text: string) => void
 }
 
 const awaitsEvidence = ({ diagnosis, judgement }: Incident): boolean =>
   judgement.nextStep?.code === 'await-logs' || diagnosis?.unread.some(({ code }) => code === 'pending') === true
 
-/** It changes rules, so the console must be the command's own. */
-export async function watch(calls: Calls, clusterId: string, { watchMs, reading, progress }: WatchOptions) {
+/** The watch outlasts `reading`. */
+async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>, { watchMs, progress }: WatchOptions) {
   const hastened = new Set<string>()
   const untilMs = performance.now() + watchMs
   const read = { atMs: Infinity }
@@ -62,4 +60,26 @@ export async function watch(calls: Calls, clusterId: string, { watchMs, reading,
       nowMs < untilMs ? `Watching for another ${Math.ceil((untilMs - nowMs) / 1_000)} s` : 'Reading the evidence',
     )
   }
+}
+
+/**
+ * Watches while `read` reads the members' hosts and past. Both are repeated once if members were found meanwhile, as
+ * when a slow member names its peers late. The watch changes rules, so the console must be the command's own.
+ */
+export async function readAndWatch<Value>(
+  calls: Calls,
+  clusterId: string,
+  read: () => Promise<Value>,
+  options: WatchOptions,
+): Promise<Value> {
+  const memberIds = async (): Promise<string[]> =>
+    (await calls.call('clusters.view', { clusterId })).moment.expected.map(({ id }) => id)
+  async function round(watchMs: number): Promise<Value> {
+    const reading = read()
+    const [value] = await Promise.all([reading, watch(calls, clusterId, reading, { ...options, watchMs })])
+    return value
+  }
+  const knownIds = await memberIds()
+  const value = await round(options.watchMs)
+  return (await memberIds()).every((id) => knownIds.includes(id)) ? value : round(0)
 }
