@@ -162,6 +162,13 @@ function formatServers({ name, role, peers }: HaStatus): string {
   return peers === null ? `${table}\nThe state of the other servers is unknown.` : table
 }
 
+async function describeIncidents(calls: Calls, clusters: readonly ClusterStatus[], clusterId: string | null) {
+  const { describeOpenIncidents, describeMissedIncidents } = await import('./alerts/format-incident')
+  const mayHaveOpen = clusters.some((each) => each.hasOpenIncident || each.section !== 'well')
+  const open = mayHaveOpen ? await describeOpenIncidents(calls, clusterId) : []
+  return [...open, ...(await describeMissedIncidents(calls, clusterId))]
+}
+
 async function listClusters(listing: Listing, context: Context, name?: string): Promise<Outcome> {
   const { data: dataDirectory, json } = context.flags
   const report = must(await readStatus(context, json ? undefined : name))
@@ -188,10 +195,7 @@ async function listClusters(listing: Listing, context: Context, name?: string): 
             listing.optional,
           )
   // Scripts read one line for each cluster.
-  const showsIncidents = isBrief && isLive && clusters.some((each) => each.hasOpenIncident || each.section !== 'well')
-  const incidents = showsIncidents
-    ? await (await import('./alerts/format-incident')).describeOpenIncidents(context, named?.value.id ?? null)
-    : []
+  const incidents = isBrief && isLive ? await describeIncidents(context, clusters, named?.value.id ?? null) : []
   const ha = listing === STATUS ? report.ha : undefined
   const warning = isDataMissing(dataDirectory)
     ? `No data directory was found at ${dataDirectory}. If the console uses another, add --data DIR.`

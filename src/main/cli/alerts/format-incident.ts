@@ -2,11 +2,11 @@
 import type { Evidence } from '#contract/diagnosis'
 import { changeCaveats, changeTime, type Incident } from '#contract/incidents'
 import { allowingCommand, commandOf } from '#contract/judgement-command'
-import { actionMessage, durationBound, incidentFields } from '#contract/judgement-fields'
+import { actionMessage, durationBound, incidentFields, titleSentence } from '#contract/judgement-fields'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { isUndated } from '#contract/logs'
 import type { LostCommits } from '#contract/lost-writes'
-import { oneLine } from '#core/base'
+import { oneLine, UNIT_MS } from '#core/base'
 import { formatDuration } from '#core/observe'
 import { formatInEnglish } from '#console/engines/messages'
 import { publicIncident } from '../../public-json/records'
@@ -19,7 +19,7 @@ import { failureOf } from '../outcome'
 import { pasteable } from '../pasteable'
 import { bySeverity } from '../tones'
 import { formatDiagnosis, paragraph } from './diagnosis'
-import { currentIncidents, shownIdOf } from './find-incident'
+import { currentIncidents, incidentsBetween, shownIdOf } from './find-incident'
 
 type NameOf = Scope['nameOf']
 
@@ -175,4 +175,15 @@ export async function describeOpenIncidents(calls: Calls, clusterId: string | nu
     ...open.slice(0, BRIEF_INCIDENTS_MAX).map((each) => formatBriefly(each, nameOf)),
     ...(more > 0 ? [`… and ${more} more: ${pasteable('quorate incidents')}`] : []),
   ]
+}
+
+/** An incident that ended while Quorate was not watching has paged nobody, and a healthy state does not show it. */
+export async function describeMissedIncidents(calls: Calls, clusterId: string | null): Promise<string[]> {
+  const recent = await incidentsBetween(calls, clusterId, Date.now() - UNIT_MS.d).catch(() => [])
+  const [latest, ...earlier] = recent.filter(({ reconstructed, untilMs }) => reconstructed && untilMs !== null)
+  if (latest === undefined) return []
+  const title = formatInEnglish(titleSentence(latest.judgement))
+  const more = earlier.length > 0 ? ` And ${earlier.length} more.` : ''
+  const lines = wrapped(oneLine(`While Quorate was not watching (${startOf(latest)}): ${title}${more}`), 2)
+  return [[...lines, `  ${pasteable('quorate incidents')}`].join('\n')]
 }
