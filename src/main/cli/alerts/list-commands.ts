@@ -88,6 +88,7 @@ const readAlerts: ListReader = async ({ call, scope }, fromMs) => {
 
 /** These events repeat the message of their alert, so a prefix distinguishes them. */
 const ALERT_EVENT_PREFIXES = new Map([
+  ['alert-escalated', 'Escalated: '],
   ['alert-resolved', 'Resolved: '],
   ['alert-closed', 'No longer observed: '],
   ['alert-acknowledged', 'Acknowledged: '],

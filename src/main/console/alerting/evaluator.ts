@@ -513,7 +513,7 @@ function alertEvent(
     clusterId,
     nodeId,
     kind: isNoLongerObserved ? 'alert-closed' : transition,
-    severity: transition === 'alert-fired' ? severity : 'info',
+    severity: transition === 'alert-fired' || transition === 'alert-escalated' ? severity : 'info',
     sentence,
   }
 }

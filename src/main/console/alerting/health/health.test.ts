@@ -116,6 +116,14 @@ const list = (health: Health, resolvedSinceMs: number | null = null): string[] =
 }
 
 describe('alerts of a console', () => {
+  test('an alert that becomes critical escalates once, and does not fire again', () => {
+    const here = world()
+    const health = here.start()
+    watch(here, health, 30, [failed('n1')])
+    watch(here, health, 5, [{ ...failed('n1'), severity: 'critical' }])
+    expect(here.transitions).toEqual(['alert-fired node-failed:n1', 'alert-escalated node-failed:n1'])
+  })
+
   test('a full member that dies has not recovered', () => {
     const here = world()
     const health = here.start()

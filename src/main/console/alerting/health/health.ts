@@ -64,12 +64,13 @@ export interface HealthPorts {
   readonly nowMs: ExpiryClock
   /** True if the cluster was stopped on purpose, so no alerts are raised. */
   readonly isPaused: (clusterId: string) => boolean
-  /** Called for the event list when an alert fires, resolves after firing, or is acknowledged or silenced. */
+  /** Called for the event list when an alert fires, escalates, resolves after firing, or is acknowledged or silenced. */
   readonly onTransition: (alert: AlertState, kind: AlertTransition) => void
 }
 
 export type AlertTransition =
   | 'alert-fired'
+  | 'alert-escalated'
   | 'alert-resolved'
   | 'alert-acknowledged'
   | 'alert-silenced'
@@ -259,8 +260,12 @@ export class Health {
     // Clusters go out of sight by the hundred, which is what the throttle is for.
     this.hasUrgentChange ||= transitions.some(({ phase, code }) => phase === 'firing' && code !== 'not-observed')
     if (transitions.length > 0) this.ports.alerts.save(transitions, atMs)
-    for (const alert of transitions)
+    for (const alert of transitions) {
+      const previous = before.open.get(alert.issueKey)?.alert
       if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
+      else if (previous?.phase === 'firing' && previous.severity !== 'critical' && alert.severity === 'critical')
+        this.ports.onTransition(alert, 'alert-escalated')
+    }
     for (const alert of fired) {
       this.ports.onTransition(alert, 'alert-fired')
     }

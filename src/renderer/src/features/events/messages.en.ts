@@ -22,6 +22,7 @@ export default {
     noneHint: 'Elections, failures, faults and alerts are listed here as they happen.',
     alerts: {
       'alert-fired': 'Alert: {what}',
+      'alert-escalated': 'Escalated: {what}',
       'alert-resolved': 'Resolved: {what}',
       'alert-closed': 'No longer observed: {what}',
       'alert-acknowledged': 'Acknowledged: {what}',
@@ -71,6 +72,7 @@ export default {
       'operation-options-changed': 'options changed',
       'operation-member-trusted': 'trust restored',
       'alert-fired': 'alert',
+      'alert-escalated': 'alert escalated',
       'alert-resolved': 'alert resolved',
       'alert-closed': 'alert no longer observed',
       'alert-acknowledged': 'alert acknowledged',

@@ -25,6 +25,7 @@ export default {
     noneHint: '选举、故障、注入的故障与告警发生时会列在这里。',
     alerts: {
       'alert-fired': '告警：{what}',
+      'alert-escalated': '已升级：{what}',
       'alert-resolved': '已恢复：{what}',
       'alert-closed': '不再观测：{what}',
       'alert-acknowledged': '已确认：{what}',
@@ -74,6 +75,7 @@ export default {
       'operation-options-changed': '选项变更',
       'operation-member-trusted': '重新信任',
       'alert-fired': '告警',
+      'alert-escalated': '告警升级',
       'alert-resolved': '告警恢复',
       'alert-closed': '告警不再观测',
       'alert-acknowledged': '告警已确认',

@@ -117,6 +117,7 @@ export const KIND_GROUPS = {
     'alarm-raised',
     'alarm-cleared',
     'alert-fired',
+    'alert-escalated',
     'alert-resolved',
     'alert-closed',
     'alert-acknowledged',
