@@ -64,7 +64,7 @@ export interface HealthPorts {
   readonly nowMs: ExpiryClock
   /** True if the cluster was stopped on purpose, so no alerts are raised. */
   readonly isPaused: (clusterId: string) => boolean
-  /** Called for the event list when an alert fires, escalates, resolves after firing, or is acknowledged or silenced. */
+  /** Called for the event list on each transition of an alert that has fired. */
   readonly onTransition: (alert: AlertState, kind: AlertTransition) => void
 }
 
