@@ -99,7 +99,9 @@ export function messageForGroups(
   count: number,
   inner: LocalizedMessage,
 ): LocalizedMessage {
-  const params = { ...parametersOf(inner), groupKey: inner.key, group, kindKey: `group.noun.${kind}` }
+  // The group of the sentinels is named after its kind, so its own noun would repeat the name.
+  const kindKey = `group.noun.${kind === 'watchers' ? 'data' : kind}`
+  const params = { ...parametersOf(inner), groupKey: inner.key, group, kindKey }
   return count === 1
     ? message('group.one', params)
     : message('group.many', { ...params, more: count - 1, groups: formatGroupNames(others, count - 1) })

@@ -14,6 +14,9 @@ it('a nested and stored message keeps every wording of a parameter', () => {
   expect(renderMessage(stored, {}, { isWindow: true, language: 'zh-CN' })).toContain('未知。请用 X。')
 })
 
+it('the group of the sentinels is named once', () =>
+  expect(renderMessage(messageForGroups('watchers', ['sentinels'], 1, unread))).toMatch(/^Group sentinels: /))
+
 it('a redacted parameter loses its translations', () =>
   expect(renderMessage({ ...unread, parameters: { reason: '?' } }, {}, { language: 'zh-CN' })).toBe('未知。?'))
 
