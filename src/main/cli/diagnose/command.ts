@@ -58,7 +58,7 @@ export function diagnoseCommand({ environment, simulator, write, version }: Opti
     )
     .option(
       '--hosts <names>',
-      'the SSH hosts on which Quorate may look for members and read their logs, such as db1,db2,db3',
+      'the SSH hosts on which Quorate may look for members and read their logs, such as db1,db2,db3; local:// is this machine',
     )
     .option('--config <file>', 'the configuration file that declares the cluster, if `quorate serve` is not running')
     .option(

@@ -1,6 +1,7 @@
 /** Words a link of the chain, with program, host and signal as far as they are known. Pure. */
 import { CAUSE_MESSAGES } from '#contract/cause-messages'
 import type { CauseLink } from '#contract/diagnosis'
+import { THIS_MACHINE } from '#core/base'
 import { engineOf } from '../../engines'
 import { kindOf, type Finding, type Member } from './finding'
 import { isOwn } from './lines'
@@ -27,9 +28,11 @@ function signalOf({ lines, member }: Finding): string | undefined {
 
 const listOf = (names: readonly string[]): string => [...new Set(names)].sort().join(', ')
 
-/** Drops the user and the port of an SSH destination. */
+/** Drops the user and the port of an SSH destination. `local://` is no name, so the member's stands in. */
 const hostNameOf = ({ host, name }: Member): string =>
-  host?.replace(/^(ssh:\/\/)?([^/]*@)?/, '').replace(/^([^:]+|\[.+\]):\d+$/, '$1') ?? name
+  host === null || host === THIS_MACHINE
+    ? name
+    : host.replace(/^(ssh:\/\/)?([^/]*@)?/, '').replace(/^([^:]+|\[.+\]):\d+$/, '$1')
 
 export function sentenceOf(finding: Finding, members: readonly Member[]): CauseLink['sentence'] {
   const {
