@@ -78,3 +78,27 @@ test('a timeline that forks before the last position of the old primary is repor
   expect(await verify(10_485_760n)).toBe(true)
   await expect(verify(10_485_700n)).rejects.toThrow('missing at least 60 bytes')
 })
+
+/** The successor is down, and the lock is `holder`'s. */
+async function afterSuccessorDied(holder: string): Promise<PatroniContext> {
+  const context = contextWith({ holder, fork: 10_485_760n })
+  await step('switchover').send?.(context)
+  const refuse = () => Promise.reject(new Error('refused'))
+  const down = { status: refuse, cluster: refuse, history: refuse } as unknown as PatroniControl
+  return { ...context, control: (id) => (id === CANDIDATE.id ? down : context.control(id)) }
+}
+
+test('the fork is verified through another member while the successor is down', async () => {
+  expect(await step('verify').isDone?.(await afterSuccessorDied(''))).toBe(true)
+})
+
+test.each([
+  ['p1', 'waits'],
+  ['', 'waits'],
+  ['p2', 'p2 has taken the leader lock from p1.'],
+])('a wait for the followers of a dead leader ends only if another member has the lock: "%s"', async (holder, end) => {
+  const outcome = await step('follow')
+    .isDone?.(await afterSuccessorDied(holder))
+    .catch((error: unknown) => (error instanceof OperationError ? error.message : 'waits'))
+  expect(outcome).toBe(end)
+})

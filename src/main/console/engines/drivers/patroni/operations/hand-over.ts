@@ -14,7 +14,7 @@ import { UNCHECKED } from './casualties'
 import { ask, formatChange, readLog, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'
 import { allOf, canCommit, CHECK_TIMEOUT_MS, haveCaughtUp, isOnTimeline, leads, PLAN_AGAIN } from './members'
-import { readCluster, whyChanged, without, type Topology } from './members'
+import { readCluster, readStore, whyChanged, without, type Topology } from './members'
 
 export const EXPECTED_PAUSE_MS = 2_500
 const CHOICE = { timeoutMs: 10_000, intervalMs: 250 }
@@ -158,7 +158,7 @@ async function hasForkedLateEnough(context: PatroniContext, handOver: HandOver):
   const [{ leader }, successor] = [handOver.topology, successorOf(context, handOver)]
   const position = context.recall(LAST_POSITION)
   if (position === undefined || leader.timeline === null) return true
-  const history = await context.control(successor.id).history()
+  const history = await readStore(context, allOf(handOver.topology), (control) => control.history())
   const [, fork] = history.find(([timeline]) => timeline.toString() === leader.timeline) ?? []
   if (fork === undefined || fork >= BigInt(position)) return fork !== undefined
   const missing = BigInt(position) - fork

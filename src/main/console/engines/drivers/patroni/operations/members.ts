@@ -80,10 +80,17 @@ export async function readStatuses(context: PatroniContext, members: readonly Me
 }
 
 /** Reads the DCS through whichever member answers first. */
-export const readCluster = (context: PatroniContext, members: readonly Member[]): Promise<Cluster> =>
-  Promise.any(members.map(async ({ id }) => context.control(id).cluster())).catch((cause: unknown) => {
+export const readStore = <Value>(
+  context: PatroniContext,
+  members: readonly Member[],
+  read: (control: PatroniControl) => Promise<Value>,
+): Promise<Value> =>
+  Promise.any(members.map(async ({ id }) => read(context.control(id)))).catch((cause: unknown) => {
     throw new TextError(t`no member can read the store`, { cause })
   })
+
+export const readCluster = (context: PatroniContext, members: readonly Member[]): Promise<Cluster> =>
+  readStore(context, members, (control) => control.cluster())
 
 export async function inspectTopology(
   context: PatroniContext,
@@ -181,6 +188,15 @@ export function canCommit(topology: Topology, leading: MemberStatus, cluster: Cl
   return synchronousMode === 'off' || confirming.length >= needed
 }
 
+/** Patroni never fails back, so the error is definite once another member holds the leader lock. */
+async function notLeadingError(context: PatroniContext, topology: Topology, leader: Member): Promise<TextError> {
+  const cluster = await readCluster(context, allOf(topology)).catch(() => null)
+  const holder = (cluster && lockHolderOf(cluster)?.name) ?? leader.name
+  return holder === leader.name
+    ? new TextError(t`${leader.name} is not responding as the leader`)
+    : new OperationError({ message: t`${holder} has taken the leader lock from ${leader.name}.`, advice: PLAN_AGAIN })
+}
+
 /**
  * True if the standbys keep up, and, in synchronous mode, a standby confirms commits again. Only members that
  * replicated at the time of the plan are asked: others may hang.
@@ -198,7 +214,7 @@ export async function haveCaughtUp(
   ]
   const statuses = await readStatuses(context, [...new Map(asked.map((each) => [each.id, each])).values()])
   const leading = statuses.get(leader.id)
-  if (leading === undefined || !leads(leading)) throw new TextError(t`${leader.name} is not responding as the leader`)
+  if (leading === undefined || !leads(leading)) throw await notLeadingError(context, topology, leader)
   if ((await Promise.all(standbys.map((each) => keepsUp(context, statuses, leading, each)))).includes(false))
     return false
   const mayConfirm = standbys.some((each) => {
