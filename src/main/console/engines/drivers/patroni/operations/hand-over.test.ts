@@ -4,7 +4,7 @@ import { OperationError } from '#console/operations/verb'
 import { parseCluster, parseMemberStatus } from '../responses'
 import { cluster, clusterMember, primary } from '../responses.fixture'
 import type { Answer, PatroniContext, PatroniControl } from './control'
-import { handOverSteps } from './hand-over'
+import { handOverSteps, handOverWarnings } from './hand-over'
 
 const CANDIDATE = { id: 'p1', name: 'p1', isStreaming: true, isSynchronous: false }
 const STEPS = handOverSteps({
@@ -102,3 +102,18 @@ test.each([
     .catch((error: unknown) => (error instanceof OperationError ? error.message : 'waits'))
   expect(outcome).toBe(end)
 })
+
+test.each([
+  ['off', true],
+  ['on', true],
+  ['strict', false],
+] as const)(
+  'with synchronous mode %s, the first writes of the new primary are at risk: %s',
+  (synchronousMode, isAtRisk) => {
+    const warnings = handOverWarnings({
+      topology: { leader: CANDIDATE, synchronousMode, hasScheduledSwitchover: false },
+      candidates: [CANDIDATE],
+    } as never)
+    expect(warnings.some(({ en }) => en.includes('fails before a standby follows'))).toBe(isAtRisk)
+  },
+)

@@ -81,6 +81,8 @@ export function handOverWarnings({ topology, candidates }: HandOver, casualties 
     t`Settings outside the dynamic configuration, and slots that are not in its 'slots' section, will not carry over to the new primary.`,
     synchronousMode === 'off' &&
       t`Replication is asynchronous. If the candidate is cut off just after the last check, Patroni will still promote it. Enabling synchronous_mode prevents that.`,
+    synchronousMode !== 'strict' &&
+      t`If the new primary fails before a standby follows it, the writes that it has accepted will be lost.`,
     synchronousMode === 'on' &&
       t`Because synchronous_mode_strict is off, the new primary will commit asynchronously until Patroni has chosen its synchronous standby.`,
     synchronousMode === 'strict' &&
