@@ -160,7 +160,11 @@ async function hasForkedLateEnough(context: PatroniContext, handOver: HandOver):
   const [{ leader }, successor] = [handOver.topology, successorOf(context, handOver)]
   const position = context.recall(LAST_POSITION)
   if (position === undefined || leader.timeline === null) return true
-  const history = await readStore(context, allOf(handOver.topology), (control) => control.history())
+  // The successor writes the history, so the others may have an older copy.
+  const history = await context
+    .control(successor.id)
+    .history()
+    .catch(() => readStore(context, without(allOf(handOver.topology), successor), (control) => control.history()))
   const [, fork] = history.find(([timeline]) => timeline.toString() === leader.timeline) ?? []
   if (fork === undefined || fork >= BigInt(position)) return fork !== undefined
   const missing = BigInt(position) - fork
