@@ -194,7 +194,10 @@ async function notLeadingError(context: PatroniContext, topology: Topology, lead
   const holder = (cluster && lockHolderOf(cluster)?.name) ?? leader.name
   return holder === leader.name
     ? new TextError(t`${leader.name} is not responding as the leader`)
-    : new OperationError({ message: t`${holder} has taken the leader lock from ${leader.name}.`, advice: PLAN_AGAIN })
+    : new OperationError({
+        message: t`${holder} has taken the leader lock from ${leader.name}.`,
+        advice: t`Writes that ${leader.name} accepted may be missing. Copy its data directory before Patroni rewinds it.`,
+      })
 }
 
 /**
