@@ -248,6 +248,7 @@ export const PARTS = {
     guards: [BED],
     guardsOf: {
       answers: [ROUTING, drivers('postgres', 'redis')],
+      'brief-primary': [modules('alerting'), OPERATING, drivers('patroni')],
       'catch-up': [modules('diagnosis', 'alerting'), HOSTS, DATABASES, drivers('etcd')],
       changes: [modules('diagnosis', 'readiness'), HOSTS, DATABASES, drivers('etcd')],
       'client-errors': [modules('diagnosis'), OBSERVING, DATABASES, drivers('etcd')],

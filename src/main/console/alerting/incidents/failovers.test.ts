@@ -83,3 +83,42 @@ test.each([
   const last = step(unreachable('n1', 'refused', NOW + 2_000), promoted)
   expect(assessLostWrites(last, tracker.recent[0])).toMatchObject({ finding })
 })
+
+/** A member whose log is in the lineage of its promotion. */
+function inOwnLineage(id, offset, atMs, fields = {}) {
+  const end = { ...bytes(offset), lineage: 'b' }
+  return server(id, 'primary', offset, atMs, { log: { last: end, committed: end, applied: end }, ...fields })
+}
+
+/** In an operation, n1 hands over to n2. Then n2 fails, and n1 is promoted from its own lineage. */
+function lossesOfBriefPrimary(offsetOnN2) {
+  const tracker = new IncidentTracker('c1')
+  const standby = (atMs) => ({ ...server('n1', 'replica', 100, atMs, { leaderId: null }), lockHolderId: 'n2' })
+  const successor = (atMs) => inOwnLineage('n1', 200, atMs, { forkedAt: bytes(100) })
+  const polls = [
+    (atMs) => [server('n1', 'primary', 100, atMs), server('n2', 'replica', 100, atMs)],
+    (atMs) => [standby(atMs), offsetOnN2 ? inOwnLineage('n2', offsetOnN2, atMs) : server('n2', 'replica', 100, atMs)],
+    ...[standby, standby, successor, successor, successor].map((n1) => (atMs) => [
+      n1(atMs),
+      unreachable('n2', 'refused', atMs),
+    ]),
+  ]
+  for (const [index, poll] of polls.entries()) {
+    const atMs = NOW + index * 3_000
+    const moment = { ...momentOf(poll(atMs), expectedMembers(['n1', 'n2'])), atMs }
+    const derivation = derive(moment, atMs)
+    const alerts = derivation.issues
+      .filter(({ code }) => code === 'node-failed')
+      .map((issue) => ({ ...issue, id: issue.key, issueKey: issue.key, peerId: null, phase: 'firing', sinceMs: atMs }))
+    tracker.step({ moment, derivation, events: [], alerts, lab: null, isHandingOver: true })
+  }
+  return tracker.incidents.flatMap(({ record }) => toIncidentCard(record).lostWrites ?? [])
+}
+
+test.each([
+  ['its writes', 5_100, { verdict: 'lost', atLeast: 5_000 }],
+  ['only its promotion', 400, { verdict: 'unknown' }],
+  ['only its lock', null, { verdict: 'unknown' }],
+])('a successor that fails before a standby follows it, if the polls saw %s', (_seen, offset, finding) => {
+  expect(lossesOfBriefPrimary(offset)).toMatchObject([{ formerPrimaryId: 'n2', newPrimaryId: 'n1', ...finding }])
+})

@@ -26,6 +26,8 @@ interface Primary {
   readonly nodeId: string
   position: Position | null
   epoch: string | null
+  /** The lineage from which its own forked, and whose offsets it continues. */
+  readonly parentLineage?: Position['lineage'] | undefined
   /** Its position when a client may last have written. Heartbeats move only `position`. */
   written: Position | null
   showsCommits?: boolean
@@ -97,6 +99,7 @@ export class FailoverTracker {
     }
     for (const [groupId, { primary }] of this.groups) update(primary, groupId)
     for (const { from, groupId } of this.recent) update(from, groupId)
+    if (isGuarded) for (const group of this.groups.values()) noteUnpolledSuccessor(group, observations)
     for (const observation of observations) {
       // A promotion is no failover for as long as the incumbent serves.
       if (incumbentOver(observation, observations) !== undefined) continue
@@ -126,6 +129,7 @@ export class FailoverTracker {
         nodeId,
         position: positionIn(group),
         epoch: epochIn(group),
+        parentLineage: (forkedAt ?? (isPromoted ? from?.position : null))?.lineage,
         written: positionIn(group),
         seenAtMs: atMs,
         failedAtMs: null,
@@ -141,6 +145,29 @@ export class FailoverTracker {
     const failover = this.recent.findLast((each) => each.groupId === groupId)
     if (failover?.toId === nodeId && forkedAt !== undefined)
       Object.assign(failover, { forkedAt, epoch: epochIn(group) })
+  }
+}
+
+/**
+ * The successor in a switchover may fail before its first poll as primary, and then shows only as the lock's holder.
+ * The next failover is from that successor: the operation has checked that its predecessor lost nothing.
+ */
+function noteUnpolledSuccessor(group: Group, observations: readonly NodeObservation[]): void {
+  const holder = observations.find(
+    ({ nodeId, groups }) => groups.length === 0 && observations.some(({ lockHolderId }) => lockHolderId === nodeId),
+  )
+  if (holder === undefined || !group.primary?.failedAtMs || !group.standbys.delete(holder.nodeId)) return
+  const { nodeId, atMs } = holder
+  group.primary = {
+    nodeId,
+    position: null,
+    epoch: null,
+    written: null,
+    seenAtMs: atMs,
+    failedAtMs: atMs,
+    copies: new Map(),
+    followers: new Set(),
+    isTakeoverSeen: false,
   }
 }
 
@@ -210,13 +237,25 @@ function bestWitness(
 }
 
 /**
+ * Returns the fork point in the former primary's lineage. A successor that never followed it forked from the parent
+ * lineage, and has none of its log beyond that offset. A small surplus proves nothing, since a promotion writes log too.
+ */
+function comparableFork({ from, forkedAt }: Failover): Position | null {
+  if (!forkedAt || !from?.position || forkedAt.lineage !== from.parentLineage) return forkedAt
+  const fork = { ...forkedAt, lineage: from.position.lineage }
+  return (lostAmount(fork, from.position) ?? 0n) > IDLE_BYTES_MAX ? fork : forkedAt
+}
+
+/**
  * Returns null while it is too early to decide: the fork point is still expected, or the former primary still accepts
  * writes and has lost none yet.
  */
 export function assessLostWrites(
   snapshot: IncidentSnapshot,
-  { groupId, from, toId, atMs, forkedAt, epoch = null }: Failover,
+  failover: Failover,
 ): Pick<RecordedLoss, 'finding' | 'sentence' | 'isIdle'> | null {
+  const { groupId, from, toId, atMs, epoch = null } = failover
+  const forkedAt = comparableFork(failover)
   const lastPosition = from?.position ?? null
   const missing = lastPosition && forkedAt && lostAmount(forkedAt, lastPosition)
   if (missing === null && lastPosition !== null && snapshot.derivation.atMs - atMs < LIMITS.forkExpectedMs) return null

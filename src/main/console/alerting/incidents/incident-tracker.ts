@@ -374,10 +374,18 @@ export class IncidentTracker {
     const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
     const loss = assessLostWrites(snapshot, failover)
     if (loss === null) return
+    // Nor are they tracked during an operation, whose checks do not cover a primary that fails meanwhile.
+    const failedInOperation = ({ record: { head } }: TrackedIncident): boolean =>
+      failover.isGuarded &&
+      (wasLossPolled(loss) || loss.finding.verdict === 'unknown') &&
+      ['member', 'network'].includes(head.family) &&
+      head.nodeIds.includes(from?.nodeId ?? '')
     const { record } =
       incidents.find((each) => each.record.losses?.some(isSameFailover)) ??
       incidents.findLast(
-        (each) => isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each)),
+        (each) =>
+          isLatest &&
+          (each.record === takeover || involvesFormerPrimary(each) || failedInOperation(each) || isSplit(each)),
       ) ??
       this.openForLoss(failover, { atMs, ...loss }, snapshot) ??
       {}
