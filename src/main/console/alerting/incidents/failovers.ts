@@ -238,7 +238,7 @@ function bestWitness(
 
 /**
  * Returns the fork point in the former primary's lineage. A successor that never followed it forked from the parent
- * lineage, and has none of its log beyond that offset. A small surplus proves nothing, since a promotion writes log too.
+ * lineage, and has none of its log beyond that offset. A small surplus proves nothing, since promotions write log too.
  */
 function comparableFork({ from, forkedAt }: Failover): Position | null {
   if (!forkedAt || !from?.position || forkedAt.lineage !== from.parentLineage) return forkedAt
