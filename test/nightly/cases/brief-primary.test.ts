@@ -26,16 +26,6 @@ describe.skipIf(!canRun(patroni)).concurrent('a successor that fails in a switch
       const all = incidents.flatMap(({ lostWrites = [] }) => lostWrites)
       return all.length > 0 && all
     })
-    console.log(
-      count,
-      JSON.stringify(
-        (await quorate.cli('incidents')).json.incidents.map(({ what, title, nextStep }) => [
-          what,
-          title,
-          nextStep.text,
-        ]),
-      ),
-    )
     // A shorter term may fall between two polls.
     const verdict = count < 40 ? expect.stringMatching(/^(lost|unknown)$/) : 'lost'
     expect(findings).toMatchObject([{ formerPrimaryId: 'n2', verdict }])
