@@ -1,5 +1,5 @@
 /** Turns an episode of unobserved time into an incident, or adds it to one that the polls have opened. Pure. */
-import type { Gap, Incident } from '#contract/incidents'
+import type { Gap, Incident, IncidentPart } from '#contract/incidents'
 import { knownOr, positionLabel } from '#core/observation'
 import { formatBytes, leaderOf, type LocalizedMessage } from '#core/observe'
 import { formatNames } from '#core/observe/message-builders'
@@ -9,6 +9,7 @@ import { groupOf } from '../../diagnosis/past/evidence'
 import { toIncidentCard } from './card'
 import { epochIn, IDLE_BYTES_MAX, wasLossPolled } from './failovers'
 import {
+  addPart,
   createDraftRecord,
   incidentMessage,
   type IncidentDiagnosis,
@@ -19,8 +20,39 @@ import { countWritableGroups } from './leader-terms'
 import { INCIDENT_LIMITS } from './limits'
 import { memberName, type IncidentSnapshot } from './symptoms'
 
-export const takeoverMessage = ({ to }: PastFailover): LocalizedMessage =>
-  incidentMessage('incident.took-over.unfenced', { leader: to.name })
+export const takeoverMessage = ({ to, promotedBy }: PastFailover): LocalizedMessage =>
+  promotedBy === undefined
+    ? incidentMessage('incident.took-over.unfenced', { leader: to.name })
+    : incidentMessage('incident.promoted-by', { manager: promotedBy, leader: to.name })
+
+/** Each entry has the time of its evidence, which only bounds the former leader's end. */
+function partsOfEnd({ from, before, end }: PastFailover): IncidentPart[] {
+  if (from === null || end === undefined) return []
+  const entries = [
+    [end.ledAtMs, before?.rule === 'primary' ? 'incident.former.last-seen.primary' : 'incident.former.last-seen'],
+    [
+      end.downAtMs ?? end.unreachableAtMs,
+      end.downAtMs === null ? 'incident.former.unreachable' : 'incident.former.down',
+    ],
+  ] as const
+  return entries.flatMap(([atMs, key]) =>
+    atMs === null ? [] : { atMs, kind: 'member' as const, sentence: incidentMessage(key, { name: from.name }) },
+  )
+}
+
+/** Replaces the entries of an earlier reading of the same gap. */
+function addEnds(record: IncidentRecord, { failovers, period }: Episode): void {
+  const added = failovers.flatMap(partsOfEnd)
+  const isReplaced = ({ atMs, sentence: { key, parameters } }: IncidentPart): boolean =>
+    key.startsWith('incident.former.') &&
+    failovers.some(({ from }) => from?.name === parameters['name']) &&
+    (atMs > period.fromMs || added.some((each) => each.atMs === atMs))
+  const kept = record.parts.filter((each) => !isReplaced(each))
+  record.counts.member -= record.parts.length - kept.length
+  record.parts = kept
+  for (const part of added) addPart(record, part)
+  record.parts.sort((one, other) => one.atMs - other.atMs)
+}
 
 /** The last poll is too old to prove that nothing was lost, so a loss is either proven or unknown. */
 function lossOf({ from, to, atMs, before, after, discarded }: PastFailover): RecordedLoss {
@@ -97,7 +129,10 @@ export function addFailovers(record: IncidentRecord, episode: Episode, mayAlert:
   if (last === undefined) return
   const from = failovers[0]?.from?.name
   if (from !== undefined) record.failover = { from, to: record.failover?.to ?? last.to.name }
-  record.outcome ??= takeoverMessage(last)
+  const { outcome } = record
+  const isUnattributed = outcome?.key === 'incident.took-over.unfenced' && outcome.parameters['leader'] === last.to.name
+  if (outcome === null || isUnattributed) record.outcome = takeoverMessage(last)
+  addEnds(record, episode)
   for (const failover of mayLoseWrites ? failovers : []) addLoss(record, lossOf(failover), mayAlert)
 }
 

@@ -2,15 +2,16 @@
 import type { Diagnosis } from '#contract/diagnosis'
 import type { DurationBounds } from '#contract/judgement'
 import type { GroupObservation } from '#core/observation'
+import { isLeaderRole } from '#core/observe/group-state'
 import type { Discarded } from '../../engines/cause-table'
 import { TIMING, type Capture } from '../causes/capture'
 import { diagnose } from '../causes/diagnose'
 import { between } from '../causes/finding'
-import { absencesOf } from './absences'
+import { absencesOf, type Absence } from './absences'
 import { captureOf } from './capture'
 import { disruptionsOf, type Disruption, type Vacancy } from './disruptions'
-import { groupOf, signsOf, witnessesOf, type PastEvidence, type Period, type Witness } from './evidence'
-import { hasLaterTerm } from './leadership'
+import { groupOf, isAbsent, signsOf, witnessesOf, type PastEvidence, type Period, type Witness } from './evidence'
+import { hasLaterTerm, wasPromotedBySentinel } from './leadership'
 
 const { slackMs, togetherMs, faultMs } = TIMING
 /** The newest are kept. */
@@ -30,6 +31,10 @@ export interface PastFailover {
   readonly after: GroupObservation | undefined
   /** What the former leader has logged that it discarded when it rejoined. */
   readonly discarded: Discarded | null
+  /** The manager that is proven to have made the promotion. */
+  readonly promotedBy?: string
+  /** Set if the former leader was absent: its last poll as leader, the first proof of its end, and its failed poll. */
+  readonly end?: Readonly<Record<'ledAtMs' | 'downAtMs' | 'unreachableAtMs', number | null>>
 }
 
 export interface Episode {
@@ -106,21 +111,39 @@ function boundsOf(vacancies: readonly Vacancy[], faultAtMs: number, resumedAtMs:
 
 const named = ({ nodeId, name }: Named): Named => ({ nodeId, name })
 
-function failoverOf({ member, promotion }: Disruption, all: readonly Disruption[]): PastFailover[] {
+function endOfLeader(absence: Absence, polled: GroupObservation | undefined): NonNullable<PastFailover['end']> {
+  const { member, ending, downAtMs, backAtMs } = absence
+  const { before, after } = member
+  // A member whose log merely ends, or whose poll times out, may still run.
+  const mayRun = ending === 'presumed' || (ending === 'unknown' && after?.reachability === 'timeout')
+  const isUnreachable = after !== undefined && backAtMs === null && after.reachability !== 'ok' && isAbsent(after)
+  return {
+    ledAtMs: before && polled && isLeaderRole(polled) ? before.atMs : null,
+    downAtMs: mayRun ? null : downAtMs,
+    unreachableAtMs: isUnreachable ? after.atMs : null,
+  }
+}
+
+function failoverOf(disruption: Disruption, all: readonly Disruption[], witnesses: readonly Witness[]): PastFailover[] {
+  const { member, absence, promotion } = disruption
   if (promotion === undefined || promotion.member === member) return []
   const { member: successor, atMs } = promotion
   const others = all.flatMap((each) => (each.promotion && each.promotion !== promotion ? each.promotion : []))
   const nextMs = (of: Witness): number =>
     others.find((each) => each.member === of && each.atMs > atMs)?.atMs ?? Infinity
   const lines = member ? between(signsOf(member, 'discards'), atMs, nextMs(member)) : []
+  const before = others.some((each) => each.member === member && each.atMs < atMs) ? undefined : groupOf(member?.before)
+  const isLatest = nextMs(successor) === Infinity
   return [
     {
       from: member ? named(member) : null,
       to: named(successor),
       atMs,
-      before: others.some((each) => each.member === member && each.atMs < atMs) ? undefined : groupOf(member?.before),
-      after: nextMs(successor) < Infinity ? undefined : groupOf(successor.after),
+      before,
+      after: isLatest ? groupOf(successor.after) : undefined,
       discarded: successor.table?.past?.countDiscarded?.(lines) ?? null,
+      ...(isLatest && wasPromotedBySentinel(successor, witnesses) && { promotedBy: 'Sentinel' }),
+      ...(absence && absence.ending !== 'observed' && { end: endOfLeader(absence, before) }),
     },
   ]
 }
@@ -159,7 +182,7 @@ function episodeOf(
   const sinceMs = finite(Math.min(...run.map(({ atMs }) => atMs ?? Infinity)))
   const untilMs = finite(Math.max(...run.map(endOf)))
   const members = [...new Set(run.flatMap(({ member }) => member ?? []))].map(named)
-  const failovers = run.flatMap((each) => failoverOf(each, all))
+  const failovers = run.flatMap((each) => failoverOf(each, all, witnesses))
   const vacancies = run.flatMap(({ vacancy }) => vacancy ?? [])
   const startMs = sinceMs ?? toMs
   const hasFailed = run.some(

@@ -62,6 +62,21 @@ export function hasLaterTerm({ before, after }: Pick<Witness, 'before' | 'after'
   return earlier !== undefined && later !== undefined && TERM_KINDS.includes(later.kind) && later.value > earlier.value
 }
 
+/** Only a sentinel's own failover raises the configuration epoch, which belongs to the primary that it has promoted. */
+export function wasPromotedBySentinel({ nodeId }: Witness, witnesses: readonly Witness[]): boolean {
+  const viewsAt = (side: 'before' | 'after') =>
+    witnesses.flatMap((each) => {
+      const group = groupOf(each[side])
+      const epoch = knownOr(group?.fence, undefined)
+      return group?.kind === 'watchers' && epoch?.kind === 'redis-epoch' ? { ...epoch, leaderId: group.leaderId } : []
+    })
+  const earlier = viewsAt('before')
+  return (
+    earlier.length > 0 &&
+    viewsAt('after').some(({ leaderId, value }) => leaderId === nodeId && earlier.every((each) => each.value < value))
+  )
+}
+
 export class Leadership {
   /** Those within the period, oldest first. */
   readonly promotions: Promotion[]
