@@ -122,3 +122,21 @@ test.each([
 ])('a successor that fails before a standby follows it, if the polls saw %s', (_seen, offset, finding) => {
   expect(lossesOfBriefPrimary(offset)).toMatchObject([{ formerPrimaryId: 'n2', newPrimaryId: 'n1', ...finding }])
 })
+
+test('an unpolled lock holder does not hide the loss of a primary that no switchover has checked', () => {
+  const tracker = new FailoverTracker()
+  const gone = (atMs) => [unreachable('n1', 'refused', atMs), unreachable('n2', 'refused', atMs)]
+  const [, , last] = [
+    [server('n1', 'primary', 5_100, NOW), server('n2', 'replica', 100, NOW), server('n3', 'replica', 100, NOW)],
+    [...gone(NOW + 1_000), { ...server('n3', 'replica', 100, NOW + 1_000), lockHolderId: 'n2' }],
+    [...gone(NOW + 2_000), server('n3', 'primary', 100, NOW + 2_000, { forkedAt: bytes(100) })],
+  ].map((observations) => {
+    const moment = momentOf(observations, expectedMembers(['n1', 'n2', 'n3']))
+    const snapshot = { moment, derivation: derive(moment, observations[0].atMs), events: [], alerts: [], lab: null }
+    tracker.step(snapshot, true)
+    return snapshot
+  })
+  expect(assessLostWrites(last, tracker.recent[0])).toMatchObject({
+    finding: { formerPrimaryId: 'n1', verdict: 'lost', atLeast: 5_000 },
+  })
+})

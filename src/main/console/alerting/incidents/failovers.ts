@@ -77,6 +77,18 @@ const isStandby = ({ role }: GroupObservation): boolean => role === 'standby' ||
 const hasPrimary = ({ rule, kind = 'data', route }: GroupObservation): boolean =>
   rule === 'primary' && route === undefined && isWritableKind(kind)
 
+const unpolledPrimary = (nodeId: string, seenAtMs: number): Primary => ({
+  nodeId,
+  position: null,
+  epoch: null,
+  written: null,
+  seenAtMs,
+  failedAtMs: null,
+  copies: new Map(),
+  followers: new Set(),
+  isTakeoverSeen: false,
+})
+
 export class FailoverTracker {
   /**
    * The failovers whose fork point may still be reported, or whose former primary still accepts writes. Oldest first.
@@ -99,7 +111,7 @@ export class FailoverTracker {
     }
     for (const [groupId, { primary }] of this.groups) update(primary, groupId)
     for (const { from, groupId } of this.recent) update(from, groupId)
-    if (isGuarded) for (const group of this.groups.values()) noteUnpolledSuccessor(group, observations)
+    if (snapshot.isHandingOver) for (const group of this.groups.values()) noteUnpolledSuccessor(group, observations)
     for (const observation of observations) {
       // A promotion is no failover for as long as the incumbent serves.
       if (incumbentOver(observation, observations) !== undefined) continue
@@ -126,15 +138,11 @@ export class FailoverTracker {
     // A former primary that returns alongside the new one is not a promotion.
     if (isPromoted || from === null || (from.failedAtMs !== null && from.failedAtMs <= atMs)) {
       known.primary = {
-        nodeId,
+        ...unpolledPrimary(nodeId, atMs),
         position: positionIn(group),
         epoch: epochIn(group),
         parentLineage: (forkedAt ?? (isPromoted ? from?.position : null))?.lineage,
         written: positionIn(group),
-        seenAtMs: atMs,
-        failedAtMs: null,
-        copies: new Map(),
-        followers: new Set(),
         isTakeoverSeen: from?.nodeId === nodeId ? from.isTakeoverSeen : isPromoted && from !== null,
       }
     }
@@ -157,18 +165,7 @@ function noteUnpolledSuccessor(group: Group, observations: readonly NodeObservat
     ({ nodeId, groups }) => groups.length === 0 && observations.some(({ lockHolderId }) => lockHolderId === nodeId),
   )
   if (holder === undefined || !group.primary?.failedAtMs || !group.standbys.delete(holder.nodeId)) return
-  const { nodeId, atMs } = holder
-  group.primary = {
-    nodeId,
-    position: null,
-    epoch: null,
-    written: null,
-    seenAtMs: atMs,
-    failedAtMs: atMs,
-    copies: new Map(),
-    followers: new Set(),
-    isTakeoverSeen: false,
-  }
+  group.primary = { ...unpolledPrimary(holder.nodeId, holder.atMs), failedAtMs: holder.atMs }
 }
 
 /**

@@ -361,31 +361,26 @@ export class IncidentTracker {
     )
     const takeover =
       this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.record : null
-    // With several groups, leaderless periods are not tracked, so the failover belongs to the failure of the former
-    // primary.
-    const involvesFormerPrimary = (each: TrackedIncident): boolean =>
-      countWritableGroups(snapshot.derivation) > 1 &&
-      each.record.sinceMs <= atMs + LIMITS.causeWaitMs &&
-      ['member', 'network'].includes(each.record.head.family) &&
-      involvesMembers(each, [from?.nodeId ?? ''])
-    const isSplit = (each: TrackedIncident): boolean =>
-      [each.record.head, ...each.symptoms].some(({ cause }) => cause === 'two-primaries') &&
-      involvesMembers(each, [from?.nodeId ?? ''])
     const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
     const loss = assessLostWrites(snapshot, failover)
     if (loss === null) return
-    // Nor are they tracked during an operation, whose checks do not cover a primary that fails meanwhile.
-    const failedInOperation = ({ record: { head } }: TrackedIncident): boolean =>
-      failover.isGuarded &&
-      (wasLossPolled(loss) || loss.finding.verdict === 'unknown') &&
-      ['member', 'network'].includes(head.family) &&
-      head.nodeIds.includes(from?.nodeId ?? '')
+    const hasSeveralGroups = countWritableGroups(snapshot.derivation) > 1
+    const isLossInOperation = failover.isGuarded && (wasLossPolled(loss) || loss.finding.verdict === 'unknown')
+    // Leaderless periods are not tracked with several groups or during an operation, so the failover belongs to the
+    // failure of the former primary.
+    const involvesFormerPrimary = (each: TrackedIncident): boolean =>
+      ['member', 'network'].includes(each.record.head.family) &&
+      ((isLossInOperation && each.record.head.nodeIds.includes(from?.nodeId ?? '')) ||
+        (hasSeveralGroups &&
+          each.record.sinceMs <= atMs + LIMITS.causeWaitMs &&
+          involvesMembers(each, [from?.nodeId ?? ''])))
+    const isSplit = (each: TrackedIncident): boolean =>
+      [each.record.head, ...each.symptoms].some(({ cause }) => cause === 'two-primaries') &&
+      involvesMembers(each, [from?.nodeId ?? ''])
     const { record } =
       incidents.find((each) => each.record.losses?.some(isSameFailover)) ??
       incidents.findLast(
-        (each) =>
-          isLatest &&
-          (each.record === takeover || involvesFormerPrimary(each) || failedInOperation(each) || isSplit(each)),
+        (each) => isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each)),
       ) ??
       this.openForLoss(failover, { atMs, ...loss }, snapshot) ??
       {}
