@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { renderMessage } from '#core/observe'
+import { formatDuration, renderMessage } from '#core/observe'
 import { CONSOLE_MESSAGES } from './console-messages'
 import type { Judgement } from './judgement'
-import { boundsMessage, durationBound, incidentFields } from './judgement-fields'
+import { boundsMessage, formatLasted, incidentFields } from './judgement-fields'
 
 test.each([
   [30_400, 31_200, '30 s to 32 s'],
@@ -29,11 +29,12 @@ test.each([
 })
 
 test.each([
-  [20_000, ''],
-  [28_000, '≥'],
-])('an incident of 19 s with a downtime of up to %i ms has the bound "%s"', (atMostMs, bound) => {
+  [20_000, '19 s'],
+  [28_000, '19 s as observed'],
+])('an incident of 19 s with a downtime of up to %i ms reads "%s"', (atMostMs, text) => {
   const judgement = { writes: { downtime: { atLeastMs: 18_000, atMostMs } } }
-  expect(durationBound({ sinceMs: 0, untilMs: 19_000, judgement } as never)).toBe(bound)
+  const render = (message) => renderMessage(message, CONSOLE_MESSAGES)
+  expect(formatLasted({ sinceMs: 0, untilMs: 19_000, judgement } as never, formatDuration, render)).toBe(text)
 })
 
 const fieldsOf = (judgement: object) =>

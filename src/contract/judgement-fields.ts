@@ -44,9 +44,17 @@ export function boundsMessage({ atLeastMs, atMostMs }: DurationBounds): Localize
 /** The polls before and after an outage add about this much to its upper bound. */
 const POLL_SLACK_MS = 2_000
 
-/** Returns the sign for an incident's duration, which is only what was seen: writes may have been down for longer. */
-export const durationBound = ({ sinceMs, untilMs, judgement }: Incident): '≥' | '' =>
-  untilMs !== null && (judgement.writes.downtime?.atMostMs ?? 0) > untilMs - sinceMs + POLL_SLACK_MS ? '≥' : ''
+/** Formats how long an incident lasted. That is only what was seen, and says so if writes may have been down longer. */
+export function formatLasted(
+  { sinceMs, untilMs, judgement }: Incident,
+  formatSpan: (ms: number) => string,
+  formatMessage: (message: LocalizedMessage) => string,
+): string | null {
+  if (untilMs === null) return null
+  const duration = formatSpan(untilMs - sinceMs)
+  const isPartlySeen = (judgement.writes.downtime?.atMostMs ?? 0) > untilMs - sinceMs + POLL_SLACK_MS
+  return isPartlySeen ? formatMessage(message('field.duration.seen', { duration })) : duration
+}
 
 function writesContent({ state, sinceMs, untilMs, downtime, isStartUnknown }: WriteImpact, nowMs: number): Content {
   if (state === 'unaffected') return { value: message('field.writes.unaffected'), tone: 'none' }

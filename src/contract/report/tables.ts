@@ -3,7 +3,7 @@ import { inLanguage, textOf } from '#core/base'
 import { CLIENT_WRITES_FAILING, type LocalizedMessage } from '#core/observe'
 import { formatRatio, WRITE_STATES, type Availability } from '../availability'
 import type { Incident, ReportLanguage } from '../incidents'
-import { boundsMessage, durationBound, fieldRows } from '../judgement-fields'
+import { boundsMessage, fieldRows, formatLasted } from '../judgement-fields'
 import { judgementMessage } from '../judgement-messages'
 import { sentenceOf } from '../readiness'
 import type { ClusterReport, Report, ReportPart } from './gather'
@@ -49,8 +49,8 @@ export function summaryRows({ clusters }: Report, { language, duration }: Wordin
 }
 
 function incidentRows(incident: Incident, nowMs: number, { language, message, duration }: Wording): Rows {
-  const { sinceMs, untilMs, judgement, what } = incident
-  const lasted = untilMs === null ? periodWords(language).open : durationBound(incident) + duration(untilMs - sinceMs)
+  const { sinceMs, judgement, what } = incident
+  const lasted = formatLasted(incident, duration, message) ?? periodWords(language).open
   return [
     [formatDateTime(sinceMs), lasted, message(judgement.title)],
     ...what.filter(({ key }) => key.startsWith('incident.reconstructed')).map((each) => ['', '', message(each)]),

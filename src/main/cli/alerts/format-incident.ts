@@ -2,7 +2,7 @@
 import type { Evidence } from '#contract/diagnosis'
 import { changeCaveats, changeTime, type Incident } from '#contract/incidents'
 import { allowingCommand, commandOf } from '#contract/judgement-command'
-import { actionMessage, durationBound, incidentFields, titleSentence } from '#contract/judgement-fields'
+import { actionMessage, formatLasted, incidentFields, titleSentence } from '#contract/judgement-fields'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { isUndated } from '#contract/logs'
 import type { LostCommits } from '#contract/lost-writes'
@@ -27,9 +27,8 @@ export const startOf = ({ sinceMs, isStartUnknown }: Incident): string =>
   `${isStartUnknown ? 'before ' : ''}${briefTime(sinceMs)}`
 
 export function durationOf(incident: Incident): string {
-  const { sinceMs, untilMs, isRecovering, isSilenced } = incident
-  if (untilMs !== null) return durationBound(incident) + formatDuration(untilMs - sinceMs)
-  return `${isRecovering ? 'recovering' : 'open'}${isSilenced ? ', silenced' : ''}`
+  const state = `${incident.isRecovering ? 'recovering' : 'open'}${incident.isSilenced ? ', silenced' : ''}`
+  return formatLasted(incident, formatDuration, formatInEnglish) ?? state
 }
 
 function headerLines(incident: Incident, nameOf: NameOf, isStored: boolean): string[] {

@@ -11,7 +11,7 @@ import {
 } from '#contract/diagnosis'
 import { causeSentence } from '#contract/judgement'
 import { entryText } from '#contract/logs'
-import { causeQuotation, durationBound, fieldRows } from '#contract/judgement-fields'
+import { causeQuotation, fieldRows, formatLasted } from '#contract/judgement-fields'
 import { changeCaveats, changeTime, type Incident, type ReportLanguage } from '#contract/incidents'
 import { inLanguage, textOf } from '#core/base'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '#core/observe'
@@ -67,16 +67,13 @@ function sectionOf(cluster: RecordedCluster, { incident, language, formatMessage
 function renderFacts({ incident, evidence, clusters, language, formatMessages, nowMs }: ReportInput): Markup {
   const { sinceMs, untilMs, judgement } = incident
   const words = reportWords(language)
+  const formatMessage = (each: LocalizedMessage): string => formatMessages([each])
+  const lasted = formatLasted(incident, (ms) => formatDuration(ms, language), formatMessage)
   const rows: (readonly [string, string])[] = [
     [words.cluster, clusters.map(({ name, engine }) => `${name} (${engine})`).join(', ')],
     [words.began, `${formatDateTime(sinceMs)} ${zoneAt(sinceMs)}`],
-    [
-      words.ended,
-      untilMs === null
-        ? words.open
-        : `${formatDateTime(untilMs)} (${durationBound(incident)}${formatDuration(untilMs - sinceMs, language)})`,
-    ],
-    ...fieldRows(judgement, nowMs, (each) => formatMessages([each]), evidence),
+    [words.ended, untilMs === null ? words.open : `${formatDateTime(untilMs)} (${lasted})`],
+    ...fieldRows(judgement, nowMs, formatMessage, evidence),
     [words.nextStep, judgement.nextStep ? formatMessages([judgement.nextStep.sentence]) : ''],
   ]
   return html`<dl>${rows.map(([name, text]) => text !== '' && html`<dt>${name}</dt><dd>${text}</dd>`)}</dl>`

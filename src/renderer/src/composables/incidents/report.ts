@@ -1,6 +1,6 @@
 /** Formatters used to render an incident as a Markdown report. */
 import { changeCaveats, changeTime, type Incident, type IncidentPart } from '#contract/incidents'
-import { actionMessage, durationBound, incidentFields } from '#contract/judgement-fields'
+import { actionMessage, formatLasted, incidentFields } from '#contract/judgement-fields'
 import type { LocalizedMessage } from '#core/observe'
 import { omittedPartCount } from './model'
 
@@ -35,9 +35,7 @@ export function incidentReportOf(
     fact(label('report.began'), dated(sinceMs)),
     fact(
       label('report.ended'),
-      untilMs === null
-        ? label('report.lasts')
-        : `${dated(untilMs)} (${durationBound(incident)}${span(untilMs - sinceMs)})`,
+      untilMs === null ? label('report.lasts') : `${dated(untilMs)} (${formatLasted(incident, span, formatMessage)})`,
     ),
     ...incidentFields(judgement, nowMs).map(({ label: name, value, detail }) =>
       fact(formatMessage(name), formatMessage(value) + (detail ? ` (${formatMessage(detail)})` : '')),

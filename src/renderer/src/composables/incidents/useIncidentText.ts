@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Incident } from '#contract/incidents'
 import type { LocalizedMessage } from '#core/observe'
-import { durationBound } from '#contract/judgement-fields'
+import { formatLasted } from '#contract/judgement-fields'
 import { useClusters } from '../clusters/clusters'
 import { useFormat } from '../format/format'
 import { useMessageFormatter } from '../message/useMessageFormatter'
@@ -25,8 +25,7 @@ export function useIncidentText() {
     cause: ({ judgement }: Incident): string =>
       phrase(judgement.cause?.sentence ?? { key: 'diagnosis.unknown', parameters: {} }),
     line: ({ sinceMs, judgement }: Incident): string => `${format.value.when(sinceMs)} ${phrase(judgement.title)}`,
-    lasted: (incident: Incident): string =>
-      incident.untilMs === null ? '' : durationBound(incident) + format.value.span(incident.untilMs - incident.sinceMs),
+    lasted: (incident: Incident): string => formatLasted(incident, format.value.span, phrase) ?? '',
     /** Formats a time of day if it is today, otherwise the date, hour and minute. */
     short: (atMs: number): string =>
       new Date(atMs).toDateString() === new Date().toDateString()
