@@ -4,7 +4,7 @@ import type { ClusterInfo } from '#contract/clusters'
 import { DETECT_TIMEOUT_MS, type HostSuggestion, type ServiceProposal } from '#contract/hosts'
 import { serviceArguments } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
-import { ok, THIS_MACHINE } from '#core/base'
+import { ok, THIS_MACHINE, type Failure } from '#core/base'
 import { processTerminal } from '../terminal/prompts'
 import { verbatim } from '../terminal/screen'
 import { clusterOutcome } from './attached-clusters'
@@ -24,11 +24,23 @@ export interface DetectFlags extends SshFlags {
 const formatHost = ({ name, endpoint, host }: HostSuggestion): string =>
   `${name} (${endpoint}): ${host || 'no host; specify one with MEMBER --detect --host HOST'}`
 
-const formatProposal = (name: string, { service, problems }: ServiceProposal): string[] => [
-  `${name}:${service ? '' : ' left unchanged'}`,
-  ...(service ? serviceArguments(service).map((each) => `  ${verbatim(commandLine(each))}`) : []),
-  ...problems.map(({ message, hint }) => `  ! ${message}${hint ? `\n    What to do: ${hint}` : ''}`),
-]
+const formatProblem = ({ message, hint }: Failure): string => `  ! ${message}${hint ? `\n    What to do: ${hint}` : ''}`
+
+/** A problem that several members share is printed once, at the end, under all their names. */
+function formatProposals(proposals: readonly ServiceProposal[], nameOf: (nodeId: string) => string): string[] {
+  const having = (text: string): string[] =>
+    proposals.flatMap(({ nodeId, problems }) => (problems.map(formatProblem).includes(text) ? nameOf(nodeId) : []))
+  const isShared = (text: string): boolean => having(text).length > 1
+  const shared = new Set(proposals.flatMap(({ problems }) => problems.map(formatProblem)).filter(isShared))
+  return [
+    ...proposals.flatMap(({ nodeId, service, problems }) => [
+      `${nameOf(nodeId)}:${service ? '' : ' left unchanged'}`,
+      ...(service ? serviceArguments(service).map((each) => `  ${verbatim(commandLine(each))}`) : []),
+      ...problems.map(formatProblem).filter((text) => !shared.has(text)),
+    ]),
+    ...[...Map.groupBy(shared, (text) => `${having(text).join(', ')}:`)].flat(2),
+  ]
+}
 
 /** Returns null if approved, and otherwise the outcome of the command. */
 async function unlessApproved(
@@ -97,7 +109,7 @@ export async function detectServices(
       saved,
     })
   const text = [
-    ...detected.flatMap((each) => formatProposal(memberOf(each.nodeId).name, each)),
+    ...formatProposals(detected, (nodeId) => memberOf(nodeId).name),
     ...all.filter(({ host }) => host === '').map(formatHost),
   ].join('\n')
   if (services.length === 0) return { ...outcomeOf(text), exitCode: exitCodeOf(detected[0]?.problems[0]?.code ?? '') }
