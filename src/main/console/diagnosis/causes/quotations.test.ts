@@ -271,3 +271,12 @@ test.each([
   expect(quoted).toHaveLength(1)
   expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
 })
+
+test.each([
+  ['Partial resynchronization not possible (no cached master)', false],
+  ["Partial resynchronization not accepted: Replication ID mismatch (Replica asked for 'a1')", false],
+  ['Unable to partial resync with replica 10.0.0.2:6379 for lack of backlog (Replica request was: 7).', true],
+])('the notice "%s" stands in for the cause: %s', async (text, isCause) => {
+  const { evidence } = await explain([[0, `7:S 09 Sep 2001 01:46:40.000 * ${text}`]], { member: { engine: 'redis' } })
+  expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
+})

@@ -66,11 +66,12 @@ const isPassing = (first: PhasedLine, { lastAtMs }: MessageCount, lines: readonl
 const isStartupAdvice = ({ phase, message }: PhasedLine): boolean =>
   phase === 'down' && /^WARNING\b|\b(?:may|might) (?:fail|cause|lead to|result in)\b/.test(message)
 
-/** True if the line reports a recovery, or if a running member logged it and only its level suggests a fault. */
+/** True for a recovery, or if a running member logged the line and only its level or wording suggests a fault. */
 export function isRoutine(line: PhasedLine, member: Member): boolean {
   if (line.kind === 'routine' && line.clears !== undefined) return true
-  if (line.phase === 'down' || isError(line) || isOfClient(line) || speaksOfFailure(line) || carriesError(line))
-    return false
+  if (line.phase === 'down' || isError(line) || isOfClient(line) || carriesError(line)) return false
+  // A notice that the engine's table knows as routine may be worded like a failure.
+  if (speaksOfFailure(line)) return line.kind === 'routine' && line.severity === 'info'
   if (line.kind !== null) return ['routine', 'ready', 'promoted'].includes(line.kind)
   return (
     member.table?.hasRoutineWarnings === true &&
