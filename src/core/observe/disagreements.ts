@@ -47,7 +47,9 @@ export function disagreementsOf(groupState: GroupState): Disagreement[] {
     if (!isUnknown(reportedLeader))
       addReport(leader, followsPrimary ? nameOf(groupState, groupState.leaderTerm?.leaderId ?? id) : reportedLeader, id)
     const list = membersText(groupState, group)
-    if (!isUnknown(list)) addReport(members, list, id)
+    // A server under watchers has no list of its own. It carries the servers that the console knew when it was polled.
+    const isConsolesList = group.rule === 'primary' && group.kind === 'data'
+    if (!isUnknown(list) && !isConsolesList) addReport(members, list, id)
     if (isUnknown(group.fence) || !isOrderedEpoch(group.fence) || group.followsUnnamed === true) continue
     // A node that joins or leaves reports an earlier view, and accepts no writes in it.
     if (group.rule === 'last-view' && group.role === 'learner') continue

@@ -166,6 +166,7 @@ export function attached(endpoint: string, mocks: ReadonlyMap<string, MockMember
     const words = (sentence: typeof derivation.sentence): string =>
       renderMessage(sentence, messagesOfRules(REDIS.rules, 'en'))
     return {
+      moment,
       derivation,
       said,
       group: (port: number) => said(port)?.groups[0],

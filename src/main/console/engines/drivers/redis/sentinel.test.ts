@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { present } from '#core/base'
+import type { GroupObservation } from '#core/observation'
+import { applyChange, derive, eventsBetween } from '#core/observe'
 import { authFailedError, DriverError } from '../../connection/errors'
 import { NOT_REPORTED } from '../../polling/observation-builders'
 import {
@@ -290,4 +292,38 @@ test('a replica that has moved is not down because the sentinels still list its 
   }
   expect((await observe([first, former])).codes).toContain('redis.seen-as-down')
   expect((await observe([first, withFields(moved, { port: '27004' }), former])).codes).toEqual([])
+})
+
+describe('a replica is added', () => {
+  /** The replica at 27002 was last polled before the console found the new one. */
+  async function added(change: Partial<GroupObservation> = {}) {
+    const twoServers = withSentinels({ replicas: REPLICAS.filter((each) => each.get('port') !== '27003') })
+    const mocks = new Map(twoServers).set(at(27_001), server(withFields(PRIMARY, { slave1: '' }), HELLOS))
+    mocks.delete(at(27_003))
+    const look = attached(at(27_011), mocks)
+    const before = await look()
+    for (const [endpoint, mock] of withSentinels()) mocks.set(endpoint, mock)
+    const { moment, names } = await look(500)
+    expect([before.names.length, names.length]).toEqual([5, 6])
+    const earlier = present(before.said(27_002), 'it responded')
+    const after = applyChange(moment, {
+      ...earlier,
+      atMs: moment.atMs,
+      groups: earlier.groups.map((group) => ({ ...group, ...change })),
+    })
+    return {
+      about: derive(after, after.atMs).disagreements.map(({ about }) => about),
+      kinds: eventsBetween(before.moment, after).map(({ kind }) => kind),
+    }
+  }
+
+  test('servers that were polled before and after do not disagree', async () => {
+    expect(await added()).toEqual({ about: [], kinds: ['member-added'] })
+  })
+
+  test('a server in another epoch still does', async () => {
+    const { about, kinds } = await added({ fence: { kind: 'redis-epoch', value: 7n } })
+    expect(about).toEqual(['fence'])
+    expect(kinds).toContain('disagreement')
+  })
 })
