@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { Duplex } from 'node:stream'
+import { Duplex, PassThrough } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { ok } from '#core/base'
@@ -34,8 +34,11 @@ test.for([
     const bridges = new Bridges((_id, [shell = '', ...words]) => {
       const child = spawn(shell, words, { env: { PATH } })
       ends.push(once(child, 'close'))
+      // Node destroys stdin when the child exits, which would discard unread output. Docker's stream keeps it.
+      const writable = new PassThrough().on('close', () => child.stdin.destroy())
+      writable.pipe(child.stdin.on('error', () => undefined))
       return Promise.resolve(
-        ok({ stream: Duplex.from({ readable: child.stdout, writable: child.stdin }).on('error', () => undefined) }),
+        ok({ stream: Duplex.from({ readable: child.stdout, writable }).on('error', () => undefined) }),
       )
     })
     const reply = randomBytes(300_000)
