@@ -3,7 +3,7 @@ import { listedNames, listFirstNames, t } from '#core/base'
 import { lossOf } from '#core/observe'
 import { membersIn, ofKind, type Effect, type EffectOf } from '../effects'
 import { namesOf } from '../members'
-import { costOfStopping, groupsLedBy, responds } from '../restart/readiness'
+import { costOfStopping, groupsLedBy, mayConfirmUnnamed, responds } from '../restart/readiness'
 import { noSpareReason, SPARE_REPLICAS } from '../spare-replicas'
 import { memberName, type ClusterSnapshot } from '../verb'
 import { hasFailed, outsidersOf, replicasOf, sourcesOf } from './replication'
@@ -35,7 +35,8 @@ function whyUnseenNeeded({ cluster, subject }: Situation, id: string): GateFindi
   const { moment, succession } = cluster
   if (responds(moment, id) || hasFailed(moment, id)) return null
   const { outcome, losesControl } = lossOf(subject, new Set([id]))
-  const isNeeded = losesControl || (outcome === 'stops-writes' && subject.derivation.writes !== 'refused')
+  const stopsWrites = outcome === 'stops-writes' && subject.derivation.writes !== 'refused'
+  const isNeeded = losesControl || stopsWrites || mayConfirmUnnamed(moment, id)
   const isFollowed = replicasOf(moment, id).length > 0 && sourcesOf(moment, id).length === 0
   if (!isNeeded && !isFollowed && succession?.incumbentId !== id) return null
   const name = memberName(cluster, id)
@@ -53,9 +54,16 @@ function whyNeeded(absence: EffectOf<'stops' | 'replaces-data'>, situation: Situ
   const restart = absence.kind === 'stops' ? absence.restart : undefined
   const leads = groupsLedBy(cluster.moment, memberId).length > 0
   if (restart === 'pausing' && leads && !handsOver(absence, memberId)) return null
-  const cost = costOfStopping(cluster, placesOf(absence, cluster)[0] ?? memberId)
+  const placeId = placesOf(absence, cluster)[0] ?? memberId
+  const cost = costOfStopping(cluster, placeId)
   if (cost === 'none') return whyUnseenNeeded(situation, memberId)
   if (cost === 'pause' && restart === 'pausing') return null
+  if (mayConfirmUnnamed(cluster.moment, placeId))
+    return {
+      message: t`Commits wait for a replica that Quorate cannot identify, and it may be ${name}.`,
+      advice: t`Make another replica synchronous or semi-synchronous first.`,
+      isUnknown: true,
+    }
   if (cost === 'unknown')
     return {
       message: t`Quorate cannot tell whether writes would continue without ${name}.`,

@@ -105,6 +105,23 @@ describe('a member is not taken out', () => {
   })
 
   test.each([
+    ['the primary only counts', ['unlisted-1'], ['n2', 'n3'], ['member-can-be-spared?']],
+    ['the primary knows by another name', ['x'], ['x', 'n3'], ['member-can-be-spared?']],
+    ['is another of its replicas', ['x'], ['x', 'n2', 'n3'], []],
+    ['has a spare', ['unlisted-1', 'unlisted-2'], ['n2', 'n3'], []],
+  ])('if it may be the awaited replica: one that %s', (_name, among, peerIds, codes) => {
+    const waiting = primary('n1', { waitsFor: { count: 1, among }, peers: peerIds.map((id) => peer(id)) })
+    const members = [waiting, standby('n2'), standby('n3')]
+    expect(codesOf([stops('n2')], members)).toEqual(codes)
+    expect(codesOf([stops('n2', { restart: 'unnoticed' })], members)).toEqual(codes)
+    expect(codesOf([stops('n2', { restart: 'pausing' })], members)).toEqual([])
+    if (codes.length === 0) return
+    expect(codesOf([reboots('n2')], members)).toEqual(['host-can-be-spared'])
+    const unseen = [{ ...waiting, peerStatus: { n2: 'up' } }, remote(unreachable('n2')), standby('n3')]
+    expect(codesOf([stops('n2')], unseen)).toEqual(codes)
+  })
+
+  test.each([
     ['a replica follows it', standby('n2'), true],
     ['nothing shows that it has failed', standby('n2', null), false],
   ])('if it led last, is out of sight beside a drill copy, and %s', (_name, n2, isFollowed) => {

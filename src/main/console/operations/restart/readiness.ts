@@ -69,6 +69,25 @@ function isLastWritable({ observations }: ClusterMoment, memberId: string): bool
 }
 
 /**
+ * True if a primary has no confirming standby to spare, and one that matches no member may be this one. MySQL and
+ * MariaDB only count their semi-synchronous replicas, for example.
+ */
+export function mayConfirmUnnamed(moment: ClusterMoment, memberId: string): boolean {
+  const isStalled = stalledIn(moment)
+  const own = observationOf(moment, memberId)?.groups ?? []
+  return moment.observations.some(({ nodeId, groups }) =>
+    groups.some(({ groupId, waitsFor, peers }) => {
+      if (waitsFor === undefined || nodeId === memberId || waitsFor.among.includes(memberId)) return false
+      if (own.length > 0 && !own.some((each) => each.groupId === groupId)) return false
+      const isPeer = (id: string): boolean => peers.some((each) => each.id === id)
+      const mayBeMember = (id: string): boolean => !observationOf(moment, id) && !(isPeer(id) && isPeer(memberId))
+      const confirming = waitsFor.among.filter((id) => !isStalled(id, groupId))
+      return confirming.length <= waitsFor.count && confirming.some(mayBeMember)
+    }),
+  )
+}
+
+/**
  * What stopping a member costs.
  * - `pause`: writes wait for it although its groups are healthy, because they have no member to spare.
  * - `outage`: a group needs it because others have failed.
@@ -92,12 +111,13 @@ export function costOfStopping(
       return confirming.includes(memberId) && confirming.length <= (waitsFor?.count ?? 0)
     }),
   )
+  const isAwaited = confirmsCommits || mayConfirmUnnamed(moment, memberId)
   const without = groupsOf(derive(withoutMember(moment, memberId), moment.atMs))
   const needing = groupsOf(derivation).filter(
     ({ groupId, members, margin }) =>
       (members?.some(({ nodeId }) => nodeId === memberId) ?? true) &&
       (margin.canLose ?? 0) < 1 &&
-      (confirmsCommits || !hasQuorum(without.find((each) => each.groupId === groupId)?.state)),
+      (isAwaited || !hasQuorum(without.find((each) => each.groupId === groupId)?.state)),
   )
   if (needing.length === 0) return isLastWritable(moment, memberId) ? 'pause' : 'none'
   if (needing.every(({ state, margin }) => state === 'quorate' && margin.canLose !== null)) return 'pause'
