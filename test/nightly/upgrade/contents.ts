@@ -87,12 +87,11 @@ async function addFiringAlert(installation: Installation): Promise<Check> {
   }
 }
 
-/** Settings, a rule and a silence, and all that the server has recorded until now. */
+/** Settings and a silence. The check also covers the rule, and all that the server has recorded until now. */
 async function addRecords({ expect }: Installation, server: BedConsole): Promise<Check> {
   const clusterId = await server.clusterId()
   const toMs = Date.now() - 2_000
   await server.call('system.setSettings', { retentionDays: 77 })
-  await server.call('health.setRule', { code: 'high-latency', limit: 4321 })
   await run(server, `alerts silence ${CLUSTER} --rule quota --for 2h --reason disks`)
   const period = { clusterId, nodeIds: null, fromMs: toMs - 600_000, toMs, pointsMax: 4_000 }
   const read = async () => ({
@@ -176,6 +175,8 @@ async function addManagedCluster({ site, expect }: Installation, context: TestCo
 /** Uses the previous release, with one switchover. Returns the end of the test, which makes another. */
 export async function addContents(installation: Installation, context: TestContext) {
   const { quorate } = installation.site
+  // Set later, the limit could resolve an alert from the busy set-up, and that page would count against the upgrade.
+  await quorate.call('health.setRule', { code: 'high-latency', limit: 4321 })
   const checkFunction = await addFunction(installation)
   const checkTokens = await addTokens(installation, quorate, 'ada')
   const upgradeAgents = await addManagedCluster(installation, context)
