@@ -73,6 +73,8 @@ export interface Quotation {
   readonly isLowerBound: boolean
   /** It reports no fault, and so never stands in for the cause. */
   readonly isRoutine?: true
+  /** A running member began to log it after the former leader failed, so it never stands in for the cause. */
+  readonly isAfterFailover?: true
   readonly lastAtMs: number
 }
 

@@ -133,7 +133,7 @@ export const causeQuotation = (
   evidence: Evidence | null | undefined,
 ): CountedLine | undefined =>
   evidence?.quotations && (cause === null || UNEXPLAINED_KINDS.includes(cause.kind))
-    ? newMessages(evidence).find(({ isRoutine }) => !isRoutine)
+    ? newMessages(evidence).find(({ isRoutine, isAfterFailover }) => !isRoutine && !isAfterFailover)
     : undefined
 
 const quoted = (line: CountedLine): LocalizedMessage =>

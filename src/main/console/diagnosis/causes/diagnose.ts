@@ -162,7 +162,8 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const [members, incident] = [membersOf(capture, tables), caseOf(capture)]
   const inCluster = (id: string): Member[] => members.filter(({ clusterId }) => clusterId === id)
   const found = explainCluster(inCluster(capture.clusterId), incident)
-  const quotations = hasCause(found) ? [] : quotationsOf(inCluster(capture.clusterId), incident)
+  const quoted = hasCause(found) ? [] : quotationsOf(inCluster(capture.clusterId), incident)
+  const quotations = quoted.filter(({ isAfterFailover }) => !isAfterFailover)
   const own = [...found, ...(lostStores.length > 0 ? [] : quotedCause(quotations, incident))]
   const ownCause = own.find(({ isCause }) => isCause)
   const dependents = members.filter(({ clusterId }) => lostStores.every((store) => store.clusterId !== clusterId))

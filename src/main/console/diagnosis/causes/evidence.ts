@@ -27,13 +27,14 @@ export async function evidenceOf(capture: Capture, { chain }: Diagnosis): Promis
   const quoted = quotationsIn(capture, await tablesFor(capture))
   return {
     members: await Promise.all(capture.members.map(shownOf)),
-    quotations: quoted.map(({ lineId, novelty, count, isLowerBound, lastAtMs, line, member }) => ({
+    quotations: quoted.map(({ lineId, novelty, count, isLowerBound, lastAtMs, line, member, isAfterFailover }) => ({
       lineId,
       novelty,
       count,
       isLowerBound,
       lastAtMs,
       ...(isRoutine(line, member) && { isRoutine: true }),
+      ...(isAfterFailover && { isAfterFailover }),
     })),
     unrecognisedIds: quoted
       .map(({ lineId }) => lineId)

@@ -280,3 +280,26 @@ test.each([
   const { evidence } = await explain([[0, `7:S 09 Sep 2001 01:46:40.000 * ${text}`]], { member: { engine: 'redis' } })
   expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
 })
+
+test.each([
+  { name: 'before a failover', seconds: -1, setup: {}, isCause: true },
+  { name: 'long after a failover', seconds: 50, setup: {}, isCause: false },
+  { name: 'late, from the former leader', seconds: 50, setup: { member: { wasLeader: true } }, isCause: true },
+  { name: 'late, with a new stop of writes', seconds: 50, setup: { failingSinceMs: at(51) }, isCause: true },
+])('an error $name is quoted, and stands in for the cause: $isCause', async ({ seconds, setup, isCause }) => {
+  const peerLog: Log = [[5, 'LOG:  received promote request']]
+  const { quoted, evidence } = await explain([[seconds, 'ERROR:  odd']], { ...setup, peerLog })
+  expect(quoted).toMatchObject([{ message: 'odd' }])
+  expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
+})
+
+test('what a standby logs once its primary is gone does not explain the failover', async () => {
+  const peerLog: Log = [
+    [1, 'ERROR:  odd'],
+    [5, 'LOG:  received promote request'],
+  ]
+  const member = { downtime: DOWNTIME, wasLeader: true }
+  const { quoted, evidence } = await explain([], { member, peerLog, nodeIds: ['n1', 'n2'] })
+  expect(quoted).toMatchObject([{ message: 'odd', member: 'n2' }])
+  expect(causeQuotation(null, evidence)).toBeUndefined()
+})

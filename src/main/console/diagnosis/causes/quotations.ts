@@ -150,6 +150,24 @@ const leadsTo = ({ line, member }: Quoted, error: Quoted): boolean =>
   error.line.atMs - line.atMs <= GIVE_UP_MS &&
   speaksOfFailure(line)
 
+/**
+ * True if a running member began to log it once the former leader had failed: it is an effect of the failover, or a
+ * later fault. A member that failed may give its reason late, and a new stop of writes may have a new cause.
+ */
+function followsFailover({ line, member }: Quoted, members: readonly Member[], incident: Case): boolean {
+  const promotions = members.flatMap(({ lines }) =>
+    lines.flatMap(({ kind, atMs }) => (kind === 'promoted' && atMs >= incident.sinceMs ? atMs : [])),
+  )
+  if (promotions.length === 0 || member.wasLeader || member.downtime !== null) return false
+  const settledMs = Math.min(...promotions) + TIMING.togetherMs
+  const stopMs = incident.failingSinceMs ?? 0
+  if (stopMs > settledMs && line.atMs >= stopMs - TIMING.togetherMs) return false
+  const ends = members.flatMap(({ wasLeader, downtime }) =>
+    wasLeader && downtime ? downtime.downAtMs - TIMING.slackMs : [],
+  )
+  return line.atMs >= Math.min(settledMs, ...ends)
+}
+
 /** Returns up to three, earliest first. A message that several members log is quoted from one of them. */
 export function quotationsOf(members: readonly Member[], incident: Case): Quoted[] {
   const restarts = members.flatMap(({ lines }) => restartsOf(withPhases(lines).filter(isOwn)))
@@ -170,5 +188,7 @@ export function quotationsOf(members: readonly Member[], incident: Case): Quoted
   const systemError = ranked.find((each) => isPlausible(each) && each.line.isSystemError)
   const others = ranked.filter((each) => isPlausible(each) || inOrder.indexOf(each) > inOrder.indexOf(best))
   const chosen = [...new Set([best, error, reason ?? best, systemError ?? best, ...others])].slice(0, QUOTATIONS_MAX)
-  return inOrder.filter((each) => chosen.includes(each))
+  return inOrder
+    .filter((each) => chosen.includes(each))
+    .map((each) => (followsFailover(each, members, incident) ? { ...each, isAfterFailover: true } : each))
 }

@@ -57,7 +57,7 @@ const savedMember = fields({
 
 const quotation = fields(
   { ...all(text, 'lineId', 'novelty'), count: v.number(), isLowerBound: flag, lastAtMs: time },
-  { isRoutine: flag },
+  { isRoutine: flag, isAfterFailover: flag },
 )
 
 export const evidence = fields(
