@@ -440,6 +440,35 @@ test('a host that hangs is listed as unread until it responds', async ({ onTestF
   causes.close()
 })
 
+test('a member that gains host access is no longer said to lack it', async ({ onTestFinished }) => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const lacking = { ...DEAD, engine: '', host: null, downtime: null, unread: [{ source: 'host', code: 'no-host' }] }
+  const state = Promise.withResolvers<{ ok: false }>()
+  let unread: string[] | undefined
+  const causes = new Causes({
+    log: console,
+    nowMs: () => at(101),
+    cluster: () => ({ engine: '', isCaptured: true, members: [{ id: 'n1', name: 'n1', endpoint: 'h:1' }] }),
+    hostOf: () => 'h',
+    hostState: () => state.promise,
+    onHost: async () => null,
+    sessions: async () => null,
+    logs: () => state.promise.then(() => ({ entries: [], sources: [] })),
+    load: () => ({ members: [lacking], codes: [], lostStores: [] }),
+    save: () => undefined,
+  } as unknown as CausePorts)
+  onTestFinished(() => causes.close())
+  causes.onIncident({ ...OPEN, clusterId: 'c', sinceMs: at(0), nodeIds: [], cause: 'silent' } as never, {
+    ...NO_HISTORY,
+    publish: (_id, diagnosis) => (unread = diagnosis.unread.map(({ code }) => code)),
+  })
+  await expect.poll(() => vi.advanceTimersByTimeAsync(1_000).then(() => unread)).toEqual(['pending'])
+  state.resolve({ ok: false })
+  await vi.advanceTimersByTimeAsync(1)
+  expect(unread).toEqual([])
+})
+
 test('a flood of errors is bounded, and displaces no line that explains', () => {
   const flood = Array.from({ length: 1_000 }, (_, n) => line(n / 1_000, 'x'.repeat(3_000), { severity: 'error' }))
   const saved = excerptOf([line(-20, STOP), ...flood], CAUSES, at(0))

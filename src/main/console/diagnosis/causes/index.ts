@@ -103,6 +103,10 @@ function noteNews(job: Job): void {
 const hasPresentCause = ({ diagnosis }: Incident, { nodeId }: OpenMember): boolean =>
   diagnosis?.chain.some(({ isPresent, nodeIds }) => isPresent && nodeIds.includes(nodeId)) === true
 
+/** True if the member was last read before it had host access. */
+const hasGainedHost = ({ host, unread }: OpenMember): boolean =>
+  host !== null && unread.some(({ code }) => code === 'no-host')
+
 /** Returns the earlier incidents of the job's cluster, and the earlier failures of a reopened one. */
 const earlierPeriods = ({ incident, owner, capture }: Job): Period[] => [
   ...owner.earlierOf(incident, incident.sinceMs - TIMING.baselineMs),
@@ -252,8 +256,8 @@ export class Causes {
     const capture = this.#update(job)
     // A host that hangs takes half a minute to time out.
     const members = capture.members.map((each) =>
-      each.host !== null && job.overdue.has(each) && isBlank(each)
-        ? { ...each, unread: [...each.unread, PENDING] }
+      hasGainedHost(each) || (each.host !== null && job.overdue.has(each) && isBlank(each))
+        ? { ...each, unread: [...each.unread.filter(({ code }) => code !== 'no-host'), PENDING] }
         : each,
     )
     // A cause is not unknown before anything has been read.
@@ -303,7 +307,7 @@ export class Causes {
   #isDue(member: OpenMember, { incident, reading }: Job): boolean {
     const { untilMs, diagnosis } = incident
     if (reading.has(member)) return false
-    if (member.readAtMs === null || isHostAway(member)) return true
+    if (member.readAtMs === null || isHostAway(member) || hasGainedHost(member)) return true
     if (untilMs !== null) return member.readAtMs <= untilMs
     const isBystander =
       member.downtime === null && rootCauseOf(diagnosis) !== undefined && !hasPresentCause(incident, member)
