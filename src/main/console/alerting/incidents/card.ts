@@ -1,6 +1,7 @@
 /** Builds the card of an incident from its record. */
-import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '#contract/incidents'
+import { INCIDENT_PART_KINDS, type Incident, type IncidentChange, type IncidentCost } from '#contract/incidents'
 import { withoutManagerName, type LocalizedMessage } from '#core/observe'
+import { TIMING } from '../../diagnosis/causes/capture'
 import { adviceOnLoss, hasLostWrites } from './failovers'
 import { incidentMessage, isOutage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
 import { judge } from './judge'
@@ -171,16 +172,20 @@ const isRecovering = (record: IncidentRecord, { toRepair }: Incident['judgement'
   toRepair.every(({ state }) => state === 'catching-up') &&
   record.facts?.symptoms.some(({ code }) => code === 'two-primaries') !== true
 
-/**
- * A record is mutated in place, so the card gets copies of its mutable fields. The incident stays open as long as any
- * of its dependents does.
- */
-function changesOf({
-  changedFirst = [],
-  comparison,
-}: IncidentRecord): Pick<Incident, 'changedFirst' | 'omittedChanges' | 'uncompared'> {
+/** Engines and their managers rewrite configuration files as they fail over, which is no reason for the failure. */
+function isPartOfFailover({ kind, atMs, afterMs }: IncidentChange, { past, diagnosis }: IncidentRecord): boolean {
+  if (past === undefined || kind !== 'file-changed' || afterMs !== undefined || atMs <= (past.sinceMs ?? 0))
+    return false
+  const promotions = [...past.takeovers, ...(diagnosis?.chain ?? []).filter((each) => each.kind === 'promoted')]
+  return promotions.some((each) => atMs >= each.atMs - TIMING.slackMs && atMs <= each.atMs + TIMING.togetherMs)
+}
+
+function changesOf(record: IncidentRecord): Pick<Incident, 'changedFirst' | 'omittedChanges' | 'uncompared'> {
+  const { changedFirst = [], comparison } = record
   const { listed = [], omitted = 0, uncompared = [] } = comparison ?? {}
-  const changes = [...listed, ...changedFirst].sort((one, other) => one.atMs - other.atMs)
+  const changes = [...listed, ...changedFirst]
+    .filter((each) => !isPartOfFailover(each, record))
+    .sort((one, other) => one.atMs - other.atMs)
   return {
     ...(changes.length > 0 && { changedFirst: changes }),
     ...(omitted > 0 && { omittedChanges: omitted }),
@@ -188,6 +193,10 @@ function changesOf({
   }
 }
 
+/**
+ * A record is mutated in place, so the card gets copies of its mutable fields. The incident stays open as long as any
+ * of its dependents does.
+ */
 export function toIncidentCard(record: IncidentRecord): Incident {
   const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf, manager, past, isStartUnknown } = record
   const { whole: judgement, own, dependents } = judge(record)

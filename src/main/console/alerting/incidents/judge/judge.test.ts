@@ -404,3 +404,20 @@ test.each(['on-disk', 'saved', 'archived', 'gone'] as const)('uncounted files th
   }))
   expect(toIncidentCard(recordOf({ losses })).what.map(formatInEnglish).join(' ')).not.toContain('lost writes')
 })
+
+test('the repair of a standby that commits wait for says how writes resume', () => {
+  const advice = 'advice.restore-standbys'
+  const symptoms = [symptom('quorum-lost', { advice, nodeIds: [], isEffect: true, stopsWrites: true })]
+  expect(judge(recordOf({}, { ...STOPPED, symptoms })).whole.nextStep).toMatchObject({
+    code: 'start',
+    detail: { key: advice },
+  })
+})
+
+test('the files that a missed failover has rewritten are not listed as changed first', () => {
+  const sentence = { key: 'change.file', parameters: {} }
+  const listed = [-5, 5, 40].map((seconds) => ({ atMs: SINCE_MS + seconds * 1_000, kind: 'file-changed', sentence }))
+  const takeovers = [{ atMs: SINCE_MS + 4_000, sentence }]
+  const past = { kind: 'failover', sinceMs: SINCE_MS, writes: 'unknown', downtime: null, takeovers }
+  expect(toIncidentCard(recordOf({ past, comparison: { listed } })).changedFirst).toEqual([listed[0], listed[2]])
+})

@@ -179,8 +179,8 @@ const repairMember: Choice = (found) => {
   const unstarted = found.facts.symptoms.find(isUnstarted)
   if (unstarted && steps.length === 1 && first?.code === 'reach-member') return symptomStep(record, unstarted)
   const chosen = first && withStartExplained(first, found)
-  const alternative = record.facts?.symptoms.find(
-    ({ advice }) => advice === 'advice.promote' || advice === 'advice.stop-overdue',
+  const alternative = record.facts?.symptoms.find(({ advice }) =>
+    ['advice.promote', 'advice.stop-overdue', 'advice.restore-standbys'].includes(advice),
   )
   return chosen && alternative
     ? { ...chosen, detail: { key: alternative.advice, parameters: alternative.parameters } }
