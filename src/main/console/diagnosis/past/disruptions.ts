@@ -37,6 +37,8 @@ export interface Disruption {
 
 interface Group extends Period {
   readonly members: readonly Witness[]
+  /** The cluster's sentinels, which are a group of their own. */
+  readonly watchers: readonly Witness[]
   readonly absences: readonly Absence[]
   readonly leadership: Leadership
 }
@@ -102,6 +104,10 @@ function wasHandedOver(absence: Absence, { atMs, source }: Promotion): boolean {
 const hasTimeouts = (members: readonly Witness[], atMs: number): boolean =>
   linesOf(members, atMs - faultMs, atMs + togetherMs).some(({ isTimeout }) => isTimeout)
 
+/** A sentinel gives up on a primary long before replication times out, and also on one that responds with errors. */
+const wasMissedByWatchers = ({ atMs }: Promotion, { watchers }: Group): boolean =>
+  linesOf(watchers, atMs - togetherMs, atMs).some(({ kind }) => kind === 'peer-lost')
+
 /**
  * A promotion by hand logs the same whether it was planned or not. It counts as planned only if the former primary took
  * part: it shut down just before and came back, or it began to follow at once, without a restart.
@@ -152,7 +158,7 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
     const mayBeManual = successor.after === undefined && !absence && successor.table?.past?.resumes !== undefined
     if (isManual || mayBeManual) return member !== undefined && wasSwitchedByHand(member, absence, promotion, group)
     if (absence) return absence.ending === 'clean' && wasHandedOver(absence, promotion)
-    if (hasTimeouts(members, atMs)) return false
+    if (hasTimeouts(members, atMs) || wasMissedByWatchers(promotion, group)) return false
     return member?.logSpan ? member.before === undefined : source === 'log' && !noticed
   }
 
@@ -219,7 +225,7 @@ function failureOf(absence: Absence, group: Group): Disruption[] {
   if (leader ? leader === member : areOthersReplicas) return [{ ...failure, vacancy }]
   if (ending === 'clean' && !hasFailedToStart && backAtMs !== null) return []
   const led = groupOf(leader?.before ?? leader?.after)
-  const isWatcher = groupOf(member.after ?? member.before)?.kind === 'watchers'
+  const isWatcher = group.watchers.includes(member)
   return [
     { ...failure, isHarmless: isWatcher || (led !== undefined && !led.waitsFor && (led.kind ?? 'data') === 'data') },
   ]
@@ -238,9 +244,14 @@ function lastingVacancy(group: Group): Disruption[] {
   return [{ atMs, member: members.find((each) => each.nodeId === nodeId), vacancy }]
 }
 
-export function disruptionsOf(members: readonly Witness[], absences: readonly Absence[], period: Period): Disruption[] {
+export function disruptionsOf(
+  members: readonly Witness[],
+  watchers: readonly Witness[],
+  absences: readonly Absence[],
+  period: Period,
+): Disruption[] {
   const leadership = new Leadership(members, period)
-  const group = { ...period, members, absences, leadership }
+  const group = { ...period, members, watchers, absences, leadership }
   const takeovers = leadership.promotions.flatMap((each, at, all) =>
     takeoverOf(each, all[at - 1]?.atMs ?? period.fromMs, group),
   )

@@ -34,6 +34,28 @@ test('a restart that needs a second attempt is a failure, whatever its error', (
   expect(episodesIn(retried)).toMatchObject([{ kind: 'outage' }])
 })
 
+test('a running primary has failed if a sentinel marked it as down before the promotion', () => {
+  const watching = poll('s1', END, 'standby')
+  const after = { ...watching, groups: [{ ...watching.groups[0]!, groupId: 'sentinels', kind: 'watchers' as const }] }
+  const kindsWith = (line: string) =>
+    findEpisodes({
+      ...evidenceOf({
+        n1: { log: [[10, 'Ready to accept connections']], after: poll('n1', END, 'standby') },
+        n2: {
+          log: [
+            [20, 'Connecting to MASTER n1:6379'],
+            [501, 'MASTER MODE enabled'],
+          ],
+          after: poll('n2', END, 'primary'),
+        },
+        s1: { log: [[500, line]], after },
+      }),
+      table: REDIS,
+    }).map(({ kind }) => kind)
+  expect(kindsWith('+sdown master shop n1 6379')).toEqual(['failover'])
+  expect(kindsWith('+try-failover master shop n1 6379')).toEqual(['switchover'])
+})
+
 test('a requested switchover is no failure', () => {
   const former: Log = [
     ...PRIMARY,

@@ -230,10 +230,11 @@ function episodeOf(
 /** Oldest first. A cluster's first start and its clean restarts give none. */
 export function findEpisodes(evidence: PastEvidence): Episode[] {
   const witnesses = witnessesOf(evidence)
+  const watchers = witnesses.filter(({ before, after }) => groupOf(after ?? before)?.kind === 'watchers')
   const all = groupsOf(witnesses).flatMap((members) => {
     const peersOf = (member: Witness): Witness[] => members.filter((each) => each !== member)
     const absences = members.flatMap((member) => absencesOf(member, peersOf(member), evidence))
-    return disruptionsOf(members, absences, evidence)
+    return disruptionsOf(members, watchers, absences, evidence)
   })
   return joined(all, evidence)
     .slice(-EPISODES_MAX)
