@@ -293,6 +293,20 @@ test.each([
   expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
 })
 
+test('a later fault of the successor does not explain the failure of the leader that is down', async () => {
+  const successor: Log = [
+    [5, 'LOG:  received promote request'],
+    [40, 'ERROR:  odd'],
+  ]
+  const members = [
+    await memberOf('n1', [], { member: { downtime: DOWNTIME, wasLeader: true } }),
+    await memberOf('n2', successor, { member: { wasLeader: true } }),
+  ]
+  const { quoted, evidence } = await explain([], { members, nodeIds: ['n1', 'n2'] })
+  expect(quoted).toMatchObject([{ message: 'odd', member: 'n2' }])
+  expect(causeQuotation(null, evidence)).toBeUndefined()
+})
+
 test('what a standby logs once its primary is gone does not explain the failover', async () => {
   const peerLog: Log = [
     [1, 'ERROR:  odd'],

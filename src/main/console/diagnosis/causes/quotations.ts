@@ -158,13 +158,15 @@ function followsFailover({ line, member }: Quoted, members: readonly Member[], i
   const promotions = members.flatMap(({ lines }) =>
     lines.flatMap(({ kind, atMs }) => (kind === 'promoted' && atMs >= incident.sinceMs ? atMs : [])),
   )
-  if (promotions.length === 0 || member.wasLeader || member.downtime !== null) return false
-  const settledMs = Math.min(...promotions) + TIMING.togetherMs
-  const stopMs = incident.failingSinceMs ?? 0
-  if (stopMs > settledMs && line.atMs >= stopMs - TIMING.togetherMs) return false
   const ends = members.flatMap(({ wasLeader, downtime }) =>
     wasLeader && downtime ? downtime.downAtMs - TIMING.slackMs : [],
   )
+  // If a leader has gone down, one that runs on is its successor.
+  const hasFailed = member.downtime !== null || (member.wasLeader && ends.length === 0)
+  if (promotions.length === 0 || hasFailed) return false
+  const settledMs = Math.min(...promotions) + TIMING.togetherMs
+  const stopMs = incident.failingSinceMs ?? 0
+  if (stopMs > settledMs && line.atMs >= stopMs - TIMING.togetherMs) return false
   return line.atMs >= Math.min(settledMs, ...ends)
 }
 
