@@ -12,6 +12,7 @@ import { Placement } from './placement'
 
 interface Given {
   readonly former?: Log
+  readonly others?: Parameters<typeof evidenceOf>[0]
   readonly isDown?: boolean
   readonly reason?: Gap['reason']
   readonly isStandby?: boolean
@@ -20,13 +21,14 @@ interface Given {
 /** Catches up on a failover from n1 to n2, and returns the records. Without `former`, no log is readable. */
 function caughtUp(
   known: readonly IncidentRecord[],
-  { former, isDown, reason = 'closed', isStandby }: Given,
+  { former, others, isDown, reason = 'closed', isStandby }: Given,
 ): IncidentRecord[] {
   const records = new Map(known.map((each) => [each.id, each]))
   const episodes = findEpisodes(
     evidenceOf({
       n1: { log: former ?? [], before: poll('n1', 0, 'primary'), after: poll('n1', END, isDown ? 'down' : 'standby') },
       n2: { log: former ? TAKES_OVER : [], before: poll('n2', 0, 'standby'), after: poll('n2', END, 'primary') },
+      ...others,
     }),
   )
   new Placement(
@@ -76,6 +78,18 @@ test('a member that is found down learns of its failover, and is not simply star
     { sinceMs: at(1_000), reconstructed: { reason: 'closed' }, lostWrites: [{}], judgement },
   ])
   expect(cards[0]?.isStartUnknown).toBeUndefined()
+})
+
+test('a later failover does not date the incident of a primary that is still down', () => {
+  const record = { ...foundDown(), failover: { from: 'n1', to: 'n3' } }
+  const second = TAKES_OVER.map(([second, text]) => [second < 0 ? second : second + 1_000, text] as const)
+  const others = {
+    n2: { log: TAKES_OVER, before: poll('n2', 0, 'standby'), after: poll('n2', END, 'standby') },
+    n3: { log: second, before: poll('n3', 0, 'standby'), after: poll('n3', END, 'primary') },
+  }
+  const records = caughtUp([record], { isDown: true, former: PRIMARY, others })
+  expect(records.map(toIncidentCard)).toMatchObject([{ sinceMs: at(1_000) }])
+  expect(record.losses?.map(({ finding }) => finding.formerPrimaryId)).toEqual(['n2', 'n1'])
 })
 
 test('no start is advised until the logs have been read', () => {

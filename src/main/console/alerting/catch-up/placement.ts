@@ -76,6 +76,15 @@ function restates(record: IncidentRecord, { sinceMs, untilMs, period, capture, f
   )
 }
 
+/** True if the incident is about a member that another of the episodes has deposed. */
+function isAboutAnother(record: IncidentRecord, episode: Episode, { episodes, gap }: Findings): boolean {
+  const isNamed = ({ capture }: Episode): boolean => capture.nodeIds.some((id) => record.head.nodeIds.includes(id))
+  return (
+    !isNamed(episode) &&
+    episodes.some((each) => isNamed(each) && each.kind === 'failover' && continues(record, each, gap))
+  )
+}
+
 export class Placement {
   readonly #findings: Findings
   readonly #ports: PlacementPorts
@@ -144,7 +153,7 @@ export class Placement {
     addFailovers(record, episode, this.#ports.mayAlert())
     // Of several members that failed at different times, the one that affected writes dates the incident.
     const isMain = (this.#placed.get(record.id)?.writes ?? 'unaffected') === 'unaffected'
-    if (!isMain) return this.#ports.save(record)
+    if (!isMain || isAboutAnother(record, episode, this.#findings)) return this.#ports.save(record)
     if (!isProvisional && record.past?.isFinal !== true) this.#ports.onFound(episode)
     this.#placed.set(record.id, episode)
     record.past = { ...pastOf(episode, gap), isFinal: !isProvisional }
