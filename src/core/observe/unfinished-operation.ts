@@ -3,6 +3,7 @@
  */
 import type { ClusterMoment } from '../observation'
 import { message } from './message-builders'
+import { joinMessages } from './summary'
 import type { ClusterDerivation, HealthIssue } from './types'
 
 const isOutage = ({ code, stopsWrites, advice }: HealthIssue): boolean =>
@@ -27,7 +28,12 @@ export function withUnfinishedOperation(
     sentence: { ...what, rest: [wayOut] },
     ...guidance,
   }
-  const others = derived.issues.map((each) => (state === 'paused' && isOutage(each) ? { ...each, ...guidance } : each))
+  // An operation that has resumed writes may or may not be behind an outage, so the engine's advice stays.
+  const explain = (outage: HealthIssue): HealthIssue =>
+    state === 'paused'
+      ? { ...outage, ...guidance }
+      : { ...outage, sentence: joinMessages(outage.sentence, what, wayOut) }
+  const others = derived.issues.map((each) => (isOutage(each) ? explain(each) : each))
   return {
     ...derived,
     need: 'needs-you',

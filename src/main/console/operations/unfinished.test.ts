@@ -23,6 +23,14 @@ test.each([
   expect(issues.find(({ code }) => code === 'no-leader').advice).toBe('advice.operation')
 })
 
+test('an outage names the way out of a run that stopped after it had resumed writes, and keeps its advice', () => {
+  const { issues } = derived({ state: 'interrupted', pausedSinceMs: null })
+  const outage = issues.find(({ code }) => code === 'no-leader')
+  expect(issues[0]).toMatchObject({ code: 'operation-unfinished', severity: 'warning' })
+  expect(renderMessage(outage.sentence, CONSOLE_MESSAGES)).toMatch(/stopped partway.*operations show 0000000a/)
+  expect(outage.advice).not.toBe('advice.operation')
+})
+
 test.each([
   { state: 'running', pausedSinceMs: NOW - 1_000 },
   { state: 'abandoned', recovery: 'watch' },
