@@ -421,3 +421,11 @@ test('the files that a missed failover has rewritten are not listed as changed f
   const past = { kind: 'failover', sinceMs: SINCE_MS, writes: 'unknown', downtime: null, takeovers }
   expect(toIncidentCard(recordOf({ past, comparison: { listed } })).changedFirst).toEqual([listed[0], listed[2]])
 })
+
+test.each(['superseded', 'second-primary'])('a frozen member that is %s waits for the last primary', (risk) => {
+  const members = [member('pg1', 'down'), { ...member('pg2', 'down', true), risk }]
+  const frozen = diagnosed('frozen', { isPresent: true })
+  const stepWith = (facts) => judge(recordOf(frozen, { members, ...facts })).whole.nextStep
+  expect(stepWith(leaderless('advice.restore-members'))).toMatchObject({ code: 'start', member: { name: 'pg1' } })
+  expect(stepWith({})).toMatchObject({ code: 'resume-process' })
+})

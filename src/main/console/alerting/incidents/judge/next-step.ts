@@ -107,13 +107,22 @@ const releaseLock: Choice = ({ record, facts }) => {
   return symptom && symptomStep(record, symptom)
 }
 
+/** While no member leads, a former primary would take over again, without the writes of its successor. */
+function revivesFormerPrimary(cause: CauseLink, { hasLeader, members }: Case['facts']): boolean {
+  const wasReplaced = (id: string): boolean =>
+    members.some(({ nodeId, risk }) => nodeId === id && (risk === 'superseded' || risk === 'second-primary'))
+  return (
+    !hasLeader && stepOfCause(cause)?.mayRevive === true && cause.nodeIds.length > 0 && cause.nodeIds.every(wasReplaced)
+  )
+}
+
 const removeCause: Choice = ({ record, facts, causes, toRepair }) => {
   const repairAt = ({ nodeIds }: CauseLink): PendingRepair | undefined =>
     toRepair.find(({ nodeId, state }) => state !== 'catching-up' && nodeIds.includes(nodeId))
   const stillAils = (cause: CauseLink): boolean =>
     repairAt(cause) !== undefined ||
     facts.symptoms.some(({ nodeIds }) => nodeIds.length === 0 || nodeIds.some((id) => cause.nodeIds.includes(id)))
-  const own = causes.filter(({ clusterId }) => clusterId === record.clusterId)
+  const own = causes.filter((each) => each.clusterId === record.clusterId && !revivesFormerPrimary(each, facts))
   const cause =
     own.find((each) => each.isPresent && stepOfCause(each)) ??
     own.findLast((each) => each.isPresent !== false && stillAils(each))

@@ -60,16 +60,35 @@ function isSuperseded(cluster: ClusterSnapshot, memberId: string): boolean {
   )
 }
 
-/** True for a member that has not responded to this console, beside a primary that was promoted. */
-function mayHaveLed(cluster: ClusterSnapshot, memberId: string): boolean {
-  const groups = cluster.moment.observations.flatMap((each) => each.groups)
-  const isWatcher = groups.some(
+const groupsIn = ({ moment }: ClusterSnapshot): GroupObservation[] =>
+  moment.observations.flatMap(({ groups }) => groups)
+
+/** True for a member that may hold data, and has never responded to this console. */
+function isUnseenServer(cluster: ClusterSnapshot, memberId: string): boolean {
+  const isWatcher = groupsIn(cluster).some(
     ({ kind, members }) => kind === 'watchers' && knownOr(members, []).some(({ id }) => id === memberId),
   )
-  const isUnseen = !lastReports(cluster).some(
-    ({ nodeId, reachability }) => nodeId === memberId && reachability === 'ok',
+  return (
+    !isWatcher && !lastReports(cluster).some(({ nodeId, reachability }) => nodeId === memberId && reachability === 'ok')
   )
-  return isUnseen && !isWatcher && groups.some(({ role, forkedAt }) => role === 'primary' && forkedAt !== undefined)
+}
+
+/** True for an unseen member beside a primary that was promoted. */
+const mayHaveLed = (cluster: ClusterSnapshot, memberId: string): boolean =>
+  isUnseenServer(cluster, memberId) &&
+  groupsIn(cluster).some(({ role, forkedAt }) => role === 'primary' && forkedAt !== undefined)
+
+/**
+ * For an unseen member while the watchers' primary is down. Whichever member returns first becomes the primary, and
+ * the others copy whatever it holds.
+ */
+function firstReturnRiskOf(cluster: ClusterSnapshot, memberId: string): 'data' | 'superseded' | undefined {
+  const primaryIds = groupsIn(cluster).flatMap(({ kind, leaderId }) =>
+    kind === 'watchers' ? (knownOr(leaderId, null) ?? []) : [],
+  )
+  const isPrimaryDown = primaryIds.length > 0 && !primaryIds.some((id) => responds(cluster.moment, id))
+  if (!isPrimaryDown || !isUnseenServer(cluster, memberId)) return undefined
+  return primaryIds.includes(memberId) ? 'data' : 'superseded'
 }
 
 function returnRiskOf(cluster: ClusterSnapshot, memberId: string): MemberFact['risk'] {
@@ -79,7 +98,8 @@ function returnRiskOf(cluster: ClusterSnapshot, memberId: string): MemberFact['r
   // A copy that was polled later has not succeeded a primary from which replicas still stream.
   const stillLeads = isIncumbent && replicasOf(cluster.moment, memberId).length > 0
   if (comeback.kind === 'sound' && mayHaveLed(cluster, memberId)) return 'own-writes'
-  if (comeback.kind === 'sound' || (stillLeads && 'leaderId' in comeback)) return undefined
+  if (comeback.kind === 'sound') return firstReturnRiskOf(cluster, memberId)
+  if (stillLeads && 'leaderId' in comeback) return undefined
   if (comeback.kind !== 'unknown') return comeback.kind
   // A promotion keeps what the replicas hold, whatever the files have.
   return comeback.check === 'data' && comeback.candidateId !== null && isIncumbent ? 'sets-back' : comeback.check

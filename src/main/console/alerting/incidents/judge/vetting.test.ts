@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest'
+import { derive } from '#core/observe'
+import { expectedMembers, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
+import { member } from './records.fixture'
+import { withVerdicts } from './vetting'
+
+const report = responding('s1', { role: 'watcher', leader: 'n3' })
+const watchers = ['s1', 's2'].map((id) => ({ id, voter: true }))
+const SENTINEL = { ...report, groups: [{ ...report.groups[0], kind: 'watchers', members: watchers }] }
+
+function riskOf(nodeId, primary) {
+  const observations = [SENTINEL, unreachable('s2', 'refused'), unreachable('n2', 'refused'), primary]
+  const moment = momentOf(observations, expectedMembers(observations.map((each) => each.nodeId)))
+  const cluster = { info: { id: 'c', name: 'cache' }, moment, derivation: derive(moment, NOW), services: {} }
+  return withVerdicts({ ...member(nodeId, 'down'), nodeId }, { cluster, starts: new Map() }).risk
+}
+
+test('when every server was down before the first poll, the primary that the sentinels name returns first', () => {
+  const down = unreachable('n3', 'refused')
+  expect(['n2', 'n3', 's2'].map((id) => riskOf(id, down))).toEqual(['superseded', 'data', undefined])
+  expect(riskOf('n2', responding('n3', { rule: 'primary', role: 'primary', leader: 'n3' }))).not.toBe('superseded')
+})
