@@ -317,3 +317,11 @@ test('what a standby logs once its primary is gone does not explain the failover
   expect(quoted).toMatchObject([{ message: 'odd', member: 'n2' }])
   expect(causeQuotation(null, evidence)).toBeUndefined()
 })
+
+test('an error that ended with a promotion does not explain a later failure of the new leader', async () => {
+  const error: Log = [[-20, 'ERROR:  odd']]
+  const promotion: Log = [[-18, 'LOG:  received promote request']]
+  const odd = expect.objectContaining({ message: 'odd' })
+  expect((await explain(error, DOWN)).quoted).toContainEqual(odd)
+  expect((await explain([...error, ...promotion], DOWN)).quoted).not.toContainEqual(odd)
+})

@@ -111,6 +111,8 @@ function novelOf(member: Member, members: readonly Member[], incident: Case, res
   const stoppedAtMs =
     lines.find(({ phase, isLast, atMs }) => phase === 'stopping' && isLast && atMs >= onsetMs - TIMING.slackMs)?.atMs ??
     0
+  const promotedAtMs =
+    lines.findLast(({ kind, atMs }) => kind === 'promoted' && atMs < onsetMs - TIMING.togetherMs)?.atMs ?? 0
   const leadMs = onsetMs - TIMING.leadMs
   const isInRestart = (atMs: number): boolean => restarts.some((each) => each.sinceMs <= atMs && atMs <= each.untilMs)
   return counts.flatMap((counted): Quoted[] => {
@@ -131,6 +133,8 @@ function novelOf(member: Member, members: readonly Member[], incident: Case, res
     const isFault = isError(line) || isLastingFault(line.kind ?? '')
     // A member that ran on for a while after a mere warning did not go down of it.
     if (!isFault && member.downtime?.upAtMs && lastAtMs < onsetMs - TIMING.togetherMs) return []
+    // What a member logged only as a replica is not why it failed as the leader.
+    if (lastAtMs <= promotedAtMs && !isLastingFault(line.kind ?? '')) return []
     const isChatter = isOfClient(line) || (!isFault && line.atMs < onsetMs - TIMING.togetherMs)
     const endedWithShutdown = !isFault && lastAtMs <= stoppedAtMs && line.phase === 'running'
     const passedWithRestart =
