@@ -28,7 +28,7 @@ const isClaim = (kind: string): boolean =>
 
 type Facts = Pick<Tape, 'cues' | 'writer'> & { readonly truth: Truth; readonly mode: Mode }
 
-const hasWatched = ({ mode }: Facts): boolean => mode === 'watched' || mode === 'no-hosts'
+const hasWatched = ({ mode }: Facts): boolean => ['watched', 'restarted', 'no-hosts'].includes(mode)
 
 function pausesOf({ writer }: Facts, fromMs: number, toMs: number): number[] {
   if (writer === null) return []

@@ -7,7 +7,7 @@ A NAME is a tape such as redis.full-disk, an engine such as redis, a situation s
 
   --quick         one tape of each engine
   --skip NAME     leave out these tapes
-  --mode MODE     only watched, late, closed, no-hosts or no-patterns
+  --mode MODE     only watched, late, closed, no-hosts, no-patterns or restarted
   --show          print the transcripts and unrecorded requests, and save each verdict in test-results/replay
   --complete      fail if a tape lacks a request
   --rewrite       renew the transcripts and the baseline, unless a grade gets worse

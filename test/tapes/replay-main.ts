@@ -12,6 +12,7 @@ import { replay, type Replay } from './replay'
 import { readBaseline, scorecardOf, writeBaseline, type Grades } from './scorecard'
 import { isChosen, SITUATIONS } from './situations'
 import { EXTENSION, FOLDERS, loadTape } from './tape'
+import { stepsOf } from './transcript'
 import { installVirtualTime } from './virtual-time'
 
 const QUICK = [
@@ -67,6 +68,18 @@ function show(label: string, section: string, played: Replay): void {
   writeFileSync(path.join(VERDICTS, `${label}.json`), toJson(played.verdict))
 }
 
+function compareSteps(name: string, replays: ReadonlyMap<Mode, Replay>): void {
+  const watched = replays.get('watched')
+  const restarted = replays.get('restarted')
+  if (!watched || !restarted) return
+  const expected = stepsOf(watched.verdict.incidents)
+  const actual = stepsOf(restarted.verdict.incidents)
+  if (actual !== expected)
+    failures.push(
+      `FORGOTTEN: ${name} has another step after a restart.\n  watched:   ${expected}\n  restarted: ${actual}`,
+    )
+}
+
 async function check(name: string): Promise<void> {
   const tape = loadTape(tapeFile(folder, name))
   const truth = present(tape.truth ?? SITUATIONS[name], `${name} is listed in test/tapes/situations`)
@@ -102,8 +115,11 @@ async function check(name: string): Promise<void> {
   const watchedCause = causeOf(replays.get('watched'))
   if (watchedCause && replays.has('late')) lateAgreements.push(watchedCause === causeOf(replays.get('late')))
   if (options.complete && missing.size > 0) failures.push(`OUTDATED: ${name} lacks ${missing.size} requests.`)
+  const isStorable = failures.length === failedBefore
+  // The transcript is stored even if the steps differ, because it shows where they part.
+  compareSteps(name, replays)
   if (failures.length > failedBefore) failedTapes.add(name)
-  if (!isRewriting || failedTapes.has(name)) return
+  if (!isRewriting || !isStorable) return
   if (isAdopting) renameSync(tapeFile(folder, name), tapeFile(FOLDERS.accepted, name))
   writeFileSync(file, sections.join('\n'))
   renewExhibit(name, present(replays.get('watched'), 'all modes were replayed').verdict, sections[0] !== stored[0])

@@ -49,16 +49,21 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
   let verdict: Verdict | undefined
   connectDeck(player)
   resetPhases()
-  for (const { fromMs, toMs } of spans) {
-    await sleep(fromMs - Date.now())
-    transcript.add(fromMs, 'console', 'opens')
+  let overrunMs = 0
+  for (const { fromMs, toMs, awaitsIncident } of spans) {
+    await sleep(fromMs + overrunMs - Date.now())
+    transcript.add(fromMs + overrunMs, 'console', 'opens')
     const running = await openConsole(setup, home, (text) => errors.push(text))
-    while (Date.now() < toMs) {
-      await sleep(Math.min(stepMs, toMs - Date.now(), verdict ? Infinity : verdictMs - Date.now()))
+    let endMs = toMs
+    while (Date.now() < endMs) {
+      await sleep(Math.min(stepMs, endMs - Date.now(), verdict ? Infinity : verdictMs - Date.now()))
       const snapshot = await running.snapshot()
       snapshots.push(snapshot)
-      transcript.observe(snapshot)
-      if (verdict || snapshot.atMs < verdictMs) continue
+      const isVerdict = verdict === undefined && snapshot.atMs >= verdictMs
+      transcript.observe(snapshot, isVerdict)
+      const isTooEarly = awaitsIncident && incidentsSince(snapshot, tape.cues.fault).length === 0
+      if (isTooEarly) endMs = Math.min(verdictMs, Math.max(endMs, Date.now() + stepMs))
+      if (!isVerdict) continue
       verdict = await verdictOf(running, snapshot, tape.cues.fault)
       for (const { member, message } of verdict.evidence.flatMap(newMessages))
         transcript.add(verdictMs, 'quote', `${member}: ${truncate(message, QUOTED_CHARACTERS_MAX)}`)
@@ -67,6 +72,7 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
       transcript.add(verdictMs, 'console', 'is graded')
     }
     await running.service.stop()
+    overrunMs = endMs - toMs
   }
   const unrecorded = [...player.unrecorded]
   return {
