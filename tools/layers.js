@@ -119,6 +119,7 @@ export const LAYERS = [
   row('src/core/observation', ['src/core/base']),
   row('src/core/quorum', ['src/core/base']),
   row('src/core/*', [...WORDS, 'src/core/quorum']),
+  row('src/core/leadership', [...WORDS, 'src/core/observe']),
   // Certificates and key exchange, for the console's listeners and for members.
   row('src/trust', WORDS, true),
   row('src/managed', ['src/managed/core']),

@@ -6,7 +6,7 @@ import type { OperableCluster } from './operations/ports'
 
 async function withAllVerbs(modules: Modules, clusterId: string): Promise<OperableCluster | null> {
   const { managed, operations, traffic } = modules
-  const { registry, live } = modules.clusters
+  const { registry, live, leadership } = modules.clusters
   const { engines } = modules.engines
   await modules.engines.loaded()
   const info = registry.get(clusterId)
@@ -17,7 +17,7 @@ async function withAllVerbs(modules: Modules, clusterId: string): Promise<Operab
     cluster && {
       ...cluster,
       verbs: async () => [...(await cluster.verbs()), ...own],
-      lastResponses: () => live.lastResponses(clusterId),
+      lastResponses: () => leadership.lastReports(clusterId),
       promotedAtMs: () => operations.operations.promotedAtMs(clusterId),
     },
   )
@@ -35,7 +35,10 @@ export async function operableCluster(modules: Modules, clusterId: string): Prom
       live.wake(storeId)
       await refresh(storeId)
     }
-    return cluster.observe()
+    const view = await cluster.observe()
+    // The leadership history learns of polls only once they are published.
+    live.flush(clusterId)
+    return view
   }
   const settings = await modules.readiness.checker.settingsReader(clusterId)
   return { ...cluster, observe, ...(settings && { settings }) }

@@ -53,7 +53,7 @@ export class Resolved extends Standbys {
       services: {},
       operatorUser: null,
       replicationUser: null,
-      lastResponses: this.live.lastResponses('c1').filter(({ nodeId }) => nodeId in this.down),
+      lastResponses: this.leadership.lastReports('c1').filter(({ nodeId }) => nodeId in this.down),
       succession: { primaryIds, incumbentId: last?.id ?? null, abandonedIds },
     }
     const subject = { ...this.live.whole('c1'), derivation, isPaused: false }

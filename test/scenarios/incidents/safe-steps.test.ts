@@ -93,7 +93,7 @@ test('a promotion by hand after the death of the primary is to be confirmed', as
 test('a promotion begins with a check for other replicas if the primary has never responded', async () => {
   const cluster = new Resolved()
   expect(await cluster.stepAfter(HUNG, 20)).toMatch(/^failover -: (?!Check for other)/)
-  cluster.live.lastResponses = () => []
+  cluster.leadership.lastReports = () => []
   expect(await cluster.stepAfter({})).toMatch(/^failover -: Check for other replicas/)
 })
 

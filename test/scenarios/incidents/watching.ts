@@ -20,6 +20,7 @@ import { reportHandlers } from '#console/alerting/report/handlers'
 import { ENGINES } from '#console/engines/driver-table'
 import { Anomalies } from '#console/foresight/anomalies'
 import type { IncidentSnapshot } from '#console/alerting/incidents'
+import { Leadership } from '#console/clusters/leadership'
 import { createLive, type Live } from '#console/clusters/live'
 import type { ConsoleOptions, Notification } from '#console/options'
 import { createNotices } from '#console/platform/system'
@@ -43,6 +44,7 @@ export class Watching {
   evaluator: Evaluator
   reports: ReturnType<typeof reportHandlers>
   live: Live
+  leadership!: Leadership
   /** The id of the engine whose rules hold. */
   private readonly kind: string
   private readonly clusterId: string
@@ -117,6 +119,8 @@ export class Watching {
       settings: () => SETTINGS_DEFAULTS,
       formatInEnglish,
     })
+    const leadership = new Leadership({ history: recorder.history, mayWrite: true, startedAtMs: nowMs() })
+    this.leadership = leadership
     const evaluator = new Evaluator({
       ...shared,
       recorder,
@@ -139,7 +143,10 @@ export class Watching {
       nowMs,
       delayMs: () => 0,
       thresholds: (id) => evaluator.health.thresholds(id),
-      onUpdate: (settled) => evaluator.onClusterUpdate(settled),
+      onUpdate(update) {
+        leadership.observe(update.moment)
+        evaluator.onClusterUpdate(update)
+      },
     })
     live.expected(this.clusterId, this.expected)
     return [recorder, evaluator, reports, live]

@@ -8,7 +8,7 @@ import type { IncidentSnapshot } from './incidents'
 
 /** Null for a managed cluster, whose members always return through their own protocol. */
 export function knownSituation(
-  { registry, live }: ClustersModule,
+  { registry, live, leadership }: ClustersModule,
   { settings, fleetHooks }: OperationsModule,
   { moment, derivation }: IncidentSnapshot,
 ): Situation | null {
@@ -25,7 +25,7 @@ export function knownSituation(
       services: controlledServices(services),
       operatorUser,
       replicationUser,
-      lastResponses: live.lastResponses(clusterId).filter(({ nodeId }) => !responds(moment, nodeId)),
+      lastResponses: leadership.lastReports(clusterId).filter(({ nodeId }) => !responds(moment, nodeId)),
       ...(succession && { succession }),
     },
     subject: { ...live.whole(clusterId), derivation, isPaused: info.paused },

@@ -12,6 +12,7 @@ import { consoleEvent, GAP_EVENT_MIN_MS, Recorder } from '.'
 import { Cadence, type Pace } from './cadence'
 import { groupHandlers } from './group-handlers'
 import { clusterHandlers } from './handlers'
+import { Leadership } from './leadership'
 import { createLive, createSleepDetector, SLEEP_LIMITS, type Live, type SleepDetector } from './live'
 import { Placements, placementCollection } from './placement'
 import type { PlacementPorts } from './placement/placements'
@@ -58,6 +59,7 @@ export class ClustersModule implements Module {
   readonly sight: Sight
   readonly cadence: Cadence
   readonly live: Live
+  readonly leadership: Leadership
   readonly placements: Placements
   readonly lists = createTopic<readonly ClusterInfo[]>()
   /** The rounds of quiet or dormant clusters that were judged, but not published. */
@@ -94,6 +96,11 @@ export class ClustersModule implements Module {
       formatInEnglish: modules.formatInEnglish,
     })
     this.activeRecorder = isReadOnly(options.mode) ? null : this.recorder
+    this.leadership = new Leadership({
+      history: this.recorder.history,
+      mayWrite: this.activeRecorder !== null,
+      startedAtMs: modules.platform.startedAtMs,
+    })
     this.sight = new Sight({
       notices,
       isServer: options.transport !== 'desktop',
@@ -118,6 +125,7 @@ export class ClustersModule implements Module {
       onUpdate: (update) => {
         if (!this.registry.get(update.moment.clusterId)) return
         this.sight.onUpdate(update)
+        if (update.observations.length > 0) this.leadership.observe(update.moment)
         modules.lifecycle.onUpdate(update)
         this.#derivations.publish(update.derivation)
       },
@@ -223,6 +231,7 @@ export class ClustersModule implements Module {
 
   onWake(fromMs: number, toMs: number): void {
     this.live.resetBaseline()
+    this.leadership.onWake()
     if (toMs - fromMs < GAP_EVENT_MIN_MS) return
     this.activeRecorder?.event(
       consoleEvent('console-gap', 'event.console-gap', { atMs: toMs, clusterId: null }, { forMs: toMs - fromMs }),
@@ -237,6 +246,7 @@ export class ClustersModule implements Module {
 
   forget(clusterId: string, keepsHistory: boolean): void {
     this.sight.forget(clusterId)
+    this.leadership.forget(clusterId)
     this.placements.forget(clusterId)
     this.recorder.forget(clusterId, keepsHistory)
   }
@@ -257,6 +267,7 @@ export class ClustersModule implements Module {
     const { platform } = this.#modules
     this.cadence.demands.push(this.sight.awaits)
     this.skipped.subscribe((round) => this.sight.onUpdate(round))
+    this.skipped.subscribe(({ moment }) => this.leadership.observe(moment))
     platform.hooks.clusters.register(this.registry.list)
     platform.hooks.cluster.register(this.registry.get)
     platform.hooks.clusterName.register((clusterId) => this.describe(clusterId)?.name)

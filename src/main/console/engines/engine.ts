@@ -11,7 +11,7 @@ import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
 import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
 import type { LaunchReader } from '../operations/deployment'
-import type { RestartHook, StartReader, StartReading } from '../operations/restart/hook'
+import type { FilesReader, RestartHook, StartReader, StartReading } from '../operations/restart/hook'
 import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
@@ -296,6 +296,8 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   adaptVerbs?(verbs: readonly Verb<Control>[], members: readonly KnownMember[]): readonly Verb<Control>[]
   readonly restartHook?: RestartHook<Control>
   readStart?(this: void, ...args: Parameters<StartReader<Control>>): Promise<StartReading>
+  /** For engines whose primary is promoted, so that the order in which members return matters. */
+  readFiles?(this: void, ...args: Parameters<FilesReader<Control>>): ReturnType<FilesReader<Control>>
   /** For a member in a container. */
   readonly readLaunch?: LaunchReader
   readonly repairHook?: RepairHook<Control>

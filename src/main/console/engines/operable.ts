@@ -23,7 +23,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
   const operations = (await engine.loadOperations?.())?.OPERATIONS
   const own = operations?.verbs ?? []
   const find = (verbId: string) => own.find(({ id }) => id === verbId)
-  const { restartHook, repairHook, readStart, readLaunch } = operations ?? {}
+  const { restartHook, repairHook, readStart, readFiles, readLaunch } = operations ?? {}
   const start = startVerb(restartHook, repairHook)
   const shared = [
     withStartChecks(restartVerb(find('switchover'), restartHook), repairHook),
@@ -39,6 +39,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     // Host maintenance would send the hook's commands.
     ...(restartHook && !record.membership.untested && { restartHook }),
     ...(readStart && { readStart }),
+    ...(readFiles && { readFiles }),
     ...(readLaunch && { readLaunch }),
     ...(repairHook && { repairHook }),
     verbs: () =>

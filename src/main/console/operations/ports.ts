@@ -14,7 +14,7 @@ import type { LaunchReader } from './deployment'
 import type { Fleet } from './gate/fleet'
 import type { Participant } from './participants'
 import type { RepairHook } from './repair/hook'
-import type { RestartHook, StartReader, StartReading } from './restart/hook'
+import type { FilesReader, RestartHook, StartReader, StartReading } from './restart/hook'
 import type { SettingsReader } from './result/settings'
 import type { ClusterSnapshot, Condition, ShellResult, Verb } from './verb'
 
@@ -36,6 +36,7 @@ export interface OperableCluster {
   readonly monitoringUser: string | null
   readonly restartHook?: RestartHook<unknown>
   readStart?(this: void, ...args: Parameters<StartReader<unknown>>): Promise<StartReading>
+  readFiles?(this: void, ...args: Parameters<FilesReader<unknown>>): ReturnType<FilesReader<unknown>>
   readonly readLaunch?: LaunchReader
   readonly repairHook?: RepairHook<unknown>
   /** Omitted if the driver reads no settings. */

@@ -54,16 +54,6 @@ const round = (leaderId: string, term: bigint): void => {
 }
 
 describe('live', () => {
-  it('keeps the last response of a silent member, also among several groups', () => {
-    const [last, other] = [says('n1', 'n1', 1n), says('n2', 'n2', 1n)]
-    live.observe(last)
-    live.observe({ ...other, groups: other.groups.map((group) => ({ ...group, groupId: 'other' })) })
-    vi.advanceTimersByTime(100)
-    live.observe(unreachableObservation({ ...last, atMs: Date.now() }, 'refused', ''))
-    vi.advanceTimersByTime(100)
-    expect(live.lastResponses('c').find(({ nodeId }) => nodeId === 'n1')?.groups).toEqual(last.groups)
-  })
-
   it('drops the last response of a member that was removed', () => {
     round('n1', 1n)
     live.expected(

@@ -542,8 +542,6 @@ export function createLive(options: LiveOptions) {
       if (entry === undefined) return null
       return holdsBack(entry) ? viewOf(fullMomentOf(entry, options), options.nowMs()) : confirmedView(entry)
     },
-    /** Returns each member's last successful observation, however old. */
-    lastResponses: (clusterId: string): NodeObservation[] => [...(entries.get(clusterId)?.responses.values() ?? [])],
     /** Notes that the user is changing the cluster through Quorate, or has just done so. */
     markPlannedChange: (clusterId: string): void => {
       const entry = entries.get(clusterId)

@@ -24,7 +24,8 @@ function serverOf({ clusters, hosts }: Needs, clusterId: string, id: string): Se
   const state = latest?.reachability === 'ok' ? 'up' : isDown(latest?.reachability) ? 'down' : 'unseen'
   const { name, endpoint } = member
   const service = hosts.members.serviceOf(clusterId, id) ?? undefined
-  const report = state === 'up' ? latest : clusters.live.lastResponses(clusterId).find(({ nodeId }) => nodeId === id)
+  const report =
+    state === 'up' ? latest : clusters.leadership.lastReports(clusterId).find(({ nodeId }) => nodeId === id)
   return [{ clusterId, clusterName: info.name, kind: info.kind, id, name, endpoint, service, report, state }]
 }
 

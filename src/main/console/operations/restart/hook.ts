@@ -1,6 +1,7 @@
 /** What an engine gives to the verbs that stop a member, and to a reboot of its host. */
 import type { Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
+import type { Files } from '#core/leadership'
 import type { DiscardedAmount, StartFiles } from '#core/observe'
 import type { EffectOf } from '../effects'
 import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
@@ -55,3 +56,14 @@ export type StartReader<Control> = (
   cluster: ClusterSnapshot,
   start: EffectOf<'starts'>,
 ) => Promise<StartReading>
+
+/**
+ * Reads the files of members that report no position, and compares them with what the other members hold. It only
+ * reads, and needs no member to respond. The result is by member id. One that cannot be read has a `failure`, and one
+ * that holds no data of a group with a promoted primary is left out.
+ */
+export type FilesReader<Control> = (
+  context: Context<Control>,
+  cluster: ClusterSnapshot,
+  memberIds: readonly string[],
+) => Promise<Readonly<Record<string, Files>>>

@@ -1,0 +1,6 @@
+export type { Amount, Files, Shortfall } from './files'
+export { EMPTY_HISTORY, withEvidence, type Evidence, type LeadershipHistory, type RefusedPlan } from './history'
+export { groupAround, IDLE_BYTES_MAX, shortfallOf, wasReplaced, type Group, type Holding } from './holdings'
+export { dataGroupOf, recordOf, reportsPosition, type MemberRecord } from './members'
+export { promotionRiskOf, returnRiskOf, type ReturnRisk, type Stakes } from './return-risk'
+export { termsOf, type Claim, type Term } from './terms'

@@ -1,0 +1,164 @@
+/** What the return of a member that does not respond, or the promotion of one that does, would put at stake. */
+import type { ClusterMoment } from '../observation'
+import { furthestReplica, isPromotable } from '../observe/furthest'
+import { isLeaderRole } from '../observe/group-state'
+import { leadsAlone } from './claims'
+import type { Amount } from './files'
+import type { LeadershipHistory } from './history'
+import {
+  amountBeyond,
+  groupAround,
+  isSuperseded,
+  shortfallOf,
+  surplusOver,
+  wasReplaced,
+  type Group,
+  type Holding,
+} from './holdings'
+import { recordOf } from './members'
+
+/** The members that hold writes which the would-be primary lacks, the furthest first. */
+interface Loss {
+  readonly holderIds: readonly string[]
+  readonly amount?: Amount
+}
+
+export type ReturnRisk =
+  | { readonly kind: 'sound' }
+  /** It would lead with less than others hold. `superseded`: they hold a later term. `data`: that is unknown. */
+  | ({ readonly kind: 'sets-back' | 'superseded' | 'data' } & Loss)
+  /** It holds writes that `leaderId` lacks, and the engine rewinds or overwrites it. */
+  | { readonly kind: 'loses-own'; readonly leaderId: string; readonly amount: Amount }
+  /** `role`: it may be a second primary. `own-writes`: it may lose writes of its own. */
+  | { readonly kind: 'second-primary' | 'role' | 'own-writes'; readonly leaderId: string }
+
+const SOUND: ReturnRisk = { kind: 'sound' }
+
+/** True if a member takes its role from its own configuration, and accepts writes before anything demotes it. */
+const keepsRole = ({ group, report }: Holding): boolean =>
+  group?.kind !== 'shard' &&
+  (report?.persistence !== undefined || (group?.failover === 'manual' && report?.manager === undefined))
+
+const hasLed = ({ id, group }: Holding): boolean => group?.rule === 'primary' && leadsAlone(id, group)
+
+/** What the member holds beyond the leader's history, as far as that is proven. */
+function ownWritesOf(own: Holding, leader: Holding, group: Group): Amount | undefined {
+  if (own.end === undefined || amountBeyond(own.end, leader.end) !== undefined) return undefined
+  // A standby may report its former timeline for a while after it has begun to follow.
+  if (own.report?.persistence === undefined && own.group?.leaderId === leader.id) return undefined
+  const surplus = surplusOver(leader, own, group)
+  if (surplus !== undefined) return surplus === 'none' ? undefined : surplus
+  // A restart begins a new history even if it keeps the data, so only the keys show that the leader was emptied.
+  const keys = own.report?.persistence?.keys ?? 0
+  const kept = leader.report?.persistence?.keys ?? keys
+  return kept < keys / 2 ? { count: keys - kept, unit: 'keys' } : undefined
+}
+
+function besideLeader(own: Holding, leader: Holding, group: Group, isUnobserved: boolean): ReturnRisk {
+  const leaderId = leader.id
+  const mayLead = keepsRole(leader) && own.files.role !== 'replica'
+  if (mayLead && hasLed(own)) return { kind: 'second-primary', leaderId }
+  const isOverwritten = (leader.report?.persistence !== undefined || !keepsRole(leader)) && !own.isEmpty
+  const amount = isOverwritten ? ownWritesOf(own, leader, group) : undefined
+  if (amount) return { kind: 'loses-own', leaderId, amount }
+  const isUnseen = own.group === undefined || isUnobserved
+  // A promotion that nobody saw may have replaced this member.
+  const mayHaveLed = isUnseen && leader.group?.forkedAt !== undefined && own.end?.lineage !== leader.end?.lineage
+  if ((isOverwritten && hasLed(own)) || (mayHaveLed && !mayLead && !own.isEmpty))
+    return { kind: 'own-writes', leaderId }
+  return mayLead && isUnseen ? { kind: 'role', leaderId } : SOUND
+}
+
+const isReplicaNow = ({ basis, report, group }: Holding): boolean =>
+  basis === 'poll' && report !== undefined && group !== undefined && isPromotable({ ...report, group })
+
+/** False only if the member is known to return as a replica, and nothing would then promote it ahead of the others. */
+function mayLead(own: Holding, { holdings, namedId }: Group): boolean {
+  const isAutomatic =
+    namedId !== undefined ||
+    holdings.some(({ group, report }) => group && ((group.failover ?? 'automatic') !== 'manual' || report?.manager))
+  const isReplica = own.role === 'replica' && (own.files.role !== undefined || own.basis === 'final')
+  const isUnknown = holdings.every(({ group }) => group === undefined)
+  const isOnlyCandidate = own.group?.kind !== 'shard' && !holdings.some((each) => isReplicaNow(each) && !each.isEmpty)
+  return !isReplica || ((isAutomatic || isUnknown) && isOnlyCandidate)
+}
+
+function furthestFirst(holdings: readonly Holding[]): string[] {
+  const replicas = holdings.flatMap(({ basis, report, group }) =>
+    basis === 'poll' && report && group ? { ...report, group } : [],
+  )
+  return [...new Set([furthestReplica(replicas)?.nodeId ?? [], ...holdings.map(({ id }) => id)].flat())]
+}
+
+/** What would be lost of the writes of `others`, if the member led. */
+function riskOfLeading(own: Holding, others: readonly Holding[], group: Group): ReturnRisk {
+  const lacking = others
+    .map((other) => ({ other, shortfall: shortfallOf(own, other, group) }))
+    .filter(({ shortfall }) => shortfall !== 'none')
+  const proven = lacking.filter(({ shortfall }) => shortfall !== 'unknown')
+  const holders = (proven.length > 0 ? proven : lacking).map(({ other }) => other)
+  if (holders.length === 0) return SOUND
+  const holderIds = furthestFirst(holders)
+  if (proven.length === 0) return { kind: 'data', holderIds }
+  const amount = proven.find(({ other }) => other.id === holderIds[0])?.shortfall
+  const isReplaced = holders.some((other) => isSuperseded(own, other, group)) && !own.isEmpty
+  return { kind: isReplaced ? 'superseded' : 'sets-back', holderIds, ...(typeof amount === 'object' && { amount }) }
+}
+
+/** A process that only hangs or is cut off still has what it had, whatever its files hold. */
+function riskOfResuming(own: Holding, others: readonly Holding[], group: Group): ReturnRisk {
+  const risk = riskOfLeading(own, others, group)
+  if (risk.kind === 'superseded' || own.role === 'replica' || group.terms.at(-1)?.leaderId !== own.id) return risk
+  const rivals = others.filter(({ role, basis, files }) => role !== 'replica' || (basis === 'outdated' && !files.role))
+  const unknownIds = rivals.flatMap((other) =>
+    wasReplaced(other.id, group) || shortfallOf(own, other, group) === 'none' ? [] : other.id,
+  )
+  return unknownIds.length > 0 ? { kind: 'data', holderIds: unknownIds } : SOUND
+}
+
+export interface Stakes {
+  readonly risk: ReturnRisk
+  /** The members that were declared lost, and may hold writes that the member lacks. */
+  readonly forfeitedIds: readonly string[]
+}
+
+function stakesOf(own: Holding, group: Group, riskOf: typeof riskOfLeading): Stakes {
+  const others = group.holdings.filter((each) => each !== own)
+  const forfeited = others.filter((each) => each.isDeclaredLost && shortfallOf(own, each, group) !== 'none')
+  const kept = others.filter(({ isDeclaredLost }) => !isDeclaredLost)
+  return { risk: riskOf(own, kept, group), forfeitedIds: forfeited.map(({ id }) => id) }
+}
+
+/** True where members are promoted. An election keeps every acknowledged write by itself. */
+const hasPrimary = ({ holdings, namedId }: Group): boolean =>
+  namedId !== undefined || holdings.some(({ group, files }) => (group ? group.rule === 'primary' : files.role))
+
+/** `mayRun`: the member's process may still exist, and would go on instead of starting from its files. */
+export function returnRiskOf(
+  memberId: string,
+  moment: ClusterMoment,
+  history: LeadershipHistory,
+  mayRun = false,
+): Stakes {
+  const group = groupAround(memberId, moment, history)
+  const own = group.holdings.find(({ id }) => id === memberId)
+  const alone = (risk: ReturnRisk): Stakes => ({ risk, forfeitedIds: [] })
+  if (own === undefined || !hasPrimary(group)) return alone(SOUND)
+  const isPolled = (id: string): boolean =>
+    moment.observations.some((each) => each.nodeId === id && each.groups.length > 0)
+  const claimants = group.holdings.filter(
+    (each) => each !== own && isPolled(each.id) && each.group && isLeaderRole(each.group),
+  )
+  const leader = claimants.find(({ report }) => report?.rivalOf === undefined) ?? claimants[0]
+  const isUnobserved = recordOf(history.members, memberId).fate === 'unobserved'
+  if (leader !== undefined) return alone(besideLeader(own, leader, group, isUnobserved))
+  if (own.report?.isCopy) return alone({ kind: 'superseded', holderIds: [own.report.rivalOf ?? ''] })
+  return mayLead(own, group) ? stakesOf(own, group, mayRun ? riskOfResuming : riskOfLeading) : alone(SOUND)
+}
+
+/** For a member that responds, and is to become the primary or be confirmed as that. */
+export function promotionRiskOf(memberId: string, moment: ClusterMoment, history: LeadershipHistory): Stakes {
+  const group = groupAround(memberId, moment, history)
+  const own = group.holdings.find(({ id }) => id === memberId)
+  return own ? stakesOf(own, group, riskOfLeading) : { risk: SOUND, forfeitedIds: [] }
+}
