@@ -1,7 +1,12 @@
-/** One bug for each layer of the judgement, as an edit of the bundle. Each must make the grade of its tape worse. */
+/** Bugs in each layer of the judgement, as edits of the bundle. Each must make the grade of its tape worse. */
+import type { Mode } from './modes'
 
 interface PlantedBug {
   readonly tape: string
+  /** Default: `watched`. */
+  readonly mode?: Mode
+  /** No grade depends on this part of the judgement, so a changed transcript is enough. */
+  readonly isUngraded?: true
   /** The end of its path. */
   readonly file: string
   readonly from: string | RegExp
@@ -27,6 +32,21 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
     file: 'incidents/judge/severity.ts',
     from: /return ("critical"|facts.severity)/g,
     to: "return 'warning'",
+  },
+  precaution: {
+    tape: 'redis.port-in-use',
+    mode: 'no-hosts',
+    isUngraded: true,
+    file: 'incidents/judge/precautions.ts',
+    from: /precededBy = .*?=>/,
+    to: '$& chosen ??',
+  },
+  'amount of a loss': {
+    tape: 'postgres.failover',
+    isUngraded: true,
+    file: 'incidents/judge/effects.ts',
+    from: 'count: lost.reduce(',
+    to: 'count: 1 + lost.reduce(',
   },
 }
 
