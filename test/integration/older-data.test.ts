@@ -8,9 +8,12 @@ import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { UNIT_MS, utf8Decode } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
+import { setInterceptor } from '#console/platform/seam'
+import { connectDeck } from '../tapes/adapters'
 import { runHere } from './support/command-here'
 import { clientOn, startConsole, untilState, value } from './support/console'
 import { restoreLogSizes, unpackDataDirectory } from './support/data-directories'
+import { conclusionOf, STORED_FAILOVERS } from './support/stored-failovers'
 
 const WRITES = 30
 
@@ -172,4 +175,19 @@ test('a data folder of fbb10ac9 with a planned stop, a maintenance and a silence
   const termStartMs = async () => ((await stopAt(nowMs()))?.untilMs ?? 0) - 24 * UNIT_MS.h
   await expect.poll(termStartMs).toBeGreaterThanOrEqual(upgradedAtMs)
   expect(await termStartMs()).toBeLessThanOrEqual(nowMs())
+})
+
+test.for(STORED_FAILOVERS)('the data folder $name with a failover', async ({ name, closedAtMs, expected }) => {
+  // No request leaves the process or gets a reply, so the console knows only what was stored.
+  connectDeck({ isLive: false, exchange: () => new Promise(() => undefined) })
+  onTestFinished(() => setInterceptor(null))
+  const behindMs = Date.now() - closedAtMs
+  const { client } = await startConsole(unpackDataDirectory(name), { nowMs: () => Date.now() - behindMs })
+  const incidents = value(await client.call('incidents.list', { clusterId: null, fromMs: 0, toMs: null, limit: 10 }))
+  expect(incidents.map(conclusionOf)).toMatchObject([expected])
+  expect(value(await client.call('system.status', {})).notices).toEqual([])
+
+  const { clusterId, sinceMs } = incidents[0]
+  const { observations } = value(await client.call('history.moment', { clusterId, atMs: sinceMs - 1_000 }))
+  expect(observations.map(({ groups }) => groups[0]?.role).sort()).toEqual(['primary', 'standby', 'standby'])
 })

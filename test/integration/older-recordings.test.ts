@@ -13,6 +13,7 @@ import type { Entry } from '#console/recordings/format/entries'
 import { readRecording } from '#console/recordings/format/file'
 import { runHere } from './support/command-here'
 import { eventsOf, startConsole, value } from './support/console'
+import { conclusionOf, OPEN_FAILOVER } from './support/stored-failovers'
 
 const DATA = path.join(import.meta.dirname, 'data')
 const PLACEHOLDER = /\{\w+\}/
@@ -53,4 +54,12 @@ test.each(globSync('*.qrec', { cwd: DATA }))('%s', async (name) => {
 
   const shown = await runHere('incidents', 'show', incidentId, '--evidence', '--data', service.dataDirectory)
   expect(shown).toMatchObject({ code: 0, stdout: expect.not.stringMatching(/undefined|NaN|\{\w+\}/) })
+})
+
+test('the incident in a recording of c565a59c reads as before', async () => {
+  const name = 'c565a59c.qrec'
+  const { client } = await startConsole()
+  const content = readFileSync(path.join(DATA, name), 'base64')
+  const { incidentId } = value(await client.call('recordings.open', { name, content }))
+  expect(conclusionOf(value(await client.call('incidents.get', { incidentId })))).toMatchObject(OPEN_FAILOVER)
 })
