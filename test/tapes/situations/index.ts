@@ -2,8 +2,14 @@ import { CLIENT_ERROR_SITUATIONS } from './client-errors'
 import { FAULT_SITUATIONS } from './faults'
 import { HARMLESS_SITUATIONS } from './harmless'
 import type { Situations } from './situation'
+import { SUCCESSION_SITUATIONS } from './successions'
 
-export const SITUATIONS: Situations = { ...FAULT_SITUATIONS, ...HARMLESS_SITUATIONS, ...CLIENT_ERROR_SITUATIONS }
+export const SITUATIONS: Situations = {
+  ...FAULT_SITUATIONS,
+  ...SUCCESSION_SITUATIONS,
+  ...HARMLESS_SITUATIONS,
+  ...CLIENT_ERROR_SITUATIONS,
+}
 
 /** A filter is a whole name, or the part before or after its dot. Without filters, all names match. */
 export const isChosen = (name: string, filters: readonly string[]): boolean =>
