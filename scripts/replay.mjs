@@ -49,8 +49,8 @@ async function findPlantedBugs() {
   let exitCode = 0
   for (const [layer, bug] of Object.entries(PLANTED_BUGS)) {
     writeFileSync(program, plant(intact, bug))
-    const { text } = await run(process.execPath, [program, bug.tape, '--mode=watched'], place)
-    const [found] = /^WORSE: .*/m.exec(text) ?? []
+    const { text } = await run(process.execPath, [program, bug.tape, `--mode=${bug.mode ?? 'watched'}`], place)
+    const [found] = (bug.isUngraded ? /^CHANGED: .*/m : /^WORSE: .*/m).exec(text) ?? []
     console.log(found ? `Found the bug in the ${layer}. ${found}` : `MISSED the bug in the ${layer}.\n${text}`)
     if (!found) exitCode = 1
   }
