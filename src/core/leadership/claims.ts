@@ -5,7 +5,8 @@ import { incumbentOver } from '../observe/rivals'
 import type { Files } from './files'
 import type { LeadershipHistory } from './history'
 import { dataGroupOf, recordOf } from './members'
-import { UNNAMED_GROUP, type Claim } from './terms'
+import { wasReplica } from './tenure'
+import { isReplicaRole, termsOf, UNNAMED_GROUP, type Claim, type Term } from './terms'
 
 interface Report extends NodeObservation {
   readonly group: GroupObservation
@@ -39,19 +40,41 @@ function sourceOf({ group, peerStatus = {} }: Report): string | undefined {
   return knownOr(group.leaderId, null) ?? sole(lostIds)
 }
 
+const claimOf = ({ nodeId, atMs, group }: Report): Claim => ({
+  groupId: group.groupId,
+  leaderId: nodeId,
+  epoch: epochIn(group),
+  source: 'poll',
+  atMs,
+  forkedAt: group.forkedAt ?? null,
+  position: knownOr(group.log.last, null) ?? knownOr(group.log.committed, null),
+})
+
 /** Null unless the member reports that it leads. */
 export function claimOfReport(report: NodeObservation): Claim | null {
   const group = dataGroupOf(report)
-  if (group === undefined || !leadsAlone(report.nodeId, group) || report.isCopy) return null
-  return {
-    groupId: group.groupId,
-    leaderId: report.nodeId,
-    epoch: epochIn(group),
-    source: 'poll',
-    atMs: report.atMs,
-    forkedAt: group.forkedAt ?? null,
-    position: knownOr(group.log.last, null) ?? knownOr(group.log.committed, null),
-  }
+  return group && leadsAlone(report.nodeId, group) && !report.isCopy ? claimOf({ ...report, group }) : null
+}
+
+/** A primary may replicate from its own standby, or still name the failed primary that it has replaced. */
+function leads({ nodeId, group, isCopy }: Report, reports: readonly Report[], history: LeadershipHistory): boolean {
+  if (!isLeaderRole(group) || isCopy || isOtherSource({ id: nodeId, group })) return false
+  return (group.sources ?? []).every((id) => {
+    const source = reports.find((each) => each.nodeId === id)
+    const latest = termsOf(history.terms, group.groupId).at(-1)
+    return source
+      ? isReplicaRole(source.group)
+      : latest?.leaderId === nodeId || wasReplica(nodeId, history.members, latest)
+  })
+}
+
+/** A restart may begin a new lineage, which makes no term of a former primary that returns beside its successor. */
+function isRestartedRival({ nodeId, group }: Report, reports: readonly Report[], history: LeadershipHistory): boolean {
+  const terms = termsOf(history.terms, group.groupId)
+  const successor = reports.find((each) => each.nodeId === terms.at(-1)?.leaderId && each.nodeId !== nodeId)
+  const own = terms.findLast(({ leaderId }) => leaderId === nodeId)?.lastPosition
+  if (!own || !successor || !isLeaderRole(successor.group) || epochIn(group) !== null) return false
+  return own.lineage !== knownOr(group.log.last, own).lineage
 }
 
 /** A former primary that returns keeps its place among the terms, unless the resolver accepts it again. */
@@ -102,8 +125,9 @@ export function claimsIn(moment: ClusterMoment, history: LeadershipHistory): Cla
   return [...groupIds].flatMap((groupId) => {
     const members = reports.filter(({ group }) => group.groupId === groupId)
     const own = members.flatMap((each) => {
-      const claim = claimOfReport(each)
-      return claim ? { ...claim, isLatest: isLatest(each, members, history) } : []
+      if (!leads(each, members, history)) return []
+      const claim = { ...claimOf(each), isLatest: isLatest(each, members, history) }
+      return claim.isLatest || !isRestartedRival(each, members, history) ? claim : []
     })
     const replicas = members.filter(({ group }) => group.rule === 'primary' && !isLeaderRole(group))
     const isLed = members.some(({ group }) => isLeaderRole(group))
@@ -113,6 +137,19 @@ export function claimsIn(moment: ClusterMoment, history: LeadershipHistory): Cla
       ...(isLed ? [] : namedLeader(groupId, replicas, moment, history)),
     ]
   })
+}
+
+/**
+ * The successor in a switchover may fail before its first poll as primary, and then shows only as the lock's holder.
+ * The next failover is from that successor.
+ */
+export function claimOfLockHolder(terms: readonly Term[], { observations }: ClusterMoment): Claim | null {
+  const holderId = observations.find(
+    ({ nodeId, groups }) => groups.length === 0 && observations.some(({ lockHolderId }) => lockHolderId === nodeId),
+  )?.nodeId
+  const former = terms.findLast(({ tenure, isPlanned }) => tenure ?? isPlanned)
+  if (!former?.tenure?.failure || !holderId || !wasReplica(holderId, {}, former)) return null
+  return { groupId: former.groupId, leaderId: holderId, source: 'operation', isPlanned: true, isLatest: true }
 }
 
 /** Only an epoch places what files show among the terms. */

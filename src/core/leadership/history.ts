@@ -4,6 +4,7 @@ import type { ClusterMoment, NodeObservation } from '../observation'
 import { claimOfFiles, claimOfReport, claimsIn } from './claims'
 import type { Files } from './files'
 import { withPolls, withRecord, type MemberRecord, type Members } from './members'
+import { withTenures } from './tenure'
 import { withClaim, type Claim, type Term } from './terms'
 
 /** A plan that could not be applied. It counts until the members change, or a later plan can be. */
@@ -42,9 +43,10 @@ const fatesOf = (members: Members): string =>
 
 function withPoll(history: LeadershipHistory, moment: ClusterMoment): LeadershipHistory {
   const members = withPolls(history.members, moment)
+  const terms = claimsIn(moment, history).reduce(withClaim, history.terms)
   const isSame = history.refusals.length === 0 || fatesOf(members) === fatesOf(history.members)
   return {
-    terms: claimsIn(moment, history).reduce(withClaim, history.terms),
+    terms: withTenures({ moment, terms, members: history.members }),
     members,
     refusals: isSame ? history.refusals : [],
   }

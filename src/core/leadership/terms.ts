@@ -1,5 +1,5 @@
 /** The succession of a group's leaders, and how a claim narrows it. */
-import type { Epoch, Position } from '../observation'
+import type { Epoch, GroupObservation, Position } from '../observation'
 import { compareEpochs } from '../observe/group-state'
 
 /** Per group. The oldest are dropped. */
@@ -10,6 +10,37 @@ export const UNNAMED_GROUP = ''
 
 /** `poll` and `files` are the leader's own. `peer` is a replica or a watcher that names it. */
 export type Source = 'poll' | 'files' | 'peer' | 'log' | 'engine' | 'operation'
+
+/** What a standby has applied of a primary's log, which may go beyond the last poll of that primary. */
+export interface Copy {
+  readonly memberId: string
+  readonly applied: Position | null
+  /** It has been seen at every poll since without another source, so `applied` is still read. */
+  readonly isFollowing: boolean
+}
+
+/** A primary as the polls last saw it before its first failure. */
+export interface Tenure {
+  readonly atMs: number
+  /** Its committed position. */
+  readonly position: Position | null
+  /** Its position when a client may last have written. Heartbeats move only `position`. */
+  readonly written: Position | null
+  readonly showsCommits: boolean
+  /** A client had just written. */
+  readonly wasBusy: boolean
+  readonly copies: readonly Copy[]
+  /** When it was first seen unreachable or demoted. `isWatched`: no gap in observation came just before. */
+  readonly failure?: { readonly atMs: number; readonly isWatched: boolean; readonly hasReturned: boolean }
+}
+
+/** What a former leader has logged that it discarded when it rejoined. */
+export interface Discarded {
+  readonly count: number
+  readonly unit: 'bytes' | 'entries'
+  /** Any part of it may have been padding. */
+  readonly isUpperBound?: boolean
+}
 
 export interface Term {
   readonly groupId: string
@@ -24,10 +55,20 @@ export interface Term {
   /** The furthest position that its leader was seen at. */
   readonly lastPosition: Position | null
   readonly sources: readonly Source[]
+  /** The label of the epoch that its leader has reported, of whatever kind. */
+  readonly fence?: string
+  /** Set if the polls saw its leader as a replica before. `fromLineage` is that of the former primary. */
+  readonly promotion?: { readonly atMs: number; readonly fromLineage: string | null }
+  /** An operation other than a failover began it, and has checked that nothing is lost. */
+  readonly isPlanned?: true
+  /** Only where members are promoted. An election keeps every acknowledged write. */
+  readonly tenure?: Tenure
+  readonly discarded?: Discarded
 }
 
 /** Evidence of one term. */
-export interface Claim extends Pick<Term, 'groupId' | 'leaderId'>, Partial<Pick<Term, 'epoch' | 'forkedAt'>> {
+export interface Claim
+  extends Pick<Term, 'groupId' | 'leaderId'>, Partial<Pick<Term, 'epoch' | 'forkedAt' | 'isPlanned'>> {
   readonly source: Source
   /** When the member led. */
   readonly atMs?: number
@@ -35,6 +76,9 @@ export interface Claim extends Pick<Term, 'groupId' | 'leaderId'>, Partial<Pick<
   /** No term follows this one, whatever the epochs say. Otherwise only an epoch or a time can place a new term. */
   readonly isLatest?: boolean
 }
+
+export const isReplicaRole = (group: GroupObservation | undefined): boolean =>
+  group?.role === 'standby' || group?.role === 'replica'
 
 const order = (one: Epoch | null | undefined, other: Epoch | null | undefined): number | null =>
   one && other ? compareEpochs(one, other) : null
@@ -53,6 +97,8 @@ function narrowed(term: Term, claim: Claim): Term {
   const { leaderId, epoch, forkedAt, position, atMs, source } = claim
   const isSecondHand = source === 'peer' || source === 'log'
   return {
+    ...term,
+    ...(claim.isPlanned && { isPlanned: true }),
     groupId: claim.groupId,
     leaderId: isSecondHand ? (term.leaderId ?? leaderId) : (leaderId ?? term.leaderId),
     epoch: term.epoch ?? epoch ?? null,
@@ -66,7 +112,7 @@ function narrowed(term: Term, claim: Claim): Term {
   }
 }
 
-const blank = (groupId: string, epoch: Epoch | null = null): Term => ({
+export const blankTerm = (groupId: string, epoch: Epoch | null = null): Term => ({
   groupId,
   leaderId: null,
   epoch,
@@ -83,14 +129,14 @@ const precedes = (claim: Claim, term: Term): boolean =>
 /** Each promotion takes the next timeline, so one that was skipped had a leader. Elections can fail, and skip more. */
 function skipped(before: Term | undefined, { groupId, epoch }: Term): Term[] {
   const isSkipped = epoch?.kind === 'pg-timeline' && before?.epoch && epoch.value > before.epoch.value + 1n
-  return isSkipped ? [blank(groupId, { kind: epoch.kind, value: epoch.value - 1n })] : []
+  return isSkipped ? [blankTerm(groupId, { kind: epoch.kind, value: epoch.value - 1n })] : []
 }
 
 function withClaimInGroup(terms: readonly Term[], claim: Claim): readonly Term[] {
   const at = terms.findLastIndex((term) => describes(claim, term))
   const known = terms[at]
   if (known && (!claim.isLatest || at === terms.length - 1)) return terms.with(at, narrowed(known, claim))
-  const term = narrowed(blank(claim.groupId), claim)
+  const term = narrowed(blankTerm(claim.groupId), claim)
   const next = claim.isLatest ? -1 : terms.findIndex((each) => precedes(claim, each))
   const place = next < 0 ? terms.length : next
   return terms.toSpliced(place, 0, ...skipped(terms[place - 1], term), term).slice(-TERMS_MAX)
@@ -99,6 +145,23 @@ function withClaimInGroup(terms: readonly Term[], claim: Claim): readonly Term[]
 const isOf = (term: Term, groupId: string): boolean => term.groupId === groupId || term.groupId === UNNAMED_GROUP
 
 export const termsOf = (terms: readonly Term[], groupId: string): Term[] => terms.filter((each) => isOf(each, groupId))
+
+/**
+ * Returns the term whose writes a failover to `next` may have lost. A successor that no poll saw does not hide the loss
+ * of the primary before it, unless an operation has checked that there was none.
+ */
+export function formerTermOf(next: Term, terms: readonly Term[]): Term | undefined {
+  const earlier = termsOf(terms.slice(0, terms.indexOf(next)), next.groupId)
+  const others = earlier.filter(({ leaderId }) => leaderId !== null && leaderId !== next.leaderId)
+  return (
+    earlier.findLast((each) => each.sources.includes('poll') || (each.isPlanned && others.includes(each))) ??
+    others.at(-1)
+  )
+}
+
+/** Returns the last member that is known to have led before a time; null if there is none, or nothing names it. */
+export const leaderAt = (terms: readonly Term[], atMs: number): string | null =>
+  terms.findLast(({ seen }) => seen !== null && seen.fromMs <= atMs)?.leaderId ?? null
 
 export const withClaim = (terms: readonly Term[], claim: Claim): readonly Term[] => [
   ...terms.filter((each) => !isOf(each, claim.groupId)),

@@ -59,9 +59,15 @@ test('a member that stays silent after a lost connection is reported', () => {
   expect(cluster.incidents()).toMatchObject([{ cause: 'silent', nodeIds: ['n3'], untilMs: null }])
 })
 
-test('a primary that was down at the first poll does not take over from itself', () => {
-  const cluster = new Standbys('postgres')
-  cluster.restart(60_000)
-  cluster.pass(10, { primary: null, down: { n1: 'refused' } }).pass(30, { primary: 'n1', down: {} })
-  expect(cluster.cards()).toEqual([expect.stringContaining('n1 became leader in timeline 1.')])
-})
+test.each([
+  ['had not', 0, 'n1 became leader in timeline 1.'],
+  ['had', 2, 'n1 became leader again in timeline 1.'],
+])(
+  'a primary that was down at the first poll, and %s been seen, does not take over from itself',
+  (_, healthySeconds, outcome) => {
+    const cluster = new Standbys('postgres', healthySeconds)
+    cluster.restart(60_000)
+    cluster.pass(10, { primary: null, down: { n1: 'refused' } }).pass(30, { primary: 'n1', down: {} })
+    expect(cluster.cards()).toEqual([expect.stringContaining(outcome)])
+  },
+)

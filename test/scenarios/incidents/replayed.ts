@@ -9,6 +9,7 @@ import { inMemoryCollections } from '#console/alerting/health/collections.fixtur
 import { Incidents } from '#console/alerting/incidents'
 import { toIncidentCard } from '#console/alerting/incidents/card'
 import { diagnosed, failedOver, recordOf, SINCE_MS } from '#console/alerting/incidents/judge/records.fixture'
+import { createSnapshots } from '#console/alerting/incidents/snapshots.fixture'
 import { engineOf } from '#console/engines'
 import { KEPT, loadRecording } from '../../bed/progress/recording'
 import { replay } from '../../bed/progress/replay'
@@ -39,6 +40,7 @@ async function ofPolls(file: string): Promise<ReplayedIncident[]> {
   })
   const no = (): boolean => false
   const incidents = new Incidents({ store: null, seenUntilMs: () => null, isSilenced: no, notifies: no, notify: no })
+  const snapshotOf = createSnapshots()
   incidents.contexts.verbsOf = async () => VERBS
   incidents.watch((incident) => {
     const { title, nextStep } = incident.judgement
@@ -48,7 +50,7 @@ async function ofPolls(file: string): Promise<ReplayedIncident[]> {
   for (const { derivation, ...claim } of replay(recording)) {
     moment = claim.moment
     health.observe(derivation)
-    incidents.observe({ moment, derivation, events: [], alerts: health.open(), lab: null, pollIntervalMs: 500 })
+    incidents.observe(snapshotOf({ moment, derivation, alerts: health.open(), pollIntervalMs: 500 }))
     await Promise.resolve()
   }
   return [...shown.values()]

@@ -331,9 +331,29 @@ describe('lost writes', () => {
   })
 
   test('nor if the console never saw the former primary', () => {
-    const cluster = new Standbys().pass(5, { down: { n1: 'refused' }, primary: null })
-    cluster.restart(1_000)
+    const cluster = new Standbys(undefined, 0).pass(5, { down: { n1: 'refused' }, primary: null })
     expect(failOver(cluster).incidents()[0]?.lostWrites).toMatchObject([{ formerPrimaryId: null, verdict: 'unknown' }])
+  })
+
+  test('are counted although the console restarts between the failure and the promotion', () => {
+    const cluster = new Standbys()
+      .pass(2, { written: bytes(1_100) })
+      .pass(5, { down: { n1: 'refused' }, primary: null })
+    cluster.restart(1_000)
+    expect(failOver(cluster).incidents()[0]?.lostWrites).toMatchObject([{ ...ids, verdict: 'lost', atLeast: 100 }])
+  })
+
+  test('are not ruled out if the primary failed while the console was closed', () => {
+    const cluster = new Standbys()
+    cluster.restart(60_000)
+    expect(failOver(cluster).pass(5).incidents()[0]?.lostWrites).toMatchObject([{ ...ids, verdict: 'unknown' }])
+  })
+
+  test('page once, although the console restarts after the incident', () => {
+    const cluster = failOver(new Standbys().pass(2, { written: bytes(9_000) })).pass(20, WELL)
+    cluster.restart(1_000)
+    expect(cluster.pass(20).incidents()).toHaveLength(1)
+    expect(firing(cluster).filter((code) => code === 'data-lost')).toHaveLength(1)
   })
 })
 

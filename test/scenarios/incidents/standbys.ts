@@ -39,9 +39,9 @@ export class Standbys extends Watching {
   /** Of the only member of the store; null if there is none. */
   store: Reachability | null = null
 
-  constructor(engine = REFUSING.engine) {
+  constructor(engine = REFUSING.engine, healthySeconds = 2) {
     super('c1', expectedMembers(IDS), NOW, engine)
-    this.pass(2)
+    this.pass(healthySeconds)
   }
 
   /** From now on things are as `change` says. */

@@ -124,6 +124,7 @@ export class Watching {
     const evaluator = new Evaluator({
       ...shared,
       recorder,
+      leadership,
       nowMs,
       cluster,
       pollIntervalMs: () => 500,

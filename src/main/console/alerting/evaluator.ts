@@ -30,6 +30,7 @@ import {
   type NewEvent,
 } from '../clusters/events'
 import type { Happening } from './happenings'
+import type { Leadership } from '../clusters/leadership'
 import type { ClusterUpdate } from '../clusters/live'
 import type { Recorder } from '../clusters/recorder'
 import { ENGINES } from '../engines/driver-table'
@@ -60,7 +61,7 @@ export interface EvaluatorPorts {
   readonly describe: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind'> | undefined
   readonly pollIntervalMs: (clusterId: string) => number
   readonly lab: (clusterId: string) => IncidentSnapshot['lab']
-  readonly lastResponses?: (clusterId: string) => ClusterUpdate['moment']['observations']
+  readonly leadership: Pick<Leadership, 'of' | 'add'>
   /** True while a cluster's silence or delay may be the console's own. */
   readonly mayBeImpaired?: (clusterId: string) => boolean
   /** Returns for how much longer a member's silence may be the console's own. */
@@ -323,7 +324,10 @@ export class Evaluator {
       switchover: switchovers.phase,
       isHandingOver: operation?.isHandingOver === true,
       repeatedFailures,
-      lastResponseOf: (id) => this.ports.lastResponses?.(clusterId).find(({ nodeId }) => nodeId === id),
+      leadership: {
+        terms: () => this.ports.leadership.of(clusterId).terms,
+        add: (claim) => this.ports.leadership.add(clusterId, { kind: 'claim', claim }),
+      },
       deviationsBefore: (atMs) => this.ports.anomalies.deviationsBefore(moment, atMs),
     })
     if (derivation.state === 'unknown' && excuses.length === 0 && lab === null) this.noteIfSettled(derivation)

@@ -93,7 +93,7 @@ export class AlertingModule implements Module {
       collections: resources,
       sharing: ha,
       cluster: registry.get,
-      lastResponses: modules.clusters.leadership.lastReports,
+      leadership: modules.clusters.leadership,
       mayBeImpaired: modules.clusters.sight.mayBeImpaired,
       graceMs: modules.clusters.sight.graceMs,
       maintenance: this.hooks.maintenance,

@@ -1,4 +1,5 @@
 /** The form of a driver's table of the lines and counters that explain. `diagnosis/causes/` decides when they count. */
+import type { Discarded } from '#core/leadership'
 import type { LogEntry, LogSeverity } from '#contract/logs'
 import type { NodeObservation } from '#core/observation'
 import type { Fault, LoggedKind } from '#core/observe/causes'
@@ -60,12 +61,7 @@ export interface CounterSource {
 /** Called at each read of a member during an incident. A state that it no longer returns is over. */
 export type CounterRule = (source: CounterSource) => readonly Counter[] | Promise<readonly Counter[]>
 
-export interface Discarded {
-  readonly count: number
-  readonly unit: 'bytes' | 'entries'
-  /** Any part of it may have been padding. */
-  readonly isUpperBound?: boolean
-}
+export type { Discarded }
 
 /** The lines that stand in for polls in unobserved time. Each pattern begins with `^`, since the rest may quote. */
 export interface PastLines {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { seededRandom } from '#core/base'
 import { applyChange, derive, thresholdsFor } from '#core/observe'
 import { momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
-import { IncidentTracker } from './incident-tracker'
+import { TrackerWithHistory } from './snapshots.fixture'
 import { downtimeOf } from './outages'
 
 const IDS = ['n1', 'n2', 'n3']
@@ -34,7 +34,7 @@ test('the true downtime lies within the bounds, which are a few polls wide', () 
       const polls = Array.from({ length: Math.ceil(downMs / intervalMs) + 8 }, (_, round) =>
         IDS.map((id) => poll(id, NOW + (round + random.next() / 2) * intervalMs)),
       )
-      const [tracker, records] = [new IncidentTracker('c1'), new Set()]
+      const [tracker, records] = [new TrackerWithHistory('c1'), new Set()]
       let moment = momentOf(polls.shift())
       for (const observation of polls.flat().sort((one, other) => one.atMs - other.atMs)) {
         moment = applyChange(moment, observation)

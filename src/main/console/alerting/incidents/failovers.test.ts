@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest'
+import { failoversIn } from '#core/leadership'
 import type { GroupObservation, NodeObservation, Position } from '#core/observation'
 import { derive } from '#core/observe'
 import { responding, expectedMembers, momentOf, NOW, unreachable } from '#core/observe/cluster.fixture'
-import { IncidentTracker } from './incident-tracker'
+import { createSnapshots, TrackerWithHistory } from './snapshots.fixture'
 import { toIncidentCard } from './card'
-import { assessLostWrites, FailoverTracker } from './failovers'
+import { polledLoss } from './failovers'
 import { lostAmount } from '#core/observe/furthest'
 
 const gtids = (counts: Record<string, bigint>): Position => ({
@@ -32,7 +33,7 @@ test('each shard has its own failover', () => {
     return { ...said, groups: said.groups.map((group) => ({ ...group, kind: 'shard', ...more })) }
   }
   const others = [member('b1', 'b1'), member('b2', 'b1')]
-  const book = new IncidentTracker('c1')
+  const book = new TrackerWithHistory('c1')
   for (const step of [
     [member('a1', 'a1'), member('a2', 'a1')],
     [unreachable('a1', 'refused'), member('a2', 'a2', { forkedAt: at(97n) })],
@@ -67,22 +68,28 @@ test.each([
   ['before the failure', NOW + 1_000, { verdict: 'lost', atLeast: 400 }],
   ['after a restart', NOW + 3_000, { verdict: 'none-known' }],
 ])('a response of the primary that was in no snapshot, from %s', (_when, atMs, finding) => {
-  const tracker = new FailoverTracker()
-  function step(...observations) {
-    const moment = momentOf(observations, expectedMembers(['n1', 'n2']))
-    const snapshot = {
-      moment,
-      derivation: derive(moment, NOW),
-      lastResponseOf: () => server('n1', 'primary', 500, atMs),
-    }
-    tracker.step(snapshot, false)
-    return snapshot
-  }
-  step(server('n1', 'primary', 100, NOW), server('n2', 'replica', 100, NOW))
+  const n2 = server('n2', 'replica', 100, NOW)
+  const down = unreachable('n1', 'refused', NOW + 2_000)
   const promoted = server('n2', 'primary', 100, NOW + 2_000, { forkedAt: bytes(100) })
-  const last = step(unreachable('n1', 'refused', NOW + 2_000), promoted)
-  expect(assessLostWrites(last, tracker.recent[0])).toMatchObject({ finding })
+  const polls = [
+    [server('n1', 'primary', 100, NOW), n2],
+    [down, promoted],
+  ]
+  const unjudged = [server('n1', 'primary', 500, atMs), atMs < promoted.atMs ? n2 : promoted]
+  expect(lossAfter(polls.toSpliced(atMs < down.atMs ? 1 : 2, 0, unjudged))).toMatchObject({ finding })
 })
+
+/** Returns the loss of the first failover in these polls. */
+function lossAfter(polls) {
+  const snapshotOf = createSnapshots()
+  const last = polls
+    .map((observations) => {
+      const moment = momentOf(observations, expectedMembers(observations.map(({ nodeId }) => nodeId)))
+      return snapshotOf({ moment, derivation: derive(moment, observations[0].atMs) })
+    })
+    .at(-1)
+  return polledLoss(failoversIn(last.leadership.terms())[0], last)
+}
 
 /** A member whose log is in the lineage of its promotion. */
 function inOwnLineage(id, offset, atMs, fields = {}) {
@@ -92,7 +99,7 @@ function inOwnLineage(id, offset, atMs, fields = {}) {
 
 /** In an operation, n1 hands over to n2. Then n2 fails, and n1 is promoted from its own lineage. */
 function lossesOfBriefPrimary(offsetOnN2) {
-  const tracker = new IncidentTracker('c1')
+  const tracker = new TrackerWithHistory('c1')
   const standby = (atMs) => ({ ...server('n1', 'replica', 100, atMs, { leaderId: null }), lockHolderId: 'n2' })
   const successor = (atMs) => inOwnLineage('n1', 200, atMs, { forkedAt: bytes(100) })
   const polls = [
@@ -124,19 +131,11 @@ test.each([
 })
 
 test('an unpolled lock holder does not hide the loss of a primary that no switchover has checked', () => {
-  const tracker = new FailoverTracker()
   const gone = (atMs) => [unreachable('n1', 'refused', atMs), unreachable('n2', 'refused', atMs)]
-  const [, , last] = [
+  const polls = [
     [server('n1', 'primary', 5_100, NOW), server('n2', 'replica', 100, NOW), server('n3', 'replica', 100, NOW)],
     [...gone(NOW + 1_000), { ...server('n3', 'replica', 100, NOW + 1_000), lockHolderId: 'n2' }],
     [...gone(NOW + 2_000), server('n3', 'primary', 100, NOW + 2_000, { forkedAt: bytes(100) })],
-  ].map((observations) => {
-    const moment = momentOf(observations, expectedMembers(['n1', 'n2', 'n3']))
-    const snapshot = { moment, derivation: derive(moment, observations[0].atMs), events: [], alerts: [], lab: null }
-    tracker.step(snapshot, true)
-    return snapshot
-  })
-  expect(assessLostWrites(last, tracker.recent[0])).toMatchObject({
-    finding: { formerPrimaryId: 'n1', verdict: 'lost', atLeast: 5_000 },
-  })
+  ]
+  expect(lossAfter(polls)).toMatchObject({ finding: { formerPrimaryId: 'n1', verdict: 'lost', atLeast: 5_000 } })
 })

@@ -8,6 +8,7 @@
 import type { IncidentPartKind } from '#contract/incidents'
 import type { LoadSample } from '#contract/load'
 import { isOperationInProgress } from '#contract/managed-change'
+import { claimOfLockHolder, failoversIn, type Failover } from '#core/leadership'
 import { managerOf } from '#core/observation'
 import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '#core/observe'
 import {
@@ -38,13 +39,14 @@ import { Precursors } from './precursors'
 import { completeFailover } from './reconstruction'
 import { RecoveryTracker } from './recovery'
 import {
-  FailoverTracker,
-  assessLostWrites,
-  wasLossPolled,
   issueOfLoss,
+  knownLoss,
+  lossOnStandby,
+  mergeLoss,
   noteRejoin,
   noteSplitBrain,
-  type Failover,
+  polledLoss,
+  wasLossPolled,
 } from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { describeOutcome, LeaderTermTracker, countWritableGroups } from './leader-terms'
@@ -69,7 +71,6 @@ import {
   type IncidentSnapshot,
   type Symptom,
 } from './symptoms'
-import { recordUnseenLosses } from './unseen-failover'
 
 const PART_KIND_BY_EVENT: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
   'node-down': 'member',
@@ -100,19 +101,13 @@ export class IncidentTracker {
   /** Drafts, open incidents, and recently ended ones whose cause may recur. Oldest first. */
   incidents: TrackedIncident[]
   private readonly precursors = new Precursors()
-  /** The member that each incident has last seen become primary. */
-  private readonly promotedIds = new WeakMap<IncidentRecord, string | undefined>()
   private readonly clusterId: string
   private readonly leaderTerms = new LeaderTermTracker()
   private readonly downtime = new DowntimeTracker()
-  private readonly failovers = new FailoverTracker()
   private readonly recoveries = new RecoveryTracker()
-  /** The incident of the last leader change. */
-  private takeover: {
-    readonly record: IncidentRecord
-    readonly leaderId: string | null
-    readonly atMs: number
-  } | null = null
+  /** The incident of the last leaderless period that ended with another leader. */
+  private takeover: { readonly record: IncidentRecord; readonly atMs: number } | null = null
+  private firstStepMs: number | null = null
   private lastStepMs: number | null
   private isResumed: boolean
   private settledAtMs = 0
@@ -164,6 +159,7 @@ export class IncidentTracker {
 
   step(snapshot: IncidentSnapshot): void {
     const { atMs } = snapshot.derivation
+    this.firstStepMs ??= atMs
     const previousMs = this.handleObservationGap(atMs, snapshot.quietMs)
     const isPlanned = this.isPlanned(snapshot)
     this.incidents = this.incidents.flatMap(({ record }) =>
@@ -193,10 +189,14 @@ export class IncidentTracker {
       snapshot,
       previousMs === null,
     )
-    this.failovers.step(snapshot, isPlanned || snapshot.isHandingOver === true)
+    if (isPlanned || snapshot.isHandingOver) claimPlannedTerms(snapshot, previousMs ?? atMs)
     for (const { record } of this.open()) completeFailover(record, snapshot)
-    for (const failover of this.failovers.recent) this.recordLostWrites(failover, snapshot)
-    recordUnseenLosses(this.incidents, snapshot, this.failovers)
+    const failovers = failoversIn(snapshot.leadership.terms())
+    for (const failover of failovers.filter((each) => isUnsettled(each, atMs))) {
+      const isLatest = failovers.findLast(({ next }) => next.groupId === failover.next.groupId) === failover
+      this.recordLostWrites(failover, isLatest, snapshot)
+    }
+    this.recordLossesOnStandbys(failovers, snapshot)
     for (const { record } of this.incidents)
       for (const loss of record.losses ?? []) {
         noteRejoin(loss, snapshot)
@@ -326,7 +326,7 @@ export class IncidentTracker {
       // A returning member may force an election that changes nothing.
       if (record.outcome === null || by.leaderId !== leaderless.from?.leaderId || afterMs >= LIMITS.needMs)
         addOutcome(record, describeOutcome(snapshot, leaderless, by, afterMs))
-      if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { record, leaderId: by.leaderId, atMs }
+      if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { record, atMs }
       // Others may have led during a gap in observation, so the leader before it counts only if it is in trouble.
       const fromId = leaderless.formerLeaderId
       if (fromId && by.leaderId && fromId !== by.leaderId && (leaderless.from || involvesMembers(incident, [fromId])))
@@ -345,82 +345,73 @@ export class IncidentTracker {
       this.leaderTerms.leaderlessPeriod = null
   }
 
-  /**
-   * Records the lost writes of a failover. A finding only grows. While two primaries accept writes, it is updated each
-   * time it doubles.
-   */
-  private recordLostWrites(failover: Failover, snapshot: IncidentSnapshot): void {
-    const { groupId, from, toId, atMs } = failover
-    const isSameFailover = (loss: RecordedLoss): boolean =>
-      loss.finding.groupId === groupId &&
-      (loss.isReconstructed
-        ? loss.finding.newPrimaryId === toId && (from === null || loss.finding.formerPrimaryId === from.nodeId)
-        : loss.atMs === atMs)
+  /** While two primaries accept writes, the finding is updated each time it doubles. */
+  private recordLostWrites(failover: Failover, isLatest: boolean, snapshot: IncidentSnapshot): void {
+    const { former, next, atMs } = failover
+    const loss = polledLoss(failover, snapshot)
+    if (loss === null) return
+    const formerId = former?.leaderId ?? ''
     const incidents = this.incidents.filter(
       ({ record }) => !record.isDraft && (record.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
     )
-    const takeover =
-      this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.record : null
-    const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
-    const loss = assessLostWrites(snapshot, failover)
-    if (loss === null) return
+    const takeover = this.takeover && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.record : null
     const hasSeveralGroups = countWritableGroups(snapshot.derivation) > 1
-    const isLossInOperation = failover.isGuarded && (wasLossPolled(loss) || loss.finding.verdict === 'unknown')
+    const isLossInOperation = next.isPlanned === true && (wasLossPolled(loss) || loss.finding.verdict === 'unknown')
     // Leaderless periods are not tracked with several groups or during an operation, so the failover belongs to the
     // failure of the former primary.
     const involvesFormerPrimary = (each: TrackedIncident): boolean =>
       ['member', 'network'].includes(each.record.head.family) &&
-      ((isLossInOperation && each.record.head.nodeIds.includes(from?.nodeId ?? '')) ||
-        (hasSeveralGroups &&
-          each.record.sinceMs <= atMs + LIMITS.causeWaitMs &&
-          involvesMembers(each, [from?.nodeId ?? ''])))
+      ((isLossInOperation && each.record.head.nodeIds.includes(formerId)) ||
+        (hasSeveralGroups && each.record.sinceMs <= atMs + LIMITS.causeWaitMs && involvesMembers(each, [formerId])))
     const isSplit = (each: TrackedIncident): boolean =>
       [each.record.head, ...each.symptoms].some(({ cause }) => cause === 'two-primaries') &&
-      involvesMembers(each, [from?.nodeId ?? ''])
-    const { record } =
-      incidents.find((each) => each.record.losses?.some(isSameFailover)) ??
+      involvesMembers(each, [formerId])
+    const incident =
+      incidents.find(({ record }) => knownLoss(record, loss)) ??
       incidents.findLast(
         (each) => isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each)),
       ) ??
-      this.openForLoss(failover, { atMs, ...loss }, snapshot) ??
-      {}
-    if (record === undefined) return
-    failover.isRecorded = true
-    const known = record.losses?.find(isSameFailover)
-    // A poll from before a gap can prove a loss, but not that there was none.
-    if (known?.isReconstructed && !wasLossPolled(loss)) return
-    if (known === undefined) record.losses = [...(record.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
-    else if (
-      wasLossPolled(loss) === wasLossPolled(known)
-        ? (loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)
-        : wasLossPolled(loss)
-    )
-      Object.assign(known, loss)
+      this.openForLoss(failover, loss, snapshot)
+    if (incident) mergeLoss(incident.record, loss, former?.tenure && !former.tenure.failure ? 2 : 1)
   }
 
-  /** A switchover is no incident, unless it loses the writes of clients. */
+  /**
+   * For a failover that was not observed. Waits for `standby-astray`, since a standby may report its former timeline for
+   * a while after it has switched.
+   */
+  private recordLossesOnStandbys(failovers: readonly Failover[], snapshot: IncidentSnapshot): void {
+    for (const incident of this.incidents)
+      for (const { alert, isPresent, isConfirmed, nodeIds } of incident.symptoms) {
+        if (alert?.code !== 'standby-astray' || alert.phase !== 'firing' || !isPresent || !isConfirmed) continue
+        const loss = lossOnStandby(nodeIds[0] ?? '', snapshot)
+        const { former, next } = failovers.at(-1) ?? {}
+        if (loss === null || (next?.leaderId === loss.finding.newPrimaryId && former?.tenure?.failure?.isWatched))
+          continue
+        const { record } = this.incidents.findLast((each) => knownLoss(each.record, loss)) ?? incident
+        mergeLoss(record, { ...loss, atMs: knownLoss(record, loss)?.atMs ?? loss.atMs })
+      }
+  }
+
+  /** A switchover is no incident, unless it loses the writes of clients. An earlier console may have reported that. */
   private openForLoss(
-    { from, isGuarded, isRecorded }: Failover,
+    { former, next }: Failover,
     loss: RecordedLoss,
     snapshot: IncidentSnapshot,
   ): TrackedIncident | undefined {
     const { atMs } = snapshot.derivation
-    if (
-      isGuarded ||
-      isRecorded ||
-      !from?.showsCommits ||
-      !wasLossPolled(loss) ||
-      atMs - loss.atMs < LIMITS.forkExpectedMs
-    )
-      return undefined
+    const isNews =
+      loss.atMs > (this.firstStepMs ?? atMs) && !this.incidents.some(({ record }) => knownLoss(record, loss))
+    const isProven = former?.tenure?.showsCommits === true && wasLossPolled(loss)
+    if (!former?.leaderId || next.isPlanned || !isNews || !isProven) return undefined
+    if (atMs - loss.atMs < LIMITS.forkExpectedMs) return undefined
     const { key, code, cause, advice } = issueOfLoss(this.clusterId, loss)
-    const sentence = incidentMessage('incident.stepped-down.primary', { name: memberName(snapshot, from.nodeId) })
+    const sentence = incidentMessage('incident.stepped-down.primary', { name: memberName(snapshot, former.leaderId) })
     const incident = this.openDraft(
       {
         key,
         family: 'other',
         cause: code,
-        nodeIds: [from.nodeId],
+        nodeIds: [former.leaderId],
         sentence,
         likelyCause: cause,
         advice,
@@ -445,11 +436,11 @@ export class IncidentTracker {
           open.findLast(({ record }) => !record.isDraft) ??
           open.at(-1))
     if (incident === undefined) return
-    if (part === 'election' && derivation.rule === 'primary') {
-      // A new primary may be reported before its new epoch, and again with it.
-      if (this.promotedIds.get(incident.record) === nodeId) return
-      this.promotedIds.set(incident.record, nodeId)
-    }
+    // A new primary may be reported before its new epoch, and again with it.
+    const last = incident.record.parts.findLast((each) => each.kind === 'election')
+    const isRepeated =
+      part === 'election' && last && last.sentence.parameters['leader'] === sentence.parameters['leader']
+    if (isRepeated && derivation.rule === 'primary') return
     addPart(incident.record, { atMs, kind: part, sentence })
   }
 
@@ -519,6 +510,21 @@ export class IncidentTracker {
     if (newest !== undefined && (!hasNoMargin || !ongoing.some(({ record }) => record.needsYou)))
       newest.record.needsYou = true
   }
+}
+
+/** Marks the promotions since `sinceMs` as those of the operation in progress. */
+function claimPlannedTerms({ leadership, moment, isHandingOver }: IncidentSnapshot, sinceMs: number): void {
+  for (const { groupId, leaderId, epoch, promotion, isPlanned } of leadership.terms())
+    if (promotion && !isPlanned && promotion.atMs >= sinceMs - LIMITS.newsMs)
+      leadership.add({ groupId, leaderId, epoch, source: 'operation', isPlanned: true })
+  const claim = isHandingOver && claimOfLockHolder(leadership.terms(), moment)
+  if (claim) leadership.add(claim)
+}
+
+/** True while the fork point may still be reported, or the former primary still accepts writes. */
+function isUnsettled({ former, atMs }: Failover, nowMs: number): boolean {
+  const failedAtMs = former?.tenure ? (former.tenure.failure?.atMs ?? nowMs) : 0
+  return nowMs - Math.max(atMs, failedAtMs) < LIMITS.forkWaitMs
 }
 
 /** How long an ended incident or draft can be reopened. */

@@ -12,7 +12,7 @@ import {
 import { derive, eventsBetween, renderMessage, type HealthIssue } from '#core/observe'
 import { responding, expectedMembers, momentOf, NOW, unreachable } from '#core/observe/cluster.fixture'
 import { broker, BROKERS, queueReport } from '#core/observe/groups.fixture'
-import { IncidentTracker } from './incident-tracker'
+import { createSnapshots, TrackerWithHistory } from './snapshots.fixture'
 import { toIncidentCard } from './card'
 import { describeOutcome, LeaderTermTracker } from './leader-terms'
 
@@ -32,7 +32,7 @@ function member(
 
 /** How each incident ended that these moments have opened. */
 function outcomesOf(...steps: NodeObservation[][]): (string | null)[] {
-  const book = new IncidentTracker('c')
+  const book = new TrackerWithHistory('c')
   for (const moment of steps.map((step) => momentOf(step)))
     book.step({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null })
   return book.incidents.map(({ record }) => record.outcome && renderMessage(record.outcome, CONSOLE_MESSAGES))
@@ -60,25 +60,26 @@ test.each([
   ['n1', 'n1 became leader again in epoch 1.'],
   ['n2', 'n2 took over in epoch 1.'],
 ])('after a gap in observation, %s is compared with the leader before it', (leader, outcome) => {
+  const snapshotOf = createSnapshots()
   const [before, during, after] = [
     allIn(epoch(1n)),
     [unreachable('n1', 'refused'), ...allIn(epoch(1n)).slice(1)],
     ['n1', 'n2', 'n3'].map((id) => member(id, leader, epoch(1n))),
   ]
     .map((step) => momentOf(step))
-    .map((moment) => ({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null }))
+    .map((moment) => ({ moment, derivation: derive(moment, NOW) }))
   const terms = new LeaderTermTracker()
-  terms.step(before, false)
+  terms.step(snapshotOf(before), false)
   terms.reset()
-  terms.step(during, false)
-  terms.step(after, false)
+  terms.step(snapshotOf(during), false)
+  terms.step(snapshotOf(after), false)
   const period = terms.leaderlessPeriod
   const described = period?.filled && describeOutcome(after, period, period.filled.by, 0)
   expect(described && renderMessage(described, CONSOLE_MESSAGES)).toBe(outcome)
 })
 
 test('a failover is recorded even if a gap in observation interrupts it', () => {
-  const tracker = new IncidentTracker('c')
+  const tracker = new TrackerWithHistory('c')
   const withoutN1 = (leader) => [
     unreachable('n1', 'refused'),
     ...['n2', 'n3'].map((id) => member(id, leader, epoch(1n))),
@@ -118,7 +119,7 @@ const firing = ({ key, code, severity, nodeId, sentence, cause, advice }: Health
 
 /** The first card after each step but the first. Each issue fires at once. */
 function cardsOf(...steps: NodeObservation[][]) {
-  const book = new IncidentTracker('c')
+  const book = new TrackerWithHistory('c')
   return steps
     .map((step) => {
       const moment = momentOf(step, expectedMembers(step.map(({ nodeId }) => nodeId)))
@@ -196,7 +197,7 @@ test.each([
 ])(
   'a leader that hangs after 1 s and is replaced after %i s counts as missing for %i ms',
   (replacedAt, leaderlessMs) => {
-    const book = new IncidentTracker('c')
+    const book = new TrackerWithHistory('c')
     for (let second = 0; second <= replacedAt; second++) {
       const atMs = NOW + second * 1_000
       const [leader, term] = second < replacedAt ? ['n1', 1] : ['n2', 2]

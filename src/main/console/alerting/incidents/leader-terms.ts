@@ -1,4 +1,5 @@
 /** Tracks the leader of a cluster, and reports leaderless periods and elections as symptoms. Pure. */
+import { leaderAt } from '#core/leadership'
 import { isOrderedEpoch, leaderOf, isWritableKind, type LocalizedMessage } from '#core/observe'
 import { shareWrites } from '#core/observe/group-state'
 import { incidentMessage } from './incident-record'
@@ -90,14 +91,12 @@ export const countWritableGroups = ({ totals }: IncidentSnapshot['derivation']):
 export class LeaderTermTracker {
   leaderlessPeriod: LeaderlessPeriod | null = null
   private last: LeaderTerm | null = null
-  private lastBeforeGap: LeaderTerm | null = null
   private unknownSinceMs: number | null = null
   /** When the leader of `last` last responded; null if it has not, or has since failed without hanging. */
   private respondedAtMs: number | null = null
 
   /** Discards the state, because events during a gap in observation are unknown. */
   reset(): void {
-    this.lastBeforeGap = this.last ?? this.lastBeforeGap
     this.leaderlessPeriod = this.last = this.respondedAtMs = null
   }
 
@@ -121,7 +120,7 @@ export class LeaderTermTracker {
       const missedSinceMs = lastSeenMs < atMs || isPlanned ? lastSeenMs : hungSinceMs
       this.leaderlessPeriod = {
         from: before,
-        formerLeaderId: (before ?? this.lastBeforeGap)?.leaderId ?? null,
+        formerLeaderId: before ? before.leaderId : leaderAt(snapshot.leadership.terms(), atMs),
         sinceMs: atMs,
         missedSinceMs,
         countedMs: 0,

@@ -1,13 +1,12 @@
 /** Turns an episode of unobserved time into an incident, or adds it to one that the polls have opened. Pure. */
 import type { Gap, Incident, IncidentPart } from '#contract/incidents'
-import { knownOr, positionLabel } from '#core/observation'
-import { formatBytes, leaderOf, type LocalizedMessage } from '#core/observe'
+import { termOfReport } from '#core/leadership'
+import { leaderOf, type LocalizedMessage } from '#core/observe'
 import { formatNames } from '#core/observe/message-builders'
-import { lostAmount } from '#core/observe/furthest'
 import type { Episode, PastFailover } from '../../diagnosis/past/episodes'
 import { groupOf } from '../../diagnosis/past/evidence'
 import { toIncidentCard } from './card'
-import { epochIn, IDLE_BYTES_MAX, wasLossPolled } from './failovers'
+import { mergeLoss, recordOfLoss } from './failovers'
 import {
   addPart,
   createDraftRecord,
@@ -17,7 +16,6 @@ import {
   type RecordedLoss,
 } from './incident-record'
 import { countWritableGroups } from './leader-terms'
-import { INCIDENT_LIMITS } from './limits'
 import { memberName, type IncidentSnapshot } from './symptoms'
 
 export const takeoverMessage = ({ to, promotedBy }: PastFailover): LocalizedMessage =>
@@ -54,39 +52,10 @@ function addEnds(record: IncidentRecord, { failovers, period }: Episode): void {
   record.parts.sort((one, other) => one.atMs - other.atMs)
 }
 
-/** The last poll is too old to prove that nothing was lost, so a loss is either proven or unknown. */
 function lossOf({ from, to, atMs, before, after, discarded }: PastFailover): RecordedLoss {
-  const fork = after?.forkedAt
-  const last = before && knownOr(before.log.last, undefined)
-  const polled = fork && last && { count: Number(lostAmount(fork, last) ?? 0), unit: last.unit }
-  const atMostBytes = discarded?.isUpperBound ? discarded.count : undefined
-  const proven = [atMostBytes ? null : discarded, polled].find(
-    (each) => each && each.count > (each.unit === 'bytes' ? IDLE_BYTES_MAX : 0),
-  )
-  const names = { leader: to.name, ...(from && { name: from.name }) }
-  const finding = {
-    groupId: after?.groupId ?? before?.groupId ?? '',
-    formerPrimaryId: from?.nodeId ?? null,
-    newPrimaryId: to.nodeId,
-    verdict: proven ? 'lost' : 'unknown',
-    atLeast: proven?.count ?? null,
-    unit: proven?.unit ?? null,
-    seenBeforeMs: proven ? 0 : null,
-    ...(atMostBytes && { atMostBytes }),
-    ...(fork && {
-      fork: { position: positionLabel(fork), formerEpoch: before ? epochIn(before) : null, newEpoch: epochIn(after) },
-    }),
-  } as const
-  const sentence = proven
-    ? incidentMessage(`incident.loss.${proven.unit}`, {
-        ...names,
-        ...(proven.unit === 'bytes' ? { amount: formatBytes(proven.count) } : { count: proven.count }),
-        seenKey: proven === discarded ? 'incident.loss.seen-in-log' : 'incident.loss.seen-last',
-      })
-    : atMostBytes
-      ? incidentMessage('incident.loss.at-most', { ...names, amount: formatBytes(atMostBytes) })
-      : incidentMessage('incident.loss.unknown.position', names)
-  return { atMs, finding, sentence, isReconstructed: true }
+  const former = { ...termOfReport(from?.nodeId ?? null, before), ...(discarded && { discarded }) }
+  const nameOf = (id: string): string => (id === from?.nodeId ? from.name : to.name)
+  return { ...recordOfLoss({ former, next: termOfReport(to.nodeId, after), atMs }, nameOf), isReconstructed: true }
 }
 
 const lossOfWipe = ({ nodeId, name }: NonNullable<Episode['wipedBy']>, atMs: number): RecordedLoss => ({
@@ -105,20 +74,11 @@ const lossOfWipe = ({ nodeId, name }: NonNullable<Episode['wipedBy']>, atMs: num
   isWipe: true,
 })
 
-/** What is already known of the same failover stays: its alert, what its files hold, and a proven amount. */
 function addLoss(record: IncidentRecord, loss: RecordedLoss, mayAlert: boolean): void {
-  const { losses = [] } = record
-  const { formerPrimaryId, newPrimaryId } = loss.finding
-  const known = losses.find(({ finding }) =>
-    finding.formerPrimaryId === null
-      ? finding.newPrimaryId === newPrimaryId
-      : finding.formerPrimaryId === formerPrimaryId,
-  )
-  if (known === undefined)
-    record.losses = [...losses, { ...loss, ...(!mayAlert && { alertId: null }) }].slice(0, INCIDENT_LIMITS.lossesMax)
-  else if (!wasLossPolled(known)) Object.assign(known, { ...loss, isIdle: false })
+  const merged = mergeLoss(record, loss)
+  if (!mayAlert && merged === loss) merged.alertId = null
   // This server has become the active one since.
-  if (mayAlert && known?.isReconstructed && known.alertId === null) delete known.alertId
+  if (mayAlert && merged.isReconstructed && merged.alertId === null) delete merged.alertId
 }
 
 /** Adding an episode again, with better evidence, replaces what it added before. */

@@ -3,6 +3,7 @@ import type { AlertState } from '#contract/health'
 import type { IncidentChange } from '#contract/incidents'
 import type { ActiveFault, ManagedClusterState } from '#contract/managed'
 import { textOf } from '#core/base'
+import type { Claim, Term } from '#core/leadership'
 import { FINDING_CODES, type ClusterMoment } from '#core/observation'
 import {
   sharedRule,
@@ -19,6 +20,8 @@ import { INCIDENT_LIMITS } from './limits'
 export interface IncidentSnapshot {
   readonly moment: ClusterMoment
   readonly derivation: ClusterDerivation
+  /** The cluster's history, which already has this moment. */
+  readonly leadership: { terms(): readonly Term[]; add(claim: Claim): void }
   readonly events: readonly ClusterEvent[]
   /** Pending and firing. */
   readonly alerts: readonly AlertState[]
@@ -34,8 +37,6 @@ export interface IncidentSnapshot {
   readonly isHandingOver?: boolean
   /** Takes the symptoms that nobody has brought about on purpose. */
   readonly repeatedFailures?: { step(symptoms: readonly Symptom[], atMs: number): void }
-  /** It may be in no snapshot: a console that is starved or behind polls without judging. */
-  readonly lastResponseOf?: (nodeId: string) => ClusterMoment['observations'][number] | undefined
   readonly deviationsBefore?: (atMs: number) => readonly IncidentChange[]
 }
 

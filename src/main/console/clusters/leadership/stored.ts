@@ -14,7 +14,12 @@ const reportSchema = v.looseObject({
 
 const storedSchema = v.object({
   terms: v.array(
-    v.looseObject({ groupId: v.string(), leaderId: v.nullable(v.string()), sources: v.array(v.string()) }),
+    v.looseObject({
+      groupId: v.string(),
+      leaderId: v.nullable(v.string()),
+      sources: v.array(v.string()),
+      tenure: v.optional(v.looseObject({ atMs: v.number(), copies: v.array(v.looseObject({})) })),
+    }),
   ),
   members: v.record(v.string(), v.looseObject({ lastReport: v.optional(reportSchema) })),
   refusals: v.array(v.looseObject({ verb: v.string(), atMs: v.number(), reason: v.looseObject({ en: v.string() }) })),
@@ -41,7 +46,12 @@ export const storedFormOf = (history: LeadershipHistory): LeadershipHistory => (
 /** Changes with roles and reachability, but not with positions, so that a healthy poll writes nothing. */
 export const outlineOf = (history: LeadershipHistory): string =>
   [
-    ...history.terms.map(({ leaderId, epoch, forkedAt }) => [leaderId, epoch?.value, forkedAt?.value]),
+    ...history.terms.map(({ leaderId, epoch, forkedAt, tenure }) => [
+      leaderId,
+      epoch?.value,
+      forkedAt?.value,
+      tenure?.failure?.atMs,
+    ]),
     ...absentMembers(history).flatMap(([id, { fate }]) => (fate ? [[id, fate]] : [])),
     history.refusals.length,
   ].join()
