@@ -65,7 +65,7 @@ export const replacedRefusal = (repair: Repair, leader: string): Refusal => ({
 export const DATA_COMPLETE = 'data-complete'
 
 /** `is_absent PATH` fails if a directory that may not be searched could hide the path. */
-const IS_ABSENT = `is_absent() {
+export const IS_ABSENT = `is_absent() {
   [ ! -e "$1" ] || return 1
   until [ -e "$1" ]; do set -- "$(dirname "$1")"; done
   [ -x "$1" ]

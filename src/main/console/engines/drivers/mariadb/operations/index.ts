@@ -7,6 +7,7 @@ import { isGalera } from '../../mysql-family/operations/layout'
 import { MARIADB_REPLICATION } from './mariadb-dialect'
 import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MARIADB_REPAIR } from './mariadb-repair'
+import { filesReaderOf } from '../../mysql-family/operations/files-reading'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { mayBeFailedPrimary, restartHookOf, restartReplica } from '../../mysql-family/operations/restart'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
@@ -17,6 +18,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   openControl: (endpoint, access) => new SqlControl(endpoint, access),
   verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION), BOOTSTRAP],
   repairHook: withUnpolledMembers(MARIADB_REPAIR, (dialect) => repairHookOf(dialect, MARIADB_COPIER)),
+  readFiles: filesReaderOf(MARIADB_REPAIR),
   readLaunch: readContainerLaunch,
   readStart: startReaderOf(MARIADB_REPAIR),
   restartHook: restartHookOf(MARIADB_REPAIR, (follower) => {

@@ -1,10 +1,10 @@
 /** MariaDB's side of a repair. */
 import * as v from 'valibot'
 import { t, TextError } from '#core/base'
-import { isUnknown } from '#core/observation'
+import { isUnknown, knownOr } from '#core/observation'
 import { foreignConfiguration, lastReports } from '#console/operations/repair/start-role'
 import type { ClusterSnapshot } from '#console/operations/verb'
-import { parseGtids } from '../gtid'
+import { gtidPosition, latestPerDomain, parseGtids } from '../gtid'
 import { FIELDS } from '../../mysql-family/responses'
 import { needsBootstrap } from '../../mysql-family/operations/bootstrap'
 import { whyStartsAlone } from '../../mysql-family/operations/bootstrap-option'
@@ -77,6 +77,11 @@ export const MARIADB_REPAIR: RepairDialect = {
       oldest === undefined ? [] : await queryColumn(control, `SELECT IFNULL(BINLOG_GTID_POS(${quote(oldest)}, 4), '')`)
     return positionOf(...start).map(({ domain, sequence }) => [domain, 1, Number(sequence)])
   },
+  positionOf(ranges) {
+    const gtids = parseGtids(ranges.map(([source, , last]) => `${source}-${last}`).join())
+    return isUnknown(gtids) ? undefined : knownOr(gtidPosition(latestPerDomain(gtids)), undefined)
+  },
+  logsUpdates: false,
   exclude: () => [],
   whyNoRejoin: (cluster) =>
     isGalera(cluster)

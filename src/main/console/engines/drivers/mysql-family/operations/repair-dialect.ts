@@ -1,5 +1,6 @@
 /** What differs between MariaDB and MySQL when a member is started or rejoined. */
 import type { Explanation } from '#contract/plans'
+import type { Position } from '#core/observation'
 import type { Repair, Target } from '#console/operations/repair/hook'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext } from './control'
@@ -36,6 +37,10 @@ export interface RepairDialect {
   readHeld(context: SqlContext, server: Member, judged?: Member): Promise<GtidRange[]>
   /** What its binary logs no longer have. */
   readPurged(context: SqlContext, server: Member): Promise<GtidRange[]>
+  /** Returns the position that a server with these transactions reports. */
+  positionOf(ranges: readonly GtidRange[]): Position | undefined
+  /** The default of `log_slave_updates`. */
+  readonly logsUpdates: boolean
   /** The arguments with which the decoder omits these transactions. */
   exclude(held: readonly GtidRange[]): string[]
 

@@ -55,7 +55,7 @@ const RELEVANT = `[a-z_-]*(${[
   'read_only|defaults|persisted_globals|datadir|init_file|server_id|port[[:space:]=]|event_scheduler',
   'log_bin|sync_binlog|at_trx_commit|_dir|data_file_path|wsrep_on|cluster_address|bootstrap_group',
   'innodb_page_size|lower_case_table|encrypt_tables|tmpdir|secure_file_priv',
-  'offline_mode|wsrep_desync|wsrep_reject_queries|replicate_',
+  'offline_mode|wsrep_desync|wsrep_reject_queries|replicate_|log_slave_updates|log_replica_updates|relay_log',
 ]
   .join('|')
   .replaceAll('_', '[_-]')})`

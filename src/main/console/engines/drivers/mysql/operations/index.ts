@@ -1,5 +1,6 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { SqlControl } from '../../mysql-family/operations/control'
+import { filesReaderOf } from '../../mysql-family/operations/files-reading'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
 import { startReaderOf } from '../../mysql-family/operations/start-reading'
@@ -16,6 +17,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   verbs: [SWITCHOVER, FAILOVER, BOOTSTRAP],
   repairHook: withUnpolledMembers(MYSQL_REPAIR, (dialect) => repairHookOf(dialect, MYSQL_COPIER)),
   restartHook,
+  readFiles: filesReaderOf(MYSQL_REPAIR),
   readLaunch: readContainerLaunch,
   readStart: startReaderOf(MYSQL_REPAIR),
 }

@@ -8,7 +8,7 @@ import { whyStartsAlone } from '../../mysql-family/operations/bootstrap-option'
 import { addressProof } from '../../mysql-family/operations/installation'
 import type { GtidRange, RepairDialect } from '../../mysql-family/operations/repair-dialect'
 import { readColumn } from '../../mysql-family/operations/state'
-import { parseGtidSet } from '../gtid'
+import { parseGtidSet, positionOf } from '../gtid'
 import { MYSQL_REPLICATION } from './dialect'
 import { insideGroup, joinGroup, wasGroup } from './group-join'
 import { isGroup } from './group-switchover'
@@ -31,6 +31,9 @@ const rangesOf = (set: string): GtidRange[] =>
     intervals.map(([first, last]): GtidRange => [source, Number(first), Number(last)]),
   )
 
+const formatRanges = (ranges: readonly GtidRange[]): string =>
+  ranges.map(([source, first, last]) => `${source}:${first}-${last}`).join()
+
 export const MYSQL_REPAIR: RepairDialect = {
   replication: MYSQL_REPLICATION,
   programs: { server: 'mysqld', client: 'mysql', decoder: 'mysqlbinlog' },
@@ -52,7 +55,9 @@ else ${addressProof(repair, options)}; fi`,
   },
   readPurged: async (context, { id }) =>
     (await readColumn(context.control(id), 'SELECT @@gtid_purged')).flatMap(rangesOf),
-  exclude: (held) => [`--exclude-gtids=${held.map(([source, first, last]) => `${source}:${first}-${last}`).join()}`],
+  positionOf: (ranges) => positionOf(parseGtidSet(formatRanges(ranges))),
+  logsUpdates: true,
+  exclude: (held) => [`--exclude-gtids=${formatRanges(held)}`],
   whyNoRejoin: (cluster) => (wasGroup(cluster) && insideGroup(cluster).length === 0 ? needsBootstrap(cluster) : null),
   whyNoGroupStart(repair, options) {
     const { cluster } = repair

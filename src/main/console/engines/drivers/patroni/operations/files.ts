@@ -35,7 +35,7 @@ export async function configuredDirectory(context: PatroniContext, repair: Repai
 }
 
 /** Without its own port, those of all other members at its address must be known. */
-function portTest({ cluster, member }: Repair): string {
+export function portTest({ cluster, member }: Repair): string {
   const reports = [...cluster.moment.observations, ...(cluster.lastResponses ?? [])]
   const portOf = (id: string): number =>
     Number(reports.find((each) => each.nodeId === id && each.clientAddress)?.clientAddress?.replace(/.*:/, ''))

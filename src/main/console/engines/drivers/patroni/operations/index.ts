@@ -1,5 +1,7 @@
 import type { EngineOperations } from '#console/engines/engine'
+import { filesReaderOf } from '../../postgres/operations/files-reading'
 import { openControl, type PatroniControl } from './control'
+import { configuredDirectory, portTest } from './files'
 import { readLaunch } from './launch'
 import { PAUSE, RESUME } from './pause'
 import { REINITIALIZE } from './reinitialize'
@@ -11,5 +13,6 @@ export const OPERATIONS: EngineOperations<PatroniControl> = {
   openControl,
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
   repairHook,
+  readFiles: filesReaderOf({ findDirectory: configuredDirectory, portTest, isUnderPatroni: true }),
   readLaunch,
 }

@@ -16,6 +16,13 @@ export interface DataDirectory {
   readonly startsAsStandby: boolean
 }
 
+const distinct = (paths: readonly string[]): string[] => [...new Set(paths.map((path) => path.replace(/\/+$/, '')))]
+
+export const directoriesInCommands = (service: ControlledService): string[] =>
+  distinct(
+    Array.from(`${launchOf(service)} ${service.stop}`.matchAll(DIRECTORY_OPTION), (match) => match.slice(1).join('')),
+  )
+
 /**
  * Unless the user or the server has named the directory, those in its host commands and those of the other members are
  * tried. One counts if it holds this cluster's data, and cannot be that of a member that responds. Null if none or
@@ -30,14 +37,8 @@ export async function findDataDirectory(
   const reports = [...moment.observations, ...lastResponses].filter(({ extras }) => 'data_directory' in extras)
   const pathsOf = (some: typeof reports): string[] => some.map(({ extras }) => String(extras['data_directory']))
   const named = service.pgdata ?? pathsOf(reports.filter(({ nodeId }) => nodeId === member.id))[0]
-  const inCommands = Array.from(`${launchOf(service)} ${service.stop}`.matchAll(DIRECTORY_OPTION), (match) =>
-    match.slice(1).join(''),
-  )
   const responding = reports.filter((each) => moment.observations.includes(each))
-  const paths =
-    named === undefined
-      ? [...new Set([...inCommands, ...pathsOf(responding)].map((path) => path.replace(/\/+$/, '')))]
-      : [named]
+  const paths = named === undefined ? distinct([...directoriesInCommands(service), ...pathsOf(responding)]) : [named]
   const versionNumber =
     parseInt(reports.map(({ version }) => version).find((each) => typeof each === 'string') ?? '0') * 10_000
   const script = paths.map(

@@ -2,6 +2,7 @@ import type { EngineOperations } from '#console/engines/engine'
 import { PostgresControl } from './control'
 import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'
+import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
 import { repairHook } from './repair'
 import { restartHook } from './restart'
@@ -16,5 +17,6 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   restartHook,
   repairHook,
   readStart,
+  readFiles,
   readLaunch,
 }

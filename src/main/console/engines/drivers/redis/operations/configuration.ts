@@ -12,7 +12,7 @@ import type { RedisContext } from './control'
 import { readStartup } from './startup'
 
 const FILES = { dbfilename: 'dump.rdb', appendfilename: 'appendonly.aof', appenddirname: 'appendonlydir' }
-export const SHOWN = `port|tls-port|dir|appendonly|${Object.keys(FILES).join('|')}|(cluster-|min-)?(replica|slave)(of|-read-only|-priority|-no-failover|s-to-write)`
+export const SHOWN = `port|tls-port|dir|appendonly|cluster-enabled|${Object.keys(FILES).join('|')}|(cluster-|min-)?(replica|slave)(of|-read-only|-priority|-no-failover|s-to-write)`
 /** Of these, only the names leave the host. */
 export const SECRET = 'requirepass|masterauth|primaryauth'
 

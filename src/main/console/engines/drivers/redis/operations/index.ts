@@ -1,6 +1,7 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { RedisControl } from './control'
 import { FAILOVER } from './failover'
+import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
 import { repairHook } from './repair'
 import { restartHook } from './restart'
@@ -13,5 +14,6 @@ export const OPERATIONS: EngineOperations<RedisControl> = {
   restartHook,
   repairHook,
   readStart,
+  readFiles,
   readLaunch,
 }

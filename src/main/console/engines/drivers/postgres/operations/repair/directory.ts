@@ -31,13 +31,25 @@ export interface Identity {
   readonly mayBeEmpty: boolean
 }
 
+/** Suffices to read a directory, also if no member has ever responded. */
+interface PartialIdentity extends Omit<Identity, 'systemId' | 'major'> {
+  readonly systemId: string | undefined
+  /** Default: that of the directory. */
+  readonly major?: number
+  /** A missing directory counts as an empty one. */
+  readonly mayBeMissing?: true
+}
+
 export const reportedDirectory = ({ moment, lastResponses = [] }: Repair['cluster'], id: string): string | undefined =>
   [...moment.observations, ...lastResponses].flatMap(({ nodeId, extras: { data_directory: path } }) =>
     nodeId === id && typeof path === 'string' ? path : [],
   )[0]
 
 /** All members share the system identifier, so the directory must also have the member's name, or address and port. */
-function proofOf({ cluster, member }: Repair, { systemId, isOwnPort, mayBeEmpty }: Identity): string {
+function proofOf(
+  { cluster, member }: Repair,
+  { systemId, isOwnPort, mayBeEmpty, mayBeMissing }: PartialIdentity,
+): string {
   const [{ host }, reported] = [addressOf(cluster, member.id), reportedDirectory(cluster, member.id)]
   const isShared = cluster.moment.expected.some(
     ({ id }) => id !== member.id && reportedDirectory(cluster, id) === reported,
@@ -46,10 +58,10 @@ function proofOf({ cluster, member }: Repair, { systemId, isOwnPort, mayBeEmpty 
   const isByPath = reported !== undefined && !(isShared && isLocalHost(host))
   const isHere = `has_address ${shellQuote(host)} || fail "This host does not have the address" ${shellQuote(`${host}.`)}`
   return `${reported === undefined ? '' : `[ "$dir" = "$(readlink -m ${shellQuote(reported)})" ] || fail "Its data is not in $dir, but in" ${shellQuote(`${reported}.`)}`}
-[ -r "$dir" ] || fail "$dir is missing, or $(id -un) may not read it."
+${mayBeMissing ? '[ ! -e "$dir" ] || ' : ''}[ -r "$dir" ] || fail "$dir is missing, or $(id -un) may not read it."
 if [ -z "$(entries "$dir" -print -quit)" ]; then ${mayBeEmpty ? isHere : 'fail "$dir is empty."'}
 else
-  [ "$(od -An -tu8 -N8 "$dir/global/pg_control" | tr -d ' ')" = ${shellQuote(systemId)} ] || fail "$dir does not hold the data of this cluster."
+  [ "$(od -An -tu8 -N8 "$dir/global/pg_control" | tr -d ' ')" ${systemId === undefined ? "!= ''" : `= ${shellQuote(systemId)}`} ] || fail "$dir does not hold the data of this cluster."
   [ -O "$dir/PG_VERSION" ] || fail "$dir does not belong to $(id -un)."
   if [ "$(setting cluster_name)" != ${shellQuote(member.name)} ]; then
     ${isHere}
@@ -59,8 +71,9 @@ else
 fi`.trim()
 }
 
-export function targetOf(repair: Repair, identity: Identity): Target {
-  const [{ directory, major }, { binDir }] = [identity, repair.service]
+export function targetOf(repair: Repair, identity: PartialIdentity): Target {
+  const { directory, major = '$(cat "$dir/PG_VERSION" 2>/dev/null)' } = identity
+  const { binDir } = repair.service
   const prelude = `options=$dir/postmaster.opts; ! is_marked || options=$home/own/files/postmaster.opts
 PATH=${binDir === undefined ? '' : `${shellQuote(binDir)}:`}$(sed -n '1s|/post[a-z]*\\( ".*\\)*$|:|p' "$options" 2>/dev/null)/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin:$PATH
 ${FUNCTIONS}${repair.service.deployment ? BAR_ENTRYPOINT : ''}`

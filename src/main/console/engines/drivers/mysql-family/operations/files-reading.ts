@@ -1,0 +1,160 @@
+/** Reads a stopped server's role and GTIDs, or its Galera state, and compares them with those of the other members. */
+import { remedy, t } from '#core/base'
+import type { Files, Shortfall } from '#core/leadership'
+import { knownOr, type Position } from '#core/observation'
+import { lostAmount } from '#core/observe'
+import { shellQuote } from '#main/ssh/shell'
+import type { Repair } from '#console/operations/repair/hook'
+import { fieldsOf, readHost } from '#console/operations/repair/host'
+import {
+  DECODE_SECONDS,
+  EXIT_WITHOUT_DATA,
+  inTime,
+  parseNoData,
+  readEach,
+  type Unread,
+} from '#console/operations/repair/read-files'
+import { proven } from '#console/operations/repair/shell'
+import type { FilesReader } from '#console/operations/restart/hook'
+import { isKnownByAddress } from '#console/operations/unidentified'
+import type { ClusterSnapshot } from '#console/operations/verb'
+import type { SqlContext, SqlControl } from './control'
+import { addressProof, isSet, memberIn, readInstallation, targetOf } from './installation'
+import { compareGtids, LIST_GTIDS, merged, parseGtids, type Gtids } from './logged-gtids'
+import type { RepairDialect, StoredOptions } from './repair-dialect'
+import { observationOf, respondsIn, type Member } from './state'
+
+/** A state that is much older than the data is left over from an earlier set-up. */
+const GALERA_SCRIPT = `[ -e sst_in_progress ] || [ ! -e grastate.dat ] ||
+  [ $(($(stat -c %Y ibdata1) - $(stat -c %Y grastate.dat))) -ge 600 ] || cat grastate.dat`
+
+/** A server has relay logs for as long as it has a source. */
+const logScript = (
+  relayLog: string | undefined,
+): string => String.raw`echo "uuid=$(sed -n 's/^server-uuid=//p' auto.cnf 2>/dev/null)"
+for file in ${relayLog ? shellQuote(relayLog) : '*-relay-bin'}*.index; do
+  case $file in *group_replication*) echo isInGroup=yes ;; *) [ ! -s "$file" ] || echo hasSource=yes ;; esac
+done
+log=$(logs | tail -n 1); [ -n "$log" ] || exit 0
+case $decoder in *mariadb-binlog) set -- --loose-gtid-strict-mode=0 ;; esac
+{ timeout ${DECODE_SECONDS} "$decoder" --no-defaults "$@" --base64-output=decode-rows "$log" </dev/null && echo decoded; } |
+  awk '${LIST_GTIDS}' && echo isDecoded=yes || echo isDecoded=no`
+
+interface Server {
+  readonly files: Files
+  readonly gtids?: Gtids
+  /** The id under which it writes. */
+  readonly source?: string
+}
+
+/** After a crash the sequence number is -1, and only a recovery, which writes, can find it. */
+export function parseGaleraState(output: string): Files {
+  const [, lineage, seqno] = /^uuid: +(?![0-]+$)([\da-f-]{36})\nseqno: +(\d{1,20})$/m.exec(output) ?? []
+  return lineage && seqno
+    ? { end: { unit: 'entries', lineage, value: BigInt(seqno) } }
+    : { why: t`The node’s grastate.dat has no current position. Running the server with --wsrep-recover prints it.` }
+}
+
+/** A writable server with a source may have been promoted without RESET REPLICA ALL. */
+function roleOf({ hasSource, isInGroup }: Record<string, string>, options: StoredOptions): Pick<Files, 'role'> {
+  if (isInGroup) return {}
+  if (!hasSource) return { role: 'primary' }
+  return isSet(options, 'read_only') || isSet(options, 'super_read_only') ? { role: 'replica' } : {}
+}
+
+async function readStopped(context: SqlContext, dialect: RepairDialect, repair: Repair): Promise<Server> {
+  const { name, id } = repair.member
+  // A server that has never responded has no id to look for.
+  const prover = isKnownByAddress(memberIn(repair.cluster, repair.member))
+    ? { ...dialect, proof: addressProof }
+    : dialect
+  const installation = await readInstallation(context, prover, repair)
+  const { options } = installation
+  const target = targetOf(dialect, repair, installation)
+  const isGalera = isSet(options, 'wsrep_on')
+  const script = isGalera ? GALERA_SCRIPT : logScript(options['relay_log']?.value)
+  const output = await readHost(context, target, [proven(target), EXIT_WITHOUT_DATA, script].join('\n'))
+  const noData = parseNoData(output, name)
+  if (noData) return { files: noData }
+  if (isGalera) return { files: parseGaleraState(output) }
+  const fields = fieldsOf(output)
+  const role = roleOf(fields, options)
+  if (fields['isDecoded'] === 'no')
+    return {
+      files: {
+        ...role,
+        why: t`${name}’s last binary log could not be decoded in time, or at all. Check that mysqlbinlog is installed, or specify its folder ${remedy.with('cluster service')}`,
+      },
+    }
+  const ranges = parseGtids(output)
+  if (ranges.length === 0)
+    return {
+      files: {
+        ...role,
+        why: t`${name} has no binary log with GTIDs, so its data cannot be compared. Compare it yourself.`,
+      },
+    }
+  const option = ['log_replica_updates', 'log_slave_updates'].find((each) => each in options)
+  const isPartial = !(option === undefined ? dialect.logsUpdates : isSet(options, option))
+  const end = isPartial ? undefined : dialect.positionOf(ranges)
+  const why = t`${name} does not log what it replicates (log_slave_updates), so its binary log may not show all of its data.`
+  return {
+    files: { ...role, ...(end && { end }), ...(isPartial && { why }) },
+    gtids: { ranges, isPartial },
+    source: fields['uuid'] || (options['server_id']?.value ?? id),
+  }
+}
+
+/** Null if they are not comparable. */
+const countBeyond = (position: Position | undefined, base: Position | undefined): bigint | null =>
+  position && base ? lostAmount(base, position) : null
+
+async function readRunning(
+  context: SqlContext,
+  dialect: RepairDialect,
+  cluster: ClusterSnapshot,
+  member: Member,
+): Promise<Server> {
+  const group = observationOf(cluster, member)?.groups[0]
+  if (group === undefined) return { files: {} }
+  const applied = knownOr(group.log.applied, undefined)
+  if (group.rule === 'last-view') return { files: { ...(applied && { end: applied }) } }
+  // It will still apply what is in its relay log.
+  const isPartial = Boolean(countBeyond(knownOr(group.log.last, undefined), applied))
+  return { files: {}, gtids: { ranges: merged(await dialect.readHeld(context, member)), isPartial } }
+}
+
+function shortfallOf(own: Server, other: Server | Unread | undefined, isFollower: boolean): Shortfall {
+  if (other === undefined || 'failure' in other) return 'unknown'
+  if (own.gtids && other.gtids) return compareGtids(own.gtids, other.gtids, own.source ?? '', isFollower)
+  const count = countBeyond(other.files.end, own.files.end)
+  if (count === null) return 'unknown'
+  return count === 0n ? 'none' : { count: Number(count), unit: 'entries' }
+}
+
+export const filesReaderOf =
+  (dialect: RepairDialect): FilesReader<SqlControl> =>
+  async (context, cluster, memberIds) => {
+    const members = cluster.moment.expected
+    const running = members.filter((each) => respondsIn(cluster, each) && !memberIds.includes(each.id))
+    const stoppedIds = members.flatMap((each) => (running.includes(each) ? [] : each.id))
+    const polls = running.map(
+      async (member) => [member.id, await inTime(readRunning(context, dialect, cluster, member), member.name)] as const,
+    )
+    const stopped = await readEach(cluster, stoppedIds, (repair) => readStopped(context, dialect, repair))
+    const servers = { ...stopped, ...Object.fromEntries(await Promise.all(polls)) }
+
+    function filesOf(id: string, own: Server | Unread): Files {
+      if ('failure' in own) return own
+      if (own.gtids === undefined && own.files.end === undefined) return own.files
+      const shortfalls = members
+        .filter((other) => other.id !== id)
+        .map((other) => {
+          const isFollower = observationOf(cluster, other)?.groups[0]?.leaderId === id
+          return [other.id, shortfallOf(own, servers[other.id], isFollower)] as const
+        })
+      return { ...own.files, shortfalls: Object.fromEntries(shortfalls) }
+    }
+    const asked = Object.entries(servers).filter(([id]) => memberIds.includes(id))
+    return Object.fromEntries(asked.map(([id, own]) => [id, filesOf(id, own)]))
+  }
