@@ -110,9 +110,12 @@ export function messageForGroups(
 /** Describes the margin of a group that accepts no writes (meta or watchers), or the impact of losing it. */
 export function controlGroupMessage(
   kind: GroupKind,
-  { agreeing, voters, needed, canLose }: QuorumMargin,
+  { answering, agreeing, voters, needed, canLose }: QuorumMargin,
 ): LocalizedMessage {
   const how = canLose === null ? 'unknown' : canLose < 0 ? 'lost' : canLose === 0 ? 'edge' : 'spare'
+  // A sentinel that knows it lacks a quorum counts as not agreeing, although it runs.
+  if (kind === 'watchers' && how === 'lost' && answering > agreeing)
+    return message('groups.watchers.too-few', { answering, voters, needed })
   return message(`groups.${kind}.${how}`, { agreeing, voters, needed, canLose: canLose ?? 0 })
 }
 

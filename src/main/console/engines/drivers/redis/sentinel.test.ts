@@ -17,6 +17,7 @@ import {
   REPLICAS,
   replication,
   SENTINEL,
+  SENTINELS,
   sentinel,
   server,
   WATCHED,
@@ -201,6 +202,22 @@ describe('Sentinel', () => {
     expect(issues.map((each) => each.advice)).toEqual([advice, advice])
     // Users' rules, silences and routes name this code.
     expect(issues.map(({ code }) => code)).toEqual(['quorum-lost', 'redis.sentinel-no-quorum'])
+  })
+
+  test('sentinels that lack a quorum still count as responding', async () => {
+    const retired = [4, 5].map((each) =>
+      withFields(present(SENTINELS[0], 'it is recorded'), { port: `2701${each}`, runid: String(each).repeat(40) }),
+    )
+    const mocks = withSentinels()
+    for (const index of [0, 1])
+      mocks.set(
+        at(27_011 + index),
+        sentinel(index, { sentinels: [...SENTINELS.toSpliced(index, 1), ...retired], noQuorum: NO_QUORUM }),
+      )
+    for (const port of [27_001, 27_013]) mocks.delete(at(port))
+    const { text, issues } = await attached(at(27_011), mocks)()
+    expect([text, ...issues].join()).toContain('2 of 5 sentinels respond')
+    expect([text, ...issues].join()).not.toContain('0 of 5')
   })
 
   test('a dead sentinel is not to be set to follow the primary', async () => {
