@@ -17,6 +17,8 @@ export interface Launch {
   readonly options: string
   readonly dataDirectory?: string
   readonly role?: DefinedRole
+  /** The setting with which the entrypoint forms a new cluster at every start. Null if it is known to join one. */
+  readonly bootstrapsBy?: string | null
   /** The entrypoint creates a new database if the data directory lacks this file. */
   readonly initialisesWithout?: string
   /** The command deletes the data at every start, and should do so only if the directory lacks this file. */

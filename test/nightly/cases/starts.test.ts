@@ -136,6 +136,21 @@ describe.concurrent('a member that would bootstrap a second cluster is not resta
     expect(await blockers(site, 'restart', 'n2')).toEqual(INTENT)
   })
 
+  test.runIf(canRun(REPAIRABLE.galera))('Galera, once it has stopped', async ({ expect }) => {
+    await using site = await deploy(REPAIRABLE.galera, REPAIR_LAYOUT)
+    const host = site.bed.host('n3')
+    const writer = await site.startWriter()
+    await host.stop(REPAIRABLE.galera.service)
+    const options = host.read('my.cnf')
+    host.write('my.cnf', `${options}\nwsrep-new-cluster\n`)
+    expect.soft(outputOf(await site.quorate.plan('start', 'n3'))).toContain('wsrep_new_cluster')
+    host.write('my.cnf', `${options}\n!include relative.cnf\n`)
+    expect.soft(outputOf(await site.quorate.plan('start', 'n3'))).toContain('could not read')
+    host.write('my.cnf', options)
+    await site.quorate.perform('start', 'n3')
+    expect(await writer.finish('n3')).toMatchObject({ lost: 0 })
+  })
+
   const configFile = `${DATA}/etcd.yaml`
   const etcd = { ...REPAIRABLE.etcd, serviceOptions: { ...REPAIRABLE.etcd.serviceOptions, configFile } }
   test.runIf(canRun(etcd))('etcd', async ({ expect }) => {

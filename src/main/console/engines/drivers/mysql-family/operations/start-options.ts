@@ -3,6 +3,7 @@ import path from 'node:path'
 import type { Deployment } from '#contract/deployment'
 import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
+import type { Startup } from '#console/hosts/places/place'
 import { askOrNull } from '#console/operations/members'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
@@ -44,8 +45,12 @@ interface LaunchSources {
   readonly pidFile: string | null
 }
 
-/** In a start command, this forms a new Galera cluster. */
-export const BOOTSTRAP_COMMAND = /(galera|wsrep)[_-]new[_-]cluster/
+/** In a start command or an environment, these form a new Galera cluster. The variables are Bitnami's. */
+export const BOOTSTRAP_COMMAND =
+  /(galera|wsrep)[_-]new[_-]cluster|MARIADB_GALERA_(CLUSTER_BOOTSTRAP|FORCE_SAFETOBOOTSTRAP)=['"]?(yes|true|1)\b/i
+/** So does this cluster address. */
+export const NO_PEERS = /^gcomm:\/\/,*(\?|$)/
+const ADDRESS_VARIABLE = 'MARIADB_GALERA_CLUSTER_ADDRESS'
 
 const READ_TIMEOUT_MS = 4_000
 /** The shell truncates longer output. */
@@ -53,7 +58,7 @@ const OUTPUT_CHARACTERS_MAX = 16_000
 /** By default, only these options leave the host: others may hold passwords. */
 const RELEVANT = `[a-z_-]*(${[
   'read_only|defaults|persisted_globals|datadir|init_file|server_id|port[[:space:]=]|event_scheduler',
-  'log_bin|sync_binlog|at_trx_commit|_dir|data_file_path|wsrep_on|cluster_address|bootstrap_group',
+  'log_bin|sync_binlog|at_trx_commit|_dir|data_file_path|wsrep_on|cluster_address|new_cluster|bootstrap_group',
   'innodb_page_size|lower_case_table|encrypt_tables|tmpdir|secure_file_priv',
   'offline_mode|wsrep_desync|wsrep_reject_queries|replicate_|log_slave_updates|log_replica_updates|relay_log',
 ]
@@ -117,11 +122,23 @@ function launchIn(start: string): Omit<Launch, 'environment'> | null {
     : { program, args }
 }
 
+/** Bitnami's entrypoint decides by its variables, and overwrites the cluster address in the option file. */
+function bootstrapInEnvironment({ environment, script }: Startup): Pick<Deployment['launch'], 'bootstrapsBy'> {
+  const variables = [...environment].map(([name, value]) => `${name}=${value}`)
+  const [setting] = BOOTSTRAP_COMMAND.exec(variables.filter((each) => /^(MARIADB|MYSQL)_/.test(each)).join('\n')) ?? []
+  if (setting !== undefined) return { bootstrapsBy: setting }
+  const address = environment.get(ADDRESS_VARIABLE)
+  if (!address) return {}
+  if (NO_PEERS.test(address)) return { bootstrapsBy: `${ADDRESS_VARIABLE}=gcomm://` }
+  // A script may add the option under conditions that cannot be evaluated here.
+  return BOOTSTRAP_COMMAND.test(script) ? {} : { bootstrapsBy: null }
+}
+
 /** The official entrypoints pass their arguments on to the server. What any other script passes is unknown. */
 export const readContainerLaunch: LaunchReader = (startup) => {
   const role = roleInEnvironment(startup, 'MYSQL', 'MARIADB')
   const [command] = /^\S*entrypoint\.sh (?:mysqld|mariadbd|--).*/.exec(startup.script) ?? []
-  if (command === undefined) return { options: '', ...(role && { role }) }
+  if (command === undefined) return { options: '', ...(role && { role }), ...bootstrapInEnvironment(startup) }
   const relevant = new RegExp(`^--${RELEVANT.replace('[:space:]', '')}`)
   return {
     options: [

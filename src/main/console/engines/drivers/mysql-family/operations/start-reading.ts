@@ -4,7 +4,7 @@ import { failedPrimaryOf } from '#console/operations/repair/start-role'
 import type { StartReader, StartReading } from '#console/operations/restart/hook'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { REPLICATION_FILTERS } from '../responses'
-import { bootstrapOptionOf } from './bootstrap-option'
+import { bootstrapOptionOf, readBootstrap } from './bootstrap-option'
 import type { SqlContext, SqlControl } from './control'
 import { memberIn, readInstallation, targetOf } from './installation'
 import { isGalera } from './layout'
@@ -59,7 +59,12 @@ export const startReaderOf =
     const member = memberIn(cluster, { id: memberId, name: memberId })
     // The plan of a rebuild accounts for the member's own settings.
     if (rejoins) return {}
-    if (!respondsIn(cluster, member)) return readStopped(context, dialect, cluster, memberId)
+    if (!respondsIn(cluster, member)) {
+      const bootstrap = await readBootstrap(context, dialect, cluster, memberId)
+      return bootstrap.bootstrapsBy
+        ? bootstrap
+        : { ...(await readStopped(context, dialect, cluster, memberId)), ...bootstrap }
+    }
     const control = context.control(memberId)
     // For a replica, `starts-read-only` checks read_only.
     const names = isGalera(cluster) || cluster.moment.expected.length === 1 ? [...SWITCHES, 'read_only'] : SWITCHES
