@@ -174,7 +174,9 @@ export interface EngineSpec extends EngineDescription {
    */
   readonly recovery?: {
     readonly compare?: Text
-    readonly restart: Text
+    readonly restart?: Text
+    /** How one member's data becomes a new cluster, once a majority is lost for good. It follows a copy of that data. */
+    readonly fromSurvivor?: Text
     /** Lets Quorate make that comparison itself. */
     readonly loadPosition?: () => Promise<{ readonly POSITION: PositionReader }>
   }

@@ -109,6 +109,16 @@ export const factsSchema = v.object({
   positions: v.optional(
     v.object({ members: v.array(v.object({ name: v.string(), label: v.string() })), newest: optionalText }),
   ),
+  /** Set while a cluster that needs a majority of its voters may have none. */
+  majority: v.optional(
+    v.object({
+      engine: v.string(),
+      needed: v.number(),
+      voters: v.array(v.object({ nodeId: v.string(), name: v.string() })),
+      /** No member has responded, so the voters are the attached addresses. */
+      mayLackVoters: v.optional(v.boolean()),
+    }),
+  ),
   /** The logs of the time before the first poll are being read. */
   isCatchingUp: v.exactOptional(v.boolean()),
   /** A console that has recorded the incident had seen a member respond. */

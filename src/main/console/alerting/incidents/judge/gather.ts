@@ -11,6 +11,7 @@ import type { TrackedIncident } from '../correlation'
 import { INCIDENT_LIMITS } from '../limits'
 import { isCause, type IncidentSnapshot, type Symptom } from '../symptoms'
 import type { Facts, MemberFact, SymptomFact } from './facts'
+import { lostMajorityOf } from './lost-majority'
 import { blockingRun, takeoverIn, withVerdicts } from './vetting'
 
 const LIMITS = { membersMax: 50, symptomsMax: 8 } as const
@@ -215,6 +216,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
       situation && isAiling(each) ? withVerdicts(each, situation) : each,
     ),
     takeover: situation ? takeoverIn(situation.cluster) : undefined,
+    majority: situation ? lostMajorityOf(situation.cluster) : undefined,
     isReadOnly,
     run: blockingRun(latestRun, offer.verbs, derivation.writes),
     symptoms,

@@ -12,6 +12,7 @@ import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord } from '../incident-record'
 import { memberOf, type Effects } from './effects'
 import { askHosts, recoverCluster } from './cluster-down'
+import { recoverMajority } from './lost-majority'
 import { replaceDamagedPrimary, replacePrimary, replaceUnsavedPrimary, withStartExplained } from './lost-primary'
 import { precededBy, withPrecaution } from './precautions'
 import {
@@ -219,6 +220,7 @@ const CHOICES = [
   protectData,
   restoreStore,
   askHosts,
+  recoverMajority,
   recoverCluster,
   confirmPrimary,
   isolateCopy,

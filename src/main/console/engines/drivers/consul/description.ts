@@ -22,6 +22,7 @@ export const CONSUL: EngineSpec = {
   ...describeServers(PRODUCT),
   recovery: {
     restart: t`Start every server with its Raft data intact. Use peers.json only if a majority is lost for good.`,
+    fromSurvivor: t`Then stop every server, list only that one in its raft/peers.json, start it, and join the other servers with empty data directories.`,
   },
   testedUpTo: { Consul: '1.7' },
   // It needs neither a token nor a leader.

@@ -11,7 +11,10 @@ export const DOCKER: EngineSpec = {
   defaultPort: 2376,
   defaultSocket: DEFAULT_SOCKET,
   fields: ['ca', 'certificate', 'key', 'serverName'],
-  recovery: { restart: t`Start Docker on every manager. Use --force-new-cluster only if a majority is lost for good.` },
+  recovery: {
+    restart: t`Start Docker on every manager. Use --force-new-cluster only if a majority is lost for good.`,
+    fromSurvivor: t`Then run docker swarm init --force-new-cluster on that manager, and join the other managers again.`,
+  },
   testedUpTo: { Docker: '20.10' },
   greeting: { path: '/_ping', pattern: /^HTTP\/1\.\d 200 [^]*\r\nServer: Docker\//i },
   // The managers replicate over another port, and go on if a forwarded socket file breaks.

@@ -38,6 +38,9 @@ export const CAUSES: CauseTable = {
       'corrupt',
       /(panic: )?(tocommit\(\d+\) is out of range|failed to (read WAL|recover v3 backend)|walpb: crc mismatch)/,
     ],
+    ['corrupt', /failed to open database/, { field: /^error=(invalid database|checksum error|file size too small)/ }],
+    ['corrupt', /cannot open database at .* \((invalid database|checksum error|file size too small)/],
+    ['corrupt', /panic: (assertion failed: Page expected to be|freepages: failed to get all reachable pages)/],
     ['no-memory', /fatal error: (runtime: )?out of memory/],
     ['crashed', /(panic: |fatal error: |SIG(SEGV|ABRT|BUS|QUIT): )/],
     // All that a shutdown leaves at the level `warn`.

@@ -13,6 +13,7 @@ export const ETCD: EngineSpec = {
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   recovery: {
     restart: t`Start every member with its data directory intact. Restore a snapshot only if a majority is lost for good.`,
+    fromSurvivor: t`Then restart that member once with --force-new-cluster, remove the flag, and add the others with etcdctl member add and empty data directories.`,
   },
   testedUpTo: { etcd: '3.7' },
   greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ },

@@ -29,6 +29,7 @@ export const MONGODB: EngineSpec = {
   isSeedName,
   recovery: {
     restart: t`Start every member with its dbPath intact. Force a reconfiguration only if a majority is lost for good.`,
+    fromSurvivor: t`Then run rs.reconfig() with force: true on that member, listing only the surviving members, and add the others with an empty dbPath.`,
   },
   testedUpTo: { MongoDB: '8.3' },
   greeting: { send: IS_MASTER, pattern: /^.{12}\xdd\cG\0\0.*maxWireVersion\0/s },

@@ -7,6 +7,7 @@ export const NOMAD: EngineSpec = {
   ...describeServers(PRODUCT),
   recovery: {
     restart: t`Start every server with its Raft data intact. Use peers.json only if a majority is lost for good.`,
+    fromSurvivor: t`Then stop every server, list only that one in its raft/peers.json, start it, and join the other servers with empty data directories.`,
   },
   testedUpTo: { Nomad: '1.11' },
   // It needs neither a token nor a leader.

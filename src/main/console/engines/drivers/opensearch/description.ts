@@ -18,6 +18,7 @@ export const OPENSEARCH: EngineSpec = {
   isSidePort: true,
   recovery: {
     restart: t`Start all cluster manager nodes, then the data nodes, with their data paths intact. Do not bootstrap a new cluster.`,
+    fromSurvivor: t`Then stop every node, run opensearch-node unsafe-bootstrap on that node and opensearch-node detach-cluster on the others, and start them again.`,
   },
   testedUpTo: { OpenSearch: '3.5', Elasticsearch: '' },
   // The transport port matches too, so that the driver can name the mistake.

@@ -11,6 +11,7 @@ export const VAULT: EngineSpec = {
   ...COMMON,
   recovery: {
     restart: t`Start and unseal every server, with its Raft data intact. Use peers.json only if a majority is lost for good.`,
+    fromSurvivor: t`Then stop every server, list only that one in its raft/peers.json, start and unseal it, and join the other servers with empty data directories.`,
   },
   testedUpTo: { Vault: '2.0', OpenBao: '' },
   greeting: { path: '/v1/sys/health', pattern: /"initialized":\s*\w+,\s*"sealed":/ },

@@ -10,6 +10,9 @@ export const ZOOKEEPER: EngineSpec = {
   otherSchemes: ['zk'],
   defaultPort: 2181,
   fields: ['ca', 'certificate', 'key', 'serverName'],
+  recovery: {
+    fromSurvivor: t`Then stop every server, replace the others’ version-2 folders with copies of that server’s, keep each myid, and start them all.`,
+  },
   testedUpTo: { ZooKeeper: '3.8' },
   greeting: {
     send: 'srvr',
