@@ -57,7 +57,8 @@ describe.runIf(canRun(mariadb)).concurrent('mariadb', () => {
     await site.bed.host('n1').run(ONCE_REBUILT)
     const writer = await site.startWriter()
 
-    const plan = await quorate.readyPlan('rejoin', db.endpoint('n3'), '--rebuild', '--max-rate', '1M')
+    const rebuild = ['rejoin', db.endpoint('n3'), '--rebuild', '--waive', 'keeps-intent']
+    const plan = await quorate.readyPlan(...rebuild, '--max-rate', '1M')
     for (const own of ['analyst@%', 'scratch', 'Replicate_Ignore_DB=audit', 'export.sql'])
       expect.soft(plan.warnings.join()).toContain(own)
     const applying = quorate.apply(plan)

@@ -37,14 +37,15 @@ describe.runIf(canRun(mysql)).concurrent('mysql', () => {
     )
     await site.bed.host('n3').run('mount --bind db db')
     const writer = await site.startWriter()
-    const applying = quorate.apply(await quorate.readyPlan(...rebuild, '--max-rate', '3M'))
+    const despiteDelay = [...rebuild, '--waive', 'keeps-intent']
+    const applying = quorate.apply(await quorate.readyPlan(...despiteDelay, '--max-rate', '3M'))
     await untilCopying(site, applying, 'quorate-clone/ibdata1')
     await db.query('n1', 'ALTER TABLE shop.written ADD note INT INVISIBLE, ALGORITHM = COPY')
     const { code, run } = await applying
     // The clone may have given way. The member's delay is then that which the console has last heard.
     if (code !== 0) {
       expect(run?.failure?.message).toMatch(/gave way|Writes on .* stalled/)
-      await performOnce(site, ...rebuild)
+      await performOnce(site, ...despiteDelay)
     }
     expect.soft(await db.query('n3', 'SELECT @@max_connections')).toBe('77')
     expect.soft(await db.query('n3', 'SHOW REPLICA STATUS')).toContain('\t3600\t')

@@ -30,7 +30,13 @@ export type Effect =
   /** It makes the member give way to `leaderId`, whose writes then win. */
   | { readonly kind: 'follows'; readonly memberId: string; readonly leaderId: string }
   /** It discards or rewrites the member's data, which then follows that of `leaderId`. */
-  | { readonly kind: 'replaces-data'; readonly memberId: string; readonly leaderId: string }
+  | {
+      readonly kind: 'replaces-data'
+      readonly memberId: string
+      readonly leaderId: string
+      /** The setting that keeps the member's data behind on purpose. */
+      readonly delayedBy?: string
+    }
   /** It reads the member's data at length, as a copy or a rewind does. Writes may queue behind `locksTables`. */
   | { readonly kind: 'copies-from'; readonly memberId: string; readonly locksTables?: boolean }
   /** It writes below `path` on the member's host, which need not exist. */

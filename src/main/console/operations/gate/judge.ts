@@ -10,6 +10,7 @@ import {
   SERVERS_ATTACHED,
 } from './absences'
 import { OWN_COMMANDS } from './commands'
+import { withDelays } from './delays'
 import { ANOTHER_LEADS } from './leader'
 import type { GateFinding, Rule, Situation } from './situation'
 import { KEEPS_INTENT, STARTS_WITH_DATA } from './starts'
@@ -25,7 +26,7 @@ const RULES: readonly Rule[] = [
   DEPENDENTS_SPARED,
   SERVERS_ATTACHED,
   STARTS_WITH_DATA,
-  KEEPS_INTENT,
+  withDelays(KEEPS_INTENT),
   OWN_COMMANDS,
   SPACE_FITS,
 ]

@@ -61,6 +61,8 @@ export interface RejoinPart<Control> extends RepairPart<Control> {
   readonly summary: Translations
   /** Set if data is deleted without a copy. The plan then needs `acceptLoss`. */
   readonly loss?: Translations
+  /** The setting that keeps the member's data behind on purpose. The gate then guards the steps that replace it. */
+  readonly delayedBy?: string | undefined
   /** All steps, also any stop and start. The wait until it has caught up is added. */
   readonly steps: readonly RepairStep<Control>[]
   /**

@@ -116,6 +116,9 @@ export const rejoinVerb = <Control>(
       lastStep(repair, part),
     ]
     const following: Effect = { kind: 'follows', memberId: member.id, leaderId: leader.id }
+    const { delayedBy } = part
+    const withDelay = (effect: Effect): Effect =>
+      effect.kind === 'replaces-data' && delayedBy ? { ...effect, delayedBy } : effect
     return {
       summary: part.summary,
       risk: part.loss ? 'can-lose-data' : 'none',
@@ -128,7 +131,7 @@ export const rejoinVerb = <Control>(
       warnings: part.warnings ?? [],
       isPersistent: true,
       conditions: mergeConditions([part, ...part.steps].flatMap(({ conditions = [] }) => conditions)),
-      steps: steps.map((step) => ({ ...step, effects: [following, ...(step.effects ?? [])] })),
+      steps: steps.map((step) => ({ ...step, effects: [following, ...(step.effects ?? []).map(withDelay)] })),
       guard: async (context, step) =>
         (await part.guard?.(context, part.steps.find(({ id }) => id === step.id) ?? step)) ?? null,
     }

@@ -242,6 +242,7 @@ function plan(
     ...shared,
     summary: joined(t`${name} will be rebuilt from ${leader.name}.`, copy.why, rebuild.summary),
     ...(rebuild.loss && { loss: rebuild.loss }),
+    ...(delaySeconds > 0 && { delayedBy: delayed }),
     warnings: [
       ...(cluster.operatorUser === null ? [] : [sendsPassword(repair, cluster.operatorUser)]),
       ...rebuild.warnings,

@@ -6,8 +6,10 @@ import { repairOf } from '#console/operations/repair/request'
 import { HOST_TIMEOUT_MS, provenCondition, takesSpace } from '#console/operations/repair/steps'
 import type { Condition, Step, Verb } from '#console/operations/verb'
 import { copySize, type Sizes } from '../../postgres/operations/repair/basebackup'
+import { DELAY, readDelay } from '../../postgres/operations/repair/delay'
 import { targetOf, type Identity } from '../../postgres/operations/repair/directory'
 import { readOwnFiles, type OwnFiles } from '../../postgres/operations/repair/own-files'
+import { whyDelayed } from './candidate'
 import {
   formatChange,
   mayChange,
@@ -50,6 +52,7 @@ interface OnHost {
   readonly identity: Identity
   readonly found: Survey
   readonly own: OwnFiles
+  readonly delayedBy?: string | undefined
   readonly login: Login | null
   readonly sizes: Sizes | null
 }
@@ -65,7 +68,7 @@ async function inspectHost(context: PatroniContext, { leader, ...repair }: Repai
     readLeaderSizes(context, target),
     provenCondition(target).check(context),
   ])
-  return { identity, found, own, login, sizes }
+  return { identity, found, own, login, sizes, delayedBy: await readDelay(context, target) }
 }
 
 /** Its waiver leaves the step out, for a Patroni that restores from a backup and not from the leader. */
@@ -121,10 +124,11 @@ export const REINITIALIZE: Verb<PatroniControl, Facts> = {
       target && onHost?.login && !request.waive.includes(REHEARSED)
         ? [rehearsalStep<PatroniControl>(target, { script: rehearsalOf(target, onHost.login) })]
         : []
+    const delayedBy = whyDelayed(snapshot, standby) ? DELAY : onHost?.delayedBy
     const wipe: Step<PatroniControl> = {
       ...wipeStep(standby),
       effects: [
-        { kind: 'replaces-data', memberId: standby.id, leaderId: leader.id },
+        { kind: 'replaces-data', memberId: standby.id, leaderId: leader.id, ...(delayedBy && { delayedBy }) },
         ...(target && onHost?.sizes ? [takesSpace(target, copySize(onHost.sizes).bytes - onHost.found.bytes)] : []),
       ],
     }

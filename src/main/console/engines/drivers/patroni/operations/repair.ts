@@ -30,6 +30,7 @@ import { joined, remedy, t, TextError } from '#core/base'
 import type { Condition, Step } from '#console/operations/verb'
 import { besideServer } from '#console/operations/deployment'
 import { copySize, DATA_BYTES, isOwnLink, rewindSpace, type Sizes } from '../../postgres/operations/repair/basebackup'
+import { awaitsDelay, keepsDelay, readDelay, readLastSegment } from '../../postgres/operations/repair/delay'
 import { targetOf } from '../../postgres/operations/repair/directory'
 import { planRelink } from '../../postgres/operations/repair/linked-wal'
 import { aroundStop, findLostWal, saveWalStep } from '../../postgres/operations/repair/lost-wal'
@@ -72,6 +73,7 @@ interface Facts extends Files, Evidence {
   readonly dataBytes?: number
   /** Patroni deletes the data after a failed rewind. */
   readonly removesData?: boolean
+  readonly delayedBy?: string | undefined
 }
 
 const NO_REWIND = t`use_pg_rewind is not enabled in the dynamic configuration.`
@@ -122,6 +124,8 @@ async function inspect(context: PatroniContext, repair: Rejoin): Promise<Facts> 
     login,
     sizes,
     dataBytes: Number(dataBytes),
+    lastSegment: await readLastSegment(context, target, files.examined),
+    delayedBy: await readDelay(context, target),
     removesData: await removesData(context, target, repair.leader.id),
     isPaused: statuses.get(repair.leader.id)?.pause === true,
     usesRewind: settings.postgresql.use_pg_rewind,
@@ -216,6 +220,9 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
   let replayed: bigint | null | undefined
   async function hasCaughtUp(context: PatroniContext): Promise<boolean> {
     if (await haveCaughtUp(context, topology, leader, [member])) return true
+    const database = databaseOf(repair.cluster, member.id)
+    const isWaiting = (): Promise<boolean> => context.control(member.id).inDatabase(database, awaitsDelay)
+    if (facts.delayedBy && (await isWaiting().catch(() => false))) return true
     const [{ state, xlog }, before] = [await context.control(member.id).status(), replayed]
     replayed = xlog?.replayed_location
     // A rewind has no state of its own.
@@ -269,9 +276,10 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
   return {
     summary: summaryOf(repair, facts, why && joined(why, copy?.space)),
     ...(copy?.loss && { loss: copy.loss }),
+    delayedBy: facts.delayedBy,
     warnings: rewinds
       ? [...replacedByPatroni(facts.own), ...rewindRemoves(facts.own), ...(facts.removesData ? [REMOVES_DATA] : [])]
-      : (copy?.warnings ?? []),
+      : (copy?.warnings ?? (facts.delayedBy ? [keepsDelay(repair)] : [])),
     conditions: [provenCondition(target), leaderUnchanged(topology), ...(copy?.conditions ?? [])],
     steps: [
       ...(takesWrites ? [...stopping, ...rehearsal] : [...rehearsal, ...stopping]),

@@ -15,6 +15,8 @@ export interface Evidence {
   readonly history: History
   /** The leader's oldest WAL segment, without the timeline. Null if unknown, or if the member reads an archive. */
   readonly oldestSegment: string | null
+  /** The member's last WAL segment, likewise, if it is a standby that has not diverged. */
+  readonly lastSegment?: string | undefined
   /** Tablespaces, or a WAL directory that is a link to no usable place outside. */
   readonly hasLinks: boolean
 }
@@ -33,7 +35,7 @@ export function whyCopy(
   evidence: Evidence,
   whyNoRewind: Translations | null,
 ): Translations | null {
-  const { examined, found, history, oldestSegment } = evidence
+  const { examined, found, history, oldestSegment, lastSegment } = evidence
   if (found.isIncomplete) return t`An earlier repair left the member’s data incomplete.`
   if (examined === null) return t`The member’s data directory is empty.`
   if (request.rebuild) return t`A rebuild was requested.`
@@ -42,10 +44,8 @@ export function whyCopy(
   const rewinds = mustRewind(evidence)
   if (rewinds && examined.timeline === history.timeline)
     return t`Both servers wrote on timelines with the same ID, which pg_rewind cannot tell apart.`
-  if (
-    oldestSegment !== null &&
-    oldestSegment > segmentOf(fork && (rewinds || wasPrimary) ? fork.at : end, segmentBytes)
-  )
+  const neededSegment = lastSegment ?? segmentOf(fork && (rewinds || wasPrimary) ? fork.at : end, segmentBytes)
+  if (oldestSegment !== null && oldestSegment > neededSegment)
     return t`${leader.name} no longer has the WAL that the member needs.`
   if (!rewinds) return null
   if (!examined.logsHints) return t`A rewind needs wal_log_hints or checksums.`

@@ -24,6 +24,7 @@ import {
   rewindSpace,
   type Sizes,
 } from './basebackup'
+import { keepsDelay, readDelay, readLastSegment } from './delay'
 import { targetOf, type Identity } from './directory'
 import { planRelink } from './linked-wal'
 import { aroundStop, examine, measureWal, saveWalStep, type WalToSave } from './lost-wal'
@@ -61,6 +62,7 @@ export interface Facts extends Evidence, WalToSave {
   readonly sizes?: Sizes
   /** Of its own relations. */
   readonly dataBytes?: number
+  readonly delayedBy?: string | undefined
 }
 
 const HAS_TABLESPACES = 'select to_json(count(*) > 2)::text from pg_tablespace'
@@ -102,6 +104,8 @@ export async function inspect(context: PgContext, repair: Rejoin): Promise<Facts
     sizes,
     dataBytes: Number(dataBytes),
     own,
+    lastSegment: await readLastSegment(context, target, examined),
+    delayedBy: await readDelay(context, target),
     saveSize: await measureWal(context, target, examined),
     slots: slots.split(' ').filter(Boolean),
     needsCheckpoint: checkpointed !== history.timeline,
@@ -195,8 +199,10 @@ export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> 
   return {
     summary: summaryOf(repair, facts, why && joined(why, copy?.space)),
     ...(copy?.loss && { loss: copy.loss }),
+    delayedBy: facts.delayedBy,
     warnings: [
       ...warnings,
+      ...(facts.delayedBy && !replaces ? [keepsDelay(repair)] : []),
       ...(relink?.warnings ?? []),
       ...(replaces ? ownWarnings(target, facts.own) : []),
       ...(rewind.length > 0 ? rewindRemoves(facts.own) : []),

@@ -1,4 +1,5 @@
 /** How a member's host logs in at the leader, and what it learns there. */
+import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import { remedy, t, truncate } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
@@ -9,7 +10,8 @@ import { proven } from '#console/operations/repair/shell'
 import { responds } from '#console/operations/restart/readiness'
 import { OperationError } from '#console/operations/verb'
 import { launchOf } from '#console/operations/deployment'
-import { formatConninfo, parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../../conninfo'
+import { DEFAULTS } from '../../constants'
+import { addressesOf, formatConninfo, parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../../conninfo'
 import { findDataDirectory } from '../data-directory'
 import {
   allMembers,
@@ -69,6 +71,17 @@ export async function readOwn(
   return { conninfo: parseConninfo(conninfo), slot }
 }
 
+/** False if the member's own source is another member than the leader, or is gone. A virtual address may be neither. */
+async function mayLeadTo(context: PgContext, target: Target, conninfo: Conninfo): Promise<boolean> {
+  const { cluster, member, leader } = target
+  const sources = addressesOf(conninfo).map(({ host, port }) => ({ host, port: port || String(DEFAULTS.port) }))
+  const isSource = (id: string): boolean =>
+    id === upstreamOf(cluster, member.id) || sources.some((each) => isDeepStrictEqual(each, addressOf(cluster, id)))
+  if (!('host' in conninfo) || allMembers(cluster).some(({ id }) => id !== leader?.id && isSource(id))) return false
+  const script = `! pg_isready -q -d ${shellQuote(formatConninfo(conninfo))} || echo ready`
+  return (await readHost(context, target, script)).trim() === 'ready'
+}
+
 /** It logs in as the other standbys do, with its own name, slot and files. */
 export async function findSource(context: PgContext, target: Target, leader: Member): Promise<Source> {
   const { cluster, member } = target
@@ -91,10 +104,13 @@ export async function findSource(context: PgContext, target: Target, leader: Mem
   const slots = own.slot || otherSlots.length > 0 ? [own.slot, fromName, `${fromName}_standby`] : []
   // Another standby may have been given the address of the leader's container.
   const isNamed = Boolean(cluster.services[leader.id]?.deployment?.peerName)
-  const isAddressed = !isNamed && (peer !== undefined || (model === null && 'host' in template))
+  const isAddressed =
+    !isNamed && (peer !== undefined || (model === null && (await mayLeadTo(context, target, template))))
+  // A server that has always been the primary has no source that would show the network of replication.
+  const routed = model === null ? { ...leader, server: { ...leader.server, conninfo: template } } : leader
   return {
     conninfo: {
-      ...(isAddressed ? template : pointedAt(template, replicationAddressOf(cluster, leader, member))),
+      ...(isAddressed ? template : pointedAt(template, replicationAddressOf(cluster, routed, member))),
       ...Object.fromEntries(kept),
       ...(name && { application_name: name }),
       ...(cluster.replicationUser !== null && { user: cluster.replicationUser }),

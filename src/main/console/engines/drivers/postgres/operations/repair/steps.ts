@@ -10,6 +10,7 @@ import { formatConninfo, type Conninfo } from '../../conninfo'
 import { timelineOf } from '../../wal-positions'
 import { readLog, type PgStep } from '../promotion-steps'
 import { reaches, readPosition, readSetting, readStatus, type Named, type PgContext } from '../server'
+import { awaitsDelay, DELAY } from './delay'
 import { RESTORE_OWN } from './own-files'
 import { readSecrets, type Source } from './source'
 
@@ -71,7 +72,7 @@ export const startStandbyStep = (target: Target): PgStep => ({
   },
 })
 
-/** A standby that is delayed on purpose only has to receive the position. */
+/** A standby that is delayed on purpose only has to receive the position, or to wait for the WAL that it holds. */
 export async function hasCaughtUp(
   context: PgContext,
   member: Named,
@@ -79,7 +80,8 @@ export async function hasCaughtUp(
   timeline: number,
 ): Promise<boolean> {
   const control = context.control(member.id)
-  const stage = (await readSetting(control, 'recovery_min_apply_delay')) === '0' ? 'replayed' : 'received'
+  const stage = (await readSetting(control, DELAY)) === '0' ? 'replayed' : 'received'
+  if (stage === 'received' && (await awaitsDelay(control))) return true
   const [before, goal] = [await readPosition(control, stage), await readPosition(context.control(leader.id), 'flushed')]
   const isThere = await reaches(control, stage, goal, REPLAY_TIMEOUT_MS)
   const status = await readStatus(control)
