@@ -2,12 +2,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { CauseLink, Diagnosis, UnreadSource } from '#contract/diagnosis'
 import { errorFieldsOf, speaksOfFailure, templateOf } from '#core/evidence'
-import { CONSEQUENCES } from '#core/observe/causes'
+import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type Capture } from './capture'
 import { explainCluster } from './cluster'
 import { entryOfCounter } from './counters'
-import { explainFailure } from './failure'
+import { explainFailure, failedStartOf } from './failure'
 import { shows } from './faults'
 import {
   between,
@@ -153,6 +153,27 @@ function quotedCause(quotations: readonly Quoted[], incident: Case): Finding[] {
   return isFatal || breaksLinks ? [cause(kind, member, line.atMs, [line])] : []
 }
 
+/** Returns the failed starts of the incident's members that no finding states yet. */
+function failedStartsOf(members: readonly Member[], findings: readonly Finding[], incident: Case): Finding[] {
+  const { nodeIds, alertedNodeIds = [], untilMs } = incident
+  return members.flatMap((member) => {
+    const kinds = findings.filter((each) => each.member === member).map(kindOf)
+    const isInvolved = kinds.length > 0 || [...nodeIds, ...alertedNodeIds].includes(member.nodeId)
+    const isStated = kinds.some((kind) => kind === 'start-failed' || causeByKind(kind)?.prevents === 'start')
+    const start = isInvolved && !isStated ? failedStartOf(member, incident) : undefined
+    return start && start.finding.atMs <= (untilMs ?? Infinity) ? start.finding : []
+  })
+}
+
+/** Returns the members that are down after a start whose failure no finding explains. What ended them does not. */
+function unexplainedStartsIn(findings: readonly Finding[]): Member[] {
+  const isExplained = (member: Member): boolean =>
+    findings.some((each) => each.member === member && each.isCause && !causeByKind(kindOf(each))?.ending)
+  return findings.flatMap(({ key, member }) =>
+    key === 'start-failed' && member.downtime?.isOver === false && !isExplained(member) ? member : [],
+  )
+}
+
 /** A shutdown that has just ended may be half of a restart, whose failure would be the cause. */
 const mayRestart = ({ key, lines, member: { downtime, readAtMs } }: Finding): boolean =>
   key === 'stopped' && downtime?.isOver === false && (readAtMs ?? Infinity) < (lines.at(-1)?.atMs ?? 0) + restartMs
@@ -162,8 +183,10 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const [members, incident] = [membersOf(capture, tables), caseOf(capture)]
   const inCluster = (id: string): Member[] => members.filter(({ clusterId }) => clusterId === id)
   const found = explainCluster(inCluster(capture.clusterId), incident)
-  const quoted = hasCause(found) ? [] : quotationsOf(inCluster(capture.clusterId), incident)
-  const quotations = quoted.filter(({ isAfterFailover }) => !isAfterFailover)
+  const unstarted = unexplainedStartsIn(found)
+  const isOpen = (member: Member): boolean => !hasCause(found) || unstarted.includes(member)
+  const quoted = members.some(isOpen) ? quotationsOf(inCluster(capture.clusterId), incident) : []
+  const quotations = quoted.filter(({ isAfterFailover, member }) => !isAfterFailover && isOpen(member))
   const own = [...found, ...(lostStores.length > 0 ? [] : quotedCause(quotations, incident))]
   const ownCause = own.find(({ isCause }) => isCause)
   const dependents = members.filter(({ clusterId }) => lostStores.every((store) => store.clusterId !== clusterId))
@@ -200,9 +223,11 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
       )
     : []
   const settled = causes.map((each) => (willReadAgain && mayRestart(each) ? noCause(each) : each))
-  const links = [...(capture.earlier ?? []), ...linksOf([...settled, ...consequences])]
+  const failedStarts = failedStartsOf(inCluster(capture.clusterId), causes, incident)
+  const links = [...(capture.earlier ?? []), ...linksOf([...settled, ...failedStarts, ...consequences])]
+  const isUnexplained = (member: Member): boolean => !isExplained || unexplainedStartsIn(causes).includes(member)
   const quotedNodeIds = quotations.flatMap(({ doubt, line, member }) =>
-    doubt === 0 && !isOfClient(line) ? member.nodeId : [],
+    doubt === 0 && !isOfClient(line) && isUnexplained(member) ? member.nodeId : [],
   )
   // An earlier cause that recurs is listed once.
   const isRepeated = ({ sentence }: CauseLink, at: number): boolean =>
@@ -211,7 +236,7 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   return {
     chain: links.filter((link, at) => !isRepeated(link, at)).slice(0, SHOWN.linksMax),
     unread: unreadOf(capture),
-    ...(!isExplained && quotedNodeIds.length > 0 && { quotedNodeIds: [...new Set(quotedNodeIds)] }),
+    ...(quotedNodeIds.length > 0 && { quotedNodeIds: [...new Set(quotedNodeIds)] }),
     // The kernel's are there even if no log of a member is known.
     savedLines: capture.members.flatMap(({ lines }) => lines).filter(({ source }) => source !== 'kernel').length,
   }

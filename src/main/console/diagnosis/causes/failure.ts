@@ -5,7 +5,7 @@ import { isHostAway, TIMING, type Capture } from './capture'
 import { isUsual } from './excerpt'
 import { between, cause, firstOf, fullVolume, hasManager, kindOf, noCause, type Finding, type Member } from './finding'
 import { isError, isOfClient, isOwn, OOM_KILL, type Line } from './lines'
-import { withPhases } from './phases'
+import { withPhases, type PhasedLine } from './phases'
 import { isAnothersLog, logsShutdowns } from './silence'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
@@ -183,22 +183,51 @@ function faultBefore(end: Finding, { member, lines }: Failure): Finding | undefi
   )
 }
 
-/** Returns a finding if the member complained after its end and stayed down, for a reason that no pattern knows. */
-function unexplainedStart({ member, lines }: Failure): Finding | undefined {
+/** True for the fatal line of a new process, once the member was down: a start can fail before it is announced. */
+function isOfNewProcess(line: Line, { downtime, lines }: Member): boolean {
+  const { severity, atMs, pid } = line
+  const isWhileDown = atMs > (downtime?.refusedAtMs ?? Infinity) + slackMs && downtime?.isOver === false
+  const hasLoggedBefore = lines.some((each) => pid !== null && each.pid === pid && each.atMs < atMs - togetherMs)
+  return severity === 'fatal' && isWhileDown && !hasLoggedBefore
+}
+
+/** Returns the line which shows that the member tried to start after its end, and stayed down. */
+function proofOfFailedStart({ member, lines }: Failure): Line | undefined {
   const isGone = member.hostStates.at(-1)?.process !== 'running' || member.downtime?.isOver === true
   const isServers = (line: Line): boolean => isOwn(line) && line.program === (member.table?.translated ?? line.program)
   const phased = withPhases(lines)
   const attempt = phased.findIndex(({ kind, phase }) => kind === 'starting' || phase === 'stopping')
+  const isOfAttempt = (line: PhasedLine, at: number): boolean =>
+    (attempt >= 0 && at >= attempt && line.phase === 'down') || (isGone && isOfNewProcess(line, member))
   const complaint = phased
-    .slice(attempt < 0 ? phased.length : attempt)
-    .filter((line) => line.phase === 'down' && [null, 'exited', 'crashed'].includes(line.kind))
+    .filter((line, at) => isOfAttempt(line, at) && [null, 'exited', 'crashed', ...FATAL_FAULTS].includes(line.kind))
     .filter((line) => isServers(line) && !isOfClient(line) && !isUsual(line, member))
     .find((line) => line.severity === 'fatal' || (isGone && (isError(line) || speaksOfFailure(line))))
   // Whatever its last words were, a process that announced its start and is gone again has failed.
   const goneByMs = member.hostStates.at(-1)?.process === 'absent' ? (member.readAtMs ?? 0) - slackMs : 0
   const lastStart = phased.findLast(({ kind }) => kind === 'starting')
-  const proof = complaint ?? (lastStart?.phase === 'down' && lastStart.atMs < goneByMs ? lastStart : undefined)
-  return proof && noCause(cause('start-failed', member, proof.atMs))
+  return complaint ?? (lastStart?.phase === 'down' && lastStart.atMs < goneByMs ? lastStart : undefined)
+}
+
+function unexplainedStart(failure: Failure): Finding | undefined {
+  const proof = proofOfFailedStart(failure)
+  return proof && noCause(cause('start-failed', failure.member, proof.atMs))
+}
+
+export interface FailedStart {
+  readonly finding: Finding
+  /** When the first attempt began. */
+  readonly sinceMs: number
+}
+
+/** Returns the failed start of a member that has ended, whatever the reason, and whoever made the attempt. */
+export function failedStartOf(member: Member, onset: Onset): FailedStart | undefined {
+  const failure = failureOf(member, onset)
+  const hasEnded = member.downtime?.refusedAtMs ?? loggedEnd(failure) ?? unloggedEnd(failure)
+  const finding = hasEnded ? unexplainedStart(failure) : undefined
+  if (finding === undefined) return undefined
+  const start = between(failure.lines, 0, finding.atMs).findLast(({ kind }) => kind === 'starting')
+  return { finding, sinceMs: start?.atMs ?? finding.atMs }
 }
 
 function failedStart({ member, upAtMs, lines }: Failure, end: Finding | undefined): Finding | undefined {

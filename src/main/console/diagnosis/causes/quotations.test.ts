@@ -1,5 +1,5 @@
 /** Failures that no pattern knows, from raw log lines to the cause and the quotations. */
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { newMessages, rootCauseOf, visibleEvidence } from '#contract/diagnosis'
 import { causeQuotation, fieldRows } from '#contract/judgement-fields'
 import { engineOf } from '../../engines'
@@ -324,4 +324,54 @@ test('an error that ended with a promotion does not explain a later failure of t
   const odd = expect.objectContaining({ message: 'odd' })
   expect((await explain(error, DOWN)).quoted).toContainEqual(odd)
   expect((await explain([...error, ...promotion], DOWN)).quoted).not.toContainEqual(odd)
+})
+
+describe('a start that fails after the member has ended', () => {
+  const STARTING = 'LOG:  starting PostgreSQL 18'
+  const KILL: Log = [
+    [-50, READY],
+    [-1, 'LOG:  server process (PID 7) was terminated by signal 9: Killed'],
+  ]
+  const FULL = 'PANIC:  could not write to file "pg_wal/xlogtemp.7": No space left on device'
+
+  test('is quoted although the end has a known cause', async () => {
+    const { kinds, diagnosis, quoted } = await explain([...KILL, [20, `${STARTING}\nFATAL:  odd`]], DOWN)
+    expect(kinds).toEqual(['killed', 'start-failed'])
+    expect(diagnosis.quotedNodeIds).toEqual(['n1'])
+    expect(quoted).toMatchObject([{ message: 'odd' }])
+  })
+
+  test('is explained by a standard error in its last words', async () => {
+    const missing = 'FATAL:  could not access file "a": No such file or directory'
+    expect((await explain([...KILL, [20, `${STARTING}\n${missing}`]], DOWN)).kinds).toContain('missing-file')
+  })
+
+  test.each<[string, Log]>([
+    ['before it is announced', [...KILL, [20, 'FATAL:  odd']]],
+    ['of a fault that also ends a running member', [...KILL, [20, `${STARTING}\n${FULL}`]]],
+    [
+      'of the fault that ended it',
+      [
+        [0, FULL],
+        [20, `${STARTING}\n${FULL}`],
+      ],
+    ],
+  ])('is in the chain if it fails %s', async (_, log) => {
+    expect((await explain(log, DOWN)).kinds).toContain('start-failed')
+  })
+
+  test('is not inferred from the fault that ended the member', async () => {
+    expect((await explain([[0, FULL]], DOWN)).kinds).not.toContain('start-failed')
+  })
+
+  test('is quoted with the error that a peer logged meanwhile, and its reason', async () => {
+    const peerLog: Log = [
+      [5, 'ERROR:  earlier'],
+      ...series(21, 60, 'ERROR:  retrying', 5),
+      [25, 'WARNING:  access denied for the copy\nERROR:  transfer ended'],
+      [50, 'ERROR:  later'],
+    ]
+    const { quoted } = await explain([...KILL, [20, STARTING], [26, 'FATAL:  no state']], { ...DOWN, peerLog })
+    expect(quoted.map(({ message }) => message)).toEqual(['access denied for the copy', 'transfer ended', 'no state'])
+  })
 })

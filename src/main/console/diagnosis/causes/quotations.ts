@@ -4,6 +4,7 @@ import { carriesError, isCandidate, noveltyOf, speaksOfFailure } from '#core/evi
 import { CONSEQUENCES } from '#core/observe/causes'
 import { TIMING, type MessageCount, type Messages, type Period } from './capture'
 import { countMessages } from './excerpt'
+import { failedStartOf } from './failure'
 import { isLastingFault } from './faults'
 import { byTime, type Case, type Member } from './finding'
 import { isError, isOfClient, isOwn } from './lines'
@@ -34,6 +35,8 @@ const messagesOf = (member: Member, { sinceMs }: Case): Messages =>
     member.lines.filter(({ isCounter }) => !isCounter),
     { table: member.table, sinceMs },
   )
+
+const byLineTime = (one: Quoted, other: Quoted): number => byTime(one.line, other.line)
 
 const isNamed = ({ nodeId, downtime }: Member, { nodeIds }: Case): boolean =>
   nodeIds.length === 0 || nodeIds.includes(nodeId) || downtime !== null
@@ -113,6 +116,7 @@ function novelOf(member: Member, members: readonly Member[], incident: Case, res
     0
   const promotedAtMs =
     lines.findLast(({ kind, atMs }) => kind === 'promoted' && atMs < onsetMs - TIMING.togetherMs)?.atMs ?? 0
+  const attemptMs = attemptsOf(member, incident)?.sinceMs ?? 0
   const leadMs = onsetMs - TIMING.leadMs
   const isInRestart = (atMs: number): boolean => restarts.some((each) => each.sinceMs <= atMs && atMs <= each.untilMs)
   return counts.flatMap((counted): Quoted[] => {
@@ -139,8 +143,16 @@ function novelOf(member: Member, members: readonly Member[], incident: Case, res
     const endedWithShutdown = !isFault && lastAtMs <= stoppedAtMs && line.phase === 'running'
     const passedWithRestart =
       member.downtime === null && !isLastingFault(line.kind ?? '') && [line.atMs, lastAtMs].every(isInRestart)
+    // What keeps a member down comes before what its last run has logged.
+    const precedesAttempt =
+      (isFault || line.phase === 'down' ? lastAtMs : line.atMs) < attemptMs - TIMING.slackMs &&
+      !isLastingFault(line.kind ?? '')
     const isBackground =
-      endedWithShutdown || passedWithRestart || (isOlder && isChatter) || (novelty === 'new' && onPeers.has(key))
+      endedWithShutdown ||
+      passedWithRestart ||
+      precedesAttempt ||
+      (isOlder && isChatter) ||
+      (novelty === 'new' && onPeers.has(key))
     const doubt = doubtOf(line, count, member, incident) + (isBackground ? SERIOUS_DOUBT : Number(isOlder))
     return [{ lineId: firstId, novelty, count, isLowerBound: hasGaps && count > 1, lastAtMs, member, line, doubt, key }]
   })
@@ -174,17 +186,52 @@ function followsFailover({ line, member }: Quoted, members: readonly Member[], i
   return line.atMs >= Math.min(settledMs, ...ends)
 }
 
+/** Returns the time from a member's first failed start to its last words, if it is still down. */
+function attemptsOf(member: Member, incident: Case): Period | undefined {
+  const start = member.downtime?.isOver === false ? failedStartOf(member, incident) : undefined
+  return start && { sinceMs: start.sinceMs, untilMs: (member.lines.findLast(isOwn)?.atMs ?? 0) + TIMING.slackMs }
+}
+
+/** A line of a known kind has its own link, and a failure to connect shows only that the member is down. */
+const addsNothing = (line: PhasedLine): boolean => line.kind !== null || /\b(re)?connect(ing)? to\b/.test(line.message)
+
+/**
+ * Returns the first error that a running peer logged during a failed start, after the complaint that led to it. Only
+ * the donor knows why a state transfer has failed, and it may log the copy's login like that of any client.
+ */
+function reasonsOnPeers(onPeers: readonly Quoted[], attempts: readonly Period[]): Quoted[] {
+  // A message that goes on after the attempts is about the member's absence.
+  const meanwhile = onPeers.filter(({ line, lastAtMs = line.atMs }) =>
+    attempts.some(({ sinceMs, untilMs }) => sinceMs <= line.atMs && lastAtMs <= untilMs),
+  )
+  const error = meanwhile.find(({ line }) => isError(line) && isOwn(line) && !isOfClient(line) && !addsNothing(line))
+  if (error === undefined) return []
+  const reason = meanwhile
+    .slice(0, meanwhile.indexOf(error))
+    // Lines without a level come from a script that is cleaning up.
+    .filter(({ line }) => line.severity !== null)
+    .findLast(
+      ({ line, member }) =>
+        member === error.member && error.line.atMs - line.atMs <= TIMING.slackMs && speaksOfFailure(line),
+    )
+  return reason ? [reason, error] : [error]
+}
+
 /** Returns up to three, earliest first. A message that several members log is quoted from one of them. */
 export function quotationsOf(members: readonly Member[], incident: Case): Quoted[] {
   const restarts = members.flatMap(({ lines }) => restartsOf(withPhases(lines).filter(isOwn)))
-  const inOrder = members
-    .flatMap((member) => (isAffected(member, incident) ? novelOf(member, members, incident, restarts) : []))
-    .sort((one, other) => byTime(one.line, other.line))
+  const novelOn = (some: readonly Member[]): Quoted[] =>
+    some.flatMap((member) => novelOf(member, members, incident, restarts)).sort(byLineTime)
+  const affected = members.filter((member) => isAffected(member, incident))
+  const inOrder = novelOn(affected)
+  const attempts = affected.flatMap((member) => attemptsOf(member, incident) ?? [])
+  const peers = members.filter(({ clusterId, downtime }) => clusterId === incident.clusterId && downtime === null)
+  const fromPeers = attempts.length > 0 ? reasonsOnPeers(novelOn(peers), attempts) : []
   const ranked = inOrder
     .toSorted((one, other) => one.doubt - other.doubt)
     .filter(({ key }, at, all) => all.findIndex((each) => each.key === key) === at)
   const [best] = ranked
-  if (best === undefined) return []
+  if (best === undefined) return fromPeers
   const isPlausible = ({ doubt }: Quoted): boolean => doubt < best.doubt + SERIOUS_DOUBT
   // Chatter at lower levels must not crowd out the first error, its reason, or an error of the system.
   const error = ranked.find((each) => isPlausible(each) && isError(each.line)) ?? best
@@ -193,8 +240,12 @@ export function quotationsOf(members: readonly Member[], incident: Case): Quoted
     .findLast((each) => ranked.includes(each) && isPlausible(each) && leadsTo(each, error))
   const systemError = ranked.find((each) => isPlausible(each) && each.line.isSystemError)
   const others = ranked.filter((each) => isPlausible(each) || inOrder.indexOf(each) > inOrder.indexOf(best))
-  const chosen = [...new Set([best, error, reason ?? best, systemError ?? best, ...others])].slice(0, QUOTATIONS_MAX)
-  return inOrder
-    .filter((each) => chosen.includes(each))
+  const own = [...new Set([best, error, reason ?? best, systemError ?? best, ...others])]
+  // Beside what its peer has logged, a member's error matters most.
+  const chosen = (fromPeers.length > 0 ? [...new Set([error, ...own])] : own)
+    .filter(({ key }) => fromPeers.every((each) => each.key !== key))
+    .slice(0, QUOTATIONS_MAX - fromPeers.length)
+  return [...fromPeers, ...inOrder.filter((each) => chosen.includes(each))]
+    .sort(byLineTime)
     .map((each) => (followsFailover(each, members, incident) ? { ...each, isAfterFailover: true } : each))
 }

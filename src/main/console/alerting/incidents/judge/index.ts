@@ -54,6 +54,22 @@ function partialCauseOf(chain: readonly CauseLink[]): JudgedCause | null {
   return { kind, clusterId, sentence: judgementMessage(key, sentence.parameters) }
 }
 
+/** Returns why the member that `first` has ended is still down, if a start has failed since. */
+function keptDownBy(
+  { facts }: BaseIncidentRecord,
+  chain: readonly CauseLink[],
+  first: CauseLink,
+): CauseLink | undefined {
+  if (!causeByKind(first.kind)?.ending) return undefined
+  const isDown = (id: string): boolean =>
+    first.nodeIds.includes(id) && facts?.members.some(({ nodeId, state }) => nodeId === id && state === 'down') === true
+  const later = chain
+    .slice(chain.indexOf(first) + 1)
+    .filter(({ clusterId, nodeIds }) => clusterId === first.clusterId && nodeIds.some(isDown))
+  const start = later.findLast(({ kind }) => kind === 'start-failed' || causeByKind(kind)?.prevents === 'start')
+  return start && (later.findLast(({ kind, isCause }) => isCause && !causeByKind(kind)?.ending) ?? start)
+}
+
 /** What is still broken comes before a failure that is over. */
 function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: readonly CauseLink[]): JudgedCause | null {
   const causes = chain.filter(({ isCause }) => isCause)
@@ -65,7 +81,8 @@ function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: rea
   )
   // The restart of one member does not explain why another cannot follow.
   if (fault === undefined && brokenIds.length > 0 && !record.head.nodeIds.some(isBroken)) return null
-  return causeOf(record, fault ?? causes[0]) ?? partialCauseOf(chain)
+  const [first] = causes
+  return causeOf(record, fault ?? (first && keptDownBy(record, chain, first)) ?? first) ?? partialCauseOf(chain)
 }
 
 function judgeCluster(record: BaseIncidentRecord, chain: readonly CauseLink[]): Judgement {
