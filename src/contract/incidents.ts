@@ -1,7 +1,7 @@
 /** Incidents: one per disruption, with all of its consequences. */
 import * as v from 'valibot'
 import type { MetricAnomaly } from '#core/foresight'
-import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '#core/observe'
+import type { AttentionLevel, LocalizedMessage } from '#core/observe'
 import { call, NEEDS_NO_APPROVAL, READS_USER_DATA, stream, type Sees, visibleItem } from './define'
 import { visibleDiagnosis, visibleEvidence, type Diagnosis, type Evidence, type UnreadSource } from './diagnosis'
 import { clusterId, timeMs } from './fields'
@@ -193,14 +193,6 @@ export interface Incident {
   /** Only in the stream: the id of the incident into which this one was merged. */
   readonly partOf?: string
 }
-
-/** True if writes have stopped unintentionally: there is no quorum, or the leader refuses them. */
-export const hasOutage = ({
-  state,
-  writes,
-  isReadOnly,
-}: Pick<ClusterDerivation, 'state' | 'writes' | 'isReadOnly'>): boolean =>
-  state === 'no-quorum' || (writes === 'refused' && isReadOnly !== true && (state === 'quorate' || state === 'at-risk'))
 
 const isHostFailure = (key: string): boolean => key === 'incident.host-down' || key === 'incident.host-silent'
 

@@ -9,7 +9,7 @@ import {
 } from '../observation'
 import { epochLabel, shareWrites } from '../observe/group-state'
 import { dataGroupOf, recordOf, type Members } from './members'
-import { blankTerm, formerTermOf, isReplicaRole, type Copy, type Tenure, type Term } from './terms'
+import { blankTerm, formerTermOf, isOnlyLogged, isReplicaRole, type Copy, type Tenure, type Term } from './terms'
 
 /** `committedAtMs` is rounded down to the second. */
 const ROUNDING_MS = 1_000
@@ -85,7 +85,9 @@ function withLeader(term: Term, poll: Poll): Term {
   const { groupId, leaderId, tenure } = term
   const report = poll.moment.observations.find(({ nodeId }) => nodeId === leaderId)
   if (report === undefined) return term
-  const later = poll.terms.slice(poll.terms.indexOf(term) + 1).filter((each) => each.groupId === groupId)
+  const later = poll.terms
+    .slice(poll.terms.indexOf(term) + 1)
+    .filter((each) => each.groupId === groupId && !isOnlyLogged(each))
   const group = later.some((each) => each.leaderId === leaderId && each.sources.includes('poll'))
     ? undefined
     : report.groups.find((each) => each.groupId === groupId && each.rule === 'primary' && each.role === 'primary')
@@ -115,7 +117,8 @@ function withCopies(term: Term, moment: ClusterMoment): Term {
 
 /** A primary that has returned after its replacement has nothing more to show. */
 const isClosed = (term: Term, terms: readonly Term[]): boolean =>
-  term.tenure?.failure?.hasReturned === true && term !== terms.findLast(({ groupId }) => groupId === term.groupId)
+  term.tenure?.failure?.hasReturned === true &&
+  term !== terms.findLast((each) => each.groupId === term.groupId && !isOnlyLogged(each))
 
 export function withTenures(poll: Poll): Term[] {
   const terms = poll.terms.map((term) =>

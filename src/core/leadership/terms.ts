@@ -64,6 +64,8 @@ export interface Term {
   /** Only where members are promoted. An election keeps every acknowledged write. */
   readonly tenure?: Tenure
   readonly discarded?: Discarded
+  /** The first time at which a log names its leader. Clients can write to logs, so `seen` does not rest on them. */
+  readonly loggedAtMs?: number
 }
 
 /** Evidence of one term. */
@@ -83,7 +85,15 @@ export const isReplicaRole = (group: GroupObservation | undefined): boolean =>
 const order = (one: Epoch | null | undefined, other: Epoch | null | undefined): number | null =>
   one && other ? compareEpochs(one, other) : null
 
-const isNamedFirstHand = ({ sources }: Term): boolean => sources.some((each) => each !== 'peer' && each !== 'log')
+const isNamedFirstHand = ({ sources }: Term): boolean => sources.some((each) => each !== 'peer')
+
+export const isOnlyLogged = ({ sources }: Term): boolean => sources.length === 1 && sources[0] === 'log'
+
+/** Returns the first time at which the term is known to have lasted. */
+export const startOf = ({ seen, loggedAtMs = Infinity }: Term): number => Math.min(seen?.fromMs ?? Infinity, loggedAtMs)
+
+/** Returns the time of a claim about the past. A current poll always says whether its term is the latest. */
+const pastTimeOf = ({ isLatest, atMs }: Claim): number | undefined => (isLatest === undefined ? atMs : undefined)
 
 function describes(claim: Claim, term: Term): boolean {
   const byEpoch = order(claim.epoch, term.epoch)
@@ -95,19 +105,19 @@ function describes(claim: Claim, term: Term): boolean {
 
 function narrowed(term: Term, claim: Claim): Term {
   const { leaderId, epoch, forkedAt, position, atMs, source } = claim
-  const isSecondHand = source === 'peer' || source === 'log'
+  const isOutdated = (pastTimeOf(claim) ?? Infinity) < (term.seen?.untilMs ?? 0)
   return {
     ...term,
     ...(claim.isPlanned && { isPlanned: true }),
     groupId: claim.groupId,
-    leaderId: isSecondHand ? (term.leaderId ?? leaderId) : (leaderId ?? term.leaderId),
+    leaderId: source === 'peer' ? (term.leaderId ?? leaderId) : (leaderId ?? term.leaderId),
     epoch: term.epoch ?? epoch ?? null,
     seen:
       atMs === undefined
         ? term.seen
         : { fromMs: Math.min(atMs, term.seen?.fromMs ?? atMs), untilMs: Math.max(atMs, term.seen?.untilMs ?? atMs) },
-    forkedAt: forkedAt ?? term.forkedAt,
-    lastPosition: position ?? term.lastPosition,
+    forkedAt: (isOutdated ? term.forkedAt : null) ?? forkedAt ?? term.forkedAt,
+    lastPosition: (isOutdated ? term.lastPosition : null) ?? position ?? term.lastPosition,
     sources: term.sources.includes(source) ? term.sources : [...term.sources, source],
   }
 }
@@ -132,14 +142,49 @@ function skipped(before: Term | undefined, { groupId, epoch }: Term): Term[] {
   return isSkipped ? [blankTerm(groupId, { kind: epoch.kind, value: epoch.value - 1n })] : []
 }
 
-function withClaimInGroup(terms: readonly Term[], claim: Claim): readonly Term[] {
-  const at = terms.findLastIndex((term) => describes(claim, term))
+/** True if another member took over between a claim without an epoch and this later term of the same member. */
+function isLaterTerm(term: Term, claim: Claim, earlier: readonly Term[]): boolean {
+  const atMs = pastTimeOf(claim) ?? Infinity
+  if (order(claim.epoch, term.epoch) !== null || atMs >= (term.seen?.fromMs ?? 0)) return false
+  return earlier.some(({ leaderId, seen }) => leaderId !== claim.leaderId && seen !== null && seen.fromMs > atMs)
+}
+
+/** What happened before the latest term was last seen has not replaced it. */
+const lastPlaceAt = (terms: readonly Term[], atMs = Infinity): number =>
+  atMs <= (terms.at(-1)?.seen?.untilMs ?? -Infinity) ? terms.length - 1 : terms.length
+
+function withProven(terms: readonly Term[], claim: Claim): readonly Term[] {
+  const at = terms.findLastIndex((term, i) => describes(claim, term) && !isLaterTerm(term, claim, terms.slice(0, i)))
   const known = terms[at]
   if (known && (!claim.isLatest || at === terms.length - 1)) return terms.with(at, narrowed(known, claim))
   const term = narrowed(blankTerm(claim.groupId), claim)
   const next = claim.isLatest ? -1 : terms.findIndex((each) => precedes(claim, each))
-  const place = next < 0 ? terms.length : next
+  const isOrdered = order(claim.epoch, terms.at(-1)?.epoch) !== null
+  const place = next < 0 ? lastPlaceAt(terms, isOrdered ? undefined : pastTimeOf(claim)) : next
   return terms.toSpliced(place, 0, ...skipped(terms[place - 1], term), term).slice(-TERMS_MAX)
+}
+
+/** A log dates a term, or adds one of its own. It never names, moves or displaces a proven one. */
+function withLogged(terms: readonly Term[], logged: Term): readonly Term[] {
+  const { leaderId, loggedAtMs = Infinity } = logged
+  // A term that nothing dates may be the present one, so it counts as later.
+  const place = terms.findLastIndex((each) => startOf(each) <= loggedAtMs) + 1
+  const [before, after] = [terms[place - 1], terms[place]]
+  const isRepeated = terms.some((each) => each.leaderId === leaderId && each.loggedAtMs === loggedAtMs)
+  if (isRepeated || before?.leaderId === leaderId) return terms
+  if (after?.leaderId === leaderId) return terms.with(place, { ...after, loggedAtMs })
+  const added = terms.toSpliced(Math.min(place, lastPlaceAt(terms, loggedAtMs)), 0, logged)
+  return added.length > TERMS_MAX ? added.toSpliced(added.findIndex(isOnlyLogged), 1) : added
+}
+
+function withClaimInGroup(terms: readonly Term[], claim: Claim): readonly Term[] {
+  const { groupId, leaderId, source, atMs: loggedAtMs } = claim
+  if (source === 'log')
+    return loggedAtMs === undefined
+      ? terms
+      : withLogged(terms, { ...blankTerm(groupId), leaderId, loggedAtMs, sources: [source] })
+  const proven = terms.filter((each) => !isOnlyLogged(each))
+  return terms.filter(isOnlyLogged).reduce(withLogged, withProven(proven, claim))
 }
 
 const isOf = (term: Term, groupId: string): boolean => term.groupId === groupId || term.groupId === UNNAMED_GROUP
@@ -152,16 +197,14 @@ export const termsOf = (terms: readonly Term[], groupId: string): Term[] => term
  */
 export function formerTermOf(next: Term, terms: readonly Term[]): Term | undefined {
   const earlier = termsOf(terms.slice(0, terms.indexOf(next)), next.groupId)
-  const others = earlier.filter(({ leaderId }) => leaderId !== null && leaderId !== next.leaderId)
+  const others = earlier.filter(
+    (each) => each.leaderId !== null && each.leaderId !== next.leaderId && !isOnlyLogged(each),
+  )
   return (
     earlier.findLast((each) => each.sources.includes('poll') || (each.isPlanned && others.includes(each))) ??
     others.at(-1)
   )
 }
-
-/** Returns the last member that is known to have led before a time; null if there is none, or nothing names it. */
-export const leaderAt = (terms: readonly Term[], atMs: number): string | null =>
-  terms.findLast(({ seen }) => seen !== null && seen.fromMs <= atMs)?.leaderId ?? null
 
 export const withClaim = (terms: readonly Term[], claim: Claim): readonly Term[] => [
   ...terms.filter((each) => !isOf(each, claim.groupId)),

@@ -1,11 +1,12 @@
 /** A cluster as operations see it, managed or attached, with the verbs that other modules add. */
+import { promotionTimes } from '#core/leadership'
 import { canFire } from './engines'
 import { withMaintenanceVerb } from './maintenance/verb'
 import type { Modules } from './modules'
 import type { OperableCluster } from './operations/ports'
 
 async function withAllVerbs(modules: Modules, clusterId: string): Promise<OperableCluster | null> {
-  const { managed, operations, traffic } = modules
+  const { managed, traffic } = modules
   const { registry, live, leadership } = modules.clusters
   const { engines } = modules.engines
   await modules.engines.loaded()
@@ -18,7 +19,7 @@ async function withAllVerbs(modules: Modules, clusterId: string): Promise<Operab
       ...cluster,
       verbs: async () => [...(await cluster.verbs()), ...own],
       lastResponses: () => leadership.lastReports(clusterId),
-      promotedAtMs: () => operations.operations.promotedAtMs(clusterId),
+      promotedAtMs: () => promotionTimes(leadership.of(clusterId).terms),
     },
   )
 }

@@ -34,7 +34,6 @@ import {
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied, topologyChange } from './preflight'
 import type { Change } from './progress'
-import { Promotions } from './promotions'
 import { recover } from './recovery'
 import * as refusals from './refusals'
 import { listLostCommits, LostWritesCounter } from './repair/lost-writes'
@@ -105,7 +104,6 @@ export class Operations {
     runOf: (id) => this.runOf(id),
     recover: (id, signal) => this.#recover(id, signal).catch(() => false),
   })
-  readonly #promotions = new Promotions()
   /** By plan id. A request to continue one of these only follows it. */
   readonly #resumedUnasked = new Map<string, Promise<unknown>>()
   #isClosed = false
@@ -285,7 +283,6 @@ export class Operations {
 
   /** Takes each observation of an attached cluster, and adds the run that holds the cluster up. */
   annotate(observation: NodeObservation): NodeObservation {
-    this.#promotions.observe(observation)
     return withUnfinishedRun(observation, this.latestRun(observation.clusterId))
   }
 
@@ -302,10 +299,6 @@ export class Operations {
         return { id, title, description, risk, inputs, whyNot: verb.whyNot?.(snapshot) ?? null }
       }),
     )
-  }
-
-  promotedAtMs(clusterId: string): Record<string, number> {
-    return this.#promotions.of(clusterId, this.#store.runs())
   }
 
   latestRun(clusterId: string): Run | null {

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { UnreadSource } from '#contract/diagnosis'
 import type { Gap } from '#contract/incidents'
+import { termsOf, type Claim } from '#core/leadership'
 import type { ClusterMoment } from '#core/observation'
 import type { ClustersModule } from '../../clusters/module'
 import type { DiagnosisModule } from '../../diagnosis/module'
@@ -240,7 +241,18 @@ export class CatchUp {
     const isAway = findings.unread.some(({ source, code }) => source !== 'engine' && code === 'unreachable')
     if (isAway) retryAtMs.set(ended, nowMs + Math.max(LIMITS.retryMs, nowMs - gap.toMs))
     else retryAtMs.delete(ended)
+    this.#addClaims(clusterId, findings.claims)
     place(findings)
+  }
+
+  /** Steps rest on the latest term, so a log may only fill in what came before that. */
+  #addClaims(clusterId: string, claims: readonly Claim[]): void {
+    const { of, add } = this.#modules.clusters.leadership
+    for (const claim of claims) {
+      const latest = termsOf(of(clusterId).terms, claim.groupId).at(-1)
+      const isEarlier = (claim.atMs ?? Infinity) <= (latest?.seen?.untilMs ?? -Infinity)
+      if (claim.source !== 'log' || isEarlier) add(clusterId, { kind: 'claim', claim })
+    }
   }
 
   /** An operation can outlast the console that started it, or run from the command line. */

@@ -120,7 +120,7 @@ export class LeaderTermTracker {
       const missedSinceMs = lastSeenMs < atMs || isPlanned ? lastSeenMs : hungSinceMs
       this.leaderlessPeriod = {
         from: before,
-        formerLeaderId: before ? before.leaderId : leaderAt(snapshot.leadership.terms(), atMs),
+        formerLeaderId: before ? before.leaderId : leaderAt(snapshot.leadership.terms(), Infinity),
         sinceMs: atMs,
         missedSinceMs,
         countedMs: 0,

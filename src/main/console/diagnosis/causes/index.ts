@@ -4,6 +4,7 @@ import { rootCauseOf, type Diagnosis, type Evidence } from '#contract/diagnosis'
 import { affectedClusterIds, type Incident } from '#contract/incidents'
 import type { Log } from '#contract/ports'
 import { localize, t } from '#core/base'
+import { hasLedBetween, type LeadershipHistory } from '#core/leadership'
 import type { ExpectedMember, NodeObservation } from '#core/observation'
 import type { ClusterDerivation } from '#core/observe'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
@@ -29,6 +30,7 @@ export interface CausePorts extends Readers {
     readonly storeId: string | null
     readonly members: readonly ExpectedMember[]
   } | null
+  readonly leadership: (clusterId: string) => LeadershipHistory
   readonly hostOf: (clusterId: string, nodeId: string) => string | null
   /** False while evidence has to wait for the polls. */
   readonly takeTurn?: () => boolean
@@ -410,7 +412,7 @@ export class Causes {
   #membersOf(clusterId: string, { sinceMs, untilMs }: Incident): OpenMember[] {
     const { members = [], engine = '' } = this.#ports.cluster(clusterId) ?? {}
     return members.map(({ id: nodeId, name }) => {
-      const { downtime, led } = this.#sightings.get(clusterId)?.members.get(nodeId) ?? {}
+      const { downtime } = this.#sightings.get(clusterId)?.members.get(nodeId) ?? {}
       const isDuring =
         downtime &&
         downtime.downAtMs <= (untilMs ?? Infinity) &&
@@ -421,7 +423,7 @@ export class Causes {
         name,
         engine,
         host: this.#ports.hostOf(clusterId, nodeId),
-        wasLeader: !!led && led[0] < sinceMs && led[1] >= sinceMs - TIMING.shutdownMs,
+        wasLeader: hasLedBetween(this.#ports.leadership(clusterId), nodeId, sinceMs - TIMING.shutdownMs, sinceMs),
         downtime: isDuring ? downtime : null,
         lines: [],
         hostStates: [],

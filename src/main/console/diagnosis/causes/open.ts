@@ -33,6 +33,7 @@ export function openCauses(modules: Needs, logs: Logs): Causes {
         }
       )
     },
+    leadership: clusters.leadership.of,
     hostOf: (...member) => {
       const service = hosts.members.serviceOf(...member)
       return service && hosts.members.placeAt(service).name

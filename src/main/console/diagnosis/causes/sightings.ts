@@ -1,4 +1,4 @@
-/** Remembers from the polls when each member last responded and led, and when each cluster accepted no writes. */
+/** Remembers from the polls when each member last responded, and when each cluster accepted no writes. */
 import type { NodeObservation } from '#core/observation'
 import type { ClusterDerivation } from '#core/observe'
 import type { CounterSource } from '../../engines/cause-table'
@@ -6,8 +6,6 @@ import { TIMING, type Downtime } from './capture'
 
 export interface Sighting {
   upAtMs: number | null
-  /** Its latest period as a leader. */
-  led: [fromMs: number, untilMs: number] | null
   /** The latest. */
   downtime: Downtime | null
   /** Null while it is down. */
@@ -45,22 +43,14 @@ export class Sightings {
   }
 
   #see(observation: NodeObservation): void {
-    const { nodeId, atMs, reachability, groups, isUnpolled } = observation
+    const { nodeId, atMs, reachability, isUnpolled } = observation
     if (isUnpolled || reachability === 'auth-failed') return
-    const seen = this.members.get(nodeId) ?? {
-      upAtMs: null,
-      led: null,
-      downtime: null,
-      observation: null,
-      beforeSilence: null,
-    }
+    const seen = this.members.get(nodeId) ?? { upAtMs: null, downtime: null, observation: null, beforeSilence: null }
     this.members.set(nodeId, seen)
-    const { upAtMs, downtime, led, observation: last } = seen
+    const { upAtMs, downtime, observation: last } = seen
     seen.observation = reachability === 'ok' ? observation : null
     if ((last === null) !== (seen.observation === null)) this.changeCount += 1
     if (reachability === 'ok') {
-      const role = groups[0]?.role
-      if (role === 'leader' || role === 'primary') seen.led = [led?.[1] === upAtMs ? led[0] : atMs, atMs]
       if (downtime?.isOver === false) seen.downtime = { ...downtime, isOver: true }
       seen.upAtMs = atMs
       return

@@ -1,10 +1,11 @@
 /** Joins a group's absences and promotions into disruptions, and tells failures from planned work. Pure. */
+import { leaderAt, type Term } from '#core/leadership'
 import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
 import { isOfClient, type Line } from '../causes/lines'
 import { isCleanRestart, RESTART_MS_MAX, type Absence } from './absences'
 import { correctedMs, groupOf, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
-import { Leadership, polledLeader, type Promotion } from './leadership'
+import { polledLeader, promotionsIn, termsIn, type Promotion } from './leadership'
 import { isWipe } from './wipes'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
@@ -40,7 +41,22 @@ interface Group extends Period {
   /** The cluster's sentinels, which are a group of their own. */
   readonly watchers: readonly Witness[]
   readonly absences: readonly Absence[]
-  readonly leadership: Leadership
+  readonly promotions: readonly Promotion[]
+  readonly terms: readonly Term[]
+}
+
+/** Undefined if nothing tells. */
+function leaderBefore(atMs: number, { members, terms, promotions }: Group): Witness | undefined {
+  const leaderId = leaderAt(terms, atMs)
+  const named = members.find(({ nodeId }) => nodeId === leaderId)
+  return named ?? (promotions.length === 0 ? polledLeader(members, 'after') : undefined)
+}
+
+/** A successor whose promotion is not dated may have logged as the leader since. */
+function predecessorOf({ member, atMs, source }: Promotion, group: Group): Witness | undefined {
+  if (source !== 'comparison') return leaderBefore(atMs, group)
+  const terms = group.terms.filter(({ leaderId }) => leaderId !== member.nodeId)
+  return leaderBefore(Infinity, { ...group, terms }) ?? polledLeader(group.members, 'before')
 }
 
 const linesOf = (members: readonly Witness[], fromMs: number, toMs: number): Line[] =>
@@ -137,8 +153,8 @@ function isFirstElection({ member, atMs, source }: Promotion): boolean {
 
 function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disruption[] {
   const { member: successor, atMs, source, writableAtMs } = promotion
-  const { members, leadership, fromMs } = group
-  const known = leadership.predecessorOf(promotion)
+  const { members, fromMs } = group
+  const known = predecessorOf(promotion, group)
   const absence = absenceBefore(promotion, known, sinceMs, group)
   const suspect = known ?? absence?.member
   const lateMs = suspect === successor ? atMs : atMs + faultMs
@@ -200,25 +216,25 @@ function staysRefused({ lines, table }: Witness, sinceMs: number): boolean {
 }
 
 /** A leader whose log merely ends is down if all of its replicas have lost it for good. */
-function isLostLeader({ member, downAtMs }: Absence, { members, leadership }: Group): boolean {
+function isLostLeader({ member, downAtMs }: Absence, group: Group): boolean {
   if (downAtMs === null) return false
-  const peers = members.filter((each) => each !== member)
+  const peers = group.members.filter((each) => each !== member)
   const replicas = peers.filter((each) => wasFollowing(each, downAtMs))
-  const leader = leadership.leaderBefore(downAtMs)
+  const leader = leaderBefore(downAtMs, group)
   const hasLed = leader ? leader === member : replicas.length === peers.length && !wasFollowing(member, downAtMs)
   return hasLed && replicas.length > 0 && replicas.every((each) => staysRefused(each, downAtMs))
 }
 
 /** For an absence that no promotion has followed. */
 function failureOf(absence: Absence, group: Group): Disruption[] {
-  const { members, leadership, toMs } = group
+  const { members, toMs } = group
   const { member, ending, upAtMs, downAtMs, backAtMs, hasFailedToStart } = absence
   const vacancy = { workedAtMs: upAtMs, stoppedAtMs: downAtMs, lastedUntilMs: backAtMs, resumedAtMs: backAtMs }
   const failure = { atMs: downAtMs, member, absence }
   if (isWipe(absence, members)) return [{ ...failure, vacancy, isWipe: true }]
   if (ending === 'observed' || isCleanRestart(absence)) return []
   if (ending === 'presumed' && !isLostLeader(absence, group)) return []
-  const leader = ending === 'presumed' ? member : leadership.leaderBefore(downAtMs ?? toMs)
+  const leader = ending === 'presumed' ? member : leaderBefore(downAtMs ?? toMs, group)
   const areOthersReplicas =
     !polledLeader(members, 'after') &&
     members.every((each) => each === member || groupOf(each.after)?.rule === 'primary')
@@ -233,10 +249,10 @@ function failureOf(absence: Absence, group: Group): Disruption[] {
 
 /** The last leader has stepped down, and nobody has followed. */
 function lastingVacancy(group: Group): Disruption[] {
-  const { members, leadership, fromMs, toMs } = group
+  const { members, promotions, fromMs, toMs } = group
   const isLed = polledLeader(members, 'after') !== undefined
   if (isLed || !members[0]?.table?.lines.some(([kind]) => kind === 'promoted')) return []
-  const last = leadership.promotions.at(-1)
+  const last = promotions.at(-1)
   const line = stepDownIn(linesOf(last ? [last.member] : members, last?.atMs ?? fromMs, toMs), group)
   if (line === undefined) return []
   const { atMs, nodeId } = line
@@ -250,11 +266,9 @@ export function disruptionsOf(
   absences: readonly Absence[],
   period: Period,
 ): Disruption[] {
-  const leadership = new Leadership(members, period)
-  const group = { ...period, members, watchers, absences, leadership }
-  const takeovers = leadership.promotions.flatMap((each, at, all) =>
-    takeoverOf(each, all[at - 1]?.atMs ?? period.fromMs, group),
-  )
+  const promotions = promotionsIn(members, period)
+  const group = { ...period, members, watchers, absences, promotions, terms: termsIn(members, period) }
+  const takeovers = promotions.flatMap((each, at, all) => takeoverOf(each, all[at - 1]?.atMs ?? period.fromMs, group))
   const others = absences.filter((each) => takeovers.every(({ absence }) => absence !== each))
   return [...takeovers, ...others.flatMap((each) => failureOf(each, group)), ...lastingVacancy(group)]
 }

@@ -1,6 +1,7 @@
 /** Finds the failovers, crashes and outages of an unobserved period, each with its bounds and diagnosis. Pure. */
 import type { Diagnosis } from '#contract/diagnosis'
 import type { DurationBounds } from '#contract/judgement'
+import type { Claim } from '#core/leadership'
 import type { GroupObservation } from '#core/observation'
 import { isLeaderRole } from '#core/observe/group-state'
 import type { Discarded } from '../../engines/cause-table'
@@ -11,7 +12,7 @@ import { absencesOf, type Absence } from './absences'
 import { captureOf } from './capture'
 import { disruptionsOf, type Disruption, type Vacancy } from './disruptions'
 import { groupOf, isAbsent, signsOf, witnessesOf, type PastEvidence, type Period, type Witness } from './evidence'
-import { hasLaterTerm, wasPromotedBySentinel } from './leadership'
+import { claimsOf, hasLaterTerm, wasPromotedBySentinel } from './leadership'
 
 const { slackMs, togetherMs, faultMs } = TIMING
 /** The newest are kept. */
@@ -226,6 +227,9 @@ function episodeOf(
     diagnosis,
   }
 }
+
+export const findClaims = (evidence: PastEvidence): Claim[] =>
+  groupsOf(witnessesOf(evidence)).flatMap((members) => claimsOf(members, evidence))
 
 /** Oldest first. A cluster's first start and its clean restarts give none. */
 export function findEpisodes(evidence: PastEvidence): Episode[] {

@@ -70,12 +70,6 @@ const isSign = (entry: LogEntry, sign: Sign, table: CauseTable | undefined): boo
 export const signsOf = ({ lines, table }: Witness, sign: Sign): Line[] =>
   lines.filter((line) => isSign(line, sign, table))
 
-/** True for the entries that episodes are made of. */
-export const isLandmark = (entry: LogEntry, table: CauseTable | undefined): boolean => {
-  const { kind, clears } = recognise(entry, table)
-  return (kind !== null && kind !== 'routine') || !!clears || SIGNS.some((sign) => isSign(entry, sign, table))
-}
-
 const SHARED_LANDMARKS = ['signal', 'shutdown', 'panic', 'main process exited', 'killed process', 'no space left']
 const DEFAULT_LANDMARKS = ['start', 'stopping', 'leader', 'controller', 'is ready']
 

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto'
 import type { UnreadSource } from '#contract/diagnosis'
 import { localize, t } from '#core/base'
+import type { Claim } from '#core/leadership'
 import type { ClusterMoment, NodeObservation } from '#core/observation'
 import type { EnginesModule } from '../../engines/module'
 import type { HostsModule } from '../../hosts/module'
@@ -9,7 +10,7 @@ import { operationSettingsCollection } from '../../operations/settings'
 import type { PlatformModule } from '../../platform/module'
 import { unreadOf } from '../causes/diagnose'
 import type { Logs } from '../logs'
-import { findEpisodes, type Episode } from './episodes'
+import { findClaims, findEpisodes, type Episode } from './episodes'
 import { groupOf, isAbsent, witnessesOf, type PastEvidence, type Period } from './evidence'
 import { findOnsets, type Onset } from './onset'
 import { PastReader, type PastReaders } from './reader'
@@ -25,6 +26,7 @@ type Polls = Readonly<Record<'before' | 'first' | 'settled', ClusterMoment | nul
 
 export interface PastFindings {
   readonly episodes: readonly Episode[]
+  readonly claims: readonly Claim[]
   readonly onsets: readonly Onset[]
   readonly absentIds: readonly string[]
   readonly unread: readonly UnreadSource[]
@@ -41,6 +43,7 @@ const CAPTURE_OFF = {
 
 const findingsOf = (evidence: PastEvidence): PastFindings => ({
   episodes: findEpisodes(evidence),
+  claims: findClaims(evidence),
   onsets: findOnsets(evidence),
   absentIds: evidence.members.flatMap(({ nodeId, after }) => (after && isAbsent(after) ? nodeId : [])),
   unread: unreadOf({ members: witnessesOf(evidence) }),

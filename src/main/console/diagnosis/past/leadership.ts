@@ -1,4 +1,5 @@
-/** Works out who led one replication group at which time. Pure. */
+/** Finds the claims of logs and engines on who led one replication group in an unobserved period. Pure. */
+import { dataGroupOf, EMPTY_HISTORY, withEvidence, type Claim, type Term } from '#core/leadership'
 import { knownOr, type Epoch } from '#core/observation'
 import { isLeaderRole } from '#core/observe/group-state'
 import { TIMING } from '../causes/capture'
@@ -77,49 +78,45 @@ export function wasPromotedBySentinel({ nodeId }: Witness, witnesses: readonly W
   )
 }
 
-export class Leadership {
-  /** Those within the period, oldest first. */
-  readonly promotions: Promotion[]
-  /** The moments at which a member is known to have led, oldest first. */
-  readonly #claims: { readonly member: Witness; readonly atMs: number }[]
-  readonly #first: Witness | undefined
-  readonly #last: Witness | undefined
+/** Oldest first. The engine's own history adds what no log shows. */
+function datedPromotions(members: readonly Witness[]): Promotion[] {
+  const logged = members.flatMap(loggedPromotions)
+  const remembered = rememberedPromotions(members).filter(
+    ({ member, atMs }) => !between(logged, atMs - faultMs, atMs + togetherMs).some((each) => each.member === member),
+  )
+  return [...logged, ...remembered].sort(byTime)
+}
 
-  constructor(members: readonly Witness[], { fromMs, toMs }: Period) {
-    const logged = members.flatMap(loggedPromotions)
-    const remembered = rememberedPromotions(members).filter(
-      ({ member, atMs }) => !between(logged, atMs - faultMs, atMs + togetherMs).some((each) => each.member === member),
-    )
-    const dated = [...logged, ...remembered].sort(byTime)
-    const first = polledLeader(members, 'before')
-    const last = polledLeader(members, 'after')
-    this.promotions = between(dated, fromMs, toMs)
-    this.#first = first
-    this.#last = last
-    this.#claims = [
-      ...dated,
-      ...(first ? [{ member: first, atMs: fromMs }] : []),
-      ...members.flatMap((member) => signsOf(member, 'leads').map(({ atMs }) => ({ member, atMs }))),
-    ].sort(byTime)
-    if (last === undefined) return
-    const latest = this.promotions.at(-1)?.member ?? first
-    const earlier = groupOf(last.before)
-    const hasFollowed = earlier ? !isLeaderRole(earlier) : between(signsOf(last, 'follows'), fromMs, toMs).length > 0
-    const isReelected = this.promotions.length === 0 && hasLaterTerm(last)
-    if (latest ? latest !== last || isReelected : hasFollowed)
-      this.promotions.push({ member: last, atMs: toMs, source: 'comparison', writableAtMs: toMs })
-  }
+/** Returns those within the period, oldest first. */
+export function promotionsIn(members: readonly Witness[], { fromMs, toMs }: Period): Promotion[] {
+  const dated = between(datedPromotions(members), fromMs, toMs)
+  const last = polledLeader(members, 'after')
+  if (last === undefined) return dated
+  const latest = dated.at(-1)?.member ?? polledLeader(members, 'before')
+  const earlier = groupOf(last.before)
+  const hasFollowed = earlier ? !isLeaderRole(earlier) : between(signsOf(last, 'follows'), fromMs, toMs).length > 0
+  const isReelected = dated.length === 0 && hasLaterTerm(last)
+  const isNew = latest ? latest !== last || isReelected : hasFollowed
+  return isNew ? [...dated, { member: last, atMs: toMs, source: 'comparison', writableAtMs: toMs }] : dated
+}
 
-  /** Undefined if nothing tells. */
-  leaderBefore(atMs: number): Witness | undefined {
-    const claim = this.#claims.findLast((each) => each.atMs < atMs)
-    return claim?.member ?? (this.promotions.length === 0 ? this.#last : undefined)
-  }
+/** Returns the promotions that the stored history may lack. Only a poll can name their group. */
+export function claimsOf(members: readonly Witness[], period: Period): Claim[] {
+  const groupId = members.map(({ after }) => dataGroupOf(after)).find(Boolean)?.groupId
+  return promotionsIn(members, period).flatMap(({ member, atMs, source }) =>
+    groupId === undefined || source === 'comparison' ? [] : { groupId, leaderId: member.nodeId, atMs, source },
+  )
+}
 
-  /** A successor whose promotion is not dated may have logged as the leader since. */
-  predecessorOf({ member, atMs, source }: Promotion): Witness | undefined {
-    return source === 'comparison'
-      ? (this.#claims.findLast((each) => each.member !== member)?.member ?? this.#first)
-      : this.leaderBefore(atMs)
-  }
+/** Builds a history of the period alone. No step rests on it, so all its claims count as those of logs, by their times. */
+export function termsIn(members: readonly Witness[], { fromMs }: Period): readonly Term[] {
+  const first = polledLeader(members, 'before')
+  return [
+    ...datedPromotions(members),
+    ...(first ? [{ member: first, atMs: fromMs }] : []),
+    ...members.flatMap((member) => signsOf(member, 'leads').map(({ atMs }) => ({ member, atMs }))),
+  ]
+    .sort(byTime)
+    .map(({ member, atMs }): Claim => ({ groupId: '', leaderId: member.nodeId, atMs, source: 'log' }))
+    .reduce((history, claim) => withEvidence(history, { kind: 'claim', claim }), EMPTY_HISTORY).terms
 }
