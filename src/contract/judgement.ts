@@ -90,6 +90,10 @@ export interface NextStep {
   readonly clusterId: string
   readonly member: NamedMember | null
   readonly action: NextAction
+  /** For programs: the precautions that the sentence includes, such as `data` or `own-writes`. */
+  readonly precautions?: readonly string[]
+  /** What to do if the step cannot be followed. It may give up writes, so it is never the step itself. */
+  readonly wayOut?: NextStep
 }
 
 /** An operation that ran through Quorate during the incident. */

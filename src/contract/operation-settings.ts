@@ -99,6 +99,12 @@ export const controlledServices = (services: Readonly<Record<string, Service>>):
     ),
   )
 
+/** For reading a member's files, which needs no host commands. */
+export const readableServices = (services: Readonly<Record<string, Service>>): Record<string, ControlledService> =>
+  controlledServices(
+    Object.fromEntries(Object.entries(services).map(([id, service]) => [id, { stop: '', start: '', ...service }])),
+  )
+
 export const serviceFlag = (field: string): string =>
   field === 'logFiles' ? '--log-file' : `--${field.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`
 

@@ -80,6 +80,7 @@ export const VERB_IDS = [
   'bootstrap',
   'cancel',
   'confirm-primary',
+  'declare-lost',
   'defragment',
   'drop-slot',
   'failover',
@@ -106,6 +107,9 @@ export const VERB_IDS = [
   'upgrade',
 ] as const
 export type VerbId = (typeof VERB_IDS)[number]
+
+/** True for a verb that only records a decision. It sends nothing to a member, so a read-only cluster allows it. */
+export const isDecision = (verb: string | undefined): boolean => verb === 'confirm-primary' || verb === 'declare-lost'
 
 export interface VerbDescription {
   readonly id: string

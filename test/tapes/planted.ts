@@ -37,7 +37,7 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
     tape: 'redis.port-in-use',
     mode: 'no-hosts',
     isUngraded: true,
-    file: 'incidents/judge/precautions.ts',
+    file: 'incidents/judge/verdicts.ts',
     from: /precededBy = .*?=>/,
     to: '$& chosen ??',
   },

@@ -58,7 +58,8 @@ const withMember = (history: LeadershipHistory, memberId: string, change: Member
   members: withRecord(history.members, memberId, change),
 })
 
-const afterGap = (record: MemberRecord): MemberRecord =>
+/** Files may have changed too, so they are read again. */
+const afterGap = ({ files: _files, ...record }: MemberRecord): MemberRecord =>
   record.fate === 'responding' ? { ...record, fate: 'unobserved' } : record
 
 /** Repeating a piece of evidence changes nothing. */

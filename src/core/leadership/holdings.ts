@@ -162,7 +162,9 @@ export const isSuperseded = (own: Holding, other: Holding, group: Group): boolea
 function standsAlone(own: Holding, { terms, holdings }: Group): boolean {
   const at = termIndexOf(own, terms)
   const isWitnessed = terms[at]?.sources.some((each) => each === 'poll' || each === 'operation') === true
-  return !isWitnessed && !holdings.some((each) => each !== own && termIndexOf(each, terms) === at)
+  const follows = (each: Holding): boolean =>
+    termIndexOf(each, terms) === at || (each.basis === 'poll' && each.report?.peerStatus?.[own.id] !== undefined)
+  return !isWitnessed && !holdings.some((each) => each !== own && follows(each))
 }
 
 /** True unless the member may hold more than is known of it. A primary wrote on after its last report. */

@@ -5,6 +5,14 @@ export { groupAround, IDLE_BYTES_MAX, shortfallOf, wasReplaced, type Group, type
 export { hasLedBetween, leaderAt, promotionTimes } from './leaders'
 export { failoversIn, lossBetween, type Failover, type Loss } from './loss'
 export { dataGroupOf, recordOf, reportsPosition, type MemberRecord } from './members'
-export { promotionRiskOf, returnRiskOf, type ReturnRisk, type Stakes } from './return-risk'
+export {
+  isAccountedFor,
+  promotionRiskOf,
+  returnRiskOf,
+  successorOf,
+  unreadHolderIds,
+  type ReturnRisk,
+  type Stakes,
+} from './return-risk'
 export { termOfReport } from './tenure'
 export { termsOf, type Claim, type Discarded, type Term } from './terms'

@@ -1,5 +1,5 @@
 /** What the return of a member that does not respond, or the promotion of one that does, would put at stake. */
-import type { ClusterMoment } from '../observation'
+import { isDown, type ClusterMoment } from '../observation'
 import { furthestReplica, isPromotable } from '../observe/furthest'
 import { isLeaderRole } from '../observe/group-state'
 import { leadsAlone } from './claims'
@@ -15,7 +15,7 @@ import {
   type Group,
   type Holding,
 } from './holdings'
-import { recordOf } from './members'
+import { recordOf, reportsPosition } from './members'
 
 /** The members that hold writes which the would-be primary lacks, the furthest first. */
 interface Loss {
@@ -56,16 +56,16 @@ function ownWritesOf(own: Holding, leader: Holding, group: Group): Amount | unde
 
 function besideLeader(own: Holding, leader: Holding, group: Group, isUnobserved: boolean): ReturnRisk {
   const leaderId = leader.id
+  const wasPrimary = hasLed(own) || (own.files.role === 'primary' && !own.group?.sources?.length)
   const mayLead = keepsRole(leader) && own.files.role !== 'replica'
-  if (mayLead && hasLed(own)) return { kind: 'second-primary', leaderId }
+  if (mayLead && wasPrimary) return { kind: 'second-primary', leaderId }
   const isOverwritten = (leader.report?.persistence !== undefined || !keepsRole(leader)) && !own.isEmpty
   const amount = isOverwritten ? ownWritesOf(own, leader, group) : undefined
   if (amount) return { kind: 'loses-own', leaderId, amount }
   const isUnseen = own.group === undefined || isUnobserved
   // A promotion that nobody saw may have replaced this member.
   const mayHaveLed = isUnseen && leader.group?.forkedAt !== undefined && own.end?.lineage !== leader.end?.lineage
-  if ((isOverwritten && hasLed(own)) || (mayHaveLed && !mayLead && !own.isEmpty))
-    return { kind: 'own-writes', leaderId }
+  if ((isOverwritten && wasPrimary) || (mayHaveLed && !mayLead && !own.isEmpty)) return { kind: 'own-writes', leaderId }
   return mayLead && isUnseen ? { kind: 'role', leaderId } : SOUND
 }
 
@@ -77,7 +77,8 @@ function mayLead(own: Holding, { holdings, namedId }: Group): boolean {
   const isAutomatic =
     namedId !== undefined ||
     holdings.some(({ group, report }) => group && ((group.failover ?? 'automatic') !== 'manual' || report?.manager))
-  const isReplica = own.role === 'replica' && (own.files.role !== undefined || own.basis === 'final')
+  // Only a shard's member stores every change of its role.
+  const isReplica = own.files.role === 'replica' || (own.group?.kind === 'shard' && own.role === 'replica')
   const isUnknown = holdings.every(({ group }) => group === undefined)
   const isOnlyCandidate = own.group?.kind !== 'shard' && !holdings.some((each) => isReplicaNow(each) && !each.isEmpty)
   return !isReplica || ((isAutomatic || isUnknown) && isOnlyCandidate)
@@ -108,7 +109,7 @@ function riskOfLeading(own: Holding, others: readonly Holding[], group: Group): 
 /** A process that only hangs or is cut off still has what it had, whatever its files hold. */
 function riskOfResuming(own: Holding, others: readonly Holding[], group: Group): ReturnRisk {
   const risk = riskOfLeading(own, others, group)
-  if (risk.kind === 'superseded' || own.role === 'replica' || group.terms.at(-1)?.leaderId !== own.id) return risk
+  if (risk.kind === 'superseded' || own.files.role === 'replica' || group.terms.at(-1)?.leaderId !== own.id) return risk
   const rivals = others.filter(({ role, basis, files }) => role !== 'replica' || (basis === 'outdated' && !files.role))
   const unknownIds = rivals.flatMap((other) =>
     wasReplaced(other.id, group) || shortfallOf(own, other, group) === 'none' ? [] : other.id,
@@ -130,8 +131,12 @@ function stakesOf(own: Holding, group: Group, riskOf: typeof riskOfLeading): Sta
 }
 
 /** True where members are promoted. An election keeps every acknowledged write by itself. */
-const hasPrimary = ({ holdings, namedId }: Group): boolean =>
-  namedId !== undefined || holdings.some(({ group, files }) => (group ? group.rule === 'primary' : files.role))
+function hasPrimary({ holdings, namedId }: Group): boolean {
+  const rules = holdings.flatMap(({ group }) => (group ? (group.rule ?? 'majority') : []))
+  if (rules.length > 0) return rules.includes('primary')
+  // Only the drivers of engines that promote read files.
+  return namedId !== undefined || holdings.some(({ files }) => files.role ?? files.failure)
+}
 
 /** `mayRun`: the member's process may still exist, and would go on instead of starting from its files. */
 export function returnRiskOf(
@@ -162,3 +167,39 @@ export function promotionRiskOf(memberId: string, moment: ClusterMoment, history
   const own = group.holdings.find(({ id }) => id === memberId)
   return own ? stakesOf(own, group, riskOfLeading) : { risk: SOUND, forfeitedIds: [] }
 }
+
+/** Returns the latest leader, if that has replaced the member and may still hold writes that the member lacks. */
+export function successorOf(memberId: string, moment: ClusterMoment, history: LeadershipHistory): string | undefined {
+  const group = groupAround(memberId, moment, history)
+  const [own, last] = [memberId, group.terms.at(-1)?.leaderId].map((id) =>
+    group.holdings.find((each) => each.id === id),
+  )
+  if (!own || !last || last.isDeclaredLost || !wasReplaced(memberId, group)) return undefined
+  return shortfallOf(own, last, group) === 'none' ? undefined : last.id
+}
+
+/**
+ * True if a promotion need not wait for a member that does not respond: it was declared lost, or its process is gone
+ * and the candidate holds all that it has.
+ */
+export function isAccountedFor(
+  memberId: string,
+  candidateId: string,
+  moment: ClusterMoment,
+  history: LeadershipHistory,
+): boolean {
+  const group = groupAround(candidateId, moment, history)
+  const [own, other] = [candidateId, memberId].map((id) => group.holdings.find((each) => each.id === id))
+  if (!own || !other) return false
+  const isGone = moment.observations.some(({ nodeId, reachability }) => nodeId === memberId && isDown(reachability))
+  return other.isDeclaredLost || (isGone && other.basis === 'files' && shortfallOf(own, other, group) === 'none')
+}
+
+/** The members whose files matter now: they report no position, and their group does not elect its leader. */
+export const unreadHolderIds = (moment: ClusterMoment, history: LeadershipHistory): string[] =>
+  moment.observations.flatMap((observation) => {
+    if (reportsPosition(observation)) return []
+    const { holdings } = groupAround(observation.nodeId, moment, history)
+    const isElected = holdings.some(({ group }) => group !== undefined && group.rule !== 'primary')
+    return holdings.length === 0 || isElected ? [] : observation.nodeId
+  })

@@ -3,6 +3,7 @@ import { promotionTimes } from '#core/leadership'
 import { canFire } from './engines'
 import { withMaintenanceVerb } from './maintenance/verb'
 import type { Modules } from './modules'
+import { declareLostVerb } from './operations/declare-lost'
 import type { OperableCluster } from './operations/ports'
 
 async function withAllVerbs(modules: Modules, clusterId: string): Promise<OperableCluster | null> {
@@ -17,7 +18,11 @@ async function withAllVerbs(modules: Modules, clusterId: string): Promise<Operab
   return withMaintenanceVerb(
     cluster && {
       ...cluster,
-      verbs: async () => [...(await cluster.verbs()), ...own],
+      verbs: async () => [
+        ...(await cluster.verbs()),
+        ...own,
+        ...(cluster.readFiles ? [declareLostVerb(leadership.add)] : []),
+      ],
       lastResponses: () => leadership.lastReports(clusterId),
       promotedAtMs: () => promotionTimes(leadership.of(clusterId).terms),
     },

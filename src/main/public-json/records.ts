@@ -14,7 +14,7 @@ import { areTranslations, isTranslations } from '#core/base'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import type { Incident } from '#contract/incidents'
-import type { Judgement } from '#contract/judgement'
+import type { Judgement, NextStep } from '#contract/judgement'
 import { commandOf } from '#contract/judgement-command'
 import type { Run } from '#contract/plans'
 import { formatInEnglish } from '#console/engines/messages'
@@ -95,6 +95,15 @@ function publicDiagnosis({ quotedNodeIds: _internal, ...diagnosis }: Diagnosis, 
 /** `cause` and `lostWrites` are older keys of an incident, so the judgement's have other names. */
 function publicJudgement(judgement: Judgement, incidentId: string, nameOf: NameOf) {
   const { severity, title, cause, writes, lostWrites, toRepair, nextStep, occurrences, actions } = judgement
+  const publicStep = (step: NextStep) => ({
+    code: step.code,
+    text: formatInEnglish(step.sentence),
+    detail: step.detail ? formatInEnglish(step.detail) : null,
+    command: commandOf(step, { clusterName: nameOf(step.clusterId) ?? step.clusterId, incidentId }),
+    clusterId: step.clusterId,
+    member: step.member,
+    action: step.action,
+  })
   return {
     title: formatInEnglish(title),
     severity,
@@ -102,15 +111,7 @@ function publicJudgement(judgement: Judgement, incidentId: string, nameOf: NameO
     writes,
     loss: lostWrites,
     toRepair,
-    nextStep: nextStep && {
-      code: nextStep.code,
-      text: formatInEnglish(nextStep.sentence),
-      detail: nextStep.detail ? formatInEnglish(nextStep.detail) : null,
-      command: commandOf(nextStep, { clusterName: nameOf(nextStep.clusterId) ?? nextStep.clusterId, incidentId }),
-      clusterId: nextStep.clusterId,
-      member: nextStep.member,
-      action: nextStep.action,
-    },
+    nextStep: nextStep && { ...publicStep(nextStep), ...(nextStep.wayOut && { wayOut: publicStep(nextStep.wayOut) }) },
     occurrences,
     actions: actions.map(({ title: _title, ...action }) => action),
   }

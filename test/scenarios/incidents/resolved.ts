@@ -30,6 +30,7 @@ export class Resolved extends Standbys {
     }
     const { contexts } = this.evaluator.incidents
     contexts.verbsOf = async () => verbs.map((id) => ({ id, whyNot: null }))
+    contexts.leadershipOf = this.leadership.of
     contexts.situationOf = (snapshot) => this.situationOf(snapshot)
     this.pass(2)
   }
@@ -54,6 +55,7 @@ export class Resolved extends Standbys {
       operatorUser: null,
       replicationUser: null,
       lastResponses: this.leadership.lastReports('c1').filter(({ nodeId }) => nodeId in this.down),
+      leadership: this.leadership.of('c1'),
       succession: { primaryIds, incumbentId: last?.id ?? null, abandonedIds },
     }
     const subject = { ...this.live.whole('c1'), derivation, isPaused: false }

@@ -1,6 +1,7 @@
 /** An incident as text. Its judgement decides what is said. */
 import type { Evidence } from '#contract/diagnosis'
 import { changeCaveats, changeTime, type Incident } from '#contract/incidents'
+import type { NextStep } from '#contract/judgement'
 import { allowingCommand, commandOf } from '#contract/judgement-command'
 import { actionMessage, formatLasted, incidentFields, titleSentence } from '#contract/judgement-fields'
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
@@ -68,14 +69,16 @@ function nextStepLines(incident: Incident, nameOf: NameOf, hasDetail = false, is
   const step = incident.judgement.nextStep
   if (step === null) return []
   const clusterName = nameOf(step.clusterId) ?? step.clusterId
-  const commands = [
-    step.sentence.key === 'step.first.allow' ? allowingCommand(clusterName) : null,
-    commandOf(step, { clusterName, incidentId: shownIdOf(incident) }),
-  ]
+  const context = { clusterName, incidentId: shownIdOf(incident) }
+  const sentence = (each: NextStep): string[] => wrapped(`  ${oneLine(formatInEnglish(each.sentence))}`, 2)
+  const pasted = (command: string | null): string[] =>
+    command === null || !isStored ? [] : [`  ${pasteable(command)}`]
   return [
-    ...wrapped(`  ${oneLine(formatInEnglish(step.sentence))}`, 2),
+    ...sentence(step),
     ...(hasDetail && step.detail ? [`  ${oneLine(formatInEnglish(step.detail))}`] : []),
-    ...commands.flatMap((command) => (command === null || !isStored ? [] : `  ${pasteable(command)}`)),
+    ...pasted(step.sentence.key === 'step.first.allow' ? allowingCommand(clusterName) : null),
+    ...pasted(commandOf(step, context)),
+    ...(step.wayOut && isStored ? [...sentence(step.wayOut), ...pasted(commandOf(step.wayOut, context))] : []),
   ]
 }
 

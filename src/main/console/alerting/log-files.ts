@@ -15,7 +15,7 @@ import { findEpisodes } from '../diagnosis/past/episodes'
 import { toIncidentCard } from './incidents/card'
 import { createDraftRecord, type IncidentRecord } from './incidents/incident-record'
 import { UNCOUNTED } from './incidents/judge/effects'
-import { causeStep, open, step } from './incidents/judge/steps'
+import { causeStep, open, published, step } from './incidents/judge/steps'
 import { incidentOfEpisode } from './incidents/reconstruction'
 
 function recordOf({ clusterId, sinceMs, nodeIds }: Capture): IncidentRecord {
@@ -52,7 +52,7 @@ function withRemedy(incident: Incident, capture: Capture): Incident {
   const record = recordOf(capture)
   const cause = rootCauseOf(incident.diagnosis)
   const removal = cause && cause.isPresent !== false ? causeStep(record, cause) : null
-  const nextStep = removal ?? step(record, 'check-present', open('topology'))
+  const nextStep = published(removal ?? step(record, 'check-present', open('topology')))
   return { ...incident, judgement: { ...incident.judgement, nextStep: { ...nextStep, action: { kind: 'wait' } } } }
 }
 

@@ -176,7 +176,7 @@ export class AlertingModule implements Module {
         ? fail('not-found', t`There is no such cluster.`)
         : ok({
             atMs: this.#suspectedAtMs(clusterId),
-            isReading: this.#modules.diagnosis.positions.isPending(clusterId),
+            isReading: this.#modules.operations.operations.examiner.isPending(clusterId),
           })
     return {
       ...this.health.handlers,
@@ -326,7 +326,7 @@ export class AlertingModule implements Module {
   }
 
   #register(): void {
-    const { platform, clusters, operations, engines, diagnosis } = this.#modules
+    const { platform, clusters, operations, engines } = this.#modules
     platform.hooks.judged.register(() => this.#judged(clusters.live.latestView))
     platform.metricSources.push(this.receivers)
     clusters.lists.subscribe(() => this.badge.listChanged())
@@ -352,8 +352,9 @@ export class AlertingModule implements Module {
     this.incidents.contexts.isReadOnly = (clusterId) => operations.settings.settings(clusterId).mode === 'read-only'
     this.incidents.contexts.latestRunOf = (clusterId) => operations.operations.latestRun(clusterId)
     this.incidents.contexts.situationOf = (snapshot) => knownSituation(clusters, operations, snapshot)
+    this.incidents.contexts.leadershipOf = clusters.leadership.of
     this.incidents.contexts.isCatchingUp = (clusterId, seenAtMs) => this.#catchUp.isUnread(clusterId, seenAtMs)
-    this.incidents.contexts.positionsOf = (clusterId) => diagnosis.positions.of(clusterId)
+    this.incidents.contexts.isReadingFiles = (clusterId) => operations.operations.examiner.isPending(clusterId)
     engines.hooks.isOperating.register((clusterId) => isRunning(this.evaluator.runOf(clusterId) ?? { state: 'done' }))
     engines.idsChanging.subscribe((clusterId) =>
       this.incidents.recordPlannedChange(clusterId, platform.options.nowMs()),

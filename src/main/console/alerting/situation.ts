@@ -1,4 +1,4 @@
-/** What the gate would know of an attached cluster without asking a member or a host. */
+/** What the gate would know of an attached cluster now, without waiting for a member or a host. */
 import { controlledServices } from '#contract/operation-settings'
 import type { ClustersModule } from '../clusters/module'
 import type { Situation } from '../operations/gate/situation'
@@ -9,7 +9,7 @@ import type { IncidentSnapshot } from './incidents'
 /** Null for a managed cluster, whose members always return through their own protocol. */
 export function knownSituation(
   { registry, live, leadership }: ClustersModule,
-  { settings, fleetHooks }: OperationsModule,
+  { settings, fleetHooks, operations }: OperationsModule,
   { moment, derivation }: IncidentSnapshot,
 ): Situation | null {
   const { clusterId } = moment
@@ -26,6 +26,7 @@ export function knownSituation(
       operatorUser,
       replicationUser,
       lastResponses: leadership.lastReports(clusterId).filter(({ nodeId }) => !responds(moment, nodeId)),
+      leadership: leadership.of(clusterId),
       ...(succession && { succession }),
     },
     subject: { ...live.whole(clusterId), derivation, isPaused: info.paused },
@@ -34,6 +35,6 @@ export function knownSituation(
     dependents: [],
     lacksStore: false,
     hosts: new Map(),
-    starts: new Map(),
+    starts: operations.examiner.startsIn(moment),
   }
 }

@@ -15,7 +15,6 @@ import { openChanges } from './changes/open'
 import type { Logs } from './logs'
 import { logHandlers, openLogs } from './logs/handlers'
 import { Past } from './past'
-import { StoppedPositions } from './past/positions'
 import { sessionsHandlers } from './sessions/handlers'
 
 interface Needs {
@@ -31,7 +30,6 @@ export class DiagnosisModule implements Module {
   readonly causes: Causes
   readonly clientErrors: ClientErrors
   readonly past: Past
-  readonly positions: StoppedPositions
   readonly changes: Changes
   readonly #modules: Needs
 
@@ -39,7 +37,6 @@ export class DiagnosisModule implements Module {
     this.#modules = modules
     this.logs = openLogs(modules)
     this.past = new Past(modules, this.logs)
-    this.positions = new StoppedPositions(modules.hosts.members, modules.engines)
     this.clientErrors = new ClientErrors({
       logs: this.logs,
       hosts: modules.hosts.members,
@@ -66,7 +63,6 @@ export class DiagnosisModule implements Module {
 
   forget(clusterId: string): void {
     this.clientErrors.forget(clusterId)
-    this.positions.forget(clusterId)
     this.causes.forget(clusterId)
     this.changes.forget(clusterId)
   }

@@ -12,6 +12,7 @@ import type { Handlers } from '#wire/handlers'
 import type { ClusterUpdate } from '../module'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { ofKind } from './effects'
+import { Examiner } from './examiner'
 import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import { Gate, type GatePorts } from './gate'
@@ -36,6 +37,7 @@ import { checkConditions, isSatisfied, topologyChange } from './preflight'
 import type { Change } from './progress'
 import { recover } from './recovery'
 import * as refusals from './refusals'
+import { evidenceOfPlan } from './refused-plans'
 import { listLostCommits, LostWritesCounter } from './repair/lost-writes'
 import { areSameAdditions, restoreProcedure } from './restore'
 import { Runner } from './runner'
@@ -92,6 +94,7 @@ const offeredBy = async (cluster: OperableCluster): Promise<Verb<unknown>[]> =>
   (await cluster.verbs()).filter(({ isInternal }) => !isInternal)
 
 export class Operations {
+  readonly examiner: Examiner
   readonly #ports: GatePorts
   readonly #store: OperationStore
   readonly deadlines = (): number[] => this.#store.deadlines()
@@ -116,6 +119,7 @@ export class Operations {
       isOperatedOn: (clusterId, memberId) =>
         this.#runningOn(clusterId)?.procedure.steps.some((step) => step.memberId === memberId) === true,
     }
+    this.examiner = new Examiner(ports)
     this.#store = new OperationStore(ports)
     this.#shared = new SharedOperations(ports, this.#store, {
       takeOver: (...args) => this.#takeOver(...args),
@@ -129,6 +133,8 @@ export class Operations {
       const cluster = await this.#ports.cluster(clusterId)
       if (cluster === null) return NO_CLUSTER
       const made = await this.draft(cluster, { ...request, author: caller.name }, offeredBy(cluster))
+      const evidence = evidenceOfPlan(request, made, cluster.view().moment)
+      if (evidence !== null && !cluster.info.isManaged) this.#ports.fleet.addEvidence(clusterId, evidence)
       if ('code' in made) return ok({ refusal: made })
       const refusal = await this.keep(made)
       if (refusal !== null) return ok({ refusal })

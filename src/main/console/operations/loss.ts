@@ -2,7 +2,7 @@
 import { bySurface, joined, remedy, t } from '#core/base'
 import { OperationError, type Condition, type Procedure, type Reason, type Verb, type VerbRequest } from './verb'
 
-const LOSS_ACCEPTED = 'loss-accepted'
+export const LOSS_ACCEPTED = 'loss-accepted'
 
 /** A verb without the input, such as a maintenance, takes a waiver instead. */
 export const acceptsLoss = ({ inputs }: Verb<unknown>, { acceptLoss, waive }: VerbRequest): boolean =>
@@ -25,14 +25,14 @@ export const lossCondition = ({ inputs }: Verb<unknown>, { acceptLoss }: VerbReq
 })
 
 /** Adds the losses that the gate has found to the procedure's own. */
-export const statedLoss = (
+export function statedLoss(
   { loss }: Procedure<unknown>,
-  found: readonly Reason[],
-): Partial<Pick<Procedure<unknown>, 'risk' | 'loss' | 'undo'>> =>
-  found.length === 0
-    ? {}
-    : {
-        undo: t`Writes that are discarded when a member starts cannot be restored.`,
-        risk: 'can-lose-data',
-        loss: joined(loss, ...found.map(({ message }) => message)),
-      }
+  ofStarts: readonly Reason[],
+  ofPromotion: readonly Reason[],
+): Partial<Pick<Procedure<unknown>, 'risk' | 'loss' | 'undo'>> {
+  const found = [...ofStarts, ...ofPromotion].map(({ message }) => message)
+  return {
+    ...(found.length > 0 && { risk: 'can-lose-data', loss: joined(loss, ...found) }),
+    ...(ofStarts.length > 0 && { undo: t`Writes that are discarded when a member starts cannot be restored.` }),
+  }
+}

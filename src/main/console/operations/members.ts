@@ -1,8 +1,9 @@
 /** Requests to members that may hang, and the condition on those that an operation does not act on. */
 import * as v from 'valibot'
 import { joined, listedNames, remedy, t, type Translations } from '#core/base'
+import { EMPTY_HISTORY, isAccountedFor } from '#core/leadership'
 import { withTimeoutOr } from '../platform/time/with-timeout'
-import { OperationError, type Condition, type Context, type VerbRequest } from './verb'
+import { OperationError, type ClusterSnapshot, type Condition, type Context, type VerbRequest } from './verb'
 
 const RESPONSE_TIMEOUT_MS = 2_000
 const BYSTANDERS = 'bystanders-respond'
@@ -80,6 +81,14 @@ export const bystandersCondition = <Control>(
     })
   },
 })
+
+/** Leaves out the members that a failover to the candidate need not wait for. */
+export const unaccounted = <Each extends Member>(
+  cluster: ClusterSnapshot,
+  members: readonly Each[],
+  candidateId: string,
+): Each[] =>
+  members.filter(({ id }) => !isAccountedFor(id, candidateId, cluster.moment, cluster.leadership ?? EMPTY_HISTORY))
 
 /** Returns the members for which `read` resolves to null. */
 export async function silentAmong<Each>(

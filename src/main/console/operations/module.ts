@@ -110,6 +110,7 @@ export class OperationsModule implements Module {
   forget(clusterId: string): void {
     this.settings.forget(clusterId)
     this.plannedStops.forget(clusterId)
+    this.operations.examiner.forget(clusterId)
   }
 
   stop(): Promise<void> {

@@ -784,14 +784,18 @@ test.each([
   expect(failure.advice.en.includes('--max-pause')).toBe(isAdvised)
 })
 
-test('a plan warns of a start whose configuration cannot be read', async () => {
+test('a start whose configuration cannot be read needs a waiver', async () => {
   const world = setUp()
   world.cluster.overrides.repoint = { effects: [{ kind: 'starts', memberId: 'n3' }] }
   world.readStart = async () => ({})
-  expect((await world.console.plan()).warnings).toEqual([])
+  expect((await world.console.plan()).canApply).toBe(true)
   world.readStart = () => Promise.reject(new Error('Permission denied for hunter22'))
-  const warnings = [{ en: expect.stringMatching(/n3.*Permission denied for \*{3}/) }]
-  expect(await world.console.plan()).toMatchObject({ canApply: true, warnings })
+  const plan = await world.console.plan()
+  expect(plan.canApply).toBe(false)
+  expect(plan.conditions.find(({ code }) => code === 'starts-with-data')).toMatchObject({
+    status: 'unknown',
+    reason: { message: { en: expect.stringMatching(/n3.*Permission denied for \*{3}/) } },
+  })
 })
 
 test('a run of an earlier release keeps its own steps', async () => {

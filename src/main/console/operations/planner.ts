@@ -4,6 +4,7 @@ import { needsApproval } from '#contract/approvals'
 import { asTranslations, bySurface, joined, remedy, t, textOf, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import {
+  isDecision,
   pauseRollsBack,
   PLAN_LIFETIME_MS,
   type Explanation,
@@ -17,6 +18,7 @@ import { expectedEffectsOf } from './expected-effects'
 import { describeStep, userCommandsIn } from './describe-step'
 import { Gate, type GatePorts } from './gate'
 import { deploymentWarnings } from './gate/deployments'
+import { promotionLosses } from './gate/losses'
 import type { JournalHeader, PlanBasis } from './journal'
 import { acceptsLoss, lossCondition, statedLoss } from './loss'
 import { managerConditions } from './managers'
@@ -79,8 +81,7 @@ export function whyNotAllowed(
   ports: OperationsPorts,
   verb?: string,
 ): Explanation | null {
-  // Like a route, it sends nothing to a member.
-  if (verb === 'confirm-primary') return null
+  if (isDecision(verb)) return null
   const { mode, lacksSecret } = ports.settings(id)
   if (mode === 'read-only')
     return {
@@ -206,7 +207,7 @@ export async function makePlan(
       waive,
       isLossAccepted: acceptsLoss(verb, request),
     })
-    const { losses, unread } = await gate.starts()
+    const { losses, forfeits } = await gate.starts()
     const asked = [
       ...electionConditions(ports, info.id),
       ...managerConditions(procedure, snapshot),
@@ -240,8 +241,8 @@ export async function makePlan(
       )
     const described = {
       ...procedure,
-      ...statedLoss(procedure, losses),
-      warnings: [...(procedure.warnings ?? []), ...unread, ...unchecked, ...unwaivable],
+      ...statedLoss(procedure, [...losses, ...forfeits], promotionLosses(procedure, verb.id, basis)),
+      warnings: [...(procedure.warnings ?? []), ...unchecked, ...unwaivable],
     }
     const plan = describePlan(basis, verb, described, { conditions, author, createdAtMs: ports.nowMs() })
     return { header: headerOf(plan, procedure), basis, passing }

@@ -2,6 +2,7 @@
 import { controlledServices } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import { asTranslations, textOf } from '#core/base'
+import { withFewerGroups } from '../clusters/leadership/stored'
 import type { OperableCluster, OperationsPorts } from './ports'
 import type { ClusterSnapshot } from './verb'
 
@@ -21,6 +22,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     lacksOperator: operatorUser === null,
     replicationUser,
     ...(succession && { succession }),
+    ...(!cluster.info.isManaged && { leadership: withFewerGroups(ports.fleet.leadershipOf(cluster.info.id)) }),
     promotedAtMs: cluster.promotedAtMs?.() ?? {},
     lastResponses: (cluster.lastResponses?.() ?? [])
       .filter(

@@ -7,6 +7,7 @@ import { TextError, type Translations } from '#core/base'
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '#contract/plans'
+import type { LeadershipHistory } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
 import type { Participation } from './added-step'
 import type { Effect } from './effects'
@@ -23,6 +24,8 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly replicationUser: string | null
   /** The last successful observation of each member that does not respond now, if this console has one. */
   readonly lastResponses?: readonly NodeObservation[]
+  /** Omitted in the plans of earlier releases, and for a managed cluster. */
+  readonly leadership?: LeadershipHistory
   /** By member id: when it last became a primary, as far as this console knows. */
   readonly promotedAtMs?: Readonly<Record<string, number>>
   /** The resolver's answer. Omitted while it has none, and in the plans of earlier releases. */

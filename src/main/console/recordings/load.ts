@@ -49,10 +49,11 @@ function bound(count: number, max: number): void {
 }
 
 /** An action would become a button or a command to paste, and a live cluster may have the same name. */
-const withoutAction = ({ nextStep, ...judgement }: Judgement): Judgement => ({
-  ...judgement,
-  nextStep: nextStep && { ...nextStep, action: { kind: 'wait' } },
-})
+function withoutAction({ nextStep, ...judgement }: Judgement): Judgement {
+  if (nextStep === null) return { ...judgement, nextStep }
+  const { wayOut: _wayOut, ...step } = nextStep
+  return { ...judgement, nextStep: { ...step, action: { kind: 'wait' } } }
+}
 
 class Loader {
   contents: Contents | undefined

@@ -125,6 +125,13 @@ export const silencesSchema = v.array(
 )
 
 const member = v.looseObject({ clusterId, nodeId: id, name: id })
+const step = v.looseObject({
+  sentence: message,
+  detail: v.exactOptional(message),
+  clusterId,
+  member: v.nullable(member),
+  action: v.looseObject({ kind: text(32) }),
+})
 const judgement = v.looseObject({
   severity: v.picklist(['info', 'warning', 'critical']),
   title: message,
@@ -132,15 +139,7 @@ const judgement = v.looseObject({
   writes: v.looseObject({ state: text(32), downtime: v.nullable(v.object({ atLeastMs: number, atMostMs: number })) }),
   lostWrites: v.nullable(v.looseObject({ verdict: text(32), member: v.nullable(member) })),
   toRepair: v.array(member),
-  nextStep: v.nullable(
-    v.looseObject({
-      sentence: message,
-      detail: v.exactOptional(message),
-      clusterId,
-      member: v.nullable(member),
-      action: v.looseObject({ kind: text(32) }),
-    }),
-  ),
+  nextStep: v.nullable(v.looseObject({ ...step.entries, wayOut: v.exactOptional(step) })),
   actions: v.array(v.looseObject({ atMs: number, title: translations })),
 })
 

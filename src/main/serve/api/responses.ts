@@ -147,6 +147,9 @@ export const RESOURCES = {
           clusterId: text,
           member: v.nullable(object),
           action: described(object, 'Its `kind` is `operation`, `open`, `acknowledge` or `wait`.'),
+          wayOut: v.exactOptional(
+            described(object, 'A step of the same form, for when this one cannot be followed. It may give up writes.'),
+          ),
         }),
       ),
       'Null if nothing is left to do.',

@@ -31,17 +31,20 @@ export const parseHistory = (stored: unknown): LeadershipHistory =>
 
 /** The recorded observations have the last report of a member that responds. */
 const absentMembers = ({ members }: LeadershipHistory): [string, MemberRecord][] =>
-  Object.entries(members).filter(([, { fate, files }]) => fate !== 'responding' || files !== undefined)
+  Object.entries(members).filter(([, { fate }]) => fate !== 'responding')
 
-const withFewerGroups = ({ lastReport, ...record }: MemberRecord): MemberRecord => ({
+const shortened = ({ lastReport, ...record }: MemberRecord): MemberRecord => ({
   ...record,
   ...(lastReport && { lastReport: { ...lastReport, groups: lastReport.groups.slice(0, GROUPS_MAX) } }),
 })
 
-export const storedFormOf = (history: LeadershipHistory): LeadershipHistory => ({
+export const withFewerGroups = (history: LeadershipHistory): LeadershipHistory => ({
   ...history,
-  members: Object.fromEntries(absentMembers(history).map(([id, record]) => [id, withFewerGroups(record)])),
+  members: Object.fromEntries(Object.entries(history.members).map(([id, record]) => [id, shortened(record)])),
 })
+
+export const storedFormOf = (history: LeadershipHistory): LeadershipHistory =>
+  withFewerGroups({ ...history, members: Object.fromEntries(absentMembers(history)) })
 
 /** Changes with roles and reachability, but not with positions, so that a healthy poll writes nothing. */
 export const outlineOf = (history: LeadershipHistory): string =>

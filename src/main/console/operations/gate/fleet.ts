@@ -1,5 +1,6 @@
 /** What the gate needs of the other domains: everything around a cluster. */
 import type { ProcessSignature } from '#core/host'
+import type { Evidence, LeadershipHistory } from '#core/leadership'
 import type { ImpactSubject } from '#core/observe'
 import type { ClusterSnapshot } from '../verb'
 import type { Server, Situation } from './situation'
@@ -8,6 +9,8 @@ export interface Fleet {
   /** Resolves once every cluster has been polled and this one resolved, or they have had their time. */
   readonly settled: (clusterId: string) => Promise<unknown>
   readonly successionOf: (clusterId: string) => ClusterSnapshot['succession']
+  readonly leadershipOf: (clusterId: string) => LeadershipHistory
+  readonly addEvidence: (clusterId: string, evidence: Evidence) => void
   readonly subjectOf: (clusterId: string) => ImpactSubject
   readonly outIn: (clusterId: string) => Situation['out']
   readonly routesOf: (clusterId: string) => Situation['routes']

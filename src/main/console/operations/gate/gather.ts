@@ -1,20 +1,21 @@
 /** Gathers the situation in which effects are judged. It only reads. */
 import type { Service } from '#contract/operation-settings'
 import { t } from '#core/base'
+import { reportsPosition, unreadHolderIds } from '#core/leadership'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { membersIn, ofKind, type Effect } from '../effects'
 import type { OperationsPorts } from '../ports'
 import { addressOf } from '../repair/address'
 import { socketsScript } from '../restart/transition'
-import type { StartReading } from '../restart/hook'
-import { Session } from '../session'
+import { leaderFor } from '../repair/leader'
+import { observationOf } from '../restart/readiness'
+import type { Session } from '../session'
 import { snapshotOf } from '../snapshot'
-import type { ClusterSnapshot, Reason } from '../verb'
+import type { Reason } from '../verb'
 import { directoryOf } from './commands'
+import { examine } from './examine'
 import { parseProbe, probeScript, type Question } from './probe'
 import type { Claim, Host, Server, Situation } from './situation'
-
-const START_READ_TIMEOUT_MS = 15_000
 
 export interface GatherPorts extends OperationsPorts {
   /** The space that runs on other clusters have yet to take, on the host of one of their members. */
@@ -46,24 +47,18 @@ async function ask(
   return { message: t`${host} did not respond in time.`, mayPass: true }
 }
 
-/** It has its own read-only connections, so that those of a run stay open. */
-async function readStarts(
-  { cluster }: Session,
-  ports: GatherPorts,
-  effects: readonly Effect[],
-  services: ClusterSnapshot['services'],
-): Promise<Situation['starts']> {
-  const { readStart } = cluster
+/** Without a primary, what a member lacks shows only beside the files of the others. */
+function examinationOf({ cluster }: Session, { fleet }: GatherPorts, effects: readonly Effect[]) {
   const starts = ofKind(effects, 'starts')
-  if (readStart === undefined || starts.length === 0) return new Map()
-  const snapshot = { ...snapshotOf(cluster, ports), services }
-  const reader = new Session(cluster, snapshot, await ports.logins(cluster.info.id), ports.shell)
-  const readings = starts.map(async (start) => {
-    const reading = reader.attempt((context) => readStart(context, snapshot, start), START_READ_TIMEOUT_MS)
-    const unread = (error: unknown): StartReading => ({ failure: reader.explain(error).message })
-    return [start.memberId, await reading.catch(unread)] as const
-  })
-  return new Map(await Promise.all(readings).finally(() => reader.close()))
+  const { moment } = cluster.view()
+  const stoppedIds = starts.flatMap(({ memberId, rejoins }) =>
+    rejoins || reportsPosition(observationOf(moment, memberId)) ? [] : memberId,
+  )
+  const isLed = (id: string): boolean => leaderFor(cluster.view(), id) !== null
+  const otherIds = stoppedIds.some((id) => !isLed(id))
+    ? unreadHolderIds(moment, fleet.leadershipOf(cluster.info.id))
+    : []
+  return { starts, fileIds: [...new Set([...stoppedIds, ...otherIds])] }
 }
 
 export async function gather(
@@ -122,7 +117,7 @@ export async function gather(
     Promise.all(hostIds.map(async (id) => [id, await readHost(id)] as const)),
     mayStopWrites ? fleet.dependentsOf(clusterId) : [],
     ofKind(effects, 'reboots').length > 0 && fleet.lacksStore(clusterId),
-    readStarts(session, ports, effects, services),
+    examine(session.cluster, ports, { ...examinationOf(session, ports, effects), services }),
   ])
   // Last, so that a slow host leaves no observation outdated. A bare host command may be sent while writes are paused.
   if (effects.some(({ kind }) => kind !== 'runs-commands' && kind !== 'starts')) await session.cluster.observe()

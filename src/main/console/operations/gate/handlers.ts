@@ -53,9 +53,11 @@ export const createFleetHooks = () => ({
 })
 
 export function openFleet(modules: Needs, hooks: ReturnType<typeof createFleetHooks>): Fleet {
-  const { registry, live, placements } = modules.clusters
+  const { registry, live, placements, leadership } = modules.clusters
   return {
     ...hooks,
+    leadershipOf: leadership.of,
+    addEvidence: leadership.add,
     subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),
     serversBeside: (clusterId, memberId) => serversBeside(modules, clusterId, memberId),
   }

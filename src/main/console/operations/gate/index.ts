@@ -4,14 +4,15 @@ import { retry, sleep } from '../../platform/time/wait'
 import { ofKind, type Effect } from '../effects'
 import { SETTLING } from '../restart/hand-over'
 import type { Session } from '../session'
-import { joined, remedy, t, type Translations } from '#core/base'
+import { joined, remedy, t } from '#core/base'
 import { OperationError, type Condition, type Procedure, type Reason, type Step } from '../verb'
 import { Bystanders, type BystanderPorts } from './bystanders'
 import { deploymentConditions } from './deployments'
 import { gather, type GatherPorts, type Gathering } from './gather'
 import { judge, rulesFor, type Objection } from './judge'
+import { forfeitsOf } from './losses'
 import type { GateFinding, Situation } from './situation'
-import { KEEPS_INTENT, STARTS_WITH_DATA, unreadStarts } from './starts'
+import { KEEPS_INTENT, STARTS_WITH_DATA } from './starts'
 import { effectsOf, runsCommand } from './step-effects'
 import { whyEnd } from './watch'
 
@@ -55,12 +56,15 @@ export class Gate {
     this.#isLossAccepted = isLossAccepted
   }
 
-  /** `losses` are the acknowledged writes that the plan's starts would or may discard, accepted or not. */
-  async starts(): Promise<{ readonly losses: readonly GateFinding[]; readonly unread: readonly Translations[] }> {
+  /**
+   * `losses` are the acknowledged writes that the plan's starts would or may discard, accepted or not. `forfeits` are
+   * those of members that were declared lost.
+   */
+  async starts(): Promise<{ readonly losses: readonly GateFinding[]; readonly forfeits: readonly Reason[] }> {
     const effects = this.#effectsOf(this.#procedure.steps).filter((each) => STARTS_WITH_DATA.concerns(each))
-    if (effects.length === 0) return { losses: [], unread: [] }
+    if (effects.length === 0) return { losses: [], forfeits: [] }
     const situation = await this.#gather(effects, 'plan')
-    return { losses: STARTS_WITH_DATA.whyNot(effects, situation), unread: unreadStarts(situation) }
+    return { losses: STARTS_WITH_DATA.whyNot(effects, situation), forfeits: forfeitsOf(effects, situation.cluster) }
   }
 
   conditions(): Condition<unknown>[] {

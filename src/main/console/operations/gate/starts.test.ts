@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { comebackOf, derive } from '#core/observe'
+import { returnRiskOf } from '#core/leadership'
+import { historyOf } from '#core/leadership/history.fixture'
+import { derive } from '#core/observe'
 import { expectedMembers, momentOf, NOW, responding, unreachable } from '#core/observe/cluster.fixture'
 import { KEEPS_INTENT, STARTS_WITH_DATA } from './starts'
 import { effectsOf } from './step-effects'
@@ -14,10 +16,13 @@ function server(id, role, last, persistence?, fields = {}) {
   return { ...report, persistence, groups: [{ ...group, failover: 'manual', log: { ...group.log, last }, ...fields }] }
 }
 
-function clusterOf(observations, lastResponses = []) {
+/** `files` are those of n1. */
+function clusterOf(observations, lastResponses = [], files?) {
   const moment = momentOf(observations, expectedMembers(observations.map(({ nodeId }) => nodeId)))
   const services = { n1: { host: 'h', stop: 'down', start: 'up' } }
-  return { info: { id: 'c', name: 'db' }, moment, derivation: derive(moment, NOW), lastResponses, services }
+  const leadership = historyOf([{ ...moment, observations: lastResponses }, moment], files && { n1: files })
+  const info = { id: 'c', name: 'db' }
+  return { info, moment, derivation: derive(moment, NOW), lastResponses, leadership, services }
 }
 
 /** The findings on n1, with a question mark before those that a waiver covers. */
@@ -32,25 +37,33 @@ const REPLICAS = [server('n2', 'replica', at(900), snapshot(0)), server('n3', 'r
 
 describe('a failed primary', () => {
   test.each([
-    ['with a log', LOG, {}, /^sound/],
-    ['with unsaved changes', snapshot(230), {}, /^n1.*at least 230 changes on n2 and n3.*fail over to n3/],
-    ['that was idle since its snapshot', snapshot(0), { data: 'snapshot', snapshotAt: at(500) }, /^sound/],
-    ['that saved as it stopped', snapshot(230), { data: 'snapshot', snapshotAt: at(1_000) }, /^sound/],
+    ['with a log', LOG, { data: 'all' }, /^sound/],
+    ['whose log was not read', LOG, {}, /^\?/],
+    ['with unsaved changes', snapshot(230), {}, /^n1.*at least 230 changes on n3 and n2.*fail over to n3/],
+    [
+      'that was idle since its snapshot',
+      snapshot(0),
+      { data: 'snapshot', shortfalls: { n2: 'none', n3: 'none' } },
+      /^sound/,
+    ],
+    ['that saved as it stopped', snapshot(230), { data: 'snapshot', end: at(1_000) }, /^sound/],
     ['with an emptied directory', LOG, { data: 'nothing' }, /^n1.*100 keys/],
-    ['whose log was turned on only at run time', LOG, { data: 'snapshot', snapshotAt: at(500) }, /^n1.*500 B/],
+    ['whose log was turned on only at run time', LOG, { data: 'snapshot', end: at(500) }, /^n1.*500 B/],
     ['that was never polled', null, {}, /^\?/],
-    ['that was never polled, with a log on disk', null, { data: 'all' }, /^sound/],
-  ])('%s', (_, persistence, reading, expected) => {
+    ['that was never polled, with a log on disk', null, { data: 'all' }, /^\?/],
+    ['that was never polled, whose files were compared', null, { end: at(1_000) }, /^sound/],
+  ])('%s', (_, persistence, files, expected) => {
     const last = persistence ? [server('n1', 'primary', at(986), persistence)] : []
-    expect(verdict(STARTS_WITH_DATA, clusterOf([DOWN, ...REPLICAS], last), reading)).toMatch(expected)
+    expect(verdict(STARTS_WITH_DATA, clusterOf([DOWN, ...REPLICAS], last, files))).toMatch(expected)
   })
 
   test.each([
     [{}, 'second-primary'],
     [{ sources: ['n2'] }, 'sound'],
   ])('with %o beside another primary is %s', (fields, kind) => {
-    const { moment } = clusterOf([DOWN, server('n2', 'primary', at(9))])
-    expect(comebackOf('n1', moment, [server('n1', 'primary', at(9), undefined, fields)]).kind).toBe(kind)
+    const last = [server('n1', 'primary', at(9), undefined, fields)]
+    const { moment, leadership } = clusterOf([DOWN, server('n2', 'primary', at(9))], last)
+    expect(returnRiskOf('n1', moment, leadership).risk.kind).toBe(kind)
   })
 })
 

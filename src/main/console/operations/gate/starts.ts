@@ -1,12 +1,13 @@
 /** The rules on how a member comes back: with which data, and with which of its operator's settings. Pure. */
 import { joined, listed, remedy, t, type Translations } from '#core/base'
+import { EMPTY_HISTORY, recordOf, reportsPosition, returnRiskOf, type ReturnRisk } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
-import { comebackOf, formatBytes, type DiscardedAmount } from '#core/observe'
 import { ofKind, type EffectOf } from '../effects'
 import { lastReports } from '../repair/start-role'
 import type { StartReading } from '../restart/hook'
-import { groupsLedBy, responds } from '../restart/readiness'
+import { groupsLedBy, observationOf, responds } from '../restart/readiness'
 import { argumentFor, memberName, type ClusterSnapshot } from '../verb'
+import { formatAmount, namesIn } from './losses'
 import type { GateFinding, Rule, Situation } from './situation'
 
 const lastReport = (cluster: ClusterSnapshot, memberId: string): NodeObservation | undefined =>
@@ -14,60 +15,41 @@ const lastReport = (cluster: ClusterSnapshot, memberId: string): NodeObservation
 
 const planCommand = ({ info }: ClusterSnapshot, ...words: string[]) => remedy.by('plan', argumentFor(info), ...words)
 
-function formatAmount({ count, unit }: DiscardedAmount): Translations {
-  if (unit === 'bytes') return t`${formatBytes(count)} of writes`
-  const plural = count === 1 ? '' : 's'
-  return unit === 'keys' ? t`${count} key${plural}` : t`at least ${count} change${plural}`
+/** Names the way that loses nothing, and the way out if there is none. */
+function instead(cluster: ClusterSnapshot, name: string, holderId: string): Translations {
+  const holder = memberName(cluster, holderId)
+  if (!responds(cluster.moment, holderId))
+    return t`Keep ${name} down, and bring back ${holder} first. If ${holder} will not return, declare it lost${planCommand(cluster, 'declare-lost', holder)}`
+  return lastReport(cluster, holderId)?.groups[0]?.failover === 'automatic'
+    ? t`Keep ${name} down until the automatic failover has promoted a replica. ${holder} has the most data.`
+    : t`Keep ${name} down, and fail over to ${holder}, which has the most data${planCommand(cluster, 'failover', '--to', holder)}`
 }
 
-function promoteInstead(cluster: ClusterSnapshot, name: string, candidateId: string): Translations {
-  const candidate = memberName(cluster, candidateId)
-  const group = lastReport(cluster, candidateId)?.groups[0]
-  return group?.failover === 'automatic'
-    ? t`Keep ${name} down until the automatic failover has promoted a replica. ${candidate} has the most data.`
-    : t`Keep ${name} down, and fail over to ${candidate}, which has the most data${planCommand(cluster, 'failover', '--to', candidate)}`
+function whyNotLead(cluster: ClusterSnapshot, memberId: string, risk: Extract<ReturnRisk, { holderIds: unknown }>) {
+  const { kind, holderIds, amount } = risk
+  const [name, holders] = [memberName(cluster, memberId), namesIn(cluster, holderIds)]
+  const reasons = [memberId, ...(kind === 'data' ? holderIds : [])].map((id) => {
+    const { failure, why } = recordOf(cluster.leadership?.members ?? {}, id).files ?? {}
+    return failure ? joined(t`The files of ${memberName(cluster, id)} could not be read.`, failure) : why
+  })
+  const harm =
+    kind === 'data'
+      ? t`${name} may become the primary without writes that exist on ${holders}.`
+      : kind === 'superseded'
+        ? t`${name} would become the primary, although it lacks the writes of a later primary, which exist on ${holders}.`
+        : t`${name} would become the primary with less data than other members hold, discarding ${formatAmount(amount)} on ${holders}.`
+  return { message: joined(harm, ...reasons), advice: instead(cluster, name, holderIds[0] ?? '') }
 }
 
-/** The role in which a member starts is left to its engine's conditions, which read its configuration. */
-function whyNotStart(cluster: ClusterSnapshot, effect: EffectOf<'starts'>, reading: StartReading): GateFinding | null {
-  const name = memberName(cluster, effect.memberId)
-  if (reading.lacks) {
-    const { replicaId, amount } = reading.lacks
-    const missing = amount ? formatAmount(amount) : t`an unknown number of writes`
-    return {
-      message: t`${name} would start as the primary, but is missing ${missing} that ${memberName(cluster, replicaId)} has. Its files may come from an older copy, or a crash may have truncated its log.`,
-      advice: promoteInstead(cluster, name, replicaId),
-    }
-  }
-  const comeback = comebackOf(effect.memberId, cluster.moment, cluster.lastResponses ?? [], reading)
-  if (comeback.kind === 'sets-back') {
-    const replicas = listed(comeback.replicaIds.map((id) => memberName(cluster, id)))
-    return {
-      message: joined(
-        t`${name} would start as the primary with less data than its replicas, discarding ${formatAmount(comeback.amount)} on ${replicas}.`,
-        reading.why,
-      ),
-      advice: promoteInstead(cluster, name, comeback.candidateId),
-    }
-  }
-  if (comeback.kind === 'loses-own' && !effect.isSaved) {
-    const leader = memberName(cluster, comeback.leaderId)
-    return {
-      message: t`${name} holds ${formatAmount(comeback.amount)} that ${leader} lacks, and would overwrite its own data with ${leader}’s.`,
-      advice: t`First copy the member’s data directory. Alternatively, rejoin the member, which saves its unreplicated writes${planCommand(cluster, 'rejoin', name)}`,
-    }
-  }
-  if (comeback.kind !== 'unknown' || comeback.check !== 'data') return null
+/** Beside a leader, the role in which a member starts is left to its engine's conditions. */
+function whyNotStart(cluster: ClusterSnapshot, { memberId, isSaved }: EffectOf<'starts'>): GateFinding | null {
+  const { risk } = returnRiskOf(memberId, cluster.moment, cluster.leadership ?? EMPTY_HISTORY)
+  if ('holderIds' in risk) return { ...whyNotLead(cluster, memberId, risk), isUnknown: risk.kind === 'data' }
+  if (risk.kind !== 'loses-own' || isSaved) return null
+  const [name, leader] = [memberName(cluster, memberId), memberName(cluster, risk.leaderId)]
   return {
-    isUnknown: true,
-    message: joined(
-      t`${name} may become the primary with less data than other members hold. Those members would then discard their extra data.`,
-      reading.why,
-    ),
-    advice:
-      comeback.candidateId === null
-        ? t`Copy the data files of the members that are not responding, and start the member with the newest data first.`
-        : promoteInstead(cluster, name, comeback.candidateId),
+    message: t`${name} holds ${formatAmount(risk.amount)} that ${leader} lacks, and would overwrite its own data with ${leader}’s.`,
+    advice: t`First copy the member’s data directory. Alternatively, rejoin the member, which saves its unreplicated writes${planCommand(cluster, 'rejoin', name)}`,
   }
 }
 
@@ -87,9 +69,7 @@ function whyNotRestart(
   if (data === 'unknown')
     return { isUnknown: true, message: joined(t`${name} may restart without its data.`, why), advice }
   const { keys, unsavedChanges } = persistence
-  const amount = unsavedChanges
-    ? formatAmount({ count: unsavedChanges, unit: 'changes' })
-    : t`an unknown number of writes`
+  const amount = formatAmount(unsavedChanges ? { count: unsavedChanges, unit: 'changes' } : undefined)
   const message =
     data === 'nothing'
       ? t`${name} would restart empty, discarding ${formatAmount({ count: keys, unit: 'keys' })}.`
@@ -98,14 +78,17 @@ function whyNotRestart(
 }
 
 /** A bootstrap is legitimate only while no other member runs. */
-function whyNotBootstrap(
-  cluster: ClusterSnapshot,
-  memberId: string,
-  { bootstrapsBy }: StartReading,
-): GateFinding | null {
+export function whyNotLaunch({ cluster, starts }: Situation, memberId: string): GateFinding | null {
   const { moment } = cluster
-  if (!bootstrapsBy || !moment.expected.some(({ id }) => id !== memberId && responds(moment, id))) return null
+  const { bootstrapsBy, failure } = starts.get(memberId) ?? {}
   const name = memberName(cluster, memberId)
+  if (failure)
+    return {
+      isUnknown: true,
+      message: joined(t`Quorate could not read how ${name} would start.`, failure),
+      advice: t`Check the member’s startup configuration, or let Quorate read it.`,
+    }
+  if (!bootstrapsBy || !moment.expected.some(({ id }) => id !== memberId && responds(moment, id))) return null
   return {
     message: t`${name} is configured to start with ${bootstrapsBy}, so it would either fail to start or form a second cluster, whose writes would later be lost.`,
     advice: t`Change that option first, so that ${name} joins the other members.`,
@@ -117,23 +100,16 @@ export const STARTS_WITH_DATA: Rule = {
   text: t`Starting a member does not discard acknowledged writes`,
   canWaive: true,
   concerns: (effect) => effect.kind === 'starts' && !effect.rejoins,
-  whyNot: (effects, { cluster, starts }) =>
+  whyNot: (effects, situation) =>
     ofKind(effects, 'starts').flatMap((effect) => {
-      const whyNot = responds(cluster.moment, effect.memberId) ? whyNotRestart : whyNotStart
-      const reading = starts.get(effect.memberId) ?? {}
-      return whyNotBootstrap(cluster, effect.memberId, reading) ?? whyNot(cluster, effect, reading) ?? []
+      const { cluster, starts } = situation
+      const { memberId } = effect
+      const ofData = reportsPosition(observationOf(cluster.moment, memberId))
+        ? whyNotRestart(cluster, effect, starts.get(memberId) ?? {})
+        : whyNotStart(cluster, effect)
+      return [whyNotLaunch(situation, memberId), ofData].filter((each) => each !== null)
     }),
 }
-
-export const unreadStarts = ({ cluster, starts }: Situation): Translations[] =>
-  [...starts].flatMap(([memberId, { failure }]) =>
-    failure
-      ? joined(
-          t`Quorate could not read ${memberName(cluster, memberId)}’s startup configuration, so this plan relies on the last poll.`,
-          failure,
-        )
-      : [],
-  )
 
 function undoneOn(memberId: string, { cluster, starts }: Situation): GateFinding[] {
   const name = memberName(cluster, memberId)

@@ -7,6 +7,7 @@ import {
   type LostCommits,
   type WritesOnHost,
 } from '#contract/lost-writes'
+import { readableServices } from '#contract/operation-settings'
 import type { Run } from '#contract/plans'
 import { errorText, fail, mapText, ok, redactMessage, t, type Result } from '#core/base'
 import { sleep } from '../../platform/time/wait'
@@ -123,16 +124,8 @@ async function readFormerPrimary<Value>(
   { memberId, signal, mayLead = false }: { memberId: string; signal: AbortSignal; mayLead?: boolean },
   read: (context: Context<unknown>, repair: Rejoin) => Promise<Value> | undefined,
 ): Promise<Value | null> {
-  // Reading needs no host commands.
-  const services = Object.entries(ports.settings(cluster.info.id).services).map(
-    ([id, service]) =>
-      [id, { stop: '', start: '', ...(service.dataDir && { pgdata: service.dataDir }), ...service }] as const,
-  )
-  const snapshot = await withDeployments(
-    { ...snapshotOf(cluster, ports), services: Object.fromEntries(services) },
-    cluster,
-    ports,
-  )
+  const services = readableServices(ports.settings(cluster.info.id).services)
+  const snapshot = await withDeployments({ ...snapshotOf(cluster, ports), services }, cluster, ports)
   if ('code' in snapshot) throw new OperationError(snapshot)
   const repair = repairOf(snapshot, { member: memberId, waive: [] })
   if ('code' in repair || (repair.leader === null && !mayLead)) return null

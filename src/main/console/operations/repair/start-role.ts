@@ -2,6 +2,7 @@
 import { mountOf } from '#contract/deployment'
 import { dataDirectoryOf } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
+import { EMPTY_HISTORY, successorOf } from '#core/leadership'
 import { isUnknown, type NodeObservation } from '#core/observation'
 import { shellQuote } from '#main/ssh/shell'
 import { responds } from '../restart/readiness'
@@ -26,18 +27,10 @@ export const lastReportOf = ({ cluster, member }: Pick<Repair, 'cluster' | 'memb
 export const wasPrimary = (repair: Repair): boolean | undefined =>
   lastReportOf(repair)?.groups.some(({ role }) => role === 'primary')
 
-/** Returns the name of the member that has led its group since this one was last heard. It may be down too. */
-export function laterLeader(repair: Repair): string | undefined {
-  const [{ cluster, member, leader }, own] = [repair, lastReportOf(repair)]
-  const isOwn = (id: string): boolean => own?.groups.some(({ groupId }) => groupId === id) ?? true
-  const named = lastReports(cluster)
-    .filter(({ atMs }) => atMs > (own?.atMs ?? 0))
-    .flatMap(({ groups }) => groups.flatMap(({ groupId, leaderId }) => (isOwn(groupId) ? [leaderId] : [])))
-  // The source of a cascading replica is a replica.
-  const other = cluster.moment.expected.find(
-    (each) => each.id !== member.id && named.includes(each.id) && wasPrimary({ ...repair, member: each }) !== false,
-  )
-  return leader?.name ?? (other && memberName(cluster, other.id))
+/** Returns the name of the member that has led its group since this one did, and whose writes count. It may be down. */
+export function laterLeader({ cluster, member, leader }: Repair): string | undefined {
+  const successorId = successorOf(member.id, cluster.moment, cluster.leadership ?? EMPTY_HISTORY)
+  return leader?.name ?? (successorId && memberName(cluster, successorId))
 }
 
 /** Null unless the member may be a primary that is down and not replaced. `replica` has applied the most. */

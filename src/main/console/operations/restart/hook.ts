@@ -2,7 +2,6 @@
 import type { Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import type { Files } from '#core/leadership'
-import type { DiscardedAmount, StartFiles } from '#core/observe'
 import type { EffectOf } from '../effects'
 import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
 
@@ -37,11 +36,13 @@ export interface RestartHook<Control> {
 }
 
 /** How a member would start, beyond what polls show. */
-export interface StartReading extends StartFiles {
-  /** Why `data` is not all of it. */
+export interface StartReading {
+  /** What a server that reports `Persistence` would load after its stop command, and why that is not all. */
+  readonly data?: Files['data']
   readonly why?: Translations
-  /** It would start as the primary, with a log that ends before that of this replica. */
-  readonly lacks?: { readonly replicaId: string; readonly amount?: DiscardedAmount }
+  readonly role?: Files['role']
+  readonly snapshotAt?: Files['end']
+  readonly lacks?: unknown
   /** The start option with which the member would form a new cluster, instead of joining its own. */
   readonly bootstrapsBy?: string
   /** The safeguards and locks that were set at run time, and that a start undoes. In the engine's spelling. */
@@ -50,7 +51,7 @@ export interface StartReading extends StartFiles {
   readonly failure?: Translations
 }
 
-/** Only reads. The member may be running or down. If it throws, the gate judges by polls, and the plan says so. */
+/** Only reads. The member may be running or down. If it throws, the start is unknown. */
 export type StartReader<Control> = (
   context: Context<Control>,
   cluster: ClusterSnapshot,

@@ -3,6 +3,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
+import { isDecision } from '#contract/plans'
 import { useFailureFormatter, useFormat } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { useApprovals } from '../../composables/operations/useApprovals'
@@ -26,7 +27,7 @@ const typedName = ref('')
 
 const plan = computed(() => props.planning.plan)
 const failure = computed(() => props.planning.failure ?? modeFailure.value)
-const isReadOnly = computed(() => settings.value?.mode === 'read-only' && plan.value?.verb !== 'confirm-primary')
+const isReadOnly = computed(() => settings.value?.mode === 'read-only' && !isDecision(plan.value?.verb))
 const asksMode = computed(
   () => isReadOnly.value && (plan.value !== null || props.planning.refusal?.code === 'read-only'),
 )

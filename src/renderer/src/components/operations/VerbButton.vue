@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { NamedMember } from '#contract/judgement'
-import type { VerbInput } from '#contract/plans'
+import { isDecision, type VerbInput } from '#contract/plans'
 import { useAccess, useMoments, useOperations, useTranslation } from '../../composables'
 import { isRepairVerb } from '../../composables/operations/useRepair'
 import { useVerbs } from '../../composables/operations/useVerbs'
@@ -30,7 +30,8 @@ const button = computed(() => {
   const { id, title, inputs, risk } = verb.value
   const subject = (inputs.slot ? props.input.slot : inputs.member && props.input.member && props.member?.name) ?? ''
   const action = isRepairVerb(id) ? t('operate.repair.title') : translate(title)
-  const named = id === 'confirm-primary' ? t('operate.confirmPrimary', { name: subject }) : `${action} ${subject}`
+  const key = id === 'confirm-primary' ? 'operate.confirmPrimary' : 'operate.declareLost'
+  const named = isDecision(id) ? t(key, { name: subject }) : `${action} ${subject}`
   // A rejoin first saves what it overwrites.
   const [filled, outlined] =
     risk === 'can-lose-data' && id !== 'rejoin'

@@ -13,6 +13,7 @@ export default {
     repair: { title: 'Repair', others: 'Other ways to repair:' },
     adding: { services: 'Set up a route…', functions: 'Set up a function…' },
     confirmPrimary: 'Confirm {name} as primary',
+    declareLost: 'Declare {name} lost',
     inspect: 'Inspect {name}',
     advice: {
       sessions: 'Show sessions',

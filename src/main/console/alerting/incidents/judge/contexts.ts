@@ -1,9 +1,8 @@
 /** What a judgement needs to know about each cluster beyond its present state. */
 import type { Run } from '#contract/plans'
-import { leaderOf } from '#core/observe'
+import { EMPTY_HISTORY, type LeadershipHistory } from '#core/leadership'
 import type { Situation } from '#console/operations/gate/situation'
 import type { IncidentSnapshot } from '../symptoms'
-import type { Facts } from './facts'
 import type { ClusterContext } from './gather'
 
 /** Host access and modes change during an incident. */
@@ -12,7 +11,6 @@ const VERBS_REFRESH_MS = 3_000
 interface Entry {
   verbs: ClusterContext['verbs']
   controlledIds: readonly string[]
-  lastLeaderId: string | null
   hasResponded: boolean
   askedAtMs: number
 }
@@ -25,7 +23,8 @@ export class ClusterContexts {
   latestRunOf: (clusterId: string) => Run | null = () => null
   situationOf: (snapshot: IncidentSnapshot) => Situation | null = () => null
   isCatchingUp: (clusterId: string, seenAtMs: number) => boolean = () => false
-  positionsOf: (clusterId: string) => Facts['positions'] = () => undefined
+  isReadingFiles: (clusterId: string) => boolean = () => false
+  leadershipOf: (clusterId: string) => LeadershipHistory = () => EMPTY_HISTORY
   readonly #entries = new Map<string, Entry>()
 
   /** A driver loads its verbs on first use, so they are read only for a cluster in trouble, and known a step later. */
@@ -35,12 +34,10 @@ export class ClusterContexts {
     const entry = this.#entries.get(clusterId) ?? {
       verbs: [],
       controlledIds: [],
-      lastLeaderId: null,
       hasResponded: false,
       askedAtMs: -Infinity,
     }
     this.#entries.set(clusterId, entry)
-    entry.lastLeaderId = leaderOf(derivation) ?? entry.lastLeaderId
     entry.hasResponded ||= snapshot.moment.observations.some(({ reachability }) => reachability === 'ok')
     // No step for a cluster that is out of sight is a verb, and a lost region makes hundreds so.
     const isOutOfSight = state === 'unknown' && issues.every(({ code }) => code === 'not-observed')
@@ -52,14 +49,16 @@ export class ClusterContexts {
         .catch(() => null)
         .then((verbs) => (entry.verbs = verbs ?? entry.verbs))
     }
-    if (!isNeeded) return entry
+    const leadership = this.leadershipOf(clusterId)
+    if (!isNeeded) return { ...entry, leadership }
     return {
       ...entry,
+      leadership,
       isReadOnly: this.isReadOnly(clusterId),
       latestRun: this.latestRunOf(clusterId),
       situation: this.situationOf(snapshot),
       isCatchingUp: (seenAtMs) => this.isCatchingUp(clusterId, seenAtMs),
-      positions: () => this.positionsOf(clusterId),
+      isReadingFiles: this.isReadingFiles(clusterId),
     }
   }
 

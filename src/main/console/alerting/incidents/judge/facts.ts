@@ -7,7 +7,7 @@ import { translationsSchema } from '#contract/texts'
 const optionalText = v.optional(v.string())
 const lock = v.object({ table: optionalText, sessionId: optionalText, application: optionalText })
 
-/** The kinds and checks of a `Comeback`. `superseded`: it would be the only primary, without the writes to keep. */
+/** The kinds of a `ReturnRisk`. */
 const RISKS = ['sets-back', 'loses-own', 'second-primary', 'data', 'role', 'own-writes', 'superseded'] as const
 
 const member = v.object({
@@ -27,18 +27,25 @@ const member = v.object({
   isConnecting: v.exactOptional(v.boolean()),
   /** What its return puts at stake. This and the following verdicts are omitted unless the member was vetted. */
   risk: v.optional(v.picklist(RISKS)),
+  /** The members that hold, or may hold, the writes at stake. */
+  holderIds: v.optional(v.array(v.string())),
+  /** The members that were declared lost, and whose writes its return would give up. */
+  forfeitedIds: v.optional(v.array(v.string())),
+  isDeclaredLost: v.optional(v.boolean()),
+  /** Why a plan would refuse to start it, apart from `risk`, and what changes that. */
+  startObjection: v.optional(translationsSchema),
   /** The name of the member that a rejoin would have it follow; null if there is none. */
   leader: v.optional(v.nullable(v.string())),
   /** Why a plan would refuse to rejoin or rebuild it, and what changes that. */
   objection: v.optional(translationsSchema),
-  /** The pause that a start would end, and what to do first. */
+  /** What a start would or may undo, such as a pause, and what to do first. */
   undoes: v.optional(translationsSchema),
-  /** It would resume as the primary, and its replicas would copy whatever it loads. Only a plan reads its files. */
-  reliesOnFiles: v.optional(v.boolean()),
   /** It claims to be the primary, and the resolver keeps another. */
   isRival: v.optional(v.boolean()),
   /** The name of a member that holds writes which this rival lacks. */
   behind: optionalText,
+  /** It is the only primary that responds, and no member that may return holds writes that it lacks. */
+  isComplete: v.optional(v.boolean()),
 })
 export type MemberFact = v.InferOutput<typeof member>
 
@@ -95,9 +102,26 @@ export const factsSchema = v.object({
       /** How the group fails over, such as `manual` or `automatic`. */
       mode: v.string(),
       shard: optionalText,
+      /** The last primary, if that is known. */
+      primaryId: optionalText,
       /** Only the primary lists its replicas, and it has never responded. */
       mayLackReplicas: v.optional(v.boolean()),
+      /** The members that do not respond, and may hold writes that the candidate lacks. */
+      missingIds: v.optional(v.array(v.string())),
+      /** Too few watchers respond for an automatic failover. */
+      lacksWatchers: v.optional(v.boolean()),
     }),
+  ),
+  /** The plans that could not be applied, since the members last changed. */
+  refusals: v.optional(
+    v.array(
+      v.object({
+        verb: v.string(),
+        memberId: v.nullable(v.string()),
+        reason: translationsSchema,
+        isUnknown: v.boolean(),
+      }),
+    ),
   ),
   /** The operation in progress, which may be older than the incident, and the verbs that have to wait for it. */
   run: v.optional(v.object({ id: v.string(), by: v.string(), blocks: v.array(v.string()) })),
@@ -121,6 +145,7 @@ export const factsSchema = v.object({
   ),
   /** The logs of the time before the first poll are being read. */
   isCatchingUp: v.exactOptional(v.boolean()),
+  isReadingFiles: v.exactOptional(v.boolean()),
   /** A console that has recorded the incident had seen a member respond. */
   wasObserved: v.optional(v.boolean()),
   storeId: optionalText,

@@ -3,6 +3,7 @@ import type { RepairState, TakenAction } from '#contract/judgement'
 import type { OfferedVerb, Run } from '#contract/plans'
 import { SEVERITIES } from '#contract/receivers'
 import { repairStateOf } from '#contract/repair-choice'
+import type { LeadershipHistory } from '#core/leadership'
 import { knownOr } from '#core/observation'
 import { ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
 import type { Situation } from '#console/operations/gate/situation'
@@ -12,7 +13,7 @@ import { INCIDENT_LIMITS } from '../limits'
 import { isCause, type IncidentSnapshot, type Symptom } from '../symptoms'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 import { lostMajorityOf } from './lost-majority'
-import { blockingRun, takeoverIn, withVerdicts } from './vetting'
+import { blockingRun, positionsIn, refusalsIn, takeoverIn, withVerdicts } from './vetting'
 
 const LIMITS = { membersMax: 50, symptomsMax: 8 } as const
 const STABLE_PARAMETERS = ['name', 'subject', 'manager', 'command', 'last', 'effectKey']
@@ -28,7 +29,7 @@ export interface ClusterContext {
   readonly verbs: readonly Pick<OfferedVerb, 'id' | 'whyNot'>[]
   /** The members that Quorate can start and stop. */
   readonly controlledIds: readonly string[]
-  readonly lastLeaderId: string | null
+  readonly leadership?: LeadershipHistory
   /** A member has responded since the console started. */
   readonly hasResponded?: boolean
   readonly latestRun?: Run | null
@@ -36,8 +37,7 @@ export interface ClusterContext {
   /** Without it, no repair is vetted. */
   readonly situation?: Situation | null
   readonly isCatchingUp?: (seenAtMs: number) => boolean
-  /** A call has the members' files read, so it is only for a cluster that is down. */
-  readonly positions?: () => Facts['positions']
+  readonly isReadingFiles?: boolean
 }
 
 function stateOf(node: TopologyNode, { record, symptoms }: TrackedIncident): RepairState | null {
@@ -74,7 +74,7 @@ function isWritableCopy(memberId: string, { moment: { observations } }: Incident
 function membersOf(
   incident: TrackedIncident,
   snapshot: IncidentSnapshot,
-  { lastLeaderId, controlledIds }: ClusterContext,
+  { leadership, controlledIds }: ClusterContext,
 ): MemberFact[] {
   const { head, facts, losses = [], diagnosis } = incident.record
   const known = facts?.members ?? []
@@ -85,7 +85,8 @@ function membersOf(
   ])
   // No broker starts without a quorum of controllers.
   const controllerIds = controllerIdsOf(snapshot)
-  const urgencyOf = (id: string): number => 2 * Number(controllerIds.includes(id)) + Number(id === lastLeaderId)
+  const lastLeaderIds = [...new Map(leadership?.terms.map(({ groupId, leaderId }) => [groupId, leaderId])).values()]
+  const urgencyOf = (id: string): number => 2 * Number(controllerIds.includes(id)) + Number(lastLeaderIds.includes(id))
   return [...ids]
     .slice(0, LIMITS.membersMax)
     .sort((one, other) => urgencyOf(other) - urgencyOf(one))
@@ -217,6 +218,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     ),
     takeover: situation ? takeoverIn(situation.cluster) : undefined,
     majority: situation ? lostMajorityOf(situation.cluster) : undefined,
+    refusals: situation ? refusalsIn(situation.cluster) : undefined,
     isReadOnly,
     run: blockingRun(latestRun, offer.verbs, derivation.writes),
     symptoms,
@@ -229,7 +231,8 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     hasLeader: leaderOf(derivation) !== null || ownWritesOf(derivation) === 'accepted',
     wasObserved: last?.wasObserved === true || context.hasResponded,
     downEngine,
-    positions: downEngine === undefined ? undefined : context.positions?.(),
+    positions: downEngine === undefined || !situation ? undefined : positionsIn(situation.cluster),
+    ...(context.isReadingFiles && { isReadingFiles: true }),
     ...(context.isCatchingUp?.(incident.record.sinceMs) && { isCatchingUp: true }),
     storeId: moment.observations.find(({ dependency }) => dependency)?.dependency?.clusterId,
     ...(moment.observations[0]?.source.path === 'port-forward' && { isInPods: true }),

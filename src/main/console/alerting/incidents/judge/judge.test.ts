@@ -43,6 +43,10 @@ const unconfirmed = (parameters = {}): IncidentRecord =>
     symptoms: [symptom('primary-unconfirmed', { nodeIds: ['id-pg1'], isEffect: true, parameters })],
     verbs: ['rejoin', 'confirm-primary'],
   })
+const BOTH_DOWN = {
+  hasLeader: false,
+  members: [{ ...member('pg2', 'down'), risk: 'superseded', holderIds: ['id-pg1'] }, member('pg1', 'down')],
+}
 const FAILED_START = { actions: [{ ...REJOINING, atMs: SINCE_MS + 9_000, verb: 'start', state: 'failed' }] }
 const astray = (isRecent: boolean, advice = 'advice.standby.left-behind') => ({
   members: [member('pg2', 'not-replicating')],
@@ -182,7 +186,7 @@ test.each<[string, IncidentRecord, string?, string?]>([
   ],
   ['the last symptom', recordOf({}, RUNNING), 'await-end'],
   ['a loss of sight', recordOf({}, { ...RUNNING, writes: 'unknown' }), 'check-directly', 'observe orders'],
-  ['the loss of both primaries', recordOf(failedOver(), { hasLeader: false }), 'keep-down', 'logs orders pg2'],
+  ['the loss of both primaries', recordOf(failedOver(), BOTH_DOWN), 'start', 'plan orders start pg1'],
   [
     'a ZooKeeper server without a quorum',
     recordOf({}, { ...RUNNING, symptoms: [symptom('zookeeper.read-only')] }),
@@ -422,10 +426,40 @@ test('the files that a missed failover has rewritten are not listed as changed f
   expect(toIncidentCard(recordOf({ past, comparison: { listed } })).changedFirst).toEqual([listed[0], listed[2]])
 })
 
-test.each(['superseded', 'second-primary'])('a frozen member that is %s waits for the last primary', (risk) => {
-  const members = [member('pg1', 'down'), { ...member('pg2', 'down', true), risk }]
+test('a frozen former primary waits for the last primary, and is resumed with care beside that', () => {
   const frozen = diagnosed('frozen', { isPresent: true })
-  const stepWith = (facts) => judge(recordOf(frozen, { members, ...facts })).whole.nextStep
-  expect(stepWith(leaderless('advice.restore-members'))).toMatchObject({ code: 'start', member: { name: 'pg1' } })
-  expect(stepWith({})).toMatchObject({ code: 'resume-process' })
+  const stepWith = (risk, facts = {}) => {
+    const members = [member('pg1', 'down'), { ...member('pg2', 'down', true), risk, leader: 'pg1' }]
+    return judge(recordOf(frozen, { members, ...facts })).whole.nextStep
+  }
+  const alone = stepWith('superseded', leaderless('advice.restore-members'))
+  expect(alone).toMatchObject({ code: 'start', member: { name: 'pg1' } })
+  expect(stepWith('second-primary')).toMatchObject({ code: 'resume-process', precautions: ['second-primary'] })
+})
+
+describe('an attempt changes the step', () => {
+  const reason = t`Not enough space.`
+  const refusals = (verb, memberId, isUnknown = false) => [{ verb, memberId, reason, isUnknown }]
+  const stepOf = (change, facts) => judge(recordOf(change, facts)).whole.nextStep
+
+  test('a refused start beside a leader leads to a rejoin', () => {
+    expect(stepOf({}, {})).toMatchObject({ code: 'start' })
+    expect(stepOf({}, { refusals: refusals('start', 'id-pg2') })).toMatchObject({ code: 'rejoin' })
+  })
+
+  test('a refused plan without an alternative comes after its reason', () => {
+    const facts = { ...leaderless('advice.promote'), ...HUNG, refusals: refusals('failover', null) }
+    expect(formatInEnglish(stepOf({}, facts).sentence)).not.toBe(
+      formatInEnglish(stepOf({}, { ...facts, refusals: [] }).sentence),
+    )
+  })
+
+  test('the member with the newest data can be declared lost once its start has failed', () => {
+    const facts = { ...BOTH_DOWN, ...STOPPED, verbs: ['start', 'declare-lost'] }
+    const failed = { actions: FAILED_START.actions.map((each) => ({ ...each, subject: 'pg1' })) }
+    expect(stepOf(failed, facts)).toMatchObject({
+      member: { name: 'pg1' },
+      wayOut: { action: { verb: 'declare-lost', input: { member: 'id-pg1' } } },
+    })
+  })
 })

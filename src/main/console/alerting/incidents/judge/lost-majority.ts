@@ -62,11 +62,11 @@ function recoveryOf(engine: string, survivors: readonly string[]): Text {
 /** A rebuild needs a leader, and a start needs intact files, so no other step leads out of this. */
 export const recoverMajority: Choice = (found) => {
   const { record, facts } = found
-  if (facts.majority === undefined) return null
+  if (facts.majority === undefined) return []
   const { engine, needed, voters, mayLackVoters } = facts.majority
   const survivors = voters.filter(({ nodeId }) => lossOf(nodeId, found) === null)
   const lost = voters.filter((each) => !survivors.includes(each))
-  if (lost.length === 0 || survivors.length >= needed) return null
+  if (lost.length === 0 || survivors.length >= needed) return []
   const unexplained = lost.filter(({ nodeId }) => lossOf(nodeId, found) === 'unexplained')
   const text = joined(
     t`No majority is possible without ${listed(namesOf(lost))}, whose data is damaged or whose start has failed.`,
@@ -78,9 +78,6 @@ export const recoverMajority: Choice = (found) => {
   )
   const [survivor, another] = survivors
   const member = survivor && !another ? { ...survivor, clusterId: record.clusterId } : null
-  return {
-    ...step(record, 'reworded', open('topology'), member),
-    code: 'recover-majority',
-    sentence: judgementMessage('step.reworded', { text }),
-  }
+  const sentence = judgementMessage('step.reworded', { text })
+  return [{ ...step(record, 'reworded', open('topology'), member), code: 'recover-majority', sentence }]
 }

@@ -15,7 +15,6 @@ import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord } from '../incident-record'
 import { judgedLossOf, memberOf, type Effects } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
-import { withPrecaution, withStartPrecaution } from './precautions'
 
 type Unprefixed<Key> = Key extends `step.${infer Code}` ? Code : never
 type StepCode = Unprefixed<JudgementKey>
@@ -25,7 +24,20 @@ export interface Case extends Effects {
   readonly facts: Facts
   readonly causes: readonly CauseLink[]
 }
-export type Choice = (found: Case) => NextStep | null | undefined
+
+/** A step that the gate has yet to judge. */
+export interface Proposal extends NextStep {
+  /** What it does to its member. Without a member, `resumes` concerns all that are down. */
+  readonly effect?: 'starts' | 'resumes' | 'follows' | 'promotes'
+  /** It begins with removing what made an earlier attempt fail. */
+  readonly followsChange?: true
+}
+
+/** Leaves out what only the gate needs. */
+export const published = ({ effect: _effect, followsChange: _followsChange, ...chosen }: Proposal): NextStep => chosen
+
+/** Gives its proposals in the order of preference. */
+export type Choice = (found: Case) => Iterable<Proposal | null | undefined>
 
 export const open = (target: AdviceTarget): NextAction => ({ kind: 'open', target })
 export const operation = (verb: string, input: VerbInput = {}): NextAction => ({ kind: 'operation', verb, input })
@@ -48,7 +60,8 @@ export const step = (
   action: NextAction,
   member: NamedMember | null = null,
   parameters: Readonly<Record<string, Text | number>> = {},
-): NextStep => ({
+): Proposal => ({
+  ...(stepByCode(code)?.mayRevive && { effect: 'resumes' }),
   code,
   sentence: judgementMessage(`step.${code}`, {
     name: member?.name ?? JUDGEMENT_MESSAGES['field.the-members'],
@@ -66,12 +79,13 @@ function namedStep(
   action: NextAction,
   member: NamedMember | null,
   parameters: Readonly<Record<string, Text | number>> = {},
-): NextStep {
+): Proposal {
   const draft = step(place, 'reworded', action, member, parameters)
   const sentence = { ...draft.sentence, key: `step.${code}` }
-  if (stepByCode(code)?.text === text) return { ...draft, code, sentence }
+  const own = { ...draft, code, ...(stepByCode(code)?.mayRevive && ({ effect: 'resumes' } as const)) }
+  if (stepByCode(code)?.text === text) return { ...own, sentence }
   const worded = messageText(sentence, { [sentence.key]: text })
-  return { ...draft, code, sentence: judgementMessage('step.reworded', { text: worded }) }
+  return { ...own, sentence: judgementMessage('step.reworded', { text: worded }) }
 }
 
 function terminateStep(record: BaseIncidentRecord, member: NamedMember | null, session?: string): NextStep | null {
@@ -93,7 +107,7 @@ function freeSpaceStep(record: BaseIncidentRecord): NextStep | null {
   return { ...step(record, isFreed ? 'disarm-alarm' : 'free-space', operation('free-space')), code: 'free-space' }
 }
 
-export function causeStep(record: BaseIncidentRecord, cause: CauseLink): NextStep | null {
+export function causeStep(record: BaseIncidentRecord, cause: CauseLink): Proposal | null {
   const { kind, clusterId, nodeIds, sentence } = cause
   const remedy = stepOfCause(cause)
   if (remedy === undefined) return null
@@ -121,21 +135,22 @@ export function causeStep(record: BaseIncidentRecord, cause: CauseLink): NextSte
 const lacksHostAccess = (record: BaseIncidentRecord, member: NamedMember): boolean =>
   record.facts?.lacksHostAccess === true || factOf(record, member)?.lacksHostAccess === true
 
-/** Null for a replaced primary while no member leads: it would start without the writes of its successor. */
-function subjectOf(record: BaseIncidentRecord, facts: Facts, member: PendingRepair): RepairSubject | null {
+/** While no member leads, there is none to rejoin, and the gate decides whether a former primary may start. */
+function subjectOf(
+  record: BaseIncidentRecord,
+  facts: Facts,
+  { nodeId, name, state }: PendingRepair,
+  fact: MemberFact,
+): RepairSubject {
   const { losses = [], failover, cost } = record
-  const { nodeId, name, state } = member
-  const risk = factOf(record, member)?.risk
+  if (!facts.hasLeader && state === 'down') return { state }
   const loss = losses.findLast(({ finding }) => finding.formerPrimaryId === nodeId)
   // A member that has diverged seems to rejoin at each attempt to stream.
-  const hasRejoined = loss?.formerPrimary === 'rejoined' && factOf(record, member)?.state !== 'diverged'
+  const hasRejoined = loss?.formerPrimary === 'rejoined' && fact.state !== 'diverged'
   const wasReplaced = loss ? !hasRejoined : failover?.from === name && failover.to !== name
-  if (risk === 'superseded' || (cost.hasPrimary && wasReplaced && !facts.hasLeader && failover?.to !== name))
-    return null
   return {
     state,
-    isFormerPrimary:
-      risk === 'second-primary' || risk === 'loses-own' || (cost.hasPrimary && wasReplaced && facts.hasLeader),
+    isFormerPrimary: fact.risk === 'second-primary' || fact.risk === 'loses-own' || (cost.hasPrimary && wasReplaced),
     hasUnsavedWrites: loss?.onHost ? loss.onHost.state === 'on-disk' : loss && wasReplaced && hasLostWrites(loss),
   }
 }
@@ -153,7 +168,7 @@ function manualStep(
   if (member.state !== 'down') return step(record, 'rebuild-by-hand', action, member)
   const start = step(record, 'start-by-hand', action, member)
   // It may have been replaced while nobody observed, and no plan checks a start by hand.
-  return factOf(record, member)?.risk === 'role' || (facts?.hasLeader && head.advice === 'advice.check-old-primary')
+  return facts?.hasLeader && head.advice === 'advice.check-old-primary' && !factOf(record, member)?.risk
     ? { ...start, sentence: judgementMessage('step.start-beside-primary', { name: member.name }) }
     : start
 }
@@ -168,39 +183,35 @@ function plannedStep(
   const input = { member: nodeId, ...(verb === 'rejoin' && state === 'damaged' && { rebuild: true }) }
   const wording = verb === 'start' || (verb === 'rejoin' && state !== 'damaged') ? verb : 'rebuild'
   const isUnsafeToStart = wording === 'rejoin' && subject.isFormerPrimary && factOf(record, member)?.state === 'down'
+  const mustSave = wording === 'start' && factOf(record, member)?.risk === 'own-writes'
+  if (mustSave) return { ...step(record, 'start-saving', operation(verb, input), member), code: verb }
   const code = subject.hasUnsavedWrites ? 'save-and-rejoin' : isUnsafeToStart ? 'rejoin-former' : wording
   return { ...step(record, code, operation(verb, input), member), code: verb }
 }
 
-const FOLLOWING_STEPS = ['rejoin', 'reinitialize', 'rejoin-by-hand', 'rebuild-by-hand']
-
-/** Applies the stored verdicts to a repair, whether Quorate or the operator carries it out. */
-function vetted(record: BaseIncidentRecord, repair: NextStep, fact: MemberFact): NextStep | null {
-  const { code, member, action } = repair
-  const keepDown = withPrecaution(step(record, 'keep-down', open('topology'), member), fact)
-  if (code === 'start' || code === 'start-by-hand')
-    return fact.risk === 'sets-back' ? keepDown : withStartPrecaution(repair, fact)
-  if (!FOLLOWING_STEPS.includes(code)) return repair
-  if (fact.objection) return step(record, 'unblock-repair', open('topology'), member, { reason: fact.objection })
-  // A cluster without a single leader can still be copied from by hand, as long as it accepts writes.
-  if (fact.leader !== null || (action.kind !== 'operation' && record.facts?.hasLeader)) return repair
-  return fact.state === 'down' ? keepDown : null
+const EFFECTS: Readonly<Record<string, Proposal['effect']>> = {
+  start: 'starts',
+  'start-by-hand': 'starts',
+  rejoin: 'follows',
+  reinitialize: 'follows',
+  'rejoin-by-hand': 'follows',
+  'rebuild-by-hand': 'follows',
 }
 
-/** Null while the member is catching up, or has no primary to rejoin. */
-export function repairStep(record: BaseIncidentRecord, member: PendingRepair): NextStep | null {
+/** Null while the member is catching up. */
+export function repairStep(record: BaseIncidentRecord, member: PendingRepair): Proposal | null {
   const { facts } = record
   const fact = factOf(record, member)
   if (facts === undefined || fact === undefined || member.state === 'catching-up') return null
-  const subject = subjectOf(record, facts, member)
-  if (subject === null) return null
   if (fact.mayRun) return step(record, 'reach-member', open('member'), member)
+  const subject = subjectOf(record, facts, member, fact)
   const verb = repairVerbOf(subject, facts.verbs)
   const repair =
     verb === null || (lacksHostAccess(record, member) && (verb === 'start' || verb === 'rejoin'))
       ? manualStep(record, member, subject, open(verb ? 'host-access' : 'member'))
       : plannedStep(record, member, subject, verb)
-  return vetted(record, repair, fact)
+  const effect = EFFECTS[repair.code]
+  return effect ? { ...repair, effect } : repair
 }
 
 /**
@@ -229,16 +240,16 @@ export const rejectsLoginAlone = ({ advice, isOnlyMember }: SymptomFact): boolea
 export const isUnstarted = ({ advice }: SymptomFact): boolean => engineRuleAdvising(advice)?.verb === 'remove'
 
 /** The step that runs the verb of a symptom's rule; null where that is not offered, or not certainly right. */
-function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: NamedMember | null): NextStep | null {
+function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: NamedMember | null): Proposal | null {
   const { code, advice, parameters, lock } = symptom
   const rule = engineRuleAdvising(advice)
   const isSpaceAlarm = advice === 'advice.alarm.nospace' || advice === 'advice.alarm.still-armed'
   const verb = isSpaceAlarm ? 'free-space' : (rule ?? sharedRule(code))?.verb
   if (verb === 'terminate') return terminateStep(record, member, lock?.sessionId)
+  const { behind: other, isComplete } = factOf(record, member) ?? {}
   // It lacks the writes of the last primary, which confirming it would give up.
-  if (verb === 'confirm-primary' && 'last' in parameters)
+  if (verb === 'confirm-primary' && 'last' in parameters && !isComplete)
     return step(record, 'isolate-member', open('topology'), member)
-  const other = factOf(record, member)?.behind
   if (verb === 'confirm-primary' && other !== undefined)
     return { ...step(record, 'stop-copy', open('topology'), member, { other }), code: 'isolate-member' }
   if (verb === undefined || !offers(record, verb)) return null
@@ -261,7 +272,7 @@ function subjectIdOf({ facts }: BaseIncidentRecord, { code, nodeIds }: SymptomFa
   return code === 'two-primaries' && rival ? rival.nodeId : nodeIds[0]
 }
 
-export function symptomStep(record: BaseIncidentRecord, symptom: SymptomFact): NextStep {
+export function symptomStep(record: BaseIncidentRecord, symptom: SymptomFact): Proposal {
   const { code, advice, parameters } = symptom
   const rule = engineRuleAdvising(advice)
   const member = memberOf(record, subjectIdOf(record, symptom))

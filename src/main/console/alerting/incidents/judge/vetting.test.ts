@@ -15,8 +15,8 @@ function riskOf(nodeId, primary) {
   return withVerdicts({ ...member(nodeId, 'down'), nodeId }, { cluster, starts: new Map() }).risk
 }
 
-test('when every server was down before the first poll, the primary that the sentinels name returns first', () => {
+test('when every server was down before the first poll, no start is taken for safe', () => {
   const down = unreachable('n3', 'refused')
-  expect(['n2', 'n3', 's2'].map((id) => riskOf(id, down))).toEqual(['superseded', 'data', undefined])
-  expect(riskOf('n2', responding('n3', { rule: 'primary', role: 'primary', leader: 'n3' }))).not.toBe('superseded')
+  expect(['n2', 'n3', 's2'].map((id) => riskOf(id, down))).toEqual(['data', 'data', undefined])
+  expect(riskOf('n2', responding('n3', { rule: 'primary', role: 'primary', leader: 'n3' }))).toBeUndefined()
 })

@@ -24,6 +24,10 @@ const formatMessage = useOwnMessageFormatter(() => step.value?.clusterId ?? '')
         <small v-if="step.action.kind === 'operation'">{{
           t(access.can('operate', step.clusterId) ? 'incidents.step.plansFirst' : 'incidents.step.needsOperator')
         }}</small>
+        <template v-if="step.wayOut">
+          <p class="faint">{{ formatMessage(step.wayOut.sentence) }}</p>
+          <NextStepButton :step="step.wayOut" :alerts="row.alerts" :incident-id="row.incident.id" />
+        </template>
       </template>
       <details v-if="step.detail" class="faint">
         <summary>{{ t('incidents.step.detail') }}</summary>

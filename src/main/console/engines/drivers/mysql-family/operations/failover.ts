@@ -5,7 +5,7 @@ import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { isUnknown, type NodeObservation } from '#core/observation'
 import { FENCED, fencedCondition, fencingStep } from '#console/operations/fenced-condition'
-import { namesOf, noResponse } from '#console/operations/members'
+import { namesOf, noResponse, unaccounted } from '#console/operations/members'
 import { whyReactivated } from '#console/operations/restart/transition'
 import {
   memberName,
@@ -325,7 +325,7 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts 
           ...siblings.map((each) => [each, privileges.replica] as const),
         ]),
         ...dialect.failoverConditions(roles),
-        bystandersRespond(dialect, bystanders),
+        bystandersRespond(dialect, unaccounted(cluster, bystanders, candidate.id)),
       ],
       steps: endingAtSafePoint([
         ...(service === undefined ? [] : [stop(old, service)]),

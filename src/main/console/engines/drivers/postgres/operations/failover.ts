@@ -7,7 +7,7 @@ import { isUnknown } from '#core/observation'
 import { formatBytes } from '#core/observe'
 import { commandFailure } from '#console/operations/command-failure'
 import { FENCED, stopByHand } from '#console/operations/fenced-condition'
-import { namesOf } from '#console/operations/members'
+import { namesOf, unaccounted } from '#console/operations/members'
 import { OperationError, type ClusterSnapshot, type Procedure, type Verb } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { joinHostPort } from '#console/engines/polling/membership'
@@ -196,7 +196,7 @@ const fencedCondition = (host: Host | null): PgCondition => ({
   },
 })
 
-const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
+const conditionsOf = (cluster: ClusterSnapshot, failover: Failover, host: Host | null): PgCondition[] => [
   {
     code: 'primary-down',
     text: t`No primary is responding`,
@@ -224,7 +224,7 @@ const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
     text: t`All standbys are responding`,
     canWaive: true,
     check() {
-      const names = namesOf(failover.missing)
+      const names = namesOf(unaccounted(cluster, failover.missing, failover.successor.id))
       if (names === '') return null
       throw new OperationError({
         message: t`${listedNames(names)} did not respond, and may still be in contact with the primary or have more WAL.`,
@@ -363,7 +363,7 @@ function procedureOf(
       ...(casualties ? casualtyWarnings(casualties, successor.name) : []),
     ],
     conditions: [
-      ...conditionsOf(failover, host),
+      ...conditionsOf(cluster, failover, host),
       ...lastingAddressConditions(cluster, succession),
       alterSystemCondition(cluster, followers),
       ...promotionConditions(succession),

@@ -5,7 +5,7 @@ import { listedNames, remedy, t } from '#core/base'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { FENCED, fencedCondition } from '#console/operations/fenced-condition'
 import { sourcesOf } from '#console/operations/gate/replication'
-import { askOrFail, askOrNull, namesOf, noResponse } from '#console/operations/members'
+import { askOrFail, askOrNull, namesOf, noResponse, unaccounted } from '#console/operations/members'
 import { responds } from '#console/operations/restart/readiness'
 import type { ClusterSnapshot, Procedure, Step, VerbRequest } from '#console/operations/verb'
 import { lastingAddress } from '#console/operations/deployment'
@@ -186,7 +186,7 @@ export function plainFailover(
         check: (context) => whyNotFurthest(context, roles),
       },
       permitted([candidate, ...followers].map((each) => [each, PROBES.replicaOf] as const)),
-      bystandersRespond(bystanders),
+      bystandersRespond(unaccounted(cluster, bystanders, candidate.id)),
     ],
     steps: [
       ...(service ? [stopPrimary(primary, service)] : []),
