@@ -13,7 +13,11 @@ import { PATIENCE_MS } from './database'
 import { MEMBERS, PASSWORD } from './engine'
 import type { Site } from './site'
 
+const UNVERIFIED_TLS = { ca: null, certificate: null, key: null, serverName: null, verify: 'none' }
+
 export interface Reading {
+  /** Replaces the engine's files in each service. */
+  readonly files?: object
   /** Default: none, as after a first attach. */
   readonly lastResponses?: readonly NodeObservation[]
 }
@@ -52,7 +56,7 @@ export async function filesOn<Control extends { close(): void }>(site: Site, ope
     control(id: string) {
       const { operator, monitor } = db.engine.users
       const access = {
-        tls: null,
+        tls: db.engine.address(db).includes('sslMode') ? UNVERIFIED_TLS : null,
         auth: { user: operator, password: PASSWORD },
         monitoringAuth: { user: monitor, password: PASSWORD },
         tunnel: { file: socketOf(hostOf(id)) },
@@ -71,7 +75,10 @@ export async function filesOn<Control extends { close(): void }>(site: Site, ope
     idOf,
     observations: async () => (await view()).moment.observations,
     /** Waits until only these members report no position, and returns their files by host name. */
-    async read(names: readonly string[], { lastResponses = [] }: Reading = {}): Promise<Record<string, Files>> {
+    async read(
+      names: readonly string[],
+      { lastResponses = [], files: named }: Reading = {},
+    ): Promise<Record<string, Files>> {
       const sinceMs = Date.now()
       const current = await until('polls that miss these members', PATIENCE_MS, async () => {
         const polled = await view()
@@ -81,7 +88,10 @@ export async function filesOn<Control extends { close(): void }>(site: Site, ope
         })
         return isSettled && polled
       })
-      const services = expected.map(({ id }) => [id, { ...site.serviceOf(hostOf(id)), start: '', stop: '' }])
+      const services = expected.map(({ id }) => [
+        id,
+        { host: hostOf(id), ...(named ?? db.engine.serviceOptions), start: '', stop: '' },
+      ])
       const cluster = { ...current, info: { name: 'db' }, services: Object.fromEntries(services), lastResponses }
       const ids = expected.flatMap(({ id }) => (names.includes(hostOf(id)) ? id : []))
       const files = await present(operations.readFiles, 'a reader')(context, cluster as unknown as ClusterSnapshot, ids)

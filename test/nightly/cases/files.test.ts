@@ -17,7 +17,7 @@ import { DATA } from '../../bed/host'
 import { REPAIR_LAYOUT } from '../../bed/rejoin'
 import { until } from '../../integration/support/until'
 
-const { redis, sentinel, mariadb, mysql, galera } = REPAIRABLE
+const { redis, sentinel, mariadb, mysql, mysqlGroup, galera } = REPAIRABLE
 const WRITES = 30
 const NO_LOSS = { n2: 'none', n3: 'none' }
 
@@ -78,7 +78,9 @@ describe.runIf(canRun(postgres))('PostgreSQL', () => {
     expect((await read(['n1']))['n1']?.end?.value).toBeLessThan(await replayed())
     await n1.run('rm pg/pg_wal/0*')
     expect(await read(['n1'])).toEqual({ n1: { role: 'primary', why: expect.anything() } })
-    await n1.run('rm -r pg; mv newer pg')
+    await n1.run('rm -r pg; mv newer pg; install -d -m 700 locked; chown postgres locked; chmod 0 locked')
+    for (const dataDir of [`${DATA}/locked`, `${DATA}/locked/pg`])
+      expect(await read(['n1'], { files: { dataDir } })).toEqual({ n1: { failure: expect.anything() } })
 
     const fork = await replayed()
     await db.query('n2', 'select pg_promote()')
@@ -147,7 +149,11 @@ describe.runIf(canRun(redis))('Redis', () => {
     expect(await read(['n1'])).toMatchObject({ n1: { data: 'unknown', shortfalls } })
     expect(await read(['n1'], { lastResponses })).toMatchObject({ n1: { data: 'outdated', shortfalls } })
 
+    const files = { dataDir: DATA }
+    expect((await read(['n1'], { files }))['n1']?.shortfalls).toEqual(shortfalls)
+
     await n1.run('rm -r appendonlydir; mv newer appendonlydir')
+    expect((await read(['n1'], { files }))['n1']?.shortfalls).toEqual({ n2: 'unknown', n3: 'unknown' })
     await n1.start(redis.service)
     await writeAndSettle(site)
     await db.query('n2', 'replicaof no one')
@@ -217,6 +223,18 @@ describe('the MySQL family', () => {
     const files = await read(MEMBERS)
     expect(files).toMatchObject({ n1: { role: 'primary' }, n2: { role: 'primary' }, n3: { role: 'replica' } })
     expect([{ count: 1, unit: 'entries' }, 'diverged']).toContainEqual(files['n1']?.shortfalls?.['n2'])
+    const unconfigured = await read(MEMBERS, {
+      files: { ...engine.serviceOptions, configFile: undefined, dataDir: `${DATA}/db` },
+    })
+    expect(unconfigured['n2']).toMatchObject({ role: 'primary', end: files['n2']?.end })
+  })
+
+  test.runIf(canRun(mysqlGroup))('a member of a replication group has no role', async () => {
+    await using site = await deploy(mysqlGroup, REPAIR_LAYOUT)
+    const { read } = await filesOn(site, MYSQL)
+    await writeAndSettle(site)
+    for (const name of MEMBERS) await site.bed.host(name).kill()
+    expect((await read(MEMBERS))['n1']).toEqual({ end: expect.anything(), shortfalls: NO_LOSS })
   })
 
   test.runIf(canRun(galera))('Galera has a position only after a clean stop', async () => {

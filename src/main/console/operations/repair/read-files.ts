@@ -30,7 +30,7 @@ export interface Unread {
   readonly failure: Translations
 }
 
-function unread(error: unknown): Unread {
+export function unread(error: unknown): Unread {
   const { message, advice } =
     error instanceof OperationError
       ? error.explanation

@@ -133,8 +133,10 @@ export function wholeConditions<Control>(
   return [condition]
 }
 
+export class UnknownConfiguration extends OperationError {}
+
 export const unknownConfiguration = ({ member: { name }, service: { host, deployment } }: Repair): OperationError =>
-  new OperationError({
+  new UnknownConfiguration({
     message: t`${name}’s configuration on ${host} is unknown or cannot be read.`,
     advice: deployment
       ? t`Specify the server’s options in the container’s command, or in a mounted file that the command refers to.`

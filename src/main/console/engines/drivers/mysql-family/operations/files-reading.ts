@@ -1,11 +1,13 @@
 /** Reads a stopped server's role and GTIDs, or its Galera state, and compares them with those of the other members. */
+import { dataDirectoryOf } from '#contract/operation-settings'
 import { remedy, t } from '#core/base'
 import type { Files, Shortfall } from '#core/leadership'
-import { knownOr, type Position } from '#core/observation'
+import { knownOr } from '#core/observation'
 import { lostAmount } from '#core/observe'
 import { shellQuote } from '#main/ssh/shell'
+import { addressOf } from '#console/operations/repair/address'
 import type { Repair } from '#console/operations/repair/hook'
-import { fieldsOf, readHost } from '#console/operations/repair/host'
+import { directoryOf, fieldsOf, readHost } from '#console/operations/repair/host'
 import {
   DECODE_SECONDS,
   EXIT_WITHOUT_DATA,
@@ -15,24 +17,27 @@ import {
   type Unread,
 } from '#console/operations/repair/read-files'
 import { proven } from '#console/operations/repair/shell'
+import { UnknownConfiguration } from '#console/operations/repair/start-role'
 import type { FilesReader } from '#console/operations/restart/hook'
 import { isKnownByAddress } from '#console/operations/unidentified'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'
-import { addressProof, isSet, memberIn, readInstallation, targetOf } from './installation'
-import { compareGtids, LIST_GTIDS, merged, parseGtids, type Gtids } from './logged-gtids'
+import { addressProof, isSet, memberIn, readInstallation, targetOf, type Installation } from './installation'
+import { membersOf, replicasOf } from './layout'
+import { compareGtids, isWrittenBy, LIST_GTIDS, merged, parseGtids, type Gtids } from './logged-gtids'
 import type { RepairDialect, StoredOptions } from './repair-dialect'
 import { observationOf, respondsIn, type Member } from './state'
 
 /** A state that is much older than the data is left over from an earlier set-up. */
-const GALERA_SCRIPT = `[ -e sst_in_progress ] || [ ! -e grastate.dat ] ||
+const GALERA_SCRIPT = `echo isGalera=yes
+[ -e sst_in_progress ] || [ ! -e grastate.dat ] ||
   [ $(($(stat -c %Y ibdata1) - $(stat -c %Y grastate.dat))) -ge 600 ] || cat grastate.dat`
 
 /** A server has relay logs for as long as it has a source. */
 const logScript = (
   relayLog: string | undefined,
 ): string => String.raw`echo "uuid=$(sed -n 's/^server-uuid=//p' auto.cnf 2>/dev/null)"
-for file in ${relayLog ? shellQuote(relayLog) : '*-relay-bin'}*.index; do
+for file in ${relayLog ? shellQuote(relayLog) : '*relay'}*.index; do
   case $file in *group_replication*) echo isInGroup=yes ;; *) [ ! -s "$file" ] || echo hasSource=yes ;; esac
 done
 log=$(logs | tail -n 1); [ -n "$log" ] || exit 0
@@ -45,6 +50,8 @@ interface Server {
   readonly gtids?: Gtids
   /** The id under which it writes. */
   readonly source?: string
+  /** The members that it replicates from, or tries to. */
+  readonly followedIds?: readonly string[]
 }
 
 /** After a crash the sequence number is -1, and only a recovery, which writes, can find it. */
@@ -62,22 +69,36 @@ function roleOf({ hasSource, isInGroup }: Record<string, string>, options: Store
   return isSet(options, 'read_only') || isSet(options, 'super_read_only') ? { role: 'replica' } : {}
 }
 
-async function readStopped(context: SqlContext, dialect: RepairDialect, repair: Repair): Promise<Server> {
-  const { name, id } = repair.member
+/** Without the server's options, it takes the directory that the service names, and the engine's defaults. */
+async function findInstallation(
+  context: SqlContext,
+  dialect: RepairDialect,
+  repair: Repair,
+): Promise<Omit<Installation, 'launch'> & { readonly isAssumed?: true }> {
   // A server that has never responded has no id to look for.
   const prover = isKnownByAddress(memberIn(repair.cluster, repair.member))
     ? { ...dialect, proof: addressProof }
     : dialect
-  const installation = await readInstallation(context, prover, repair)
-  const { options } = installation
+  return readInstallation(context, prover, repair).catch((error: unknown) => {
+    if (!(error instanceof UnknownConfiguration) || dataDirectoryOf(repair.service) === undefined) throw error
+    const options = { port: { value: addressOf(repair.cluster, repair.member.id).port, origin: '' } }
+    return { options, directory: directoryOf(repair), proof: prover.proof(repair, options), isAssumed: true }
+  })
+}
+
+async function readStopped(context: SqlContext, dialect: RepairDialect, repair: Repair): Promise<Server> {
+  const member = memberIn(repair.cluster, repair.member)
+  const { name, id } = member
+  const installation = await findInstallation(context, dialect, repair)
+  const { options, isAssumed } = installation
   const target = targetOf(dialect, repair, installation)
-  const isGalera = isSet(options, 'wsrep_on')
-  const script = isGalera ? GALERA_SCRIPT : logScript(options['relay_log']?.value)
+  const isGalera = isAssumed ? '[ -e grastate.dat ]' : String(isSet(options, 'wsrep_on'))
+  const script = `if ${isGalera}; then\n${GALERA_SCRIPT}\nelse\n${logScript(options['relay_log']?.value)}\nfi`
   const output = await readHost(context, target, [proven(target), EXIT_WITHOUT_DATA, script].join('\n'))
   const noData = parseNoData(output, name)
   if (noData) return { files: noData }
-  if (isGalera) return { files: parseGaleraState(output) }
   const fields = fieldsOf(output)
+  if (fields['isGalera']) return { files: parseGaleraState(output) }
   const role = roleOf(fields, options)
   if (fields['isDecoded'] === 'no')
     return {
@@ -95,19 +116,16 @@ async function readStopped(context: SqlContext, dialect: RepairDialect, repair: 
       },
     }
   const option = ['log_replica_updates', 'log_slave_updates'].find((each) => each in options)
-  const isPartial = !(option === undefined ? dialect.logsUpdates : isSet(options, option))
+  const source = fields['uuid'] || (options['server_id']?.value ?? id)
+  // A server logs the transactions of another only as updates.
+  const logsByDefault = isAssumed
+    ? !isKnownByAddress(member) && !ranges.every(isWrittenBy(source))
+    : dialect.logsUpdates
+  const isPartial = !(option === undefined ? logsByDefault : isSet(options, option))
   const end = isPartial ? undefined : dialect.positionOf(ranges)
-  const why = t`${name} does not log what it replicates (log_slave_updates), so its binary log may not show all of its data.`
-  return {
-    files: { ...role, ...(end && { end }), ...(isPartial && { why }) },
-    gtids: { ranges, isPartial },
-    source: fields['uuid'] || (options['server_id']?.value ?? id),
-  }
+  const why = t`${name} is not known to log what it replicates (log_slave_updates), so its binary log may not show all of its data.`
+  return { files: { ...role, ...(end && { end }), ...(isPartial && { why }) }, gtids: { ranges, isPartial }, source }
 }
-
-/** Null if they are not comparable. */
-const countBeyond = (position: Position | undefined, base: Position | undefined): bigint | null =>
-  position && base ? lostAmount(base, position) : null
 
 async function readRunning(
   context: SqlContext,
@@ -119,15 +137,23 @@ async function readRunning(
   if (group === undefined) return { files: {} }
   const applied = knownOr(group.log.applied, undefined)
   if (group.rule === 'last-view') return { files: { ...(applied && { end: applied }) } }
+  const { gtids } = dialect.replication
+  const state = await dialect.replication.readState(context, member)
   // It will still apply what is in its relay log.
-  const isPartial = Boolean(countBeyond(knownOr(group.log.last, undefined), applied))
-  return { files: {}, gtids: { ranges: merged(await dialect.readHeld(context, member)), isPartial } }
+  const isPartial = gtids.countMissing(gtids.applied(state), gtids.received(state)) > 0
+  const members = membersOf(cluster)
+  return {
+    files: {},
+    gtids: { ranges: merged(await dialect.readHeld(context, member)), isPartial },
+    followedIds: members.flatMap((each) => replicasOf(each, [{ ...member, ...state }], members).map(() => each.id)),
+  }
 }
 
-function shortfallOf(own: Server, other: Server | Unread | undefined, isFollower: boolean): Shortfall {
+function shortfallOf(id: string, own: Server, other: Server | Unread | undefined): Shortfall {
   if (other === undefined || 'failure' in other) return 'unknown'
+  const isFollower = other.followedIds?.includes(id) === true
   if (own.gtids && other.gtids) return compareGtids(own.gtids, other.gtids, own.source ?? '', isFollower)
-  const count = countBeyond(other.files.end, own.files.end)
+  const count = own.files.end && other.files.end ? lostAmount(own.files.end, other.files.end) : null
   if (count === null) return 'unknown'
   return count === 0n ? 'none' : { count: Number(count), unit: 'entries' }
 }
@@ -149,10 +175,7 @@ export const filesReaderOf =
       if (own.gtids === undefined && own.files.end === undefined) return own.files
       const shortfalls = members
         .filter((other) => other.id !== id)
-        .map((other) => {
-          const isFollower = observationOf(cluster, other)?.groups[0]?.leaderId === id
-          return [other.id, shortfallOf(own, servers[other.id], isFollower)] as const
-        })
+        .map((other) => [other.id, shortfallOf(id, own, servers[other.id])] as const)
       return { ...own.files, shortfalls: Object.fromEntries(shortfalls) }
     }
     const asked = Object.entries(servers).filter(([id]) => memberIds.includes(id))

@@ -79,7 +79,7 @@ export function indexOf(options: StoredOptions): string | null {
 export function targetOf(
   { programs }: RepairDialect,
   repair: Repair,
-  { options, directory, proof }: Installation,
+  { options, directory, proof }: Omit<Installation, 'launch'>,
 ): Target {
   const [index, { binDir, start }] = [indexOf(options), repair.service]
   const folder = binDir ?? /(\/[^\s'"]*)\/(?:mariadbd|mysqld)['"]?\s+['"]?--/.exec(start)?.[1]

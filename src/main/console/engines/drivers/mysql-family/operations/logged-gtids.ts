@@ -75,6 +75,12 @@ function countLacking(own: readonly GtidRange[], other: readonly GtidRange[]): n
   return sum([...ofMysql.map((each) => each[2] - each[1] + 1 - countHeld(own, each)), ...byDomain])
 }
 
+/** `id` is a UUID or a server ID. */
+export const isWrittenBy =
+  (id: string) =>
+  ([source]: GtidRange): boolean =>
+    source.split(':')[0] === id || source.endsWith(`-${id}`)
+
 export interface Gtids {
   readonly ranges: readonly GtidRange[]
   /** The server may hold further transactions, as when it does not log what it replicates. */
@@ -83,8 +89,7 @@ export interface Gtids {
 
 /** `ownSource` is that of the transactions that `own` wrote itself. `isFollower`: `other` replicates from `own`. */
 export function compareGtids(own: Gtids, other: Gtids, ownSource: string, isFollower: boolean): Shortfall {
-  const isOwn = ([source]: GtidRange): boolean =>
-    source.startsWith(`${ownSource}:`) || source === ownSource || source.endsWith(`-${ownSource}`)
+  const isOwn = isWrittenBy(ownSource)
   // Beside the primary's own, a source that its log never names is errant, or older than the copy that it was made from.
   const isForeign = ([source]: GtidRange): boolean =>
     domainOf(source) === undefined && !own.ranges.some(([each]) => each === source)

@@ -1,12 +1,13 @@
 /** Reads the role and the data with which a server would start, and compares its AOF with those of its group. */
+import { dataDirectoryOf } from '#contract/operation-settings'
 import { t } from '#core/base'
 import type { Files, Shortfall } from '#core/leadership'
 import type { Persistence } from '#core/observation'
 import type { Repair } from '#console/operations/repair/hook'
 import { fieldsOf, readHost } from '#console/operations/repair/host'
-import { readEach, type Unread } from '#console/operations/repair/read-files'
+import { readEach, unread, type Unread } from '#console/operations/repair/read-files'
 import { proven } from '#console/operations/repair/shell'
-import { IS_ABSENT, lastReportOf, lastReports } from '#console/operations/repair/start-role'
+import { IS_ABSENT, lastReportOf, lastReports, UnknownConfiguration } from '#console/operations/repair/start-role'
 import type { FilesReader } from '#console/operations/restart/hook'
 import { observationOf, responds } from '#console/operations/restart/readiness'
 import { memberName, type ClusterSnapshot } from '#console/operations/verb'
@@ -105,10 +106,28 @@ interface Server {
   readonly tail?: AofTail | undefined
   /** Its memory may hold writes that its AOF lacks. */
   readonly mayHoldMore?: boolean
+  /** Its configuration is unknown, so it may not load its AOF. */
+  readonly mayLoadLess?: boolean
 }
 
-async function readStopped(context: RedisContext, repair: Repair): Promise<Server> {
-  const configuration = await readConfiguration(context, repair)
+/** Reads the files with the usual names. They bound what the server holds, but it may not load them. */
+async function readUnconfigured(context: RedisContext, repair: Repair, error: Error): Promise<Server | Unread> {
+  const found = await describeFiles(context, repair, { file: '', settings: {} }, { digestsAof: true })
+  const kind = lastReportOf(repair)?.persistence?.kind
+  const { failure } = unread(error)
+  if (kind === 'snapshot' && found.rdbHead.length > 0 && found.aofBytes === 0) return { files: dataInFiles({}, found) }
+  const isLogged = kind === undefined ? found.rdbHead.length === 0 : kind === 'log'
+  if (!isLogged || found.aofBytes === 0) return { failure }
+  const files = { data: 'unknown', why: failure } as const
+  return { files, tail: found.tail, mayHoldMore: found.isRunning === true, mayLoadLess: true }
+}
+
+async function readStopped(context: RedisContext, repair: Repair): Promise<Server | Unread> {
+  const configuration = await readConfiguration(context, repair).catch((error: unknown) => {
+    if (error instanceof UnknownConfiguration && dataDirectoryOf(repair.service) !== undefined) return error
+    throw error
+  })
+  if (configuration instanceof Error) return readUnconfigured(context, repair, configuration)
   const { settings } = configuration
   const found = await describeFiles(context, repair, configuration, { digestsAof: loadsAof(settings) })
   const files = dataInFiles(settings, found, lastReportOf(repair)?.persistence)
@@ -136,11 +155,15 @@ async function readRunning(context: RedisContext, repair: Repair): Promise<Serve
 }
 
 /** `keys` is what the other server reports now. */
-function shortfallOf(own: AofTail, other: Server | Unread | undefined, keys = 0): Shortfall {
+function shortfallOf(
+  { tail: own, mayLoadLess }: Server & { readonly tail: AofTail },
+  other: Server | Unread | undefined,
+  keys = 0,
+): Shortfall {
   const read = other && 'files' in other ? other : undefined
   const shortfall = read?.tail ? compareTails(own, read.tail) : 'unknown'
   if (isEmpty(own) && keys > 0 && typeof shortfall !== 'object') return { count: keys, unit: 'keys' }
-  return shortfall === 'none' && read?.mayHoldMore ? 'unknown' : shortfall
+  return shortfall === 'none' && (mayLoadLess || read?.mayHoldMore) ? 'unknown' : shortfall
 }
 
 /** By the last reports too, since no member may respond. Undefined for a sentinel. */
@@ -170,10 +193,13 @@ export const readFiles: FilesReader<RedisControl> = async (context, cluster, mem
     const { files, tail } = own
     if (tail === undefined) return files
     const shortfalls = Object.fromEntries(
-      peerIds.map((id) => [id, shortfallOf(tail, servers[id], observationOf(cluster.moment, id)?.persistence?.keys)]),
+      peerIds.map((id) => [
+        id,
+        shortfallOf({ ...own, tail }, servers[id], observationOf(cluster.moment, id)?.persistence?.keys),
+      ]),
     )
     const unknownId = peerIds.find((id) => shortfalls[id] === 'unknown')
-    if (unknownId === undefined || files.data !== 'unknown') return { ...files, shortfalls }
+    if (unknownId === undefined || files.data !== 'unknown' || files.why) return { ...files, shortfalls }
     const other = servers[unknownId]
     const why =
       other && 'failure' in other
