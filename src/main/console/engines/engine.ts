@@ -16,7 +16,6 @@ import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
 import type { EngineLogs } from './log-format'
-import type { PositionReader } from './stored-position'
 import type { PrometheusMapping } from './prometheus-series'
 import type { MemberSource, ReadinessRules, Sheet } from './readiness'
 import type { EngineDiscovery } from './attach/discovery'
@@ -177,8 +176,6 @@ export interface EngineSpec extends EngineDescription {
     readonly restart?: Text
     /** How one member's data becomes a new cluster, once a majority is lost for good. It follows a copy of that data. */
     readonly fromSurvivor?: Text
-    /** Lets Quorate make that comparison itself. */
-    readonly loadPosition?: () => Promise<{ readonly POSITION: PositionReader }>
   }
   /** Alias schemes for `id://`. */
   readonly otherSchemes?: readonly string[]

@@ -3,12 +3,12 @@ import { mountOf } from '#contract/deployment'
 import { dataDirectoryOf } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import { EMPTY_HISTORY, successorOf } from '#core/leadership'
-import { isUnknown, type NodeObservation } from '#core/observation'
+import type { NodeObservation } from '#core/observation'
 import { shellQuote } from '#main/ssh/shell'
 import { responds } from '../restart/readiness'
 import { bySurface, errorText, joined, remedy, t } from '#core/base'
 import { memberName, OperationError, type ClusterSnapshot, type Condition, type Context, type Step } from '../verb'
-import type { Named, Repair, Target } from './hook'
+import type { Repair, Target } from './hook'
 import { isContained, readHost, runOnHost } from './host'
 import { repairOf, useRejoin } from './request'
 import { asOwner, homeOf, proven } from './shell'
@@ -31,22 +31,6 @@ export const wasPrimary = (repair: Repair): boolean | undefined =>
 export function laterLeader({ cluster, member, leader }: Repair): string | undefined {
   const successorId = successorOf(member.id, cluster.moment, cluster.leadership ?? EMPTY_HISTORY)
   return leader?.name ?? (successorId && memberName(cluster, successorId))
-}
-
-/** Null unless the member may be a primary that is down and not replaced. `replica` has applied the most. */
-export function failedPrimaryOf(
-  cluster: ClusterSnapshot,
-  memberId: string,
-): { readonly repair: Repair; readonly replica: Named; readonly applied: bigint } | null {
-  const repair = repairOf(cluster, { member: memberId, waive: [] })
-  if ('code' in repair || responds(cluster.moment, memberId)) return null
-  if (repair.leader !== null || wasPrimary(repair) === false) return null
-  const replicas = cluster.moment.observations.flatMap(({ nodeId: id, name, groups: [group] }) =>
-    group?.rule === 'primary' && !isUnknown(group.log.applied)
-      ? { repair, replica: { id, name }, applied: group.log.applied.value }
-      : [],
-  )
-  return replicas.sort((one, other) => Number(other.applied - one.applied))[0] ?? null
 }
 
 export const replacedRefusal = (repair: Repair, leader: string): Refusal => ({

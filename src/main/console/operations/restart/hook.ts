@@ -40,9 +40,6 @@ export interface StartReading {
   /** What a server that reports `Persistence` would load after its stop command, and why that is not all. */
   readonly data?: Files['data']
   readonly why?: Translations
-  readonly role?: Files['role']
-  readonly snapshotAt?: Files['end']
-  readonly lacks?: unknown
   /** The start option with which the member would form a new cluster, instead of joining its own. */
   readonly bootstrapsBy?: string
   /** The safeguards and locks that were set at run time, and that a start undoes. In the engine's spelling. */

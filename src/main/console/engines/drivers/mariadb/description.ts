@@ -7,7 +7,6 @@ export const MARIADB: EngineSpec = {
   // As SQLAlchemy writes them.
   otherSchemes: ['pymysql', 'mysqldb', 'mariadbconnector'].map((library) => `mariadb+${library}`),
   recovery: {
-    loadPosition: () => import('../mysql-family/stored-position'),
     compare: t`Before starting any member, compare their positions: the last GTID in the binary log or, with Galera, the result of mariadbd --wsrep-recover.`,
     restart: t`Then start the most advanced member first; with Galera, run galera_new_cluster on that member only.`,
   },

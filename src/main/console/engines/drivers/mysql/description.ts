@@ -7,7 +7,6 @@ export const MYSQL: EngineSpec = {
   // As SQLAlchemy writes them.
   otherSchemes: ['pymysql', 'mysqldb', 'mysqlconnector', 'aiomysql', 'asyncmy'].map((library) => `mysql+${library}`),
   recovery: {
-    loadPosition: () => import('../mysql-family/stored-position'),
     compare: t`Before allowing writes, start each member with super_read_only, and compare gtid_executed on all members.`,
     restart: t`Then make the most advanced member the primary; with Group Replication, bootstrap the group on that member only.`,
   },

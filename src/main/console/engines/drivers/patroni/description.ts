@@ -38,7 +38,6 @@ export const PATRONI: EngineSpec = {
     { name: 'sslrootcert', label: t`Database CA certificate (full path)`, usual: '' },
   ],
   recovery: {
-    loadPosition: () => import('../postgres/stored-position'),
     compare: t`Before starting any member, compare their timelines and WAL positions with pg_controldata.`,
     restart: t`Then, with the DCS running, start Patroni on the most advanced member, and on the others once that member is the leader.`,
   },

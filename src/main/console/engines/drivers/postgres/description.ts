@@ -21,7 +21,6 @@ export const POSTGRES: EngineSpec = {
   isSeedName,
   rules: [...ENGINE.rules, ...OPERATOR_RULES],
   recovery: {
-    loadPosition: () => import('./stored-position'),
     compare: t`Before starting any member, compare their timelines and WAL positions with pg_controldata.`,
     restart: t`Then start the most advanced member, promote it if it is a standby, and start the others as its standbys.`,
   },

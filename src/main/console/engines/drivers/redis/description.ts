@@ -17,7 +17,6 @@ export const REDIS: EngineSpec = {
   options: [{ name: 'master', label: t`Sentinel master name`, usual: '' }],
   secondPassword: t`Sentinel password, if different`,
   recovery: {
-    loadPosition: () => import('./stored-position'),
     compare: t`Before starting any member, back up and compare their RDB and AOF files: a primary that starts empty erases its replicas.`,
     restart: t`Then start the member with the newest data as primary, followed by its replicas and any sentinels.`,
   },

@@ -1,15 +1,11 @@
-/** Finds what a start would lose: safeguards that the start options lack, or transactions that the binary log lacks. */
-import { readHost } from '#console/operations/repair/host'
-import { failedPrimaryOf } from '#console/operations/repair/start-role'
-import type { StartReader, StartReading } from '#console/operations/restart/hook'
-import type { ClusterSnapshot } from '#console/operations/verb'
+/** Finds what a start would undo or cause: safeguards that the start options lack, or a bootstrap. */
+import type { StartReader } from '#console/operations/restart/hook'
 import { REPLICATION_FILTERS } from '../responses'
 import { bootstrapOptionOf, readBootstrap } from './bootstrap-option'
-import type { SqlContext, SqlControl } from './control'
-import { memberIn, readInstallation, targetOf } from './installation'
+import type { SqlControl } from './control'
+import { memberIn } from './installation'
 import { isGalera } from './layout'
-import { parseScan, scanner } from './lost-writes'
-import type { GtidRange, RepairDialect, StoredOptions } from './repair-dialect'
+import type { RepairDialect, StoredOptions } from './repair-dialect'
 import { modeBy, readOnHost } from './start-options'
 import { observationOf, readColumn, respondsIn } from './state'
 
@@ -32,26 +28,6 @@ async function readRunningAddress(control: SqlControl): Promise<StoredOptions> {
   return { wsrep_cluster_address: { value, origin: 'SHOW VARIABLES' } }
 }
 
-/** Only the transactions that the member wrote itself count, since a replica may have errant ones. */
-async function readStopped(
-  context: SqlContext,
-  dialect: RepairDialect,
-  cluster: ClusterSnapshot,
-  memberId: string,
-): Promise<StartReading> {
-  const failed = failedPrimaryOf(cluster, memberId)
-  if (failed === null) return {}
-  const { repair, replica } = failed
-  const held = await dialect.readHeld(context, memberIn(cluster, replica))
-  const needed = held
-    .filter(([source]) => source === memberId || source.endsWith(`-${memberId}`))
-    .map(([source, first, last]): GtidRange => [source.replace(`-${memberId}`, ''), first, last])
-  const target = targetOf(dialect, repair, await readInstallation(context, dialect, repair))
-  // The scan reports the log as behind if it does not reach `purged`.
-  const output = await readHost(context, target, `${scanner({ held, purged: needed })}\nscan`)
-  return parseScan(output, true).isBehind ? { lacks: { replicaId: replica.id } } : {}
-}
-
 export const startReaderOf =
   (dialect: RepairDialect): StartReader<SqlControl> =>
   async (context, cluster, { memberId, rejoins }) => {
@@ -59,12 +35,7 @@ export const startReaderOf =
     const member = memberIn(cluster, { id: memberId, name: memberId })
     // The plan of a rebuild accounts for the member's own settings.
     if (rejoins) return {}
-    if (!respondsIn(cluster, member)) {
-      const bootstrap = await readBootstrap(context, dialect, cluster, memberId)
-      return bootstrap.bootstrapsBy
-        ? bootstrap
-        : { ...(await readStopped(context, dialect, cluster, memberId)), ...bootstrap }
-    }
+    if (!respondsIn(cluster, member)) return readBootstrap(context, dialect, cluster, memberId)
     const control = context.control(memberId)
     // For a replica, `starts-read-only` checks read_only.
     const names = isGalera(cluster) || cluster.moment.expected.length === 1 ? [...SWITCHES, 'read_only'] : SWITCHES

@@ -6,7 +6,6 @@ import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
 import { repairHook } from './repair'
 import { restartHook } from './restart'
-import { readStart } from './start-reading'
 import { SWITCHOVER } from './switchover'
 import { adaptVerbs } from '../cloudnativepg/verbs'
 
@@ -16,7 +15,6 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   adaptVerbs,
   restartHook,
   repairHook,
-  readStart,
   readFiles,
   readLaunch,
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { dataAfterStop, dataInFiles, unsavedSafeguards } from './start-reading'
+import { dataAfterStop, unsavedSafeguards } from './start-reading'
 
 test.each([
   ['systemctl stop redis-9', 'all'],
@@ -14,10 +14,6 @@ test.each([
 
 test('the configuration decides which file is loaded', () => {
   const onlyRdb = { aofBytes: 0, rdbHead: Buffer.from('REDIS') }
-  expect(dataInFiles({ appendonly: 'yes' }, onlyRdb).data).toBe('nothing')
-  expect(dataInFiles({}, { ...onlyRdb, aofBytes: 9 }).data).toBe('snapshot')
-  const last = { kind: 'log', keys: 1, logBytes: 10 }
-  expect(dataInFiles({ appendonly: 'yes' }, { ...onlyRdb, aofBytes: 9 }, last).data).toBe('outdated')
   expect(dataAfterStop({ appendonly: 'no', save: '60 1' }, { appendonly: 'yes' }, '', onlyRdb).data).toBe('nothing')
 })
 

@@ -1,26 +1,15 @@
 /** Reads which data and which safeguards a server would have after its next start. */
 import { t } from '#core/base'
-import type { Persistence } from '#core/observation'
 import type { Repair } from '#console/operations/repair/hook'
-import { fieldsOf, readHost } from '#console/operations/repair/host'
 import { repairOf } from '#console/operations/repair/request'
-import { proven } from '#console/operations/repair/shell'
 import { lastReportOf } from '#console/operations/repair/start-role'
 import type { StartReader, StartReading } from '#console/operations/restart/hook'
 import { responds } from '#console/operations/restart/readiness'
-import { readConfiguration, targetOf, type Configuration } from './configuration'
+import { readConfiguration } from './configuration'
 import type { RedisContext, RedisControl } from './control'
+import { describeFiles, loadsAof, type DataFiles, type Settings } from './files-reading'
 import { groupsOf } from './group'
-import { rdbField } from './lost-writes'
 import { readCommandCounts } from './startup'
-
-type Settings = Readonly<Record<string, string | null | undefined>>
-
-export interface DataFiles {
-  readonly aofBytes: number
-  /** The first bytes of the RDB. Empty if there is none. */
-  readonly rdbHead: Buffer
-}
 
 /** The values that protect data, or keep a server from being promoted. None is a default. */
 const SAFEGUARDS = {
@@ -33,38 +22,11 @@ const SAFEGUARDS = {
 const SKIPS_SAVE =
   /\bnosave\b|kill\w*\s[^;&|]*?(?<![\w/.])(-|-s\s*|--signal[= ])(9|(SIG)?KILL)\b|\b(docker|podman) kill [^-]/i
 
-const DESCRIBE_FILES = `[ ! -e "$dir" ] || ls "$dir" >/dev/null || exit
-[ ! -e "$dir/$appenddirname" ] || ls "$dir/$appenddirname" >/dev/null || exit
-for file in "$dir/$appendfilename" "$dir/$appenddirname/$appendfilename".[0-9]* "$dir/$appenddirname/$appendfilename"; do
-  [ ! -f "$file" ] || stat -Lc %s "$file"
-done | awk '{ sum += $1 } END { printf "aof=%.0f\\n", sum }'
-head=; [ ! -e "$dir/$dbfilename" ] || head=$(od -An -v -tx1 -N512 "$dir/$dbfilename") || exit
-echo "head=$(echo "$head" | tr -d ' \\n')"`
-
-const loadsAof = (settings: Settings): boolean => settings['appendonly']?.toLowerCase() === 'yes'
-
 export const unsavedSafeguards = (running: Settings, configured: Settings): string[] =>
   Object.entries(SAFEGUARDS).flatMap(([name, protects]) => {
     const value = running[name] ?? ''
     return protects.test(value) && configured[name]?.toLowerCase() !== value ? `${name} ${value}` : []
   })
-
-/** With appendonly, a server ignores its RDB, even if it has no AOF. `last` is from its last poll. */
-export function dataInFiles(configured: Settings, { aofBytes, rdbHead }: DataFiles, last?: Persistence): StartReading {
-  if (loadsAof(configured)) {
-    if (aofBytes === 0)
-      return { data: 'nothing', why: t`The member’s configuration has appendonly yes, but there is no AOF.` }
-    const isOutdated = last?.kind === 'snapshot' || aofBytes < (last?.logBytes ?? 0)
-    return isOutdated ? { data: 'outdated', why: t`The member’s AOF is not up to date.` } : { data: 'all' }
-  }
-  if (rdbHead.length === 0)
-    return { data: 'nothing', why: t`The member’s configuration lacks appendonly yes, and there is no RDB.` }
-  const why = t`The member’s configuration lacks appendonly yes, so it will load its last snapshot when it starts.`
-  const lineage = rdbField(rdbHead, 'repl-id')
-  const offset = rdbField(rdbHead, 'repl-offset') ?? ''
-  if (lineage === undefined || !/^\d+$/.test(offset)) return { data: 'snapshot', why }
-  return { data: 'snapshot', snapshotAt: { unit: 'bytes', lineage, value: BigInt(offset) }, why }
-}
 
 /** What a running server would load after its stop command. `files` is null if they cannot be read. */
 export function dataAfterStop(
@@ -88,35 +50,10 @@ export function dataAfterStop(
     : { data: 'unknown', why: t`The login for changes is not allowed to run CONFIG GET save.` }
 }
 
-/** Null if they cannot be read. */
-async function readFiles(context: RedisContext, repair: Repair, found: Configuration): Promise<DataFiles | null> {
-  try {
-    const target = targetOf(repair, found)
-    const { aof, head = '' } = fieldsOf(await readHost(context, target, `${proven(target)}\n${DESCRIBE_FILES}`))
-    return { aofBytes: Number(aof), rdbHead: Buffer.from(head, 'hex') }
-  } catch {
-    return null
-  }
-}
-
-async function readStopped(context: RedisContext, repair: Repair, isClusterNode: boolean): Promise<StartReading> {
-  const unread = {
-    data: 'unknown',
-    why: t`The member’s files cannot be read, so Quorate relies on its last poll.`,
-  } as const
+async function readStopped(context: RedisContext, repair: Repair): Promise<StartReading> {
   const configuration = await readConfiguration(context, repair).catch(() => null)
-  if (configuration === null) return unread
-  const { settings } = configuration
-  const files = await readFiles(context, repair, configuration)
-  const last = lastReportOf(repair)
-  const isReplica = !/^no\s+one$/i.test(settings['replicaof'] ?? 'no one')
-  return {
-    ...(files ? dataInFiles(settings, files, last?.persistence) : unread),
-    ...(files === null && !loadsAof(settings) && { data: 'snapshot' }),
-    // A node of a cluster keeps its role in nodes.conf.
-    ...(!isClusterNode && { role: isReplica ? 'replica' : 'primary' }),
-    resets: unsavedSafeguards({ 'replica-priority': last?.extras['slave_priority']?.toString() }, settings),
-  }
+  const priority = lastReportOf(repair)?.extras['slave_priority']?.toString()
+  return configuration ? { resets: unsavedSafeguards({ 'replica-priority': priority }, configuration.settings) } : {}
 }
 
 /** INFO shows the most important ones without the optional permission for CONFIG GET. */
@@ -158,7 +95,7 @@ async function readRunning(
       why: t`The server may be killed without saving its data, since it is not its container’s first process (PID 1).`,
       resets,
     }
-  const files = repair && configuration && (await readFiles(context, repair, configuration))
+  const files = repair && configuration && (await describeFiles(context, repair, configuration).catch(() => null))
   return { ...dataAfterStop(running, configured, repair?.service.stop ?? '', files), resets }
 }
 
@@ -168,8 +105,7 @@ export const readStart: StartReader<RedisControl> = async (context, cluster, { m
   const found = repairOf(cluster, { member: memberId, waive: [] })
   const repair = 'code' in found ? null : found
   const isClusterNode = group.mode === 'cluster'
-  if (!responds(cluster.moment, memberId))
-    return repair ? readStopped(context, repair, isClusterNode) : { data: 'unknown' }
+  if (!responds(cluster.moment, memberId)) return repair ? readStopped(context, repair) : {}
   // Outside a cluster, a hand-over ends with CONFIG REWRITE.
   if (handsOver && !isClusterNode) return {}
   const isPrimary = !handsOver && group.primaries.some(({ id }) => id === memberId)
