@@ -186,11 +186,11 @@ describe.runIf(canRun(redis))('Redis', () => {
 
 describe('the MySQL family', () => {
   const setups = [
-    { engine: mariadb, operations: MARIADB },
-    { engine: mysql, operations: MYSQL },
+    { engine: mariadb, operations: MARIADB, replicaRole: 'replica' },
+    { engine: mysql, operations: MYSQL, replicaRole: undefined },
   ]
   test.for(setups.filter(({ engine }) => canRun(engine)))('$engine.name is compared by GTIDs', async (setup) => {
-    const { engine, operations } = setup
+    const { engine, operations, replicaRole } = setup
     await using site = await deploy(engine, REPAIR_LAYOUT)
     const { bed, db } = site
     const { read, observations, idOf } = await filesOn(site, operations)
@@ -221,7 +221,7 @@ describe('the MySQL family', () => {
     await db.query('n2', `STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0; CREATE DATABASE promoted`)
     for (const name of ['n2', 'n3']) await bed.host(name).kill(engine.service)
     const files = await read(MEMBERS)
-    expect(files).toMatchObject({ n1: { role: 'primary' }, n2: { role: 'primary' }, n3: { role: 'replica' } })
+    expect(MEMBERS.map((name) => files[name]?.role)).toEqual(['primary', 'primary', replicaRole])
     expect([{ count: 1, unit: 'entries' }, 'diverged']).toContainEqual(files['n1']?.shortfalls?.['n2'])
     const unconfigured = await read(MEMBERS, {
       files: { ...engine.serviceOptions, configFile: undefined, dataDir: `${DATA}/db` },

@@ -33,13 +33,14 @@ const GALERA_SCRIPT = `echo isGalera=yes
 [ -e sst_in_progress ] || [ ! -e grastate.dat ] ||
   [ $(($(stat -c %Y ibdata1) - $(stat -c %Y grastate.dat))) -ge 600 ] || cat grastate.dat`
 
-/** A server has relay logs for as long as it has a source. */
+/** A connection to a source rotates the relay log. RESET REPLICA ALL leaves one relay log at most. */
 const logScript = (
   relayLog: string | undefined,
 ): string => String.raw`echo "uuid=$(sed -n 's/^server-uuid=//p' auto.cnf 2>/dev/null)"
 for file in ${relayLog ? shellQuote(relayLog) : '*relay'}*.index; do
-  case $file in *group_replication*) echo isInGroup=yes ;; *) [ ! -s "$file" ] || echo hasSource=yes ;; esac
-done
+  case $file in *group_replication*) echo isInGroup=yes ;; *) [ -z "$(sed -n 2p "$file")" ] || echo hasRelayLogs=yes ;; esac
+done 2>/dev/null
+[ -z "$(sed -n 4p master.info 2>/dev/null)" ] || echo hasSource=yes
 log=$(logs | tail -n 1); [ -n "$log" ] || exit 0
 case $decoder in *mariadb-binlog) set -- --loose-gtid-strict-mode=0 ;; esac
 { timeout ${DECODE_SECONDS} "$decoder" --no-defaults "$@" --base64-output=decode-rows "$log" </dev/null && echo decoded; } |
@@ -62,11 +63,17 @@ export function parseGaleraState(output: string): Files {
     : { why: t`The node’s grastate.dat has no current position. Running the server with --wsrep-recover prints it.` }
 }
 
-/** A writable server with a source may have been promoted without RESET REPLICA ALL. */
-function roleOf({ hasSource, isInGroup }: Record<string, string>, options: StoredOptions): Pick<Files, 'role'> {
+/**
+ * MySQL keeps its source in a table, so its files prove no replica. A writable server with a source may have been
+ * promoted without RESET REPLICA ALL.
+ */
+function roleOf(
+  { hasSource, hasRelayLogs, isInGroup }: Record<string, string>,
+  options: StoredOptions,
+): Pick<Files, 'role'> {
   if (isInGroup) return {}
-  if (!hasSource) return { role: 'primary' }
-  return isSet(options, 'read_only') || isSet(options, 'super_read_only') ? { role: 'replica' } : {}
+  if (!hasSource) return hasRelayLogs ? {} : { role: 'primary' }
+  return isSet(options, 'read_only') ? { role: 'replica' } : {}
 }
 
 /** Without the server's options, it takes the directory that the service names, and the engine's defaults. */
