@@ -30,6 +30,8 @@ export type Evidence =
   | { readonly kind: 'poll'; readonly moment: ClusterMoment }
   /** The last response of a member, as an earlier console has recorded it. */
   | { readonly kind: 'recorded'; readonly report: NodeObservation }
+  /** Responses that the members' hosts have recorded while the console was away, oldest first. */
+  | { readonly kind: 'backfilled'; readonly reports: readonly NodeObservation[] }
   /** From a log, an engine's own history or an operation. */
   | { readonly kind: 'claim'; readonly claim: Claim }
   | { readonly kind: 'files'; readonly memberId: string; readonly files: Files }
@@ -70,6 +72,11 @@ export function withEvidence(history: LeadershipHistory, evidence: Evidence): Le
       return withPoll(history, evidence.moment)
     case 'claim':
       return { ...history, terms: withClaim(terms, evidence.claim) }
+    case 'backfilled':
+      return {
+        ...history,
+        terms: evidence.reports.flatMap((each) => claimOfReport(each) ?? []).reduce(withClaim, terms),
+      }
     case 'recorded': {
       const { report } = evidence
       return withMember(history, report.nodeId, { lastReport: report, fate: 'unobserved' }, claimOfReport(report))

@@ -74,6 +74,9 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     await until('the election that no console saw', TIMEOUT_MS, async () =>
       (await eventsOf(client, { ...away, kinds: ['leader-elected'] })).some(({ nodeId }) => nodeId !== leader),
     )
+    await expect
+      .poll(async () => value(await client.call('incidents.list', { ...away, limit: 10 })), { timeout: TIMEOUT_MS })
+      .toMatchObject([{ nodeIds: [leader], reconstructed: { reason: 'closed' } }])
     const { changes } = value(
       await client.call('history.recording', { clusterId, fromMs, toMs: Date.now(), changesMax: 1_000 }),
     )
@@ -89,6 +92,44 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
       TIMEOUT_MS,
       () => agents().length === 0 && HOSTS.every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))),
     )
+  })
+
+  it('a failover that no console saw becomes one incident, at its true time', async () => {
+    const hosts = startHosts(3, 1)
+    const data = temporaryFolder()
+    const first = await startServe(['--data', data, '--no-sandbox-cluster'])
+    let client = clientOf(first.url)
+    const { id: clusterId } = value(
+      await client.call('sandbox.create', {
+        name: 'west',
+        nodes: 3,
+        hosts: HOSTS.map((name) => ({ name })),
+        sshConfig: hosts.config,
+      }),
+    )
+    const leader = leaderOf(await untilState(client, clusterId, 'quorate'))
+    const session = value(await (await clientOn(client, clusterId)).openSession(TIMEOUT_MS))
+    const { host = '', pid } = (await stateOf(client, clusterId)).nodes.find(({ nodeId }) => nodeId === leader) ?? {}
+    first.process.kill('SIGTERM')
+    await first.exit
+    const beforeMs = Date.now()
+    hosts.inside(host, `kill -KILL ${pid}`)
+    const put = { kind: 'put', key: 'who', value: utf8Encode('the successor') } as const
+    expect(await write(session, put, performance.now() + TIMEOUT_MS)).toEqual({ kind: 'done' })
+    const resumedAtMs = Date.now()
+
+    client = clientOf((await startServe(['--data', data])).url)
+    await untilState(client, clusterId, 'quorate')
+    const incidents = async () =>
+      value(await client.call('incidents.list', { clusterId, fromMs: 0, toMs: null, limit: 10 }))
+    await expect
+      .poll(incidents, { timeout: 2 * TIMEOUT_MS })
+      .toMatchObject([{ nodeIds: [leader], reconstructed: { reason: 'closed' }, untilMs: expect.any(Number) }])
+    const { sinceMs, judgement } = (await incidents())[0]!
+    expect(sinceMs).toBeGreaterThan(beforeMs - 100)
+    expect(sinceMs).toBeLessThan(resumedAtMs)
+    expect(judgement.writes.state).toBe('resumed')
+    expect(judgement.title).toMatchObject({ key: 'title.failover.from', parameters: { from: leader } })
   })
 
   it('a host that is started anew comes back with its member; a console knows why it was away, also one that comes later', async () => {

@@ -71,8 +71,8 @@ export class AlertingModule implements Module {
   readonly incidents: Incidents
   readonly receivers: Receivers
   readonly badge: BadgePublisher
+  readonly catchUp: CatchUp
   readonly #modules: Needs
-  readonly #catchUp: CatchUp
   /** Before the start, and for a command, the clusters of the configuration file are missing but not removed. */
   #knowsAllClusters = false
   #lostWrites: LostWritesCounter | null = null
@@ -114,7 +114,7 @@ export class AlertingModule implements Module {
     resources.control(ruleResource, ruleController(this.health.rules, resources.clusters, isOwn))
     resources.control(silenceResource, silenceController(this.health, resources.clusters))
     this.incidents = this.evaluator.incidents
-    this.#catchUp = new CatchUp(modules, this.incidents)
+    this.catchUp = new CatchUp(modules, this.incidents)
     this.receivers = this.#openReceivers()
     resources.control(receiverResource, this.receivers.controller)
     this.badge = new BadgePublisher(
@@ -170,7 +170,7 @@ export class AlertingModule implements Module {
     const catchUp: Handlers<typeof incidentsContract>['incidents.catchUp'] = async ({ clusterId, sinceMs }) =>
       registry.get(clusterId) === null
         ? fail('not-found', t`There is no such cluster.`)
-        : ok({ unread: await this.#catchUp.complete(clusterId, sinceMs) })
+        : ok({ unread: await this.catchUp.complete(clusterId, sinceMs) })
     const suspicion: Handlers<typeof incidentsContract>['incidents.suspicion'] = ({ clusterId }) =>
       registry.get(clusterId) === null
         ? fail('not-found', t`There is no such cluster.`)
@@ -246,23 +246,23 @@ export class AlertingModule implements Module {
   stop(): void {
     for (const stop of this.#stops) stop()
     this.#lostWrites?.close()
-    this.#catchUp.stop()
+    this.catchUp.stop()
   }
 
   onWake(fromMs: number, toMs: number): void {
     this.evaluator.waking.onWake(fromMs, toMs)
-    this.#catchUp.onWake(fromMs, toMs)
+    this.catchUp.onWake(fromMs, toMs)
   }
 
   onUpdate(update: ClusterUpdate): void {
     if (this.#modules.clusters.activeRecorder)
-      this.#catchUp.onUpdate(update, () => this.evaluator.onClusterUpdate(update))
+      this.catchUp.onUpdate(update, () => this.evaluator.onClusterUpdate(update))
     if (update.changed) this.badge.onDerivation(update.derivation)
   }
 
   forget(clusterId: string, keepsHistory: boolean): void {
     this.evaluator.forget(clusterId, keepsHistory)
-    this.#catchUp.forget(clusterId)
+    this.catchUp.forget(clusterId)
     if (!keepsHistory) this.receivers.forget(clusterId)
   }
 
@@ -353,7 +353,7 @@ export class AlertingModule implements Module {
     this.incidents.contexts.latestRunOf = (clusterId) => operations.operations.latestRun(clusterId)
     this.incidents.contexts.situationOf = (snapshot) => knownSituation(clusters, operations, snapshot)
     this.incidents.contexts.leadershipOf = clusters.leadership.of
-    this.incidents.contexts.isCatchingUp = (clusterId, seenAtMs) => this.#catchUp.isUnread(clusterId, seenAtMs)
+    this.incidents.contexts.isCatchingUp = (clusterId, seenAtMs) => this.catchUp.isUnread(clusterId, seenAtMs)
     this.incidents.contexts.isReadingFiles = (clusterId) => operations.operations.examiner.isPending(clusterId)
     engines.hooks.isOperating.register((clusterId) => isRunning(this.evaluator.runOf(clusterId) ?? { state: 'done' }))
     engines.idsChanging.subscribe((clusterId) =>

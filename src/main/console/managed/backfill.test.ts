@@ -54,6 +54,8 @@ function openConsole(hosts: readonly ReturnType<typeof startHost>[]) {
   const history = place.open({ now: () => Date.now() })
   const backfill = new Backfill({
     history,
+    leadership: { add: () => undefined },
+    onFilled: () => undefined,
     nowMs: () => Date.now(),
     thresholds: () => DEFAULT_THRESHOLDS,
     log: { error: (text) => expect.fail(text) },

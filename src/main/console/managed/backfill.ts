@@ -2,7 +2,7 @@
  * Backfills gaps in the history of clusters on remote hosts. A gap is a period in which this console recorded nothing,
  * because it was closed or asleep.
  * The hosts retain their members' observations; events and lag are derived from them as if they were live. Backfilled
- * data never raises an alert.
+ * data never raises an alert, but its failovers and crashes become incidents.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as v from 'valibot'
@@ -12,6 +12,7 @@ import { unreachableObservation, type NodeObservation } from '#core/observation'
 import { samplesOfLag, type Thresholds } from '#core/observe'
 import { consoleEvent, GAP_EVENT_MIN_MS, recordedEvent } from '../clusters/events'
 import type { History } from '../clusters/history'
+import type { Leadership } from '../clusters/leadership'
 import { BACKLOG_LIMITS, type RemoteHost } from '../hosts'
 import { createReplay, type ClusterUpdate } from '../clusters/live'
 
@@ -41,6 +42,9 @@ export interface BackfillOptions {
   /** Returns the members of a cluster that run on remote hosts. */
   readonly members: (clusterId: string) => readonly RemoteMember[]
   readonly thresholds: (clusterId: string) => Thresholds
+  readonly leadership: Pick<Leadership, 'add'>
+  /** Called once the history has the whole of a gap. */
+  readonly onFilled: (clusterId: string, gap: Gap) => void
   readonly nowMs: () => number
   readonly log: Pick<Log, 'error'>
 }
@@ -174,6 +178,7 @@ export class Backfill {
     }
     this.write(clusterId, batch, { ...gap, fromMs: gap.toMs })
     this.recordGapEvent(clusterId, { ...gap, fromMs: Math.max(gap.fromMs, firstAtMs) }, unrecorded)
+    this.options.onFilled(clusterId, gap)
     return true
   }
 
@@ -212,10 +217,9 @@ export class Backfill {
       clusterId,
       this.loadGaps(clusterId).map((each) => (each.toMs === remaining.toMs ? remaining : each)),
     )
-    history.recordPast(
-      clusterId,
-      batch.flatMap(({ observations }) => observations),
-    )
+    const reports = batch.flatMap(({ observations }) => observations)
+    history.recordPast(clusterId, reports)
+    this.options.leadership.add(clusterId, { kind: 'backfilled', reports })
     history.recordSamples(
       clusterId,
       batch.flatMap(({ derivation }) => samplesOfLag(derivation)),

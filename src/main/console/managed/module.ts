@@ -244,6 +244,8 @@ export class ManagedModule implements Module {
             .cluster(clusterId)
             ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: hosts.hosts.remote(node.host) }] : [])) ?? [],
         thresholds,
+        leadership: clusters.leadership,
+        onFilled: (clusterId, gap) => alerting.catchUp.onBackfilled(clusterId, gap),
         nowMs: platform.options.nowMs,
         log: platform.options.log,
       })

@@ -1,4 +1,4 @@
-/** Catches up on the time in which attached clusters were not observed. No poll and no summary waits for it. */
+/** Catches up on the time in which clusters were not observed. No poll and no summary waits for it. */
 import * as v from 'valibot'
 import type { UnreadSource } from '#contract/diagnosis'
 import type { Gap } from '#contract/incidents'
@@ -7,6 +7,8 @@ import type { ClusterMoment } from '#core/observation'
 import type { ClustersModule } from '../../clusters/module'
 import type { DiagnosisModule } from '../../diagnosis/module'
 import type { PastFindings } from '../../diagnosis/past'
+import { findBackfilledEpisodes } from '../../diagnosis/past/backfilled'
+import type { Period } from '../../diagnosis/past/evidence'
 import type { Episode } from '../../diagnosis/past/episodes'
 import type { EnginesModule } from '../../engines/module'
 import type { ClusterUpdate } from '../../module'
@@ -32,6 +34,8 @@ const LIMITS = {
   retryMs: 10_000,
   /** A server that becomes active this soon after a gap may have waited for the lease of one that had it too. */
   takeoverMs: 30_000,
+  /** The newest failures and returns of a managed cluster's members in one gap. */
+  eventsMax: 40,
 } as const
 
 interface Needs {
@@ -65,6 +69,8 @@ export class CatchUp {
   readonly #modules: Needs
   readonly #incidents: Incidents
   readonly #watched = new Map<string, Watched>()
+  /** By the id of a managed cluster: those that may still find their incidents. */
+  readonly #backfilled = new Map<string, readonly Placement[]>()
   readonly #lanes: Promise<void>[] = []
 
   constructor(modules: Needs, incidents: Incidents) {
@@ -77,6 +83,7 @@ export class CatchUp {
     const { clusterId, atMs } = update.moment
     const watched = this.#watch(clusterId)
     evaluate()
+    this.#stepBackfilled(clusterId, atMs)
     // A console that runs for one command leaves its gap open for the next that stays.
     if (watched === null || runsForCommand(this.#modules.platform.options.mode)) return
     const ended = watched.gaps.observe(update, this.#modules.clusters.thresholds(clusterId).staleAfterMs)
@@ -94,7 +101,38 @@ export class CatchUp {
     if (ended !== null || Math.abs(atMs - watched.checkedAtMs) >= LIMITS.checkMs) this.#readDue(watched, atMs)
   }
 
-  /** The incidents' trackers forget who led after such a pause, so it has to be caught up on. */
+  /** Call it once the history has what the hosts of a managed cluster recorded in a gap. */
+  onBackfilled(clusterId: string, { fromMs, toMs }: Period): void {
+    const { clusters, platform } = this.#modules
+    if (clusters.activeRecorder === null) return
+    const filter = { clusterId, nodeIds: [], kinds: ['node-down', 'node-up'], severities: [], text: '' }
+    const events = clusters.recorder.events(
+      { ...filter, fromMs: Math.floor(fromMs) + 1, toMs: Math.ceil(toMs) - 1 },
+      LIMITS.eventsMax,
+    )
+    const episodes = findBackfilledEpisodes({
+      clusterId,
+      fromMs,
+      toMs,
+      terms: clusters.leadership.of(clusterId).terms,
+      events: events.toSorted((one, other) => one.atMs - other.atMs),
+      momentAt: (atMs) => this.#momentAt(clusterId, Math.ceil(atMs)),
+    })
+    const gap = { fromMs, toMs, reason: fromMs < platform.startedAtMs ? 'closed' : 'out-of-sight' } as const
+    const placement = this.#placementOf(clusterId, { gap, episodes, onsets: [], absentIds: [], isProvisional: false })
+    // The console of a command cannot wait for an incident to open.
+    placement.step(runsForCommand(platform.options.mode) ? Infinity : platform.options.nowMs())
+    if (placement.isWaiting) this.#backfilled.set(clusterId, [...(this.#backfilled.get(clusterId) ?? []), placement])
+  }
+
+  #stepBackfilled(clusterId: string, atMs: number): void {
+    const placements = this.#backfilled.get(clusterId)
+    if (placements === undefined) return
+    for (const placement of placements) placement.step(atMs)
+    if (placements.every(({ isWaiting }) => !isWaiting)) this.#backfilled.delete(clusterId)
+  }
+
+  /** The incidents' trackers discard their outages after such a pause, so it has to be caught up on. */
   onWake(fromMs: number, toMs: number): void {
     if (toMs - fromMs > INCIDENT_LIMITS.gapMs) for (const { gaps } of this.#watched.values()) gaps.open(fromMs, toMs)
   }
@@ -128,6 +166,7 @@ export class CatchUp {
   }
 
   forget(clusterId: string): void {
+    this.#backfilled.delete(clusterId)
     this.#watched.get(clusterId)?.stop.abort()
     if (this.#watched.delete(clusterId)) this.#documents()?.remove(clusterId)
   }
@@ -267,11 +306,10 @@ export class CatchUp {
     )
   }
 
-  #place(watched: Watched, ended: EndedGap, findings: Findings): void {
-    const { clusterId, placements } = watched
-    const { platform, clusters, engines, diagnosis } = this.#modules
+  #placementOf(clusterId: string, findings: Findings): Placement {
+    const { platform, clusters, diagnosis } = this.#modules
     const episodes = findings.episodes.filter((each) => !this.#wasOperated(clusterId, each))
-    const placement = new Placement(
+    return new Placement(
       { ...findings, episodes },
       {
         records: () => this.#incidents.recordsSince(clusterId, findings.gap.fromMs),
@@ -282,20 +320,28 @@ export class CatchUp {
           else if (capture !== undefined) diagnosis.causes.backdate(record.id, capture)
           this.#incidents.saveReconstructed(record)
         },
-        // Written straight to the history, so that they trigger nothing.
+        // Written straight to the history, so that they trigger nothing. A backfill has recorded its own.
         onFound: ({ failovers }) =>
-          clusters.recorder.history?.recordEvents(
-            failovers.map((each) => ({
-              atMs: each.atMs,
-              clusterId,
-              nodeId: each.to.nodeId,
-              kind: 'leader-elected',
-              severity: 'info',
-              sentence: takeoverMessage(each),
-            })),
-          ),
+          clusters.registry.get(clusterId)?.isManaged
+            ? undefined
+            : clusters.recorder.history?.recordEvents(
+                failovers.map((each) => ({
+                  atMs: each.atMs,
+                  clusterId,
+                  nodeId: each.to.nodeId,
+                  kind: 'leader-elected',
+                  severity: 'info',
+                  sentence: takeoverMessage(each),
+                })),
+              ),
       },
     )
+  }
+
+  #place(watched: Watched, ended: EndedGap, findings: Findings): void {
+    const { clusterId, placements } = watched
+    const { platform, engines } = this.#modules
+    const placement = this.#placementOf(clusterId, findings)
     watched.isMuted ||= !platform.ha.mayNotify()
     placements.set(ended, placement)
     placement.step(platform.options.nowMs())

@@ -149,6 +149,7 @@ function datedByPeers(absence: Absence, peers: readonly Witness[], { fromMs, toM
 
 /** Oldest first. */
 export function absencesOf(member: Witness, peers: readonly Witness[], period: Period): Absence[] {
+  if (member.failure) return [{ member, ending: 'abrupt', upAtMs: period.fromMs, ...member.failure }]
   const life = signsOfLife(member)
   const wasDown = member.before !== undefined && isAbsent(member.before)
   return withPolls(loggedAbsences(member, life), member, life, period).map((each, at) =>

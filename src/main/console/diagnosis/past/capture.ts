@@ -25,7 +25,7 @@ function downtimeOf({ member, upAtMs, downAtMs, backAtMs }: Absence, atMs: numbe
 }
 
 function capturedMember(witness: Witness, scope: Scope, { toMs }: PastEvidence): CapturedMember {
-  const { table, entries, lines, before: _before, after: _after, ...saved } = witness
+  const { table, entries, lines, before: _before, after: _after, failure: _failure, ...saved } = witness
   const { sinceMs, untilMs } = scope
   const own = scope.disruptions.filter(({ member }) => member === witness)
   const { absence, atMs } = own.find((each) => each.absence) ?? {}

@@ -14,6 +14,8 @@ export interface PastMember extends Partial<Pick<CapturedMember, 'host' | 'hostS
   /** The member's last poll before the period, and its first after. */
   readonly before?: NodeObservation | undefined
   readonly after?: NodeObservation | undefined
+  /** The failure that its host has recorded. It may end after the period. */
+  readonly failure?: { readonly downAtMs: number; readonly backAtMs: number | null } | undefined
 }
 
 export interface PastEvidence {
