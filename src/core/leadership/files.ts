@@ -29,6 +29,8 @@ export interface Files {
   readonly epoch?: Epoch
   /** By the id of another member, where the engine compares their data better than positions do. */
   readonly shortfalls?: Readonly<Record<string, Shortfall>>
+  /** The members that were found to hold all of its data, by that comparison. */
+  readonly heldBy?: readonly string[]
   /** Why its data is incomplete or could not be compared, and what would settle that. */
   readonly why?: Translations
   /** Why nothing could be read. */

@@ -164,7 +164,7 @@ function standsAlone(own: Holding, { terms, holdings }: Group): boolean {
   const isWitnessed = terms[at]?.sources.some((each) => each === 'poll' || each === 'operation') === true
   const follows = (each: Holding): boolean =>
     termIndexOf(each, terms) === at || (each.basis === 'poll' && each.report?.peerStatus?.[own.id] !== undefined)
-  return !isWitnessed && !holdings.some((each) => each !== own && follows(each))
+  return own.role !== 'replica' && !isWitnessed && !holdings.some((each) => each !== own && follows(each))
 }
 
 /** True unless the member may hold more than is known of it. A primary wrote on after its last report. */
@@ -208,12 +208,13 @@ export function shortfallOf(own: Holding, other: Holding, group: Group): Exclude
   if (other.isEmpty || other.report?.isCopy) return 'none'
   const keys = other.report?.persistence?.keys
   if (own.isEmpty) return keys && other.basis === 'poll' ? { count: keys, unit: 'keys' } : 'some'
-  const compared = own.files.shortfalls?.[other.id] ?? 'unknown'
+  const compared = other.files.heldBy?.includes(own.id) ? 'none' : (own.files.shortfalls?.[other.id] ?? 'unknown')
   if (compared === 'none' || typeof compared === 'object') return compared
   if (compared === 'some' || isSuperseded(own, other, group)) return 'some'
   const found = compared === 'diverged' ? compared : byPositions(own, other, group)
   if (found !== 'diverged') return found
-  const surplus = surplusOver(own, other, group)
-  const mayBeDrill = typeof surplus === 'object' && surplus.count > IDLE_BYTES_MAX && standsAlone(own, group)
-  return (group.namedId === own.id || isLater(own, other, group)) && !mayBeDrill ? 'none' : 'unknown'
+  if (group.namedId === own.id) return 'none'
+  const surplus = isBounded(other, group) ? surplusOver(own, other, group) : undefined
+  const isSlight = surplus === 'none' || (surplus !== undefined && surplus.count <= IDLE_BYTES_MAX)
+  return isLater(own, other, group) && (isSlight || !standsAlone(own, group)) ? 'none' : 'unknown'
 }

@@ -1,7 +1,15 @@
 export { claimOfLockHolder } from './claims'
 export type { Amount, Files, Shortfall } from './files'
 export { EMPTY_HISTORY, withEvidence, type Evidence, type LeadershipHistory, type RefusedPlan } from './history'
-export { groupAround, IDLE_BYTES_MAX, shortfallOf, wasReplaced, type Group, type Holding } from './holdings'
+export {
+  groupAround,
+  IDLE_BYTES_MAX,
+  isSuperseded,
+  shortfallOf,
+  wasReplaced,
+  type Group,
+  type Holding,
+} from './holdings'
 export { hasLedBetween, leaderAt, promotionTimes } from './leaders'
 export { failoversIn, lossBetween, type Failover, type Loss } from './loss'
 export { dataGroupOf, recordOf, reportsPosition, type MemberRecord } from './members'

@@ -28,7 +28,7 @@ export type ReturnRisk =
   /** It would lead with less than others hold. `superseded`: they hold a later term. `data`: that is unknown. */
   | ({ readonly kind: 'sets-back' | 'superseded' | 'data' } & Loss)
   /** It holds writes that `leaderId` lacks, and the engine rewinds or overwrites it. */
-  | { readonly kind: 'loses-own'; readonly leaderId: string; readonly amount: Amount }
+  | { readonly kind: 'loses-own'; readonly leaderId: string; readonly amount?: Amount }
   /** `role`: it may be a second primary. `own-writes`: it may lose writes of its own. */
   | { readonly kind: 'second-primary' | 'role' | 'own-writes'; readonly leaderId: string }
 
@@ -54,19 +54,39 @@ function ownWritesOf(own: Holding, leader: Holding, group: Group): Amount | unde
   return kept < keys / 2 ? { count: keys - kept, unit: 'keys' } : undefined
 }
 
+/** True if the member's files hold nothing that the leader lacks. */
+function isFoundHeld(own: Holding, leader: Holding, group: Group): boolean {
+  if (own.isEmpty || own.files.heldBy?.includes(leader.id)) return true
+  return own.basis === 'files' && (amountBeyond(own.end, leader.end) ?? surplusOver(leader, own, group)) === 'none'
+}
+
+/** By a comparison of the files, where those show no position. */
+function isFoundAhead({ files: { shortfalls, heldBy } }: Holding, leader: Holding): boolean {
+  const shortfall = shortfalls?.[leader.id]
+  return shortfall === 'diverged' || (shortfall === 'none' && heldBy?.includes(leader.id) === false)
+}
+
+/** A promotion may have left the member's writes behind, and a restart may have emptied a server that nobody watched. */
+function mayBeAhead(own: Holding, leader: Holding, group: Group, isUnseen: boolean): boolean {
+  if (own.end?.lineage === leader.end?.lineage) return false
+  const isCompared = !isUnseen && surplusOver(leader, own, group) !== undefined
+  return !isCompared && (leader.group?.forkedAt !== undefined || (isUnseen && leader.report?.persistence !== undefined))
+}
+
 function besideLeader(own: Holding, leader: Holding, group: Group, isUnobserved: boolean): ReturnRisk {
   const leaderId = leader.id
   const wasPrimary = hasLed(own) || (own.files.role === 'primary' && !own.group?.sources?.length)
   const mayLead = keepsRole(leader) && own.files.role !== 'replica'
   if (mayLead && wasPrimary) return { kind: 'second-primary', leaderId }
-  const isOverwritten = (leader.report?.persistence !== undefined || !keepsRole(leader)) && !own.isEmpty
+  const overwrites = leader.report?.persistence !== undefined || !keepsRole(leader)
+  const isOverwritten = overwrites && !isFoundHeld(own, leader, group)
   const amount = isOverwritten ? ownWritesOf(own, leader, group) : undefined
   if (amount) return { kind: 'loses-own', leaderId, amount }
+  if (isOverwritten && isFoundAhead(own, leader)) return { kind: 'loses-own', leaderId }
+  if (isOverwritten && wasPrimary) return { kind: 'own-writes', leaderId }
   const isUnseen = own.group === undefined || isUnobserved
-  // A promotion that nobody saw may have replaced this member.
-  const mayHaveLed = isUnseen && leader.group?.forkedAt !== undefined && own.end?.lineage !== leader.end?.lineage
-  if ((isOverwritten && wasPrimary) || (mayHaveLed && !mayLead && !own.isEmpty)) return { kind: 'own-writes', leaderId }
-  return mayLead && isUnseen ? { kind: 'role', leaderId } : SOUND
+  if (mayLead && isUnseen) return { kind: 'role', leaderId }
+  return isOverwritten && mayBeAhead(own, leader, group, isUnseen) ? { kind: 'own-writes', leaderId } : SOUND
 }
 
 const isReplicaNow = ({ basis, report, group }: Holding): boolean =>
@@ -108,9 +128,10 @@ function riskOfLeading(own: Holding, others: readonly Holding[], group: Group): 
 
 /** A process that only hangs or is cut off still has what it had, whatever its files hold. */
 function riskOfResuming(own: Holding, others: readonly Holding[], group: Group): ReturnRisk {
+  if (riskOfLeading({ ...own, basis: 'files' }, others, group).kind === 'sound') return SOUND
   const risk = riskOfLeading(own, others, group)
   if (risk.kind === 'superseded' || own.files.role === 'replica' || group.terms.at(-1)?.leaderId !== own.id) return risk
-  const rivals = others.filter(({ role, basis, files }) => role !== 'replica' || (basis === 'outdated' && !files.role))
+  const rivals = others.filter(({ role, basis }) => role !== 'replica' || basis === 'outdated')
   const unknownIds = rivals.flatMap((other) =>
     wasReplaced(other.id, group) || shortfallOf(own, other, group) === 'none' ? [] : other.id,
   )
@@ -192,7 +213,8 @@ export function isAccountedFor(
   const [own, other] = [candidateId, memberId].map((id) => group.holdings.find((each) => each.id === id))
   if (!own || !other) return false
   const isGone = moment.observations.some(({ nodeId, reachability }) => nodeId === memberId && isDown(reachability))
-  return other.isDeclaredLost || (isGone && other.basis === 'files' && shortfallOf(own, other, group) === 'none')
+  const isRead = other.basis === 'files' || other.files.shortfalls !== undefined
+  return other.isDeclaredLost || (isGone && isRead && shortfallOf(own, other, group) === 'none')
 }
 
 /** The members whose files matter now: they report no position, and their group does not elect its leader. */

@@ -89,7 +89,7 @@ test
       await site.bed.host('n1').stop(postgres.service)
       expect(await blockers(site, 'start', 'n1')).toEqual([])
       await site.bed.host('n3').run('rm pg/standby.signal')
-      expect(await blockers(site, 'start', 'n1')).toEqual(['starts-as-standby: unknown'])
+      expect(await blockers(site, 'start', 'n1')).toEqual(['starts-as-standby: unknown', 'starts-with-data: unknown'])
     },
   )
 
@@ -145,7 +145,7 @@ describe.concurrent('a member that would bootstrap a second cluster is not resta
     host.write('my.cnf', `${options}\nwsrep-new-cluster\n`)
     expect.soft(outputOf(await site.quorate.plan('start', 'n3'))).toContain('wsrep_new_cluster')
     host.write('my.cnf', `${options}\n!include relative.cnf\n`)
-    expect.soft(outputOf(await site.quorate.plan('start', 'n3'))).toContain('could not read')
+    expect.soft(await blockers(site, 'start', 'n3')).toContain('starts-with-data: unknown')
     host.write('my.cnf', options)
     await site.quorate.perform('start', 'n3')
     expect(await writer.finish('n3')).toMatchObject({ lost: 0 })

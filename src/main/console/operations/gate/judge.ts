@@ -10,7 +10,6 @@ import {
   SERVERS_ATTACHED,
 } from './absences'
 import { OWN_COMMANDS } from './commands'
-import { withDelays } from './delays'
 import { ANOTHER_LEADS } from './leader'
 import type { GateFinding, Rule, Situation } from './situation'
 import { KEEPS_INTENT, STARTS_WITH_DATA } from './starts'
@@ -26,7 +25,7 @@ const RULES: readonly Rule[] = [
   DEPENDENTS_SPARED,
   SERVERS_ATTACHED,
   STARTS_WITH_DATA,
-  withDelays(KEEPS_INTENT),
+  KEEPS_INTENT,
   OWN_COMMANDS,
   SPACE_FITS,
 ]

@@ -2,7 +2,7 @@
 import { joined, listed, remedy, t, type Translations } from '#core/base'
 import { EMPTY_HISTORY, recordOf, reportsPosition, returnRiskOf, type ReturnRisk } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
-import { ofKind, type EffectOf } from '../effects'
+import { ofKind, type Effect, type EffectOf } from '../effects'
 import { lastReports } from '../repair/start-role'
 import type { StartReading } from '../restart/hook'
 import { groupsLedBy, observationOf, responds } from '../restart/readiness'
@@ -128,6 +128,19 @@ function undoneOn(memberId: string, { cluster, starts }: Situation): GateFinding
   return [...(pausedBy.length > 0 ? [pause] : []), ...(resets.length > 0 ? [reset] : [])]
 }
 
+/** A delayed replica holds an earlier state of the data, which is gone once its data is replaced. */
+function delaysGivenUp(effects: readonly Effect[], { cluster }: Situation): GateFinding[] {
+  const settings = new Map(ofKind(effects, 'replaces-data').map(({ memberId, delayedBy }) => [memberId, delayedBy]))
+  return [...settings].flatMap(([memberId, setting]) => {
+    if (setting === undefined) return []
+    const name = memberName(cluster, memberId)
+    return {
+      message: t`${name} is delayed on purpose (${setting}), and may hold the last copy of data that has since been changed or deleted elsewhere. The operation replaces that earlier state with the current data.`,
+      advice: t`First save any data that you need from ${name}.`,
+    }
+  })
+}
+
 const RESETTING = ['starts', 'follows', 'replaces-data'] as const
 
 export const KEEPS_INTENT: Rule = {
@@ -137,7 +150,7 @@ export const KEEPS_INTENT: Rule = {
   concerns: (effect) => RESETTING.some((kind) => kind === effect.kind),
   whyNot(effects, situation) {
     const memberIds = new Set(ofKind(effects, ...RESETTING).map(({ memberId }) => memberId))
-    const findings = [...memberIds].flatMap((id) => undoneOn(id, situation))
+    const findings = [...[...memberIds].flatMap((id) => undoneOn(id, situation)), ...delaysGivenUp(effects, situation)]
     if (findings.length === 0) return []
     // One waiver covers them all, so the plan must name them all.
     const message = joined(...findings.map((each) => each.message))

@@ -44,8 +44,8 @@ const member = v.object({
   isRival: v.optional(v.boolean()),
   /** The name of a member that holds writes which this rival lacks. */
   behind: optionalText,
-  /** It is the only primary that responds, and no member that may return holds writes that it lacks. */
-  isComplete: v.optional(v.boolean()),
+  /** It is the only primary that responds, and the last one holds nothing more or was declared lost. */
+  isHeir: v.optional(v.boolean()),
 })
 export type MemberFact = v.InferOutput<typeof member>
 

@@ -3,7 +3,7 @@ import { judgementMessage } from '#contract/judgement-messages'
 import { refersToManager } from '#core/observe/managers'
 import type { MemberFact } from './facts'
 import { causeStep, offers, open, operation, repairStep, step, type Case, type Choice, type Proposal } from './steps'
-import { hasRunFailed, precededBy, refusalOf, wouldLoseWrites } from './verdicts'
+import { canStart, precededBy, wouldLoseWrites } from './verdicts'
 
 const advises = ({ facts }: Case, key: string): boolean => facts.symptoms.some(({ advice }) => advice === key)
 
@@ -64,10 +64,6 @@ export const replaceUnfitPrimary: Choice = (found) => {
   const mustStayDown = found.facts.takeover !== undefined && (primary.isDeclaredLost || wouldLoseWrites(primary))
   return mustStayDown || (isDamaged && mayFailOver(found)) ? takeOver(found, primary) : []
 }
-
-/** A refused plan counts only if the member's data is in doubt too. Otherwise its obstacle is worth removing. */
-const canStart = (found: Case, { nodeId, name, mayRun, risk }: MemberFact): boolean =>
-  !mayRun && !hasRunFailed(found, 'start', name) && !(risk !== undefined && refusalOf(found, 'start', nodeId))
 
 /** A primary that can be started is better than a promotion, which may lose writes. */
 export function* replacePrimary(found: Case): Iterable<Proposal | null> {

@@ -28,7 +28,7 @@ export interface Case extends Effects {
 /** A step that the gate has yet to judge. */
 export interface Proposal extends NextStep {
   /** What it does to its member. Without a member, `resumes` concerns all that are down. */
-  readonly effect?: 'starts' | 'resumes' | 'follows' | 'promotes'
+  readonly effect?: 'starts' | 'resumes' | 'follows' | 'promotes' | 'confirms'
   /** It begins with removing what made an earlier attempt fail. */
   readonly followsChange?: true
 }
@@ -246,9 +246,9 @@ function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: Name
   const isSpaceAlarm = advice === 'advice.alarm.nospace' || advice === 'advice.alarm.still-armed'
   const verb = isSpaceAlarm ? 'free-space' : (rule ?? sharedRule(code))?.verb
   if (verb === 'terminate') return terminateStep(record, member, lock?.sessionId)
-  const { behind: other, isComplete } = factOf(record, member) ?? {}
+  const { behind: other, isHeir } = factOf(record, member) ?? {}
   // It lacks the writes of the last primary, which confirming it would give up.
-  if (verb === 'confirm-primary' && 'last' in parameters && !isComplete)
+  if (verb === 'confirm-primary' && 'last' in parameters && !isHeir)
     return step(record, 'isolate-member', open('topology'), member)
   if (verb === 'confirm-primary' && other !== undefined)
     return { ...step(record, 'stop-copy', open('topology'), member, { other }), code: 'isolate-member' }
@@ -256,7 +256,8 @@ function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: Name
   if (verb === 'free-space') return freeSpaceStep(record)
   if (verb === 'bootstrap') return step(record, verb, operation(verb))
   if (member === null || 'manager' in parameters) return null
-  if (verb === 'confirm-primary') return step(record, verb, operation(verb, { member: member.nodeId }), member)
+  if (verb === 'confirm-primary')
+    return { ...step(record, verb, operation(verb, { member: member.nodeId }), member), effect: 'confirms' }
   if (verb === 'rejoin' && awaitsEvidence(record, symptom, member))
     return step(record, 'read-log', open('logs'), member)
   if (verb === 'rejoin' && !lacksHostAccess(record, member)) return repairStep(record, { ...member, state: 'diverged' })

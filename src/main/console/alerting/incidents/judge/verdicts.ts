@@ -40,7 +40,7 @@ const factsOf = ({ facts }: Case, ids: readonly string[] = []): MemberFact[] =>
   ids.flatMap((id) => facts.members.find(({ nodeId }) => nodeId === id) ?? [])
 
 /** A run from before the latest stop of writes tells nothing about this one. */
-export function hasRunFailed({ record }: Case, verb: string, name: string | null): boolean {
+function hasRunFailed({ record }: Case, verb: string, name: string | null): boolean {
   const last = record.actions?.findLast((each) => each.verb === verb && each.subject === name)
   return last !== undefined && last.atMs >= (record.facts?.stop?.sinceMs ?? 0) && FAILED_RUN_STATES.includes(last.state)
 }
@@ -55,6 +55,10 @@ const hasLoggedFailedStart = ({ record }: Case, nodeId: string): boolean =>
 
 export const refusalOf = ({ facts }: Case, verb: string, nodeId: string | null) =>
   facts.refusals?.find((each) => each.verb === verb && each.memberId === nodeId)
+
+/** A refused plan counts only if the member's data is in doubt too. Otherwise its obstacle is worth removing. */
+export const canStart = (found: Case, { nodeId, name, mayRun, risk }: MemberFact): boolean =>
+  !mayRun && !hasRunFailed(found, 'start', name) && !(risk !== undefined && refusalOf(found, 'start', nodeId))
 
 /** Earlier releases stored `second-primary` also for a primary whose successor is down. */
 export const wouldLoseWrites = ({ risk, leader }: MemberFact): boolean =>
@@ -97,6 +101,13 @@ function withPrecaution(chosen: NextStep, { risk, name }: MemberFact): NextStep 
   return risk === undefined || isLeftToPlan ? chosen : precededBy(PRECAUTIONS[risk], chosen, name)
 }
 
+/** A return that is in doubt waits for the safe return of a member that may hold more. */
+const hasSaferWay = ({ risk, holderIds }: MemberFact, found: Case): boolean =>
+  risk === 'data' &&
+  factsOf(found, holderIds).some(
+    (each) => each.state === 'down' && !each.risk && (each.mayRun || canStart(found, each)),
+  )
+
 function onStart(proposal: Proposal, member: MemberFact, found: Case): Verdict {
   const { record } = found
   const { nodeId, name, startObjection, undoes } = member
@@ -112,6 +123,7 @@ function onStart(proposal: Proposal, member: MemberFact, found: Case): Verdict {
   const again = { ...proposal, sentence: judgementMessage('step.start-again', { name }) }
   if (proposal.followsChange) return { accepted: guarded(proposal) }
   if (hasRunFailed(found, 'start', name)) return { instead: guarded(again), isRetry: true }
+  if (hasSaferWay(member, found)) return { instead: guarded(proposal) }
   // Clients can write to a log, so a line in it never leads on to a step that loses writes.
   return { accepted: guarded(hasLoggedFailedStart(found, nodeId) ? again : proposal) }
 }
@@ -125,7 +137,8 @@ function onResume(proposal: Proposal, members: readonly MemberFact[], found: Cas
   const member = first ?? members.find(({ risk }) => risk !== undefined) ?? members[0]
   if (member === undefined) return { accepted: proposal }
   const careful = withForfeits(withPrecaution(proposal, member), member, found)
-  return { accepted: proposal.member ? withWayOut(careful, member, found) : careful }
+  const chosen = proposal.member ? withWayOut(careful, member, found) : careful
+  return proposal.member && hasSaferWay(member, found) ? { instead: chosen } : { accepted: chosen }
 }
 
 function onFollow(proposal: Proposal, member: MemberFact, found: Case): Verdict {
@@ -163,6 +176,7 @@ function onEffect(proposal: Proposal, found: Case): Verdict {
   if (effect === 'resumes') return onResume(proposal, members, found)
   const [member] = members
   if (member === undefined) return { accepted: proposal }
+  if (effect === 'confirms') return { accepted: withForfeits(withPrecaution(proposal, member), member, found) }
   if (member.isDeclaredLost && !found.facts.hasLeader) return { instead: null }
   return effect === 'starts' ? onStart(proposal, member, found) : onFollow(proposal, member, found)
 }

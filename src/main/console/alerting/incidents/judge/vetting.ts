@@ -9,6 +9,7 @@ import {
   EMPTY_HISTORY,
   groupAround,
   isAccountedFor,
+  isSuperseded,
   promotionRiskOf,
   recordOf,
   returnRiskOf,
@@ -68,9 +69,13 @@ function verdictOnClaim(cluster: ClusterSnapshot, memberId: string): Partial<Mem
   const { moment, succession } = cluster
   const claimantIds = moment.observations.flatMap((each) => (dataGroupOf(each)?.role === 'primary' ? each.nodeId : []))
   if (!claimantIds.includes(memberId) || memberId === succession?.incumbentId) return {}
-  const { risk } = promotionRiskOf(memberId, moment, historyOf(cluster))
-  if (risk.kind === 'sound') return claimantIds.length === 1 ? { isComplete: true } : {}
-  if (risk.kind !== 'sets-back' && risk.kind !== 'superseded') return {}
+  const { risk, forfeitedIds } = promotionRiskOf(memberId, moment, historyOf(cluster))
+  if (risk.kind !== 'sets-back' && risk.kind !== 'superseded') {
+    const unknownIds = risk.kind === 'data' ? risk.holderIds : []
+    const awaitsLast = unknownIds.some((id) => id === succession?.incumbentId && !responds(moment, id))
+    if (claimantIds.length > 1 || awaitsLast) return {}
+    return { isHeir: true, forfeitedIds: [...forfeitedIds], ...(risk.kind === 'data' && { risk: risk.kind }) }
+  }
   // What only a failed primary holds is the price of every failover.
   const aheadId = risk.holderIds.find((id) => responds(moment, id) || risk.kind === 'superseded')
   return { behind: aheadId && memberName(cluster, aheadId) }
@@ -126,8 +131,11 @@ export function takeoverIn(cluster: ClusterSnapshot): Facts['takeover'] {
   const orphan = reports.find(({ group }) => !ledIds.has(group.groupId))
   if (orphan === undefined) return undefined
   const { groupId, kind, failover: mode = 'automatic' } = orphan.group
-  const replicas = reports.filter(({ group }) => group.groupId === groupId)
-  const { holdings, terms } = groupAround(orphan.nodeId, moment, history)
+  const group = groupAround(orphan.nodeId, moment, history)
+  const { holdings, terms } = group
+  const polled = holdings.filter(({ basis }) => basis === 'poll')
+  const outdatedIds = polled.flatMap((own) => (polled.some((each) => isSuperseded(own, each, group)) ? own.id : []))
+  const replicas = reports.filter((each) => each.group.groupId === groupId && !outdatedIds.includes(each.nodeId))
   const silentIds = holdings.flatMap(({ id }) => (responds(moment, id) ? [] : id))
   const lastId = terms.at(-1)?.leaderId ?? (silentIds.length === 1 ? silentIds[0] : undefined)
   const isPrimaryHeard = silentIds.some((id) => replicasOf(moment, id).length > 0)

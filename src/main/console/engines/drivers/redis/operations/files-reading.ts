@@ -198,14 +198,18 @@ export const readFiles: FilesReader<RedisControl> = async (context, cluster, mem
         shortfallOf({ ...own, tail }, servers[id], observationOf(cluster.moment, id)?.persistence?.keys),
       ]),
     )
+    const heldBy = peerIds.filter((id) => {
+      const peer = servers[id]
+      return peer && 'files' in peer && peer.tail && shortfallOf({ ...peer, tail: peer.tail }, own) === 'none'
+    })
     const unknownId = peerIds.find((id) => shortfalls[id] === 'unknown')
-    if (unknownId === undefined || files.data !== 'unknown' || files.why) return { ...files, shortfalls }
+    if (unknownId === undefined || files.data !== 'unknown' || files.why) return { ...files, shortfalls, heldBy }
     const other = servers[unknownId]
     const why =
       other && 'failure' in other
         ? other.failure
         : t`An AOF records no offset, and this member’s last commands cannot be matched with those of ${memberName(cluster, unknownId)}. Compare their data yourself.`
-    return { ...files, shortfalls, why }
+    return { ...files, shortfalls, heldBy, why }
   }
   return Object.fromEntries(
     members.flatMap(({ id, peerIds }) => (servers[id] ? [[id, filesOf(servers[id], peerIds)]] : [])),
