@@ -40,6 +40,7 @@ const ALONE = [
   'public-interface',
   'serve',
   'serve-recording',
+  'steps',
   'strangers/*',
 ].map((name) => `test/integration/${name}.test.ts`)
 /** Long tests of managed clusters, for which CI has no time. The nightly part `managed` runs them. */

@@ -51,7 +51,7 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
 }
 
 /** The bundler marks the start of each file's code with a comment, and writes strings in double quotes. */
-export function plant(program: string, { file, from, to }: PlantedBug): string {
+export function plant(program: string, { file, from, to }: Pick<PlantedBug, 'file' | 'from' | 'to'>): string {
   const edited = program
     .split(/^(?=\/\/ src\/)/m)
     .map((code) => (code.split('\n', 1)[0]?.endsWith(file) ? code.replace(from, to) : code))
