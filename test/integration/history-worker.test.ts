@@ -6,7 +6,7 @@ import { ReadWorker } from '#console/clusters/history/reading/read-worker'
 import { READS } from '#console/clusters/history/reading/reads'
 import { ALL_EVENTS } from '#console/clusters/history/recorded.fixture'
 import { PAST_OUTLOOK } from '#console/foresight/outlook/past'
-import { PAST_ANSWER } from '#console/traffic/discovery/past-answer'
+import { PAST_ANSWER } from '#console/clusters/resolver/past-answer'
 import { Standbys } from '../scenarios/incidents/standbys'
 import { built } from './support/built'
 

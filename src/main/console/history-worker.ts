@@ -5,7 +5,7 @@ import { READS } from './clusters/history/reading/reads'
 import { serveReads, serveRequests } from './clusters/history/reading/serve'
 import { PAST_OUTLOOK } from './foresight/outlook/past'
 import type { ReplayData, ReplayRequest } from './recordings/replay-worker'
-import { PAST_ANSWER } from './traffic/discovery/past-answer'
+import { PAST_ANSWER } from './clusters/resolver/past-answer'
 
 const reads = [...Object.values(READS), PAST_OUTLOOK, PAST_ANSWER]
 

@@ -75,8 +75,7 @@ const FIRST: { readonly [Step in keyof Module]?: readonly ModuleName[] } = {
   // The consumers of updates are ready before the first poll.
   start: ['alerting', 'clusters', 'traffic', 'functions', 'engines'],
   resume: ['hosts', 'sites', 'operations', 'maintenance', 'traffic', 'managed'],
-  // Traffic does not wait for the disk.
-  onUpdate: ['traffic', 'alerting'],
+  onUpdate: ['alerting'],
   onWake: ['clusters'],
   // The history follows those who record in it.
   forget: ['traffic', 'functions', 'alerting', 'clusters', 'engines'],
@@ -190,7 +189,7 @@ function joinModules(modules: Modules): void {
     engines.canaries,
     modules.diagnosis.clientErrors,
     engines.dependencies,
-    traffic.discovery,
+    modules.clusters.resolutions,
     traffic.routes,
     operations.operations,
     operations.plannedStops,

@@ -6,7 +6,7 @@ import { formatInEnglish } from '#console/engines/messages'
 import type { Situation } from '#console/operations/gate/situation'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { rivalIssues } from '#console/traffic/discovery/issues'
-import { claimsPromotion, withRivalMark } from '#console/traffic/discovery/rival-mark'
+import { claimsPromotion, withRivalMark } from '#console/clusters/resolver/rival-mark'
 import { Standbys } from './standbys'
 
 const INFO = { id: 'c1', name: 'orders' }

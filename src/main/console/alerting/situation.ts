@@ -8,7 +8,7 @@ import type { IncidentSnapshot } from './incidents'
 
 /** Null for a managed cluster, whose members always return through their own protocol. */
 export function knownSituation(
-  { registry, live, leadership }: ClustersModule,
+  { registry, live, leadership, resolutions }: ClustersModule,
   { settings, fleetHooks, operations }: OperationsModule,
   { moment, derivation }: IncidentSnapshot,
 ): Situation | null {
@@ -16,7 +16,7 @@ export function knownSituation(
   const info = registry.get(clusterId)
   if (info === null || info.isManaged) return null
   const { services, operatorUser, replicationUser } = settings.settings(clusterId)
-  const succession = fleetHooks.successionOf(clusterId)
+  const succession = resolutions.successionOf(clusterId)
   return {
     cluster: {
       info,

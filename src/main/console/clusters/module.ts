@@ -17,6 +17,8 @@ import { createLive, createSleepDetector, SLEEP_LIMITS, type Live, type SleepDet
 import { Placements, placementCollection } from './placement'
 import type { PlacementPorts } from './placement/placements'
 import { clusterCollection, createRegistry, declaredSchema, detachedSchema, type Registry } from './registry'
+import type { ClusterPorts, ClusterResolutions } from './resolver/cluster-resolutions'
+import { openResolutions } from './resolver/open'
 import { Sight, watchOwnDelay, type SightPorts } from './sight'
 import { waitForFirstPolls } from './status'
 import { summaryHandlers, type SummarySources } from './summaries'
@@ -35,6 +37,8 @@ export class ClustersModule implements Module {
   readonly hooks = {
     sshHostsOf: createHook<Required<PlacementPorts>['sshHostsOf']>(),
     viaOf: createHook<PlacementPorts['viaOf']>(),
+    /** The resolver follows the promotions that operations make. */
+    latestRun: createHook<ClusterPorts['latestRun']>(),
     trafficOf: createHook<SummarySources['trafficOf']>(),
     ping: createHook<SightPorts['ping']>(),
     /** Resolves once the attached clusters are loaded. */
@@ -60,6 +64,8 @@ export class ClustersModule implements Module {
   readonly cadence: Cadence
   readonly live: Live
   readonly leadership: Leadership
+  /** Alone names the present primary. */
+  readonly resolutions: ClusterResolutions
   readonly placements: Placements
   readonly lists = createTopic<readonly ClusterInfo[]>()
   /** The rounds of quiet or dormant clusters that were judged, but not published. */
@@ -125,11 +131,16 @@ export class ClustersModule implements Module {
       onUpdate: (update) => {
         if (!this.registry.get(update.moment.clusterId)) return
         this.sight.onUpdate(update)
+        // Traffic does not wait for the disk.
+        this.resolutions.observe(update)
         if (update.observations.length > 0) this.leadership.observe(update.moment)
         modules.lifecycle.onUpdate(update)
         this.#derivations.publish(update.derivation)
       },
     })
+    const { registry, live, recorder } = this
+    const { viaOf, latestRun } = this.hooks
+    this.resolutions = openResolutions(modules.platform, { registry, live, recorder, viaOf, latestRun })
     this.placements = new Placements({
       stored: resources.of(placementCollection),
       listedZonesOf: this.registry.zonesOf,
@@ -241,6 +252,7 @@ export class ClustersModule implements Module {
   /** Makes all modules forget a cluster that has left the registry. */
   remove(clusterId: string, keepsHistory = false): void {
     this.live.remove(clusterId)
+    this.resolutions.forget(clusterId)
     this.#modules.lifecycle.forget(clusterId, keepsHistory)
   }
 

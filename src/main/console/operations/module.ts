@@ -118,7 +118,7 @@ export class OperationsModule implements Module {
   }
 
   #openOperations(): Operations {
-    const { platform, access } = this.#modules
+    const { platform, clusters, access } = this.#modules
     const { options, directory, ha, notices } = platform
     const operations: Operations = new Operations({
       ...options,
@@ -136,6 +136,7 @@ export class OperationsModule implements Module {
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: access.audit.record,
     })
+    clusters.hooks.latestRun.register((clusterId) => operations.latestRun(clusterId))
     operations.subscribe((run) => notices.withdraw(`interrupted-${run.plan.id}`))
     return operations
   }

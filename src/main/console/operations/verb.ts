@@ -9,6 +9,7 @@ import type { Refusal } from '#contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '#contract/plans'
 import type { LeadershipHistory } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
+import type { Succession } from '../clusters/resolver/cluster-resolutions'
 import type { Participation } from './added-step'
 import type { Effect } from './effects'
 
@@ -29,14 +30,7 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   /** By member id: when it last became a primary, as far as this console knows. */
   readonly promotedAtMs?: Readonly<Record<string, number>>
   /** The resolver's answer. Omitted while it has none, and in the plans of earlier releases. */
-  readonly succession?: {
-    /** Those that current evidence confirms. */
-    readonly primaryIds: readonly string[]
-    /** The last primary, unless the engine's own election would replace it. */
-    readonly incumbentId: string | null
-    /** The members whose history the answer has left. */
-    readonly abandonedIds: readonly string[]
-  }
+  readonly succession?: Succession
 }
 
 export interface ShellResult {

@@ -1,7 +1,6 @@
 /** Leads clients to the right member: discovery, routes and the mesh. */
 import type { Config } from '#main/config'
 import type { AlertingModule } from '../alerting/module'
-import type { ClusterUpdate } from '../clusters/live'
 import type { ClustersModule } from '../clusters/module'
 import type { EnginesModule } from '../engines/module'
 import type { HostsModule } from '../hosts/module'
@@ -36,22 +35,20 @@ export class TrafficModule implements Module {
 
   constructor(modules: Needs) {
     const { options, directory, document, ha, notices, resources } = modules.platform
-    const { registry, live, recorder, activeRecorder } = modules.clusters
+    const { registry, resolutions, recorder, activeRecorder } = modules.clusters
     const { engines } = modules.engines
     this.#modules = modules
     this.discovery = openDiscovery({
       options,
       document,
       registry,
-      live,
+      resolutions,
       recorder,
       refresh: modules.clusters.refresh,
       health: modules.alerting.health,
       ha,
       notices,
       services: resources.of(serviceResource),
-      latestRun: (clusterId) => modules.operations.operations.latestRun(clusterId),
-      viaOf: (clusterId) => engines.targetOf(clusterId)?.via,
     })
     ;[this.routes, this.mesh] = openRoutes({
       options,
@@ -90,10 +87,6 @@ export class TrafficModule implements Module {
     if (!runsForCommand(platform.options.mode)) void engines.loaded().then(() => this.routes.start())
   }
 
-  onUpdate(update: ClusterUpdate): void {
-    this.discovery.observe(update)
-  }
-
   forget(clusterId: string): void {
     this.discovery.forget(clusterId)
   }
@@ -112,7 +105,6 @@ export class TrafficModule implements Module {
     operations.fleetHooks.settled.register((clusterId) =>
       clusters.polled().then(() => this.discovery.untilSettled(clusterId)),
     )
-    operations.fleetHooks.successionOf.register((clusterId) => this.discovery.successionOf(clusterId))
     operations.fleetHooks.routesOf.register((clusterId) =>
       this.routes
         .list()

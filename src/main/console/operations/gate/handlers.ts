@@ -47,7 +47,6 @@ export const createFleetHooks = () => ({
   dependentsOf: createHook<Fleet['dependentsOf']>(),
   lacksStore: createHook<Fleet['lacksStore']>(),
   settled: createHook<Fleet['settled']>(),
-  successionOf: createHook<Fleet['successionOf']>(),
   routesOf: createHook<Fleet['routesOf']>(),
   outIn: createHook<Fleet['outIn']>(),
 })
@@ -56,6 +55,7 @@ export function openFleet(modules: Needs, hooks: ReturnType<typeof createFleetHo
   const { registry, live, placements, leadership } = modules.clusters
   return {
     ...hooks,
+    successionOf: (clusterId) => modules.clusters.resolutions.successionOf(clusterId),
     leadershipOf: leadership.of,
     addEvidence: leadership.add,
     subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),

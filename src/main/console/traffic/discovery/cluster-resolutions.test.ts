@@ -4,15 +4,15 @@ import { fail } from '#core/base'
 import { renderMessage } from '#core/observe'
 import { expectedMembers, momentOf, NOW } from '#core/observe/cluster.fixture'
 import { IDS, server } from '#core/observe/resolver/worlds.fixture'
+import type { ClusterPorts } from '../../clusters/resolver/cluster-resolutions'
 import type { ClusterSnapshot, Context } from '../../operations/verb'
-import type { DiscoveryPorts } from './discovery'
 import { newDisk, startDiscovery, valueOf } from './discovery.fixture'
 
 const PRIMARY = { clusterId: 'c1', role: 'primary' } as const
 let nowMs = NOW
 
 /** A view gives the source of a, b and c: itself for a claimant, `-` for none, and `x` if it does not respond. */
-async function open(disk = newDisk(), ports: Partial<DiscoveryPorts> = {}, idSuffix = '') {
+async function open(disk = newDisk(), ports: Partial<ClusterPorts> = {}, idSuffix = '') {
   const { discovery, observe } = await startDiscovery({ nowMs: () => nowMs, ...ports }, disk)
   const primary = (group?: string): string =>
     valueOf(discovery.resolve({ ...PRIMARY, ...(group && { group }) }))
@@ -118,7 +118,7 @@ describe('the memory', () => {
   it('reads no history for a cluster that awaits its first poll, until it is queried', async () => {
     const { see, disk } = await open()
     see('aaa xaa xbb')
-    const past = vi.fn<DiscoveryPorts['past']>(() => fail('not-found', 'No history.'))
+    const past = vi.fn<ClusterPorts['past']>(() => fail('not-found', 'No history.'))
     const { discovery, observe } = await startDiscovery({ nowMs: () => nowMs, past }, disk)
     for (const stepMs of [1_000, 60_000]) observe(momentOf([], expectedMembers(IDS), (nowMs += stepMs)))
     expect(past).not.toHaveBeenCalled()

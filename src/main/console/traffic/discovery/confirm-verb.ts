@@ -4,7 +4,7 @@ import { asTranslations, t, textOf } from '#core/base'
 import type { Resolution } from '#core/observe'
 import { memberName, OperationError, type Verb } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
-import { FIRST_POLLS_MS, type ClusterResolutions } from './cluster-resolutions'
+import { FIRST_POLLS_MS, type ClusterResolutions } from '../../clusters/resolver/cluster-resolutions'
 
 /** The polls for a plan reach the resolver with the next batch. */
 const NEXT_BATCH = { timeoutMs: 300, intervalMs: 20 }

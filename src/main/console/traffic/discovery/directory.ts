@@ -3,7 +3,7 @@ import { isUnspecifiedHost, parseHostPort, type DiscoveryName, type HostPort, ty
 import { isLoopbackHost } from '#contract/loopback'
 import { t, TextError } from '#core/base'
 import { sshHostOf, type Answer } from '#core/observe'
-import type { ResolveResult } from './cluster-resolutions'
+import type { ResolveResult } from '../../clusters/resolver/cluster-resolutions'
 import type { Named } from './labels'
 
 export interface Directory {

@@ -6,13 +6,14 @@ import { fail, ok, type Result } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import { DEFAULT_THRESHOLDS, INITIAL_DERIVATION_STATE } from '#core/observe'
 import type { CallContext } from '#wire/handlers'
+import { ClusterResolutions, type ClusterPorts } from '../../clusters/resolver/cluster-resolutions'
 import { Collection } from '../../platform/resources'
 import { Discovery, type DiscoveryPorts } from './discovery'
-import type { Incumbent } from './incumbents'
+import type { Incumbent } from '../../clusters/resolver/incumbents'
 import { probe } from './probe'
 import { NOTHING_PUBLISHED } from './publishers'
 import { serviceResource, type Service } from './resource'
-import { resolvePast } from './past-answer'
+import { resolvePast } from '../../clusters/resolver/past-answer'
 
 export const CONTEXT = {} as CallContext
 
@@ -41,7 +42,7 @@ export const newDisk = () => ({
   storedPublishing: inMemory(NOTHING_PUBLISHED),
 })
 
-export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk = newDisk()) {
+export async function startDiscovery(ports: Partial<DiscoveryPorts & ClusterPorts> = {}, disk = newDisk()) {
   const { events, moments } = disk
   const inputAt = (atMs: number) => {
     const moment = moments.findLast((each) => each.atMs <= atMs) ?? { clusterId: 'c1', expected: [], observations: [] }
@@ -49,8 +50,22 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
   }
   const nothing = (): undefined => undefined
   const services = new Collection(serviceResource, disk.storedServices)
+  const resolutions = new ClusterResolutions({
+    ...disk,
+    nowMs: Date.now,
+    viaOf: nothing,
+    latestRun: () => null,
+    sharedNameOf: () => null,
+    isJoining: () => false,
+    onUnsaved: nothing,
+    inputOf: (id) => (id === 'c1' ? { ...inputAt(moments.at(-1)?.atMs ?? 0), isManaged: true } : null),
+    past: (id, atMs) => (id === 'c1' ? ok(inputAt(atMs)) : fail('not-found', '')),
+    resolvePast: (query) => Promise.resolve(resolvePast((_id, atMs) => ok(inputAt(atMs)), query)),
+    ...ports,
+  })
   const discovery = new Discovery({
     ...disk,
+    resolutions,
     services,
     probe,
     isResident: true,
@@ -61,17 +76,9 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
     notices: { raise: nothing, withdraw: nothing },
     shared: { read: nothing, write: () => Promise.resolve(true), onKeys: nothing, role: () => null },
     isActive: () => true,
-    viaOf: nothing,
-    latestRun: () => null,
-    sharedNameOf: () => null,
-    isJoining: () => false,
-    onUnsaved: nothing,
     downServices: () => [...disk.down],
     setServiceDown: (name, isDown) => void (isDown ? disk.down.add(name) : disk.down.delete(name)),
     clusters: () => [{ id: 'c1', name: 'Orders DB', paused: false }],
-    inputOf: (id) => (id === 'c1' ? { ...inputAt(moments.at(-1)?.atMs ?? 0), isManaged: true } : null),
-    past: (id, atMs) => (id === 'c1' ? ok(inputAt(atMs)) : fail('not-found', '')),
-    resolvePast: (query) => Promise.resolve(resolvePast((_id, atMs) => ok(inputAt(atMs)), query)),
     record: (event) => void events.unshift({ ...event, id: events.length }),
     events: ({ nodeIds, toMs }) =>
       events.filter(
@@ -88,7 +95,7 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
       discovery.handlers['services.register'](valueOf(parseInstance(draft)), CONTEXT),
     observe: (moment: ClusterMoment): void => {
       moments.push(moment)
-      discovery.observe({ moment, changed: true, derivation: { state: 'quorate' } })
+      resolutions.observe({ moment, changed: true, derivation: { state: 'quorate' } })
     },
   }
 }

@@ -1,18 +1,14 @@
 /** Answers queries for clusters and services alike, and tells subscribers and publishers of each change. */
 import { DNS_ZONE, type discoveryContract, type DiscoveryName, type Query } from '#contract/discovery'
 import { ok, type Result } from '#core/base'
-import type { NodeObservation } from '#core/observation'
 import { emptyAnswer, type Answer, type HealthIssue } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
-import type { ClusterSnapshot } from '../../operations/verb'
 import { waitUntil } from '../../platform/time/wait'
 import {
-  ClusterResolutions,
   FIRST_POLLS_MS,
-  type ClusterPorts,
+  type ClusterResolutions,
   type ResolveResult,
-  type Update,
-} from './cluster-resolutions'
+} from '../../clusters/resolver/cluster-resolutions'
 import { confirmVerb } from './confirm-verb'
 import type { Directory } from './directory'
 import { rivalIssues } from './issues'
@@ -23,10 +19,10 @@ import { instanceEndpoint, Services, type ServicePorts } from './services'
 
 export interface DiscoveryPorts
   extends
-    ClusterPorts,
     MovePorts,
     Pick<ServicePorts, 'services' | 'probe' | 'isResident' | 'shared'>,
     Omit<PublisherPorts, 'stored' | 'directory'> {
+  readonly resolutions: ClusterResolutions
   /** Oldest first. */
   readonly clusters: () => readonly { readonly id: string; readonly name: string; readonly paused: boolean }[]
   /** Resolves once the answers for a quiet cluster are as fresh as any other's. */
@@ -62,7 +58,8 @@ export class Discovery implements Directory {
 
   constructor(ports: DiscoveryPorts) {
     this.#ports = ports
-    this.#clusters = new ClusterResolutions(ports, (clusterId) => this.#publish(clusterId))
+    this.#clusters = ports.resolutions
+    this.#clusters.changes.subscribe((clusterId) => this.#publish(clusterId))
     this.confirmVerb = confirmVerb(this.#clusters)
     this.#moves = new Moves(ports)
     this.publishers = new Publishers({ ...ports, stored: ports.storedPublishing, directory: this })
@@ -127,16 +124,6 @@ export class Discovery implements Directory {
     )
   }
 
-  /** Returns the primaries that the latest polls confirm, and the histories left. Undefined before the first polls. */
-  successionOf(clusterId: string): ClusterSnapshot['succession'] {
-    const resolution = this.#clusters.fresh(clusterId)
-    if (resolution === null) return undefined
-    const confirmed = resolution.members.filter(({ roles, isStale }) => roles.includes('primary') && !isStale)
-    const { authority, last, abandonedIds } = resolution
-    const incumbentId = authority === 'election' ? null : (last?.id ?? null)
-    return { primaryIds: confirmed.map(({ id }) => id), incumbentId, abandonedIds }
-  }
-
   /** Resolves once a cluster has its first answer, or has had its time. */
   untilSettled(clusterId: string): Promise<unknown> {
     return this.#settled({ clusterId, role: 'primary' })
@@ -145,14 +132,10 @@ export class Discovery implements Directory {
   /** Takes what the checks of a route's proxy say now, by member id. It counts for five seconds. */
   readonly witness: ClusterResolutions['witness'] = (...args) => this.#clusters.witness(...args)
 
-  annotate(observation: NodeObservation): NodeObservation {
-    return this.#clusters.annotate(observation)
-  }
-
   issuesOf(clusterId: string): HealthIssue[] {
     const resolution = this.#clusters.current(clusterId)
     if (!resolution?.rivalIds.length) return []
-    const observations = this.#ports.inputOf(clusterId)?.moment.observations ?? []
+    const observations = this.#clusters.observationsOf(clusterId)
     const cluster = this.#ports.clusters().find(({ id }) => id === clusterId)
     return cluster ? rivalIssues(cluster, resolution, observations) : []
   }
@@ -200,11 +183,6 @@ export class Discovery implements Directory {
     return byLabel.get(label) ?? byLabel.get(byCluster.get(label) ?? '')
   }
 
-  /** Call it with each update, before anything slow. */
-  observe(update: Update): void {
-    if (this.#clusters.observe(update)) this.#publish(update.moment.clusterId)
-  }
-
   /** Call it when a cluster was added, renamed or removed. */
   namesChanged(): void {
     this.#labels = null
@@ -212,7 +190,6 @@ export class Discovery implements Directory {
   }
 
   forget(clusterId: string): void {
-    this.#clusters.forget(clusterId)
     this.#moves.forget(clusterId)
     this.#signatures.delete(clusterId)
     for (const { listener } of [...(this.#subscriptions.get(clusterId) ?? [])])

@@ -14,6 +14,7 @@ import {
   type Resolution,
   type ResolverInput,
 } from '#core/observe'
+import { createTopic } from '#wire/topic'
 import { Incumbents, type IncumbentPorts } from './incumbents'
 import type { PastQuery, PastResolution } from './past-answer'
 import { promotionBy } from './promotions'
@@ -47,6 +48,15 @@ export interface Update {
   readonly derivation: Pick<ClusterDerivation, 'state'>
 }
 
+export interface Succession {
+  /** Those that current evidence confirms. */
+  readonly primaryIds: readonly string[]
+  /** The last primary, unless the engine's own election would replace it. */
+  readonly incumbentId: string | null
+  /** The members whose history the answer has left. */
+  readonly abandonedIds: readonly string[]
+}
+
 interface Entry {
   readonly sinceMs: number
   /** Null until the first polls are complete. */
@@ -68,19 +78,24 @@ const isPolled = ({ expected, observations }: ClusterMoment): boolean =>
   expected.length > 0 && expected.every(({ id }) => observations.some(({ nodeId }) => nodeId === id))
 
 export class ClusterResolutions {
+  /** The ids of the clusters whose answers may have changed. */
+  readonly changes = createTopic<string>()
   readonly #ports: ClusterPorts
   readonly #entries = new Map<string, Entry>()
   readonly #incumbents: Incumbents
-  readonly #onConfirmed: (clusterId: string) => void
 
-  constructor(ports: ClusterPorts, onConfirmed: (clusterId: string) => void) {
+  constructor(ports: ClusterPorts) {
     this.#incumbents = new Incumbents(ports)
-    this.#onConfirmed = onConfirmed
     this.#ports = ports
   }
 
+  /** Call it with each update, before anything slow. */
+  observe(update: Update): void {
+    if (this.#step(update)) this.changes.publish(update.moment.clusterId)
+  }
+
   /** Returns false if no answer can have changed. */
-  observe({ moment, changed, derivation: { state } }: Update): boolean {
+  #step({ moment, changed, derivation: { state } }: Update): boolean {
     const { clusterId } = moment
     const entry: Entry = this.#entries.get(clusterId) ?? {
       sinceMs: moment.atMs,
@@ -106,6 +121,11 @@ export class ClusterResolutions {
     return true
   }
 
+  /** The latest polls, whether or not they have been resolved. */
+  observationsOf(clusterId: string): readonly NodeObservation[] {
+    return this.#ports.inputOf(clusterId)?.moment.observations ?? []
+  }
+
   isSettled(clusterId: string): boolean {
     return (this.#entries.get(clusterId)?.input ?? null) !== null
   }
@@ -125,11 +145,16 @@ export class ClusterResolutions {
     return known ? withRivalMark(observation, known, moment) : observation
   }
 
-  /** Resolves the latest polls, which reach `current` only with the next update. It changes nothing. */
-  fresh(clusterId: string): Resolution | null {
+  /** Resolves the latest polls, which reach `current` only with the next update. Undefined before the first polls. */
+  successionOf(clusterId: string): Succession | undefined {
     const entry = this.#entries.get(clusterId)
     const input = entry?.input && this.#ports.inputOf(clusterId)
-    return entry && input ? this.#next(entry, input).resolution : null
+    const resolution = entry && input ? this.#next(entry, input).resolution : null
+    if (resolution === null) return undefined
+    const confirmed = resolution.members.filter(({ roles, isStale }) => roles.includes('primary') && !isStale)
+    const { authority, last, abandonedIds } = resolution
+    const incumbentId = authority === 'election' ? null : (last?.id ?? null)
+    return { primaryIds: confirmed.map(({ id }) => id), incumbentId, abandonedIds }
   }
 
   /** It counts from the next update on. */
@@ -151,7 +176,7 @@ export class ClusterResolutions {
     const saved = this.#incumbents.save(entry.input.moment, resolution, settled, false)
     if (!saved.ok) return saved
     entry.resolutions.set(null, resolution)
-    this.#onConfirmed(clusterId)
+    this.changes.publish(clusterId)
     return saved
   }
 

@@ -2,7 +2,7 @@
 import type { ClusterQuery } from '#contract/discovery'
 import { ok, type Result } from '#core/base'
 import { resolveCluster, type Resolution } from '#core/observe'
-import { clusterRead, derivationInputAt, type PastMoment } from '../../clusters/history/reading/past'
+import { clusterRead, derivationInputAt, type PastMoment } from '../history/reading/past'
 import { recallPast } from './incumbents'
 import { groupOf, meansCluster, type ClusterMemory } from './query-group'
 import { recall, withMemory, type Past } from './recall'
