@@ -9,7 +9,16 @@ import {
 } from '../observation'
 import { epochLabel, shareWrites } from '../observe/group-state'
 import { dataGroupOf, recordOf, type Members } from './members'
-import { blankTerm, formerTermOf, isOnlyLogged, isReplicaRole, type Copy, type Tenure, type Term } from './terms'
+import {
+  blankTerm,
+  formerTermOf,
+  isOnlyLogged,
+  isReplicaRole,
+  termsOf,
+  type Copy,
+  type Tenure,
+  type Term,
+} from './terms'
 
 /** `committedAtMs` is rounded down to the second. */
 const ROUNDING_MS = 1_000
@@ -84,13 +93,12 @@ function failed(term: Term, tenure: Tenure, { nodeId, atMs }: NodeObservation, {
 function withLeader(term: Term, poll: Poll): Term {
   const { groupId, leaderId, tenure } = term
   const report = poll.moment.observations.find(({ nodeId }) => nodeId === leaderId)
-  if (report === undefined) return term
-  const later = poll.terms
-    .slice(poll.terms.indexOf(term) + 1)
-    .filter((each) => each.groupId === groupId && !isOnlyLogged(each))
-  const group = later.some((each) => each.leaderId === leaderId && each.sources.includes('poll'))
-    ? undefined
-    : report.groups.find((each) => each.groupId === groupId && each.rule === 'primary' && each.role === 'primary')
+  const reported = report?.groups.find(
+    (each) => each.groupId === groupId && each.rule === 'primary' && each.role === 'primary',
+  )
+  if (report === undefined || (tenure ?? reported) === undefined) return term
+  const later = termsOf(poll.terms.slice(poll.terms.indexOf(term) + 1), groupId).filter((each) => !isOnlyLogged(each))
+  const group = later.some((each) => each.leaderId === leaderId && each.sources.includes('poll')) ? undefined : reported
   if (tenure === undefined) return group && !group.route ? begun(term, report, group, poll) : term
   if (tenure.failure === undefined)
     return group

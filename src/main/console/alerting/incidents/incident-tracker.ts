@@ -523,8 +523,8 @@ function claimPlannedTerms({ leadership, moment, isHandingOver }: IncidentSnapsh
 
 /** True while the fork point may still be reported, or the former primary still accepts writes. */
 function isUnsettled({ former, atMs }: Failover, nowMs: number): boolean {
-  const failedAtMs = former?.tenure ? (former.tenure.failure?.atMs ?? nowMs) : 0
-  return nowMs - Math.max(atMs, failedAtMs) < LIMITS.forkWaitMs
+  const ledUntilMs = former?.tenure?.failure?.atMs ?? former?.tenure?.atMs ?? 0
+  return nowMs - Math.max(atMs, ledUntilMs) < LIMITS.forkWaitMs
 }
 
 /** How long an ended incident or draft can be reopened. */
