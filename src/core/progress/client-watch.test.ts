@@ -9,8 +9,8 @@ type Phase = readonly [seconds: number, rates: Rates & { isStopped?: true }]
 const KINDS = { login: 'login', conflict: 'conflict' } as const
 
 /** Polls twice a second from `attachAt` on. Without `logLinesMax`, the log is unreadable. */
-function play(phases: readonly Phase[], { logLinesMax = 0, attachAt = 0 } = {}) {
-  const watch = new ClientWatch()
+function play(phases: readonly Phase[], { logLinesMax = 0, attachAt = 0, inherited = undefined } = {}) {
+  const watch = new ClientWatch(inherited)
   const totals: Rates = {}
   const log: LoggedError[] = []
   const verdicts: (ClientWrites | undefined)[] = []
@@ -202,4 +202,19 @@ test.each([
     return watch.isTooEarly
   })
   expect(seen).toEqual(expected)
+})
+
+describe('a failure that an earlier watch has found', () => {
+  const inherited = { sinceMs: -9_000, errorsPerSecond: 2, writesPerSecond: 0, earlierPerSecond: 50 }
+
+  test('stands while logins fail and nothing is written', () => {
+    expect(play([[60, { login: 2 }]], { inherited })).toMatchObject({ failure: inherited, failures: 1 })
+  })
+
+  test.each([
+    ['writes are back', [3, { writes: 50, login: 2 }]],
+    ['the errors are gone', [30, {}]],
+  ])('ends once %s', (_, phase) => {
+    expect(play([phase], { inherited }).failure).toBeUndefined()
+  })
 })

@@ -96,6 +96,13 @@ export class ClientWatch {
   #onsets: ReadonlyMap<string, number> | undefined
   #logHasAllErrors = false
   #wasLogWhole = false
+  #inherited: ClientFailure | undefined
+
+  /** `inherited` is what an earlier watch last found. It stands until writes are back or the errors are gone. */
+  constructor(inherited?: ClientFailure) {
+    this.#inherited = inherited
+    this.verdict = inherited && { failure: inherited }
+  }
 
   /** Call it with each poll. Returns true if a period has ended. */
   record(counters: ClientCounters, atMs: number, own: OwnRequests): boolean {
@@ -116,7 +123,7 @@ export class ClientWatch {
     if (isSuspended && !this.#isSuspended) {
       const sinceMs = Math.min(...this.#allSurges.map((each) => each.sinceMs))
       this.#returnTo(this.#failure?.healthy ?? this.#periods.filter(({ toMs }) => toMs <= sinceMs))
-      this.verdict = undefined
+      this.verdict = this.#inherited = undefined
     }
     this.#isSuspended = isSuspended
   }
@@ -181,8 +188,16 @@ export class ClientWatch {
       this.#surges[source] = surgesIn(this.#periods, source).filter((each) => !this.#tolerates(each))
       if (this.#failure?.surge.earlierRate === undefined) this.#findFailure()
     }
-    if (this.#failure) this.verdict = { failure: this.#describe(this.#failure) }
+    if (this.#inherited && this.#hasOutlived(this.#inherited)) this.#inherited = undefined
+    const own = this.#failure && this.#describe(this.#failure)
+    const failure = this.#inherited ? { ...this.#inherited, ...own, sinceMs: this.#inherited.sinceMs } : own
+    if (failure) this.verdict = { failure }
     else this.verdict = this.#isInDoubt() ? { isInDoubt: true } : this.#describeIdleness()
+  }
+
+  #hasOutlived({ writesPerSecond, errorsPerSecond, earlierPerSecond }: ClientFailure): boolean {
+    const isQuiet = this.#periodCount >= ENDS_AFTER.noErrors && this.#allSurges.length === 0 && !this.#failure
+    return isQuiet || this.#areWritesBack(writesPerSecond, errorsPerSecond, earlierPerSecond)
   }
 
   /** A watch that begins during a fault must not vouch for writes while it waits for a surge to be sustained. */
@@ -226,14 +241,17 @@ export class ClientWatch {
     }
   }
 
+  #areWritesBack(failingRate: number, errorRate: number, earlierRate: number | undefined): boolean {
+    const latest = this.#periods.slice(-ENDS_AFTER.writes).map((period) => rateOf([period], writesIn))
+    // The margin keeps writes that hover at the limit from ending it again and again.
+    const isBack = (rate: number): boolean =>
+      rate > USUAL_FACTOR * failingRate && !areDisplaced(rate, errorRate, earlierRate)
+    return latest.length > 0 && latest.every(isBack)
+  }
+
   #hasEnded(surge: Surge): boolean {
-    const isBack = (period: Period): boolean => {
-      const writeRate = rateOf([period], writesIn)
-      // The margin keeps writes that hover at the limit from ending it again and again.
-      return writeRate > USUAL_FACTOR * surge.writeRate && !areDisplaced(writeRate, surge.rate, surge.earlierRate)
-    }
     return (
-      this.#periods.slice(-ENDS_AFTER.writes).every(isBack) ||
+      this.#areWritesBack(surge.writeRate, surge.rate, surge.earlierRate) ||
       this.#errorRate(surge, ENDS_AFTER.noErrors) <= USUAL_FACTOR * surge.usualRate
     )
   }

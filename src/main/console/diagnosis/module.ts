@@ -9,6 +9,7 @@ import type { PlatformModule } from '../platform/module'
 import type { Causes } from './causes'
 import { openCauses } from './causes/open'
 import { ClientErrors } from './client-errors'
+import { OpenFailures } from './client-errors/open-failures'
 import type { OperationsModule } from '../operations/module'
 import type { Changes } from './changes'
 import { openChanges } from './changes/open'
@@ -41,6 +42,7 @@ export class DiagnosisModule implements Module {
       logs: this.logs,
       hosts: modules.hosts.members,
       engines: modules.engines,
+      failures: new OpenFailures(modules.clusters.activeRecorder?.history ?? null),
       inBackground: (work) => runInBackground(modules.platform.options.log, 'the errors of clients', work),
     })
     modules.engines.polls.subscribe(({ observation, facts }) => this.clientErrors.record(observation, facts))

@@ -10,6 +10,7 @@ import type { EnginesModule } from '../../engines/module'
 import type { MemberHosts } from '../../hosts/member-hosts'
 import type { Logs } from '../logs'
 import { logReadingOf } from './log-reading'
+import type { OpenFailures } from './open-failures'
 
 /** A verdict stands this long while a responding member reports no counters. */
 const UNREAD_MS_MAX = 10_000
@@ -20,6 +21,7 @@ interface Ports {
   readonly logs: Pick<Logs, 'read'>
   readonly hosts: Pick<MemberHosts, 'placesOf'>
   readonly engines: Pick<EnginesModule, 'canaries' | 'engineOf'>
+  readonly failures: OpenFailures
   readonly inBackground: (work: () => Promise<void>) => unknown
 }
 
@@ -49,12 +51,13 @@ export class ClientErrors {
     if (isDown(reachability) || gapMs < 0 || gapMs > gapMsMax) members.delete(nodeId)
     if (clients === undefined) return
     const member = entryOf(members, nodeId, (): Member => ({
-      watch: new ClientWatch(),
+      watch: new ClientWatch(this.#ports.failures.take(observation)),
       chart: clients.chart,
       countedAtMs: atMs,
       isReading: false,
     }))
     member.countedAtMs = atMs
+    this.#ports.failures.note(observation, member.watch.verdict?.failure)
     const canary = this.#ports.engines.canaries.writerOf(clusterId)
     const { writes = 0, errors = 0 } = canary?.takeRequests(nodeId) ?? {}
     const failedPolls = requests.filter(({ error }) => error !== null).length
@@ -91,6 +94,7 @@ export class ClientErrors {
 
   forget(clusterId: string): void {
     this.#members.delete(clusterId)
+    this.#ports.failures.forget(clusterId)
   }
 
   close(): void {
