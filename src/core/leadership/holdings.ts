@@ -206,6 +206,8 @@ function byPositions(own: Holding, other: Holding, group: Group): Shortfall {
  */
 export function shortfallOf(own: Holding, other: Holding, group: Group): Exclude<Shortfall, 'diverged'> {
   if (other.isEmpty || other.report?.isCopy) return 'none'
+  // Their polls were taken at different times.
+  if (own.basis === 'poll' && other.basis === 'poll' && other.group?.leaderId === own.id) return 'none'
   const keys = other.report?.persistence?.keys
   if (own.isEmpty) return keys && other.basis === 'poll' ? { count: keys, unit: 'keys' } : 'some'
   const compared = other.files.heldBy?.includes(own.id) ? 'none' : (own.files.shortfalls?.[other.id] ?? 'unknown')

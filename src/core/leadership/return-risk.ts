@@ -68,7 +68,7 @@ function isFoundAhead({ files: { shortfalls, heldBy } }: Holding, leader: Holdin
 
 /** A promotion may have left the member's writes behind, and a restart may have emptied a server that nobody watched. */
 function mayBeAhead(own: Holding, leader: Holding, group: Group, isUnseen: boolean): boolean {
-  if (own.end?.lineage === leader.end?.lineage) return false
+  if (own.end?.lineage === leader.end?.lineage || (own.end === undefined && !isUnseen)) return false
   const isCompared = !isUnseen && surplusOver(leader, own, group) !== undefined
   return !isCompared && (leader.group?.forkedAt !== undefined || (isUnseen && leader.report?.persistence !== undefined))
 }
@@ -84,7 +84,8 @@ function besideLeader(own: Holding, leader: Holding, group: Group, isUnobserved:
   if (amount) return { kind: 'loses-own', leaderId, amount }
   if (isOverwritten && isFoundAhead(own, leader)) return { kind: 'loses-own', leaderId }
   if (isOverwritten && wasPrimary) return { kind: 'own-writes', leaderId }
-  const isUnseen = own.group === undefined || isUnobserved
+  const isStreaming = leader.group?.peers.some(({ id, position }) => id === own.id && 'value' in position) === true
+  const isUnseen = (own.group === undefined || isUnobserved) && !isStreaming
   if (mayLead && isUnseen) return { kind: 'role', leaderId }
   return isOverwritten && mayBeAhead(own, leader, group, isUnseen) ? { kind: 'own-writes', leaderId } : SOUND
 }

@@ -125,7 +125,8 @@ function onStart(proposal: Proposal, member: MemberFact, found: Case): Verdict {
   if (hasRunFailed(found, 'start', name)) return { instead: guarded(again), isRetry: true }
   if (hasSaferWay(member, found)) return { instead: guarded(proposal) }
   // Clients can write to a log, so a line in it never leads on to a step that loses writes.
-  return { accepted: guarded(hasLoggedFailedStart(found, nodeId) ? again : proposal) }
+  const isReworded = hasLoggedFailedStart(found, nodeId) && !record.diagnosis?.quotedNodeIds?.includes(nodeId)
+  return { accepted: guarded(isReworded ? again : proposal) }
 }
 
 /** A member that hangs keeps the data in its memory, so only a later term speaks against its return. */
