@@ -102,7 +102,7 @@ export const factsSchema = v.object({
       /** How the group fails over, such as `manual` or `automatic`. */
       mode: v.string(),
       shard: optionalText,
-      /** The last primary, if that is known. */
+      /** The last primary, if that is known and does not respond. */
       primaryId: optionalText,
       /** Only the primary lists its replicas, and it has never responded. */
       mayLackReplicas: v.optional(v.boolean()),

@@ -37,6 +37,8 @@ function* takeOver(found: Case, primary: MemberFact | undefined): Iterable<Propo
   const { record, facts, causes, toRepair } = found
   const { manager } = record
   const { mode, primaryId, missingIds = [] } = facts.takeover ?? {}
+  // The incident of that primary's failure knows whether it can return.
+  if (primaryId !== undefined && !facts.members.some(({ nodeId }) => nodeId === primaryId)) return
   const keepingDown = (proposal: Proposal): Proposal =>
     primary?.risk === 'sets-back' ? precededBy('step.first.sets-back', proposal, primary.name) : proposal
   if (mode === 'automatic' && mayAwaitFailover(found))

@@ -145,7 +145,8 @@ export function takeoverIn(cluster: ClusterSnapshot): Facts['takeover'] {
     candidate: nodeId === undefined ? null : { nodeId, name: memberName(cluster, nodeId) },
     mode,
     shard: kind === 'shard' ? groupId : undefined,
-    primaryId: holdings.find(({ id, files }) => id === lastId && files.role !== 'replica')?.id,
+    primaryId: holdings.find(({ id, files }) => id === lastId && silentIds.includes(id) && files.role !== 'replica')
+      ?.id,
     mayLackReplicas: !terms.some(({ sources }) => sources.includes('poll')),
     missingIds: silentIds.filter((id) => !isAccountedFor(id, nodeId ?? orphan.nodeId, moment, history)),
     ...(!haveWatchersQuorum(moment) && { lacksWatchers: true }),
