@@ -109,7 +109,8 @@ function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>,
   }
   yield* marksOfSummary(verdict, facts)
   if (incidents.length === 0) yield markOfSilence(verdict, facts)
-  if (incidents.length > 1) yield ['misleading', `${incidents.length} incidents for one fault`]
+  if (incidents.length > (facts.truth.faultCount ?? 1))
+    yield ['misleading', `${incidents.length} incidents for one fault`]
   for (const { judgement } of incidents) {
     yield* marksOfCause(judgement, verdict, facts)
     yield* marksOfImpact(judgement, atMs, facts)

@@ -76,6 +76,8 @@ export interface Truth {
   readonly decisiveLine?: RegExp
   /** A process ended abruptly, or could not start. A console that was closed must report that. */
   readonly isCrash?: true
+  /** Members fail one after another, with writes in between, so each failure may have its own incident. Default: 1. */
+  readonly faultCount?: number
 }
 
 export interface WriterRecord {

@@ -53,6 +53,7 @@ async function failOver(db: Database, failed: readonly Host[]): Promise<Host> {
 }
 
 const TWO_FAILOVERS: Situation = {
+  faultCount: 2,
   causes: ['killed'],
   isCrash: true,
   async begin({ db }, leader) {
@@ -78,6 +79,7 @@ const ALL_DOWN: Situation = {
 
 /** Resuming the frozen member would bring back a primary that lacks its successor's writes. */
 const FROZEN_FORMER_PRIMARY: Situation = {
+  faultCount: 2,
   causes: ['frozen', 'killed'],
   isCrash: true,
   async begin({ db }, leader) {
@@ -91,6 +93,8 @@ const FROZEN_FORMER_PRIMARY: Situation = {
 const WIPE: Situation = {
   causes: ['killed'],
   isCrash: true,
+  // The writer has only one key.
+  prepare: ({ db }, leader) => runOn(db, leader.name, ['mset a 1 b 2 c 3 d 4 e 5 f 6 g 7 h 8']),
   async begin({ db }, leader) {
     const restart = await leader.kill(db.engine.service)
     await leader.run('rm -rf appendonlydir dump.rdb')
