@@ -21,7 +21,7 @@ import { collectSymptoms, toDiagnosis } from '#console/alerting/incidents/sympto
 import { parseHistory, storedFormOf } from '#console/clusters/leadership/stored'
 import type { Situation } from '#console/operations/gate/situation'
 import { rivalIssues } from '#console/traffic/discovery/issues'
-import { claimsPromotion, withRivalMark } from '#console/traffic/discovery/rival-mark'
+import { claimsPromotion, withRivalMark } from '#console/clusters/resolver/rival-mark'
 import { expectedIn, filesOf, pollsOf } from './reports'
 import { ENGINES, IDS, memberIn, type World } from './world'
 

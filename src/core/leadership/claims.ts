@@ -3,10 +3,15 @@ import { knownOr, type ClusterMoment, type Epoch, type GroupObservation, type No
 import { isLeaderRole, isOrderedEpoch, isOtherSource } from '../observe/group-state'
 import { incumbentOver } from '../observe/rivals'
 import type { Files } from './files'
-import type { LeadershipHistory } from './history'
-import { dataGroupOf, recordOf } from './members'
+import { dataGroupOf, recordOf, type Members } from './members'
 import { wasReplica } from './tenure'
 import { isReplicaRole, termsOf, UNNAMED_GROUP, type Claim, type Term } from './terms'
+
+/** The history so far. */
+interface Known {
+  readonly terms: readonly Term[]
+  readonly members: Members
+}
 
 interface Report extends NodeObservation {
   readonly group: GroupObservation
@@ -57,7 +62,7 @@ export function claimOfReport(report: NodeObservation): Claim | null {
 }
 
 /** A primary may replicate from its own standby, or still name the failed primary that it has replaced. */
-function leads({ nodeId, group, isCopy }: Report, reports: readonly Report[], history: LeadershipHistory): boolean {
+function leads({ nodeId, group, isCopy }: Report, reports: readonly Report[], history: Known): boolean {
   if (!isLeaderRole(group) || isCopy || isOtherSource({ id: nodeId, group })) return false
   return (group.sources ?? []).every((id) => {
     const source = reports.find((each) => each.nodeId === id)
@@ -69,7 +74,7 @@ function leads({ nodeId, group, isCopy }: Report, reports: readonly Report[], hi
 }
 
 /** A restart may begin a new lineage, which makes no term of a former primary that returns beside its successor. */
-function isRestartedRival({ nodeId, group }: Report, reports: readonly Report[], history: LeadershipHistory): boolean {
+function isRestartedRival({ nodeId, group }: Report, reports: readonly Report[], history: Known): boolean {
   const terms = termsOf(history.terms, group.groupId)
   const successor = reports.find((each) => each.nodeId === terms.at(-1)?.leaderId && each.nodeId !== nodeId)
   const own = terms.findLast(({ leaderId }) => leaderId === nodeId)?.lastPosition
@@ -78,7 +83,7 @@ function isRestartedRival({ nodeId, group }: Report, reports: readonly Report[],
 }
 
 /** A former primary that returns keeps its place among the terms, unless the resolver accepts it again. */
-function isLatest(own: Report, reports: readonly Report[], { members }: LeadershipHistory): boolean {
+function isLatest(own: Report, reports: readonly Report[], { members }: Known): boolean {
   const { nodeId, group, rivalOf } = own
   const epoch = epochIn(group)
   const before = dataGroupOf(recordOf(members, nodeId).lastReport)
@@ -98,12 +103,7 @@ const claimsByEpoch = (groupId: string, replicas: readonly Report[], members: re
   })
 
 /** Without epochs and a leader that responds, only the name that its watchers or replicas give shows a term. */
-function namedLeader(
-  groupId: string,
-  replicas: readonly Report[],
-  moment: ClusterMoment,
-  history: LeadershipHistory,
-): Claim[] {
+function namedLeader(groupId: string, replicas: readonly Report[], moment: ClusterMoment, history: Known): Claim[] {
   const leaderId = namedByWatchers(moment) ?? sole(replicas.flatMap((each) => sourceOf(each) ?? []))
   if (leaderId === undefined || replicas.some(({ nodeId, group }) => nodeId === leaderId || epochIn(group))) return []
   // They may still name a primary that was replaced, or a cascading source.
@@ -113,7 +113,7 @@ function namedLeader(
   return isNews ? [{ groupId, leaderId, source: 'peer', isLatest: true }] : []
 }
 
-export function claimsIn(moment: ClusterMoment, history: LeadershipHistory): Claim[] {
+export function claimsIn(moment: ClusterMoment, history: Known): Claim[] {
   const { observations } = moment
   const reports = observations.flatMap((each): Report[] => {
     const group = dataGroupOf(each)
@@ -153,7 +153,7 @@ export function claimOfLockHolder(terms: readonly Term[], { observations }: Clus
 }
 
 /** Only an epoch places what files show among the terms. */
-export function claimOfFiles(history: LeadershipHistory, memberId: string, files: Files): Claim | null {
+export function claimOfFiles(history: Known, memberId: string, files: Files): Claim | null {
   const { lastReport } = recordOf(history.members, memberId)
   if (files.epoch === undefined || lastReport?.isCopy) return null
   const groupId = dataGroupOf(lastReport)?.groupId ?? history.terms.at(-1)?.groupId ?? UNNAMED_GROUP

@@ -37,6 +37,8 @@ export interface Holding {
   readonly end: Position | undefined
   readonly epoch: Epoch | null
   readonly isEmpty: boolean
+  /** No console saw how it stopped responding, so it may have had any role since its last report. */
+  readonly isUnseen: boolean
   readonly isDeclaredLost: boolean
 }
 
@@ -67,6 +69,7 @@ function holdingOf(id: string, { observations }: ClusterMoment, { members }: Lea
     role: typeof group?.role === 'string' ? (isLeaderRole(group) ? 'primary' : 'replica') : undefined,
     end: report && group && endOf(report, group),
     epoch: group ? epochIn(group) : null,
+    isUnseen: group === undefined || (poll === undefined && fate === 'unobserved'),
     isDeclaredLost: isDeclaredLost && poll === undefined,
   } as const
   if (reportsPosition(poll)) return { ...reported, basis: 'poll', files: {}, isEmpty: poll?.persistence?.keys === 0 }
@@ -197,7 +200,8 @@ function byPositions(own: Holding, other: Holding, group: Group): Shortfall {
   // What a replaced primary wrote after its last report is beyond the fork too.
   const hasForked =
     lacked === undefined && (surplus !== undefined || (own.epoch !== null && isLater(own, other, group)))
-  return hasForked && (other.basis !== 'outdated' || wasReplaced(other.id, group)) ? 'diverged' : 'unknown'
+  const isOnOldBranch = other.basis !== 'outdated' || (!other.isUnseen && wasReplaced(other.id, group))
+  return hasForked && isOnOldBranch ? 'diverged' : 'unknown'
 }
 
 /**

@@ -43,8 +43,11 @@ function afterPoll(record: MemberRecord, observation: NodeObservation | undefine
   const { lastReport, fate, files } = record
   if (observation === undefined || observation === lastReport) return record
   const { reachability, atMs } = observation
-  if (reachability === 'ok')
-    return { lastReport: observation, fate: 'responding', ...(files && !reportsPosition(observation) && { files }) }
+  if (reachability === 'ok') {
+    // The death of the primary does not make a copy its successor. Only the resolver does.
+    const report = lastReport?.isCopy && observation.rivalOf ? { ...observation, isCopy: true as const } : observation
+    return { lastReport: report, fate: 'responding', ...(files && !reportsPosition(observation) && { files }) }
+  }
   if (reachability === 'stopped') return {}
   if (fate !== 'responding' || lastReport === undefined) return record
   if (Math.abs(atMs - lastReport.atMs) > UNOBSERVED_MS + (lastReport.graceMs ?? 0))

@@ -15,7 +15,7 @@ import {
   type Group,
   type Holding,
 } from './holdings'
-import { recordOf, reportsPosition } from './members'
+import { reportsPosition } from './members'
 
 /** The members that hold writes which the would-be primary lacks, the furthest first. */
 interface Loss {
@@ -66,14 +66,14 @@ function isFoundAhead({ files: { shortfalls, heldBy } }: Holding, leader: Holdin
   return shortfall === 'diverged' || (shortfall === 'none' && heldBy?.includes(leader.id) === false)
 }
 
-/** A promotion may have left the member's writes behind, and a restart may have emptied a server that nobody watched. */
+/** A promotion may have left the member's writes behind, and an unseen restart may have emptied the leader. */
 function mayBeAhead(own: Holding, leader: Holding, group: Group, isUnseen: boolean): boolean {
   if (own.end?.lineage === leader.end?.lineage || (own.end === undefined && !isUnseen)) return false
   const isCompared = !isUnseen && surplusOver(leader, own, group) !== undefined
   return !isCompared && (leader.group?.forkedAt !== undefined || (isUnseen && leader.report?.persistence !== undefined))
 }
 
-function besideLeader(own: Holding, leader: Holding, group: Group, isUnobserved: boolean): ReturnRisk {
+function besideLeader(own: Holding, leader: Holding, group: Group): ReturnRisk {
   const leaderId = leader.id
   const wasPrimary = hasLed(own) || (own.files.role === 'primary' && !own.group?.sources?.length)
   const mayLead = keepsRole(leader) && own.files.role !== 'replica'
@@ -85,7 +85,7 @@ function besideLeader(own: Holding, leader: Holding, group: Group, isUnobserved:
   if (isOverwritten && isFoundAhead(own, leader)) return { kind: 'loses-own', leaderId }
   if (isOverwritten && wasPrimary) return { kind: 'own-writes', leaderId }
   const isStreaming = leader.group?.peers.some(({ id, position }) => id === own.id && 'value' in position) === true
-  const isUnseen = (own.group === undefined || isUnobserved) && !isStreaming
+  const isUnseen = own.isUnseen && !isStreaming
   if (mayLead && isUnseen) return { kind: 'role', leaderId }
   return isOverwritten && mayBeAhead(own, leader, group, isUnseen) ? { kind: 'own-writes', leaderId } : SOUND
 }
@@ -177,8 +177,7 @@ export function returnRiskOf(
     (each) => each !== own && isPolled(each.id) && each.group && isLeaderRole(each.group),
   )
   const leader = claimants.find(({ report }) => report?.rivalOf === undefined) ?? claimants[0]
-  const isUnobserved = recordOf(history.members, memberId).fate === 'unobserved'
-  if (leader !== undefined) return alone(besideLeader(own, leader, group, isUnobserved))
+  if (leader !== undefined) return alone(besideLeader(own, leader, group))
   if (own.report?.isCopy) return alone({ kind: 'superseded', holderIds: [own.report.rivalOf ?? ''] })
   return mayLead(own, group) ? stakesOf(own, group, mayRun ? riskOfResuming : riskOfLeading) : alone(SOUND)
 }

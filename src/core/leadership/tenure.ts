@@ -89,7 +89,7 @@ function failed(term: Term, tenure: Tenure, { nodeId, atMs }: NodeObservation, {
   return { ...term, tenure: { ...tenure, position, failure: { atMs, isWatched, hasReturned: false } } }
 }
 
-/** A position is frozen at the first failure: what a member writes after a restart, such as a checkpoint, is no loss. */
+/** A position is frozen at the first failure: what a restart writes, such as a checkpoint, is no loss. */
 function withLeader(term: Term, poll: Poll): Term {
   const { groupId, leaderId, tenure } = term
   const report = poll.moment.observations.find(({ nodeId }) => nodeId === leaderId)

@@ -116,11 +116,6 @@ test('a second loss pages, although the first is not acknowledged', () => {
   expect(ids()).not.toEqual(first)
 })
 
-test('a replaced primary is not to be started while its successor is cut off', () => {
-  const cluster = failedOver().pass(90, { down: { n1: 'refused', n3: 'timeout' }, primary: null })
-  expect(cluster.incidents()).toMatchObject([{ judgement: { nextStep: { member: { name: 'n3' } } } }])
-})
-
 test('a start by hand beside a primary warns of a second one', () => {
   const cluster = new Standbys().pass(10, { down: { n2: 'refused' }, groups: { n1: { failover: 'manual' } } })
   expect(cluster.incidents()[0]?.judgement.nextStep?.sentence.key).toContain('start-beside-primary')

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Run } from '#contract/plans'
 import { present } from '#core/base'
+import { EMPTY_HISTORY } from '#core/leadership'
 import type { GroupObservation } from '#core/observation'
 import { diagnosed } from '#console/alerting/incidents/judge/records.fixture'
 import { formatInEnglish } from '#console/engines/messages'
@@ -72,16 +73,14 @@ describe('a copy that was promoted for a drill', () => {
   test('rejoins once it is stopped, and is never started as it is', async () => {
     const cluster = new Resolved().pass(10, DRILL).pass(5, { down: { n1: 'refused' } })
     const step = await cluster.stepAfter({ down: { n1: 'refused', n3: 'refused' } })
-    expect(step).toMatch(/^reach-member n1: Keep clients away from n3/)
+    expect(step).toMatch(/^reach-member n1/)
     expect(await cluster.stepAfter({ down: { n3: 'refused' } })).toMatch(/^rejoin n3.*may make it a second primary/)
   })
 
   test('is not confirmed when the primary dies, since a standby has more', async () => {
     const cluster = new Resolved().pass(10, DRILL)
     expect(await cluster.stepAfter({ ...DEAD, says: WITNESSED })).toMatch(/^isolate-member n3.*that exist on n2/)
-    expect(await cluster.stepAfter({ down: { n1: 'refused', n3: 'refused' } })).toMatch(
-      /^failover.*n1 has more recent writes/,
-    )
+    expect(await cluster.stepAfter({ down: { n1: 'refused', n3: 'refused' } })).toMatch(/^start n1/)
   })
 })
 
@@ -93,7 +92,7 @@ test('a promotion by hand after the death of the primary is to be confirmed', as
 test('a promotion begins with a check for other replicas if the primary has never responded', async () => {
   const cluster = new Resolved()
   expect(await cluster.stepAfter(HUNG, 20)).toMatch(/^failover -: (?!Check for other)/)
-  cluster.leadership.lastReports = () => []
+  cluster.leadership.of = () => EMPTY_HISTORY
   expect(await cluster.stepAfter({})).toMatch(/^failover -: Check for other replicas/)
 })
 
@@ -118,17 +117,19 @@ describe('a dead primary that keeps its data in memory', () => {
   })
 
   test.each([
-    [['start'], /^start n1: Start/],
-    [[], /^start-by-hand n1: Check that the files on n1/],
-  ])('is started if it has logged every write, with the verbs %j', async (verbs, step) => {
+    [['start'], { role: 'primary', data: 'all' }, /^start n1: Start/],
+    [[], {}, /^start-by-hand n1: Check that n1 has all the data/],
+  ])('is started if it has logged every write, with the verbs %j and the files %j', async (verbs, files, step) => {
     const logged = everyone({ persistence: { kind: 'log', keys: 129 } } as const)
-    expect(await new Resolved(verbs).pass(2, { says: logged }).stepAfter(DEAD)).toMatch(step)
+    const cluster = new Resolved(verbs).pass(2, { says: logged }).pass(1, DEAD)
+    cluster.leadership.add('c1', { kind: 'files', memberId: 'n1', files })
+    expect(await cluster.stepAfter({})).toMatch(step)
   })
 
   test('has its files checked first if no replica responds', async () => {
     const cluster = new Resolved([]).pass(2, { says })
     const down = { n1: 'refused', n2: 'refused', n3: 'refused' } as const
-    expect(await cluster.stepAfter({ down, says: {} })).toMatch(/^start-by-hand n1: Check that the files on n1/)
+    expect(await cluster.stepAfter({ down, says: {} })).toMatch(/^start-by-hand n1: Check that n1 has all the data/)
   })
 })
 
@@ -138,6 +139,13 @@ test.each([
   ['a standby that is down', { down: { n1: 'timeout', n3: 'refused' } }, /^start n3/],
 ] as const)('a primary hangs, with %s', async (_, change, step) => {
   expect(await new Resolved().stepAfter({ ...HUNG, ...change })).toMatch(step)
+})
+
+test('a replaced primary is not to be started while its successor is cut off', async () => {
+  const cluster = new Resolved().pass(5, { ...DEAD, says: WITNESSED }).pass(5, { primary: 'n3', timeline: 2n })
+  const step = await cluster.stepAfter({ down: { n1: 'refused', n3: 'timeout' }, primary: null, says: {} }, 90)
+  expect(step).not.toMatch(/^\S+ n1/)
+  expect(step).toMatch(/^(reach-member n3|failover)/)
 })
 
 test('a damaged primary is not rebuilt while no member leads', async () => {

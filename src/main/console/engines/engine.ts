@@ -174,7 +174,7 @@ export interface EngineSpec extends EngineDescription {
   readonly recovery?: {
     readonly compare?: Text
     readonly restart?: Text
-    /** How one member's data becomes a new cluster, once a majority is lost for good. It follows a copy of that data. */
+    /** How one member's data becomes a new cluster, once a majority is lost for good and that data is copied. */
     readonly fromSurvivor?: Text
   }
   /** Alias schemes for `id://`. */

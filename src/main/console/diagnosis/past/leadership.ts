@@ -108,7 +108,7 @@ export function claimsOf(members: readonly Witness[], period: Period): Claim[] {
   )
 }
 
-/** Builds a history of the period alone. No step rests on it, so all its claims count as those of logs, by their times. */
+/** Builds a history of the period alone. No step rests on it, so its claims are ordered by time, like a log's. */
 export function termsIn(members: readonly Witness[], { fromMs }: Period): readonly Term[] {
   const first = polledLeader(members, 'before')
   return [

@@ -3,7 +3,7 @@ import type { NamedMember, NextStep } from '#contract/judgement'
 import { JUDGEMENT_MESSAGES, judgementMessage, type JudgementKey } from '#contract/judgement-messages'
 import type { Text } from '#core/base'
 import { messageText } from '#core/observe'
-import { causeByKind } from '#core/observe/causes'
+import { causeByKind, stepOfCause } from '#core/observe/causes'
 import { formatNames } from '#core/observe/message-builders'
 import { memberOf } from './effects'
 import type { MemberFact } from './facts'
@@ -102,11 +102,13 @@ function withPrecaution(chosen: NextStep, { risk, name }: MemberFact): NextStep 
 }
 
 /** A return that is in doubt waits for the safe return of a member that may hold more. */
-const hasSaferWay = ({ risk, holderIds }: MemberFact, found: Case): boolean =>
-  risk === 'data' &&
-  factsOf(found, holderIds).some(
-    (each) => each.state === 'down' && !each.risk && (each.mayRun || canStart(found, each)),
-  )
+function hasSaferWay({ risk, holderIds }: MemberFact, found: Case): boolean {
+  const canResume = ({ nodeId }: MemberFact): boolean =>
+    found.causes.some((each) => each.isPresent && each.nodeIds.includes(nodeId) && stepOfCause(each)?.mayRevive)
+  const canReturn = (each: MemberFact): boolean =>
+    each.state === 'down' && each.risk === undefined && (canStart(found, each) || canResume(each))
+  return risk === 'data' && factsOf(found, holderIds).some(canReturn)
+}
 
 function onStart(proposal: Proposal, member: MemberFact, found: Case): Verdict {
   const { record } = found

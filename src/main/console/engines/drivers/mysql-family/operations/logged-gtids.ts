@@ -63,8 +63,8 @@ const holds = (ranges: readonly GtidRange[], range: GtidRange): boolean =>
   countHeld(ranges, range) > range[2] - range[1]
 
 /**
- * Counts the transactions of `other` that `own` lacks. MariaDB's servers share the sequence numbers of a domain, so only
- * those after the last common one count. An earlier one is errant, or older than a copy that does not know its writer.
+ * Counts the transactions of `other` that `own` lacks. MariaDB's servers share the sequence numbers of a domain, so
+ * only those after the last common one count. An earlier one is errant, or older than a copy that does not know its writer.
  */
 function countLacking(own: readonly GtidRange[], other: readonly GtidRange[]): number {
   const ofMysql = other.filter(([source]) => domainOf(source) === undefined)
@@ -90,7 +90,7 @@ export interface Gtids {
 /** `ownSource` is that of the transactions that `own` wrote itself. `isFollower`: `other` replicates from `own`. */
 export function compareGtids(own: Gtids, other: Gtids, ownSource: string, isFollower: boolean): Shortfall {
   const isOwn = isWrittenBy(ownSource)
-  // Beside the primary's own, a source that its log never names is errant, or older than the copy that it was made from.
+  // Beside the primary's own, a source that its log never names is errant, or older than its initial copy.
   const isForeign = ([source]: GtidRange): boolean =>
     domainOf(source) === undefined && !own.ranges.some(([each]) => each === source)
   const hasFollowed = isFollower && other.ranges.some(isOwn)
