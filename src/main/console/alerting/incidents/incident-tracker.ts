@@ -376,8 +376,8 @@ export class IncidentTracker {
   }
 
   /**
-   * For a failover that was not observed. Waits for `standby-astray`, since a standby may report its former timeline for
-   * a while after it has switched.
+   * For a failover that was not observed. Waits for `standby-astray`, since a standby may report its former timeline
+   * for a while after it has switched.
    */
   private recordLossesOnStandbys(failovers: readonly Failover[], snapshot: IncidentSnapshot): void {
     for (const incident of this.incidents)

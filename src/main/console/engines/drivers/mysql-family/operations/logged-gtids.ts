@@ -64,7 +64,8 @@ const holds = (ranges: readonly GtidRange[], range: GtidRange): boolean =>
 
 /**
  * Counts the transactions of `other` that `own` lacks. MariaDB's servers share the sequence numbers of a domain, so
- * only those after the last common one count. An earlier one is errant, or older than a copy that does not know its writer.
+ * only those after the last common one count. An earlier one is errant, or older than a copy that does not know its
+ * writer.
  */
 function countLacking(own: readonly GtidRange[], other: readonly GtidRange[]): number {
   const ofMysql = other.filter(([source]) => domainOf(source) === undefined)
