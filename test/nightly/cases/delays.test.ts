@@ -1,6 +1,7 @@
 /** Rejoins of replicas that are delayed on purpose, or that still name another source. */
 import { describe, test } from 'vitest'
-import { canRun, deploy, PATIENCE_MS, postgres, type Site } from '../../bed'
+import { canRun, deploy, PATIENCE_MS, patroni, postgres, type Site } from '../../bed'
+import { FOLDERS } from '../../bed/engines/postgres'
 import { REPAIRABLE } from '../../bed/engines/repairable'
 import { REPAIR_LAYOUT } from '../../bed/rejoin'
 import { blockersOf, outputOf } from '../../integration/engines/support/operations'
@@ -102,6 +103,36 @@ test
       expect((await db.query('n3', 'SHOW SLAVE STATUS')).split('\t')).toEqual(
         expect.arrayContaining([bed.host('n2').address, '3600']),
       )
+      expect(await writer.finish()).toMatchObject({ lost: 0 })
+    },
+  )
+
+test
+  .runIf(canRun(patroni))
+  .concurrent(
+    'a delayed Patroni standby rejoins with its data, and is copied only with a waiver',
+    { timeout: 300_000 },
+    async ({ expect }) => {
+      await using site = await deploy({ ...patroni, serviceOptions: FOLDERS }, REPAIR_LAYOUT)
+      const { bed, db, quorate } = site
+      const host = bed.host('n3')
+      const writer = await site.startWriter()
+      await db.query('n1', 'create table precious as select 4711')
+      await db.until('n3', 'table precious', /4711/)
+      const recovery = '"recovery_conf":{"recovery_min_apply_delay":"1h"}'
+      await host.run(`sed -i 's|"bin_dir"|${recovery},&|' patroni.yml`)
+      await host.run(
+        `${process.execPath} --input-type=module`,
+        `await fetch('http://${db.endpoint('n3')}/reload', { method: 'POST' })`,
+      )
+      await db.until('n3', 'select wait_event from pg_stat_activity', /RecoveryApplyDelay/)
+      await db.query('n1', 'drop table precious')
+      for (const argv of ['rejoin n3 --rebuild', 'reinitialize n3'])
+        expect.soft(blockersOf((await quorate.plan(...argv.split(' '))).plan), argv).toContain(INTENT)
+
+      await host.stop(patroni.service)
+      await quorate.perform('rejoin', 'n3')
+      expect(await db.query('n3', 'table precious')).toBe('4711')
       expect(await writer.finish()).toMatchObject({ lost: 0 })
     },
   )
