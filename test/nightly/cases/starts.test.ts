@@ -51,7 +51,7 @@ describe.runIf(canRun(redis)).concurrent('Redis', () => {
     expect.soft(outputOf(refused)).toMatch(/discarding (at least )?\d[^]*failover --to/)
     expect.soft(await blockers(site, 'restart', n1)).toEqual(LOSS)
     await quorate.perform('start', n1, '--accept-loss')
-    expect(writer.report(new Set(await db.keysOn('n2'))).lost).toBeGreaterThan(0)
+    await until('the loss to reach n2', PATIENCE_MS, async () => writer.report(new Set(await db.keysOn('n2'))).lost > 0)
   })
 })
 
@@ -89,7 +89,7 @@ test
       await site.bed.host('n1').stop(postgres.service)
       expect(await blockers(site, 'start', 'n1')).toEqual([])
       await site.bed.host('n3').run('rm pg/standby.signal')
-      expect(await blockers(site, 'start', 'n1')).toEqual(['starts-as-standby: unknown', 'starts-with-data: unknown'])
+      expect(await blockers(site, 'start', 'n1')).toEqual(['starts-with-data: unknown'])
     },
   )
 

@@ -1,9 +1,9 @@
 /** Keeps a restart from starting a second primary. A server without standby.signal starts as one. */
-import { bySurface, listedNames, remedy, t } from '#core/base'
-import { isDown, managerOf, type NodeObservation } from '#core/observation'
+import { bySurface, remedy, t } from '#core/base'
+import { managerOf, type NodeObservation } from '#core/observation'
 import type { RestartHook } from '#console/operations/restart/hook'
 import { wholeConditions } from '#console/operations/repair/start-role'
-import { OperationError, type ClusterSnapshot, type Context } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import type { PostgresControl } from './control'
 import { DESCRIBE_DIRECTORY, findDataDirectory } from './data-directory'
 import { limitsCondition, loweredLimits } from './pending-limits'
@@ -17,25 +17,6 @@ function hasOtherPrimary(observations: readonly NodeObservation[], memberId: str
   return observations.some(({ groups }) =>
     groups.some(({ leaderId }) => ![null, memberId, ...standbys].some((id) => id === leaderId)),
   )
-}
-
-/** Returns those of the silent members that may have been promoted. A promotion removes standby.signal. */
-async function possiblyPromoted(
-  context: Context<PostgresControl>,
-  cluster: ClusterSnapshot,
-  silent: readonly NodeObservation[],
-): Promise<NodeObservation[]> {
-  const directories = await Promise.all(
-    silent.map(async ({ nodeId, reachability, plannedStop }) => {
-      const service = cluster.services[nodeId]
-      const lastRole = cluster.lastResponses?.find((each) => each.nodeId === nodeId)?.groups[0]?.role
-      // A former primary may have been given the file since.
-      const wasStandby = lastRole === undefined ? plannedStop !== undefined : lastRole === 'standby'
-      if (service === undefined || !isDown(reachability) || !wasStandby) return null
-      return findDataDirectory(context, cluster, named(cluster, nodeId), service).catch(() => null)
-    }),
-  )
-  return silent.filter((_, index) => !directories[index]?.startsAsStandby)
 }
 
 function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition[] {
@@ -55,10 +36,8 @@ function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition
       // A running standby has started as one.
       if (directory === null ? role === 'standby' : directory.startsAsStandby) return null
       const { observations } = (await context.observe()).moment
-      const isReplaced = role === 'standby' || hasOtherPrimary(observations, memberId)
-      const silent = observations.filter(({ nodeId, reachability }) => nodeId !== memberId && reachability !== 'ok')
-      const suspects = isReplaced ? [] : await possiblyPromoted(context, cluster, silent)
-      if (!isReplaced && suspects.length === 0) return null
+      // The gate judges whether a member that does not respond may have been promoted.
+      if (role !== 'standby' && !hasOtherPrimary(observations, memberId)) return null
       if (directory === null)
         throw new OperationError({
           message: t`The data directory of ${name} cannot be read, so it may start as a primary.`,
@@ -68,12 +47,9 @@ function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition
           ),
         })
       const message = t`${name} would start as a primary: ${directory.path} has no standby.signal.`
-      const others = suspects.map((each) => each.name).join(', ')
-      const advice = isReplaced
-        ? t`Create standby.signal. If the member is a former primary, rejoin it with pg_rewind --write-recovery-conf.`
-        : t`Make sure that none of these members has been promoted: ${listedNames(others)}.`
+      const advice = t`Create standby.signal. If the member is a former primary, rejoin it with pg_rewind --write-recovery-conf.`
       // A manager's agent may create the file as it starts the server.
-      if (isReplaced && managerOf(observations) === null) return { message, advice }
+      if (managerOf(observations) === null) return { message, advice }
       throw new OperationError({ message, advice })
     },
   }
