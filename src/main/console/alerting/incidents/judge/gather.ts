@@ -210,8 +210,8 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
   const { situation, isReadOnly, latestRun = null } = context
   const offer = offerOf(context, last)
   const downEngine = downEngineOf(last, snapshot, context)
-  const isAiling = ({ nodeId, state }: MemberFact): boolean =>
-    state !== null || symptoms.some(({ nodeIds }) => nodeIds.includes(nodeId))
+  const isAiling = ({ nodeId, state, isUnobserved }: MemberFact): boolean =>
+    state !== null || isUnobserved === true || symptoms.some(({ nodeIds }) => nodeIds.includes(nodeId))
   return {
     members: membersOf(incident, snapshot, context).map((each) =>
       situation && isAiling(each) ? withVerdicts(each, situation) : each,

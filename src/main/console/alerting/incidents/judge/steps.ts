@@ -27,7 +27,7 @@ export interface Case extends Effects {
 
 /** A step that the gate has yet to judge. */
 export interface Proposal extends NextStep {
-  /** What it does to its member. Without a member, `resumes` concerns all that are down. */
+  /** What it does to its member. Without a member, `resumes` concerns all that are down or unobserved. */
   readonly effect?: 'starts' | 'resumes' | 'follows' | 'promotes' | 'confirms'
   /** It begins with removing what made an earlier attempt fail. */
   readonly followsChange?: true

@@ -173,8 +173,8 @@ function onEffect(proposal: Proposal, found: Case): Verdict {
   const { effect } = proposal
   if (effect === undefined || proposal.clusterId !== found.record.clusterId) return { accepted: proposal }
   if (effect === 'promotes') return onPromotion(proposal, found)
-  const members = found.facts.members.filter(({ nodeId, state }) =>
-    proposal.member ? nodeId === proposal.member.nodeId : state === 'down',
+  const members = found.facts.members.filter(({ nodeId, state, isUnobserved }) =>
+    proposal.member ? nodeId === proposal.member.nodeId : state === 'down' || isUnobserved,
   )
   if (effect === 'resumes') return onResume(proposal, members, found)
   const [member] = members

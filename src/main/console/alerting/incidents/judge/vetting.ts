@@ -92,7 +92,7 @@ export function withVerdicts(member: MemberFact, situation: Situation): MemberFa
   return {
     ...member,
     mayRun,
-    ...(isDown && verdictOnReturn(situation, nodeId, mayRun)),
+    ...((isDown || member.isUnobserved) && verdictOnReturn(situation, nodeId, mayRun || !isDown)),
     ...(isDeclaredLost && { isDeclaredLost }),
     leader: leader?.name ?? null,
     objection: reasonOf(whyNotRejoin(situation, nodeId, leader?.id)),
