@@ -127,11 +127,13 @@ describe.runIf(canRun(redis))('Redis', () => {
       return poll && Number(poll.persistence?.logBytes) > olderBytes && [poll]
     })
     const thaw = await n1.freeze(redis.service)
-    expect(await read(['n1'])).toEqual({ n1: { role: 'primary', data: 'unknown', shortfalls: NO_LOSS } })
+    // The last write may not have reached a replica.
+    const whole = { role: 'primary', shortfalls: NO_LOSS, heldBy: expect.any(Array) }
+    expect(await read(['n1'])).toEqual({ n1: { ...whole, data: 'unknown' } })
     await thaw()
     await n1.kill(redis.service)
     await writer.stop()
-    expect(await read(['n1'], { lastResponses })).toEqual({ n1: { role: 'primary', data: 'all', shortfalls: NO_LOSS } })
+    expect(await read(['n1'], { lastResponses })).toEqual({ n1: { ...whole, data: 'all' } })
 
     const lacked = async (name: string, held: number) => ({
       count: (await db.keysOn(name)).length - held,
@@ -146,7 +148,7 @@ describe.runIf(canRun(redis))('Redis', () => {
     })
     await n1.run('rm -r appendonlydir; mv older appendonlydir')
     const shortfalls = { n2: await lacked('n2', olderKeys), n3: await lacked('n3', olderKeys) }
-    expect(await read(['n1'])).toMatchObject({ n1: { data: 'unknown', shortfalls } })
+    expect(await read(['n1'])).toMatchObject({ n1: { data: 'unknown', shortfalls, heldBy: [idOf('n2'), idOf('n3')] } })
     expect(await read(['n1'], { lastResponses })).toMatchObject({ n1: { data: 'outdated', shortfalls } })
 
     const files = { dataDir: DATA }
