@@ -284,6 +284,7 @@ export const PARTS = {
       ],
       'slow-commands': [OPERATING, drivers('postgres')],
       starts: [OPERATING, OBSERVING, drivers('postgres', 'redis')],
+      successions: [core('leadership'), modules('alerting'), OBSERVING, OPERATING, drivers('postgres', 'redis')],
     },
     estimatedSeconds: 300,
   }),

@@ -50,6 +50,14 @@ export class BedConsole extends Commands<JsonReply> {
     await this.untilResponding()
   }
 
+  /** Starts as a console that has never polled the cluster. `meanwhile` runs while it is stopped. */
+  async attachAfresh(meanwhile?: () => Promise<unknown>): Promise<void> {
+    await this.host.stop('quorate')
+    rmSync(this.dataDirectory, { recursive: true })
+    await meanwhile?.()
+    await this.start()
+  }
+
   async untilResponding(): Promise<void> {
     await until('the console to respond', PATIENCE_MS, () => {
       if (!this.host.runs('quorate')) throw new Error(`The console did not start: ${this.log()}`)

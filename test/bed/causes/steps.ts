@@ -7,9 +7,24 @@ import { PATIENCE_MS } from '../database'
 import { MEMBERS } from '../engine'
 import type { Host } from '../host'
 import type { Site } from '../site'
+import { describeIncidents } from './verdict'
+
+export const STEP_MS = 25_000
 
 export const incidentsOf = ({ quorate }: Site): Promise<readonly Incident[]> =>
   quorate.call('incidents.list', { clusterId: null, fromMs: 0, toMs: null, limit: 20 })
+
+/** Waits for a step that has this code, or that passes this test. */
+export const untilStep = (site: Site, wanted: string | ((step: NextStep) => boolean)): Promise<NextStep> =>
+  until(
+    `the step ${String(wanted)}`,
+    STEP_MS,
+    async () =>
+      (await incidentsOf(site))
+        .flatMap(({ judgement }) => judgement.nextStep ?? [])
+        .find((each) => (typeof wanted === 'string' ? each.code === wanted : wanted(each))),
+    async () => describeIncidents(await incidentsOf(site)),
+  )
 
 export async function hostOf({ bed, db, quorate }: Site, { clusterId, member }: NextStep): Promise<Host> {
   if (clusterId !== (await quorate.clusterId())) return bed.host('store')

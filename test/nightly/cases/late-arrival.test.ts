@@ -1,19 +1,12 @@
 /** Repairs by an operator who attaches the cluster after the fault. */
-import { rmSync } from 'node:fs'
 import { describe, test } from 'vitest'
-import { canRun, deploy, PATIENCE_MS, type Site } from '../../bed'
+import { canRun, deploy, PATIENCE_MS } from '../../bed'
 import { REPAIRABLE } from '../../bed/engines/repairable'
 import { expectWhole, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
 import { outputOf } from '../../integration/engines/support/operations'
 import { until } from '../../integration/support/until'
 
 const { mariadb, mysql } = REPAIRABLE
-
-async function attachAfresh({ quorate }: Site): Promise<void> {
-  await quorate.host.stop('quorate')
-  rmSync(quorate.dataDirectory, { recursive: true })
-  await quorate.start()
-}
 
 describe.concurrent('a member that has never responded', () => {
   for (const engine of [mariadb, mysql])
@@ -22,7 +15,7 @@ describe.concurrent('a member that has never responded', () => {
       const { db, quorate } = site
       const n1 = db.endpoint('n1')
       const loss = await loseWrites(site, () => quorate.perform('failover', '--accept-loss'))
-      await attachAfresh(site)
+      await quorate.attachAfresh()
       const plan = await quorate.readyPlan('rejoin', n1)
       expect.soft(Object.keys(plan.members)).toContain(n1)
       expect.soft((await quorate.plan('start', n1)).code).toBe(1)
@@ -39,7 +32,7 @@ describe.concurrent('a member that has never responded', () => {
     const writer = await site.startWriter()
     await bed.host('n3').stop(mariadb.service)
     await until('n1 to forget n3', PATIENCE_MS, async () => !(await db.query('n1', 'SHOW SLAVE HOSTS')).includes('\n'))
-    await attachAfresh(site)
+    await quorate.attachAfresh()
     await quorate.readyPlan('start', n3)
     expect.soft(outputOf(await quorate.plan('rejoin', n3, '--rebuild'))).toContain('read_only=ON')
     await performOnce(site, 'start', n3)

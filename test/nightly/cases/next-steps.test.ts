@@ -1,31 +1,13 @@
 /** Next steps that must not cost a write: a writer judges what is left after following them. */
 import { describe, expect, test } from 'vitest'
-import type { NextStep } from '#contract/judgement'
 import { formatInEnglish } from '#console/engines/messages'
 import { canRun, CLUSTER, deploy, PATIENCE_MS, postgres, ROUTE, type Site } from '../../bed'
-import { incidentsOf } from '../../bed/causes/steps'
-import { describeIncidents } from '../../bed/causes/verdict'
+import { incidentsOf, STEP_MS, untilStep } from '../../bed/causes/steps'
 import { REPAIRABLE } from '../../bed/engines/repairable'
 import { blockersOf } from '../../integration/engines/support/operations'
-import type { Writer } from '../../integration/engines/support/operations-writer'
 import { until } from '../../integration/support/until'
 
 const { mariadb, mysql, redis } = REPAIRABLE
-const STEP_MS = 25_000
-
-const untilStep = (site: Site, code: string): Promise<NextStep> =>
-  until(
-    `the step ${code}`,
-    STEP_MS,
-    async () =>
-      (await incidentsOf(site)).flatMap(({ judgement }) => judgement.nextStep ?? []).find((each) => each.code === code),
-    async () => describeIncidents(await incidentsOf(site)),
-  )
-
-async function writeOn(writer: Writer): Promise<void> {
-  const count = writer.writes.length + 100
-  await until('further writes', PATIENCE_MS, () => writer.writes.length >= count)
-}
 
 async function expectCopyIsolated(site: Site): Promise<void> {
   const { member } = await untilStep(site, 'isolate-member')
@@ -49,14 +31,14 @@ describe.concurrent('the next step', { timeout: 240_000 }, () => {
       const { bed, db, quorate } = site
       const writer = await site.startWriter(ROUTE.port)
       await db.query('n3', promotion)
-      await writeOn(writer)
+      await writer.untilWritten(100)
       await expectCopyIsolated(site)
 
       const heal = await bed.reject('console', 'n1', { port: engine.port })
       await until('n1 to be out of sight', PATIENCE_MS, async () =>
         (await quorate.alerts()).some(({ code }) => code === 'not-observed' || code === 'node-failed'),
       )
-      await writeOn(writer)
+      await writer.untilWritten(100)
       await expectCopyIsolated(site)
 
       await heal()
@@ -76,7 +58,7 @@ describe.concurrent('the next step', { timeout: 240_000 }, () => {
     const { bed, db, quorate } = site
     const writer = await site.startWriter()
     await bed.reject('n2', 'n1', { port: redis.port })
-    await writeOn(writer)
+    await writer.untilWritten(100)
     await writer.stop()
     await db.until('n3', `sismember written ${writer.writes.at(-1)?.key}`, /1/)
     await bed.host('n1').kill(redis.service)
@@ -98,7 +80,7 @@ describe.concurrent('the next step', { timeout: 240_000 }, () => {
     await db.query('n1', 'save')
     expect((await quorate.plan('failover', '--accept-loss')).code).not.toBe(0)
     await bed.reject('n2', 'n1', { port: redis.port })
-    await writeOn(writer)
+    await writer.untilWritten(100)
     await bed.host('n1').kill(redis.service)
     const held = await db.keysOn('n3')
 

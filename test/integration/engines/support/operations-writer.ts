@@ -77,6 +77,12 @@ export class Writer {
     })
   }
 
+  /** Waits until `count` further writes have been acknowledged. */
+  async untilWritten(count: number): Promise<void> {
+    const total = this.writes.length + count
+    await until('further writes', PATIENCE_MS, () => this.writes.length >= total)
+  }
+
   /** Waits until writes succeed, stops, and looks for every acknowledged key. */
   async finish(): Promise<WriteReport> {
     await this.untilWriting()
