@@ -252,6 +252,7 @@ export const PARTS = {
       'catch-up': [modules('diagnosis', 'alerting'), HOSTS, DATABASES, drivers('etcd')],
       changes: [modules('diagnosis', 'readiness'), HOSTS, DATABASES, drivers('etcd')],
       'client-errors': [modules('diagnosis'), OBSERVING, DATABASES, drivers('etcd')],
+      delays: [OPERATING, drivers('postgres', 'patroni', 'mariadb')],
       diagnose: [
         modules('alerting', 'diagnosis'),
         'src/main/cli/diagnose',
@@ -261,6 +262,8 @@ export const PARTS = {
         drivers('postgres', 'patroni'),
       ],
       excuses: [modules('alerting'), OBSERVING, OPERATING, drivers('postgres')],
+      'failed-starts': [modules('alerting', 'diagnosis'), drivers('mariadb', 'etcd')],
+      files: [OPERATING, drivers('postgres', 'patroni', 'redis', 'mariadb', 'mysql')],
       gate: [OPERATING, drivers('postgres', 'mariadb', 'mysql')],
       hosts: [HOSTS, DATABASES, drivers('etcd')],
       'late-arrival': [OPERATING, drivers('mariadb', 'mysql')],
