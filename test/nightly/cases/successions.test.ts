@@ -66,6 +66,20 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', { timeout: 240_000 }, 
     expect(await lostOnPrimary(site, earlier)).toBe(0)
   })
 
+  test('a first attach to a cluster that is down starts the last primary without a waiver', async () => {
+    await using site = await deploy(postgres, REPAIR_LAYOUT)
+    const { bed, quorate } = site
+    await quorate.host.stop('quorate')
+    await bed.host('n1').kill(postgres.service)
+    const writer = await promoteByHand(site)
+    await writer.stop()
+    await quorate.attachAfresh(() => Promise.all(['n2', 'n3'].map((name) => bed.host(name).kill(postgres.service))))
+
+    const step = await untilStep(site, ({ action }) => action.kind === 'operation')
+    await follow(site, step, 'restore-members', 'n2')
+    expect(await lostOnPrimary(site, writer)).toBe(0)
+  })
+
   test('a primary whose data directory is gone is failed over', async () => {
     await using site = await deploy(postgres, REPAIR_LAYOUT)
     const writer = await site.startWriter()
@@ -140,6 +154,29 @@ describe.runIf(canRun(redis)).concurrent('Redis', { timeout: 240_000 }, () => {
     await site.quorate.attachAfresh(() => site.bed.host('n1').kill(redis.service))
     await follow(site, await firstStep(site), 'start', 'n1')
     await expectWhole(site, { writer, lost: [] })
+  })
+
+  test('the primary of an earlier incident leads again once all others are declared lost', async () => {
+    await using site = await deploy(redis, REPAIR_LAYOUT)
+    const { bed, db } = site
+    const earlier = await site.startWriter()
+    await earlier.untilWritten(WRITES)
+    await settle(site, earlier, 'n2')
+    await bed.host('n1').kill(redis.service)
+    await untilStep(site, 'start')
+    await performOnce(site, 'failover', '--accept-loss')
+    const later = await site.startWriter()
+    await later.untilWritten(WRITES)
+    await later.stop()
+    for (const name of ['n2', 'n3']) await bed.host(name).kill(redis.service)
+    await untilStep(site, ({ wayOut }) => wayOut !== undefined)
+    for (const name of ['n2', 'n3']) await performOnce(site, 'declare-lost', db.endpoint(name))
+
+    const start = await untilStep(site, ({ code, member }) => code === 'start' && member?.name === db.endpoint('n1'))
+    expect(start.precautions).toContain('forfeit')
+    await performOnce(site, 'start', db.endpoint('n1'), '--accept-loss')
+    await follow(site, await untilStep(site, 'confirm-primary'), 'confirm-primary', 'n1')
+    expect(await lostOnPrimary(site, earlier)).toBe(0)
   })
 
   for (const { access, cluster, waivers } of [

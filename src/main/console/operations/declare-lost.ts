@@ -36,7 +36,6 @@ export const declareLostVerb = (addEvidence: Fleet['addEvidence']): Verb<unknown
           memberId: null,
           title: t`Record that ${name} will not return`,
           command: '',
-          isPointOfNoReturn: true,
           send: async () => addEvidence(cluster.info.id, { kind: 'declared-lost', memberId }),
         },
       ],

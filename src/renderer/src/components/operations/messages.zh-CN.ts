@@ -16,7 +16,7 @@ export default {
     repair: { title: '修复', others: '其他修复方式：' },
     adding: { services: '设置路由…', functions: '设置函数…' },
     confirmPrimary: '确认 {name} 为主节点',
-    declareLost: '宣告 {name} 已丢失',
+    declareLost: '声明 {name} 已丢失',
     inspect: '查看 {name}',
     advice: {
       sessions: '查看会话',

@@ -5,7 +5,7 @@ import { messageText } from '#core/observe'
 import { engineOf } from '#console/engines/driver-table'
 import { memberOf } from './effects'
 import type { Facts } from './facts'
-import { causeStep, open, published, step, symptomStep, type Choice } from './steps'
+import { causeStep, offers, open, operation, published, step, symptomStep, type Choice } from './steps'
 
 const BY_ELECTION = t`Start every member with its data intact. The members will elect a leader once a majority is back.`
 const ONLY_ONE = t`Only one member’s address is known. If the cluster has other members, check those first.`
@@ -28,7 +28,7 @@ function comparisonOf({ members, newest }: NonNullable<Facts['positions']>): Tex
   const verdict =
     newest === undefined
       ? t`The members’ histories may have diverged. Back up every data directory, and decide which history to keep.`
-      : t`Treat ${newest} as the most advanced member, since no other has newer data.`
+      : t`Treat ${newest} as the most advanced member, since no other that may return has newer data.`
   return joined(verdict, positions)
 }
 
@@ -50,5 +50,8 @@ export const recoverCluster: Choice = ({ record, facts, causes }) => {
     sentence: judgementMessage('step.reworded', { text }),
   }
   if (newest === undefined) return [recovery]
-  return [{ ...recovery, member: memberOf(record, newest.nodeId), effect: 'starts', followsChange: true }]
+  const member = memberOf(record, newest.nodeId)
+  const canPlan = offers(record, 'start') && !facts.lacksHostAccess && !newest.lacksHostAccess
+  const action = canPlan ? operation('start', { member: newest.nodeId }) : recovery.action
+  return [{ ...recovery, member, action, effect: 'starts', followsChange: true }]
 }

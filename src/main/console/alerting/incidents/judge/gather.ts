@@ -3,7 +3,7 @@ import type { RepairState, TakenAction } from '#contract/judgement'
 import type { OfferedVerb, Run } from '#contract/plans'
 import { SEVERITIES } from '#contract/receivers'
 import { repairStateOf } from '#contract/repair-choice'
-import type { LeadershipHistory } from '#core/leadership'
+import { dataGroupOf, recordOf, type LeadershipHistory } from '#core/leadership'
 import { knownOr } from '#core/observation'
 import { ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
 import type { Situation } from '#console/operations/gate/situation'
@@ -16,6 +16,7 @@ import { lostMajorityOf } from './lost-majority'
 import { blockingRun, positionsIn, refusalsIn, takeoverIn, withVerdicts } from './vetting'
 
 const LIMITS = { membersMax: 50, symptomsMax: 8 } as const
+const OUTAGES = ['no-leader', 'quorum-lost']
 const STABLE_PARAMETERS = ['name', 'subject', 'manager', 'command', 'last', 'effectKey']
 /** The advice for commits that wait for something that the engine does not name. */
 const COMMIT_WAITS = ['advice.progress.stalled', 'advice.progress.commit']
@@ -40,13 +41,13 @@ export interface ClusterContext {
   readonly isReadingFiles?: boolean
 }
 
-function stateOf(node: TopologyNode, { record, symptoms }: TrackedIncident): RepairState | null {
+function stateOf(node: TopologyNode, { record, symptoms }: TrackedIncident, isNeeded: boolean): RepairState | null {
   const present = symptoms.filter(({ isPresent, nodeIds }) => isPresent && nodeIds.includes(node.id))
   if (node.plannedStop || node.reachability === 'stopped')
     return present.some(({ cause }) => cause === 'stop-overdue') ? 'down' : null
   const confirmed = present.filter(({ isConfirmed }) => isConfirmed)
   const state = repairStateOf(node)
-  if (state === 'down' || state === 'damaged') return present.length > 0 ? state : null
+  if (state === 'down' || state === 'damaged') return present.length > 0 || isNeeded ? state : null
   const alerted = confirmed.map(({ cause }) => STATE_BY_CODE[cause]).find(Boolean)
   // A member that cannot follow seems to catch up at each attempt.
   const last = record.facts?.members.find(({ nodeId }) => nodeId === node.id)?.state
@@ -71,6 +72,19 @@ function isWritableCopy(memberId: string, { moment: { observations } }: Incident
   return own?.groups[0]?.writesRefused === undefined && incumbentOver(own, observations) !== undefined
 }
 
+/** Without a primary, the way out may lead through any member that is down, whichever incident its failure opened. */
+function neededIdsOf({ symptoms }: TrackedIncident, { derivation }: IncidentSnapshot, history?: LeadershipHistory) {
+  const hasOutage = symptoms.some(({ isPresent, cause }) => isPresent && OUTAGES.includes(cause))
+  if (!hasOutage || history === undefined || leaderOf(derivation) !== null) return []
+  const hasPrimary = ({ id }: TopologyNode): boolean => {
+    const group = dataGroupOf(recordOf(history.members, id).lastReport)
+    return group?.rule === 'primary' && group.kind !== 'shard'
+  }
+  return derivation.topology.nodes.flatMap((node) =>
+    repairStateOf(node) === 'down' && hasPrimary(node) ? node.id : [],
+  )
+}
+
 function membersOf(
   incident: TrackedIncident,
   snapshot: IncidentSnapshot,
@@ -78,10 +92,12 @@ function membersOf(
 ): MemberFact[] {
   const { head, facts, losses = [], diagnosis } = incident.record
   const known = facts?.members ?? []
+  const neededIds = neededIdsOf(incident, snapshot, leadership)
   const ids = new Set([
     ...known.map(({ nodeId }) => nodeId),
     ...losses.flatMap(({ finding }) => finding.formerPrimaryId ?? []),
     ...[head, ...incident.symptoms, ...(diagnosis?.chain ?? [])].flatMap(({ nodeIds }) => nodeIds),
+    ...neededIds,
   ])
   // No broker starts without a quorum of controllers.
   const controllerIds = controllerIdsOf(snapshot)
@@ -93,7 +109,7 @@ function membersOf(
     .flatMap((nodeId): MemberFact[] => {
       const node = snapshot.derivation.topology.nodes.find(({ id }) => id === nodeId)
       if (node === undefined) return known.flatMap((each) => (each.nodeId === nodeId ? { ...each, state: null } : []))
-      const state = stateOf(node, incident)
+      const state = stateOf(node, incident, neededIds.includes(nodeId))
       const mayRun = state === 'down' && !['refused', 'ended', 'stopped'].includes(node.reachability)
       // A member that has lost its address is listed by its bare ID.
       const named = node.name === nodeId ? known.find((each) => each.nodeId === nodeId) : undefined

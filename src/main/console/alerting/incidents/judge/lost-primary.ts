@@ -36,7 +36,7 @@ function promotionStep(found: Case): Proposal | null {
 function* takeOver(found: Case, primary: MemberFact | undefined): Iterable<Proposal | null> {
   const { record, facts, causes, toRepair } = found
   const { manager } = record
-  const { mode, primaryId, missingIds = [] } = facts.takeover ?? {}
+  const { mode, shard, primaryId, missingIds = [] } = facts.takeover ?? {}
   // The incident of that primary's failure knows whether it can return.
   if (primaryId !== undefined && !facts.members.some(({ nodeId }) => nodeId === primaryId)) return
   const keepingDown = (proposal: Proposal): Proposal =>
@@ -50,8 +50,9 @@ function* takeOver(found: Case, primary: MemberFact | undefined): Iterable<Propo
     .filter(({ isPresent, nodeIds }) => isPresent && missing.some(({ nodeId }) => nodeIds.includes(nodeId)))
     .map((each) => causeStep(record, each))
     .filter((each) => each?.effect === 'resumes')
-  // Nothing can be done about a member that is out of reach, so the promotion names it.
-  const starts = missing.map((each) => repairStep(record, each)).filter((each) => each?.effect === 'starts')
+  // A replica that is down would not be pointed at the new primary. One that is out of reach is only named.
+  const down = shard === undefined ? toRepair.filter(({ nodeId }) => nodeId !== primaryId) : missing
+  const starts = down.map((each) => repairStep(record, each)).filter((each) => each?.effect === 'starts')
   if (promotion) yield* [...resumes, ...starts, promotion]
 }
 

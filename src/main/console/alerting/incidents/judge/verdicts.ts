@@ -110,25 +110,32 @@ function hasSaferWay({ risk, holderIds }: MemberFact, found: Case): boolean {
   return risk === 'data' && factsOf(found, holderIds).some(canReturn)
 }
 
+/** True if the member's data is in doubt, or holds up the return of another. */
+const isAwaited = ({ nodeId, risk }: MemberFact, { facts }: Case): boolean =>
+  risk !== undefined || facts.members.some(({ holderIds }) => holderIds?.includes(nodeId))
+
 function onStart(proposal: Proposal, member: MemberFact, found: Case): Verdict {
   const { record } = found
   const { nodeId, name, startObjection, undoes } = member
   if (wouldLoseWrites(member)) return { instead: keepDown(member, found) }
   const guarded = (chosen: NextStep): NextStep => {
     const careful = withForfeits(withPrecaution(chosen, member), member, found)
-    return withWayOut(undoes ? after(undoes, careful) : careful, member, found)
+    return undoes ? after(undoes, careful) : careful
   }
   if (startObjection) {
     const blocked = step(record, 'unblock-start', open('member'), named(member, record), { reason: startObjection })
     return { instead: withWayOut(blocked, member, found) }
   }
   const again = { ...proposal, sentence: judgementMessage('step.start-again', { name }) }
-  if (proposal.followsChange) return { accepted: guarded(proposal) }
-  if (hasRunFailed(found, 'start', name)) return { instead: guarded(again), isRetry: true }
-  if (hasSaferWay(member, found)) return { instead: guarded(proposal) }
+  if (hasRunFailed(found, 'start', name) && !proposal.followsChange)
+    return { instead: withWayOut(guarded(again), member, found), isRetry: true }
   // Clients can write to a log, so a line in it never leads on to a step that loses writes.
   const isReworded = hasLoggedFailedStart(found, nodeId) && !record.diagnosis?.quotedNodeIds?.includes(nodeId)
-  return { accepted: guarded(isReworded ? again : proposal) }
+  const careful = guarded(isReworded && !proposal.followsChange ? again : proposal)
+  // The failure of a plain start through Quorate changes the step by itself.
+  const isPlain = proposal.action.kind === 'operation' && proposal.code === 'start' && !isAwaited(member, found)
+  const chosen = isPlain ? careful : withWayOut(careful, member, found)
+  return hasSaferWay(member, found) ? { instead: chosen } : { accepted: chosen }
 }
 
 /** A member that hangs keeps the data in its memory, so only a later term speaks against its return. */
@@ -180,7 +187,7 @@ function onEffect(proposal: Proposal, found: Case): Verdict {
   const [member] = members
   if (member === undefined) return { accepted: proposal }
   if (effect === 'confirms') return { accepted: withForfeits(withPrecaution(proposal, member), member, found) }
-  if (member.isDeclaredLost && !found.facts.hasLeader) return { instead: null }
+  if (member.isDeclaredLost) return { instead: null }
   return effect === 'starts' ? onStart(proposal, member, found) : onFollow(proposal, member, found)
 }
 
