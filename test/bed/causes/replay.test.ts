@@ -6,6 +6,7 @@ import { expect, test, vi } from 'vitest'
 import { rootCauseOf, type Diagnosis } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
 import type { LogEntry } from '#contract/logs'
+import { EMPTY_HISTORY } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
 import type { ClusterDerivation } from '#core/observe'
 import { Causes, tablesFor, type CausePorts } from '#console/diagnosis/causes'
@@ -385,6 +386,7 @@ test('an incident that reopens withdraws its cause, and names that of the new fa
   const published: Diagnosis[] = []
   const causes = new Causes({
     log: console,
+    leadership: () => EMPTY_HISTORY,
     nowMs: () => at(125),
     cluster: () => ({ engine: 'postgres', isCaptured: true, members: [{ id: 'n1', name: 'n1', endpoint: 'h:1' }] }),
     hostOf: () => null,
@@ -418,6 +420,7 @@ test('a host that hangs is listed as unread until it responds', async ({ onTestF
   let unread: string[] | undefined
   const causes = new Causes({
     log: console,
+    leadership: () => EMPTY_HISTORY,
     nowMs: () => at(1),
     cluster: () => ({ engine: '', isCaptured: true, members: [{ id: 'n1', name: 'n1', endpoint: 'h:1' }] }),
     hostOf: () => 'h',
@@ -448,6 +451,7 @@ test('a member that gains host access is no longer said to lack it', async ({ on
   let unread: string[] | undefined
   const causes = new Causes({
     log: console,
+    leadership: () => EMPTY_HISTORY,
     nowMs: () => at(101),
     cluster: () => ({ engine: '', isCaptured: true, members: [{ id: 'n1', name: 'n1', endpoint: 'h:1' }] }),
     hostOf: () => 'h',
