@@ -93,8 +93,6 @@ const FROZEN_FORMER_PRIMARY: Situation = {
 const WIPE: Situation = {
   causes: ['killed'],
   isCrash: true,
-  // The writer has only one key.
-  prepare: ({ db }, leader) => runOn(db, leader.name, ['mset a 1 b 2 c 3 d 4 e 5 f 6 g 7 h 8']),
   async begin({ db }, leader) {
     const restart = await leader.kill(db.engine.service)
     await leader.run('rm -rf appendonlydir dump.rdb')
