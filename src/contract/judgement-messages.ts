@@ -145,6 +145,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.failover': t`Make sure that the former primary stays down, and fail over. Writes that reached no replica will be lost.`,
   'step.promote-by-hand': t`Promote {name}, the most advanced replica that is responding, and point the other replicas at it. Writes that it has not received will be lost.`,
   'step.keep-down': t`Leave {name} stopped and its files untouched, and find out why no other member can take over.`,
+  'step.let-return': t`Let {name} return.`,
   'step.restore-backup': t`No member that could lead is left. Restore a backup, or bring back a member that was declared lost.`,
   'step.restore-holder': t`Bring back {name}, and leave {other} stopped until then: {name} holds writes that {other} lacks.`,
   'step.declare-lost': t`If {name} will not return, declare it lost. The next steps then give up the writes that only it holds.`,

@@ -219,8 +219,10 @@ export function shortfallOf(own: Holding, other: Holding, group: Group): Exclude
   if (compared === 'some' || isSuperseded(own, other, group)) return 'some'
   const found = compared === 'diverged' ? compared : byPositions(own, other, group)
   if (found !== 'diverged') return found
-  if (group.namedId === own.id) return 'none'
   const surplus = isBounded(other, group) ? surplusOver(own, other, group) : undefined
+  // While both run, the operator can still choose the replica instead.
+  if (own.basis === 'poll' && other.basis === 'poll' && other.role === 'replica' && surplus) return surplus
+  if (group.namedId === own.id) return 'none'
   const isSlight = surplus === 'none' || (surplus !== undefined && surplus.count <= IDLE_BYTES_MAX)
   return isLater(own, other, group) && (isSlight || !standsAlone(own, group)) ? 'none' : 'unknown'
 }

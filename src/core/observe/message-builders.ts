@@ -114,7 +114,7 @@ export function controlGroupMessage(
 ): LocalizedMessage {
   const how = canLose === null ? 'unknown' : canLose < 0 ? 'lost' : canLose === 0 ? 'edge' : 'spare'
   // A sentinel that knows it lacks a quorum counts as not agreeing, although it runs.
-  if (kind === 'watchers' && how === 'lost' && answering > agreeing)
+  if (kind === 'watchers' && how === 'lost' && answering > agreeing && answering < needed)
     return message('groups.watchers.too-few', { answering, voters, needed })
   return message(`groups.${kind}.${how}`, { agreeing, voters, needed, canLose: canLose ?? 0 })
 }

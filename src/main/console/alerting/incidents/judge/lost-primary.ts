@@ -21,13 +21,14 @@ const mayAwaitFailover = ({ facts }: Case): boolean =>
 
 const promoting = (proposal: Proposal): Proposal => ({ ...proposal, effect: 'promotes' })
 
-function promotionStep(found: Case): Proposal | null {
+/** `isUrgent`: the primary may return by itself and lose writes, so nobody should have to allow operations first. */
+function promotionStep(found: Case, isUrgent: boolean): Proposal | null {
   const { record, facts } = found
   const { candidate, mode, shard: group, lacksWatchers } = facts.takeover ?? {}
   const allowsHand = mode === 'manual' && group === undefined
   const member = candidate ? { ...candidate, clusterId: record.clusterId } : null
   if (lacksWatchers && member) return promoting(step(record, 'restore-watchers', open('topology'), member))
-  if (canFailOver(found) && !(allowsHand && facts.isReadOnly))
+  if (canFailOver(found) && !(allowsHand && isUrgent && facts.isReadOnly))
     return promoting(step(record, 'failover', operation('failover', group === undefined ? {} : { group })))
   return member && allowsHand ? promoting(step(record, 'promote-by-hand', open('replication'), member)) : null
 }
@@ -44,7 +45,7 @@ function* takeOver(found: Case, primary: MemberFact | undefined): Iterable<Propo
   if (mode === 'automatic' && mayAwaitFailover(found))
     yield keepingDown(step(record, 'await-failover', { kind: 'wait' }))
   if (manager !== undefined) yield keepingDown(step(record, 'ask-manager', open('topology'), null, { manager }))
-  const promotion = promotionStep(found)
+  const promotion = promotionStep(found, primary !== undefined && wouldLoseWrites(primary))
   const missing = toRepair.filter(({ nodeId }) => missingIds.includes(nodeId) && nodeId !== primaryId)
   const resumes = causes
     .filter(({ isPresent, nodeIds }) => isPresent && missing.some(({ nodeId }) => nodeIds.includes(nodeId)))

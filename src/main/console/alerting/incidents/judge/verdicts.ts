@@ -138,6 +138,13 @@ function onStart(proposal: Proposal, member: MemberFact, found: Case): Verdict {
   return hasSaferWay(member, found) ? { instead: chosen } : { accepted: chosen }
 }
 
+/** Nothing can be checked or copied on a member that is out of reach. */
+function withPrecautionOnceReached(chosen: NextStep, member: MemberFact): NextStep {
+  if (chosen.code !== 'reach-member' || member.risk === undefined) return withPrecaution(chosen, member)
+  const returning = { ...chosen, sentence: judgementMessage('step.let-return', { name: member.name }) }
+  return after(messageText(chosen.sentence, JUDGEMENT_MESSAGES), withPrecaution(returning, member))
+}
+
 /** A member that hangs keeps the data in its memory, so only a later term speaks against its return. */
 function onResume(proposal: Proposal, members: readonly MemberFact[], found: Case): Verdict {
   const refused = members.filter((each) => wouldLoseWrites(each) || each.isDeclaredLost)
@@ -146,7 +153,7 @@ function onResume(proposal: Proposal, members: readonly MemberFact[], found: Cas
     return { instead: first.isDeclaredLost ? null : keepDown(first, found) }
   const member = first ?? members.find(({ risk }) => risk !== undefined) ?? members[0]
   if (member === undefined) return { accepted: proposal }
-  const careful = withForfeits(withPrecaution(proposal, member), member, found)
+  const careful = withForfeits(withPrecautionOnceReached(proposal, member), member, found)
   const chosen = proposal.member ? withWayOut(careful, member, found) : careful
   return proposal.member && hasSaferWay(member, found) ? { instead: chosen } : { accepted: chosen }
 }
