@@ -16,7 +16,7 @@ import { dataGroupOf, recordOf, reportsPosition } from './members'
 import { termsOf, UNNAMED_GROUP, type Term } from './terms'
 
 /** An idle Redis primary advances its log by this much with each heartbeat. No write is as short. */
-export const HEARTBEAT_BYTES = 14
+const HEARTBEAT_BYTES = 14
 /** Heartbeats or a shutdown checkpoint can add this much log after the last write. */
 export const IDLE_BYTES_MAX = 1_024
 /** A standby may have received this much of a record that its primary never finished. */

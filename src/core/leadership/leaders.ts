@@ -3,7 +3,7 @@ import type { LeadershipHistory } from './history'
 import { recordOf } from './members'
 import { startOf, type Term } from './terms'
 
-/** Returns the last member that is known to have led before a time; null if there is none, or nothing names it. */
+/** Returns the last member that is known to have led before a time; null if that leader is unknown. */
 export const leaderAt = (terms: readonly Term[], atMs: number): string | null =>
   terms.findLast((term) => startOf(term) < atMs)?.leaderId ?? null
 

@@ -220,7 +220,7 @@ export interface FailedStart {
   readonly sinceMs: number
 }
 
-/** Returns the failed start of a member that has ended, whatever the reason, and whoever made the attempt. */
+/** Returns the failed start of a member whose process has exited, including a start made outside Quorate. */
 export function failedStartOf(member: Member, onset: Onset): FailedStart | undefined {
   const failure = failureOf(member, onset)
   const hasEnded = member.downtime?.refusedAtMs ?? loggedEnd(failure) ?? unloggedEnd(failure)

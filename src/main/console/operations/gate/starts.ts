@@ -15,7 +15,7 @@ const lastReport = (cluster: ClusterSnapshot, memberId: string): NodeObservation
 
 const planCommand = ({ info }: ClusterSnapshot, ...words: string[]) => remedy.by('plan', argumentFor(info), ...words)
 
-/** Names the way that loses nothing, and the way out if there is none. */
+/** Advises the lossless alternative to a start, and `declare-lost` if the holder is down. */
 function instead(cluster: ClusterSnapshot, name: string, holderId: string): Translations {
   const holder = memberName(cluster, holderId)
   if (!responds(cluster.moment, holderId))

@@ -135,7 +135,7 @@ export function causeStep(record: BaseIncidentRecord, cause: CauseLink): Proposa
 const lacksHostAccess = (record: BaseIncidentRecord, member: NamedMember): boolean =>
   record.facts?.lacksHostAccess === true || factOf(record, member)?.lacksHostAccess === true
 
-/** While no member leads, there is none to rejoin, and the gate decides whether a former primary may start. */
+/** A rejoin needs a leader. Without one, the gate decides whether a former primary may start. */
 function subjectOf(
   record: BaseIncidentRecord,
   facts: Facts,

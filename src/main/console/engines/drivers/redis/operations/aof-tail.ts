@@ -16,7 +16,7 @@ export interface AofTail {
 }
 
 /**
- * Reads decimal bytes that may begin anywhere, and starts anew after whatever is no command. A server adds SELECT,
+ * Reads decimal bytes that may begin anywhere, and resynchronises after invalid RESP. A server adds SELECT,
  * MULTI and annotations as it needs them, and drops an unfinished transaction when it loads the file.
  */
 const DIGEST = String.raw`function endCommand() {
