@@ -7,6 +7,15 @@ import type { LogEntry } from './logs'
 import type { MemberSessions } from './sessions'
 import { localizedSchema } from './texts'
 
+const sentenceSchema = v.object({
+  key: v.string(),
+  parameters: v.record(v.string(), v.union([v.string(), v.number()])),
+})
+
+/** What a poll, a host or a whole log showed. It quotes nothing. */
+const observationSchema = v.object({ atMs: v.number(), sentence: sentenceSchema })
+export type Observation = v.InferOutput<typeof observationSchema>
+
 const linkSchema = v.object({
   /** docs/reference/causes.md lists the kinds. */
   kind: v.string(),
@@ -20,8 +29,10 @@ const linkSchema = v.object({
   atMs: v.number(),
   clusterId: v.string(),
   nodeIds: v.array(v.string()),
-  sentence: v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), v.number()])) }),
+  sentence: sentenceSchema,
   lineIds: v.array(v.string()),
+  /** What proves the link besides its lines. Earlier releases stored none. */
+  observations: v.exactOptional(v.array(observationSchema)),
 })
 export type CauseLink = v.InferOutput<typeof linkSchema>
 

@@ -3,7 +3,18 @@ import { TIMING } from './capture'
 import { withContainerFate } from './container'
 import { explainFailure } from './failure'
 import { findFault, findLock, onlyBreaksReplication, shows } from './faults'
-import { between, byTime, cause, hasCause, kindOf, noCause, type Case, type Finding, type Member } from './finding'
+import {
+  between,
+  byTime,
+  cause,
+  hasCause,
+  kindOf,
+  noCause,
+  observed,
+  type Case,
+  type Finding,
+  type Member,
+} from './finding'
 import { findPartition } from './partition'
 
 const { slackMs, togetherMs, shutdownMs } = TIMING
@@ -50,9 +61,11 @@ function explainMember(member: Member, incident: Case, isAboutFailure: boolean):
 
 function silentHost(member: Member): Finding[] {
   const { downtime, hostSilentAtMs } = member
-  return downtime && downtime.refusedAtMs !== downtime.downAtMs && (hostSilentAtMs ?? Infinity) <= downtime.untilMs
-    ? [noCause(cause('host-silent', member, downtime.downAtMs))]
-    : []
+  if (downtime === null || hostSilentAtMs === null) return []
+  const { downAtMs, refusedAtMs, untilMs } = downtime
+  if (refusedAtMs === downAtMs || hostSilentAtMs > untilMs) return []
+  const proofs = [observed('silent', member, downAtMs), observed('host-silent', member, hostSilentAtMs)] as const
+  return [noCause(cause('host-silent', member, downAtMs, ...proofs))]
 }
 
 /** A replica keeps failing to connect, although every member has run throughout. */
@@ -63,7 +76,7 @@ function unreachableSource(member: Member, members: readonly Member[], incident:
   )
   const [first, ...later] = since(member).filter(({ isOfSource }) => isOfSource)
   return first && later.length > 0 && haveRun && shows(incident, 'replication') && !shows(incident, 'leadership')
-    ? [cause('source-unreachable', member, first.atMs, [first])]
+    ? [cause('source-unreachable', member, first.atMs, first)]
     : []
 }
 

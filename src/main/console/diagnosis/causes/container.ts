@@ -12,10 +12,7 @@ function withHealthCheck(findings: readonly Finding[], member: Member): Finding[
     ({ message, program }) => program === 'runtime' && message.startsWith('Health check'),
   )
   if (line?.kind !== 'unhealthy') return [...findings]
-  return [
-    cause('unhealthy', member, line.atMs, [line]),
-    ...findings.map((each) => (each === end ? noCause(each) : each)),
-  ]
+  return [cause('unhealthy', member, line.atMs, line), ...findings.map((each) => (each === end ? noCause(each) : each))]
 }
 
 /** A recreation is routine. If the new container does not start, that is the cause, unless only the image tells why. */
@@ -36,7 +33,7 @@ export function withContainerFate(findings: readonly Finding[], member: Member, 
   // The loop is no cause, so that the server's last words are quoted if no pattern knows them.
   if (isLooping)
     all.push({
-      ...noCause(cause('crash-loop', member, loop.atMs, [loop])),
+      ...noCause(cause('crash-loop', member, loop.atMs, loop)),
       parameters: { count: Number(loop.fields['restarts']) },
     })
   const isAftermath = (each: Finding): boolean => !['recreated', 'shutdown-held'].includes(kindOf(each))

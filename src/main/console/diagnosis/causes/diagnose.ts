@@ -17,6 +17,7 @@ import {
   hasCause,
   kindOf,
   noCause,
+  observed,
   type Case,
   type Finding,
   type Member,
@@ -92,6 +93,7 @@ function linksOf(findings: readonly Finding[]): CauseLink[] {
       const lines = group
         .flatMap((each) => each.lines)
         .sort((one, other) => Number(one.isDetail ?? 0) - Number(other.isDetail ?? 0) || byTime(one, other))
+      const observations = group.flatMap((each) => each.observations).slice(0, SHOWN.linesMax)
       return {
         kind: kindOf(first),
         isCause: hasCause(group),
@@ -101,6 +103,7 @@ function linksOf(findings: readonly Finding[]): CauseLink[] {
         nodeIds: members.map(({ nodeId }) => nodeId),
         sentence: sentenceOf(first, members),
         lineIds: distinctIds(lines, SHOWN.linesMax),
+        ...(observations.length > 0 && { observations }),
       }
     }),
   )
@@ -150,7 +153,7 @@ function quotedCause(quotations: readonly Quoted[], incident: Case): Finding[] {
     count > 1 &&
     !shows(incident, 'down') &&
     shows(incident, 'replication', 'network', 'leadership')
-  return isFatal || breaksLinks ? [cause(kind, member, line.atMs, [line])] : []
+  return isFatal || breaksLinks ? [cause(kind, member, line.atMs, line)] : []
 }
 
 /** Returns the failed starts of the incident's members that no finding states yet. */
@@ -202,7 +205,9 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   for (const { clusterId, name, atMs, isOver } of lostStores) {
     const [member] = inCluster(clusterId)
     if (member === undefined) continue
-    const lost = { ...cause('store-down', member, atMs), isPresent: !isOver, parameters: { store: name } }
+    const parameters = { store: name }
+    const refusal = observed('no-writes', member, atMs, parameters)
+    const lost = { ...cause('store-down', member, atMs, refusal), isPresent: !isOver, parameters }
     if (clusterId === capture.clusterId) causes.push(lost)
     else if (ownCause ? ownCause.key === 'store-lost' : capture.codes.includes('dependency-down'))
       causes.unshift(...explainCluster(inCluster(clusterId), { ...capture, ...LOST_STORE, sinceMs: atMs }), lost)

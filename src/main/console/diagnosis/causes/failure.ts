@@ -3,7 +3,18 @@ import { speaksOfFailure } from '#core/evidence'
 import { ENDINGS, FATAL_FAULTS, IMPOSED_ENDINGS, START_FAILURES } from '#core/observe/causes'
 import { isHostAway, TIMING, type Capture } from './capture'
 import { isUsual } from './excerpt'
-import { between, cause, firstOf, fullVolume, hasManager, kindOf, noCause, type Finding, type Member } from './finding'
+import {
+  between,
+  cause,
+  firstOf,
+  fullVolume,
+  hasManager,
+  kindOf,
+  noCause,
+  observed,
+  type Finding,
+  type Member,
+} from './finding'
 import { isError, isOfClient, isOwn, OOM_KILL, type Line } from './lines'
 import { withPhases, type PhasedLine } from './phases'
 import { isAnothersLog, logsShutdowns } from './silence'
@@ -58,11 +69,14 @@ function hostFailure({ member, upAtMs, downAtMs, lines }: Failure): Finding | un
   const states = between(member.hostStates, downAtMs - togetherMs, Infinity)
   const bootMs = states.find(({ bootedAtMs }) => (bootedAtMs ?? -Infinity) > upAtMs)?.bootedAtMs
   // A host that lived on after the failure was rebooted as a remedy.
-  if (bootMs && member.downtime?.upAtMs && between([...states, ...lines], downAtMs + shutdownMs, bootMs).length === 0)
-    return cause('rebooted', member, downAtMs, firstOf(['stopped'], member, between(lines, 0, bootMs))?.lines)
-  const isFrozen =
-    between(states, 0, downAtMs + faultMs).find(({ process }) => process !== 'running')?.process === 'stopped'
-  return isFrozen && member.downtime?.refusedAtMs !== downAtMs ? cause('frozen', member, downAtMs) : undefined
+  if (bootMs && member.downtime?.upAtMs && between([...states, ...lines], downAtMs + shutdownMs, bootMs).length === 0) {
+    const stop = firstOf(['stopped'], member, between(lines, 0, bootMs))?.lines ?? []
+    return cause('rebooted', member, downAtMs, observed('booted', member, bootMs), ...stop)
+  }
+  const state = between(states, 0, downAtMs + faultMs).find(({ process }) => process !== 'running')
+  return state?.process === 'stopped' && member.downtime?.refusedAtMs !== downAtMs
+    ? cause('frozen', member, downAtMs, observed('suspended', member, state.atMs))
+    : undefined
 }
 
 /** While a server writes its crash report, it may go on responding for seconds, and even log a shutdown. */
@@ -97,10 +111,11 @@ function unloggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | un
   const seen = gone ?? restart
   if (seen === undefined) return undefined
   // The code 1 means that it called exit.
-  const { Result: result, ExecMainCode: code, ExecMainStatus: status } = (restart ? null : gone?.unit) ?? {}
-  if (result === 'oom-kill') return cause('out-of-memory', member, downAtMs)
-  if (result === 'core-dump') return cause('crashed', member, downAtMs)
-  if (result === 'signal' && status === '9') return cause('killed', member, downAtMs)
+  const { Result: result = '', ExecMainCode: code, ExecMainStatus: status } = (restart ? null : gone?.unit) ?? {}
+  const unit = observed('unit', member, seen.atMs, { result })
+  if (result === 'oom-kill') return cause('out-of-memory', member, downAtMs, unit)
+  if (result === 'core-dump') return cause('crashed', member, downAtMs, unit)
+  if (result === 'signal' && status === '9') return cause('killed', member, downAtMs, unit)
   const lastRun = lines.slice(0, restart && lines.indexOf(restart))
   const last = between(lastRun, upAtMs - slackMs, downAtMs + togetherMs)
   const isTranslatable = ({ program, isClientText }: Line): boolean => program === table?.translated && !isClientText
@@ -123,13 +138,15 @@ function unloggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | un
       kind === null ? severity === 'fatal' : ENDINGS.some((each) => each === kind),
     ) &&
     (!last.some(isTranslatable) || member.lines.some((line) => isTranslatable(line) && line.kind !== null))
-  if (isSilent) return cause('killed.silently', member, downAtMs)
-  const exit = firstOf(['exited'], member, last) ?? (gone && cause('gone', member, downAtMs))
+  const absence = gone ? [observed('absent', member, gone.atMs)] : []
+  if (isSilent)
+    return cause('killed.silently', member, downAtMs, observed('no-shutdown', member, seen.atMs), ...absence)
+  const exit = firstOf(['exited'], member, last) ?? (absence[0] && cause('gone', member, downAtMs, absence[0]))
   return exit && noCause(exit)
 }
 
 /** By systemd's `Result`. */
-const UNIT_RESULTS = new Map<string | undefined, Finding['key']>([
+const UNIT_RESULTS = new Map<string, Finding['key']>([
   ['oom-kill', 'out-of-memory'],
   ['watchdog', 'watchdog'],
 ])
@@ -151,12 +168,15 @@ function imposedEnd({ member, downAtMs, lines }: Failure, end: Finding | undefin
       ? Math.abs(atMs - endMs) <= slackMs
       : atMs <= endMs + slackMs || (program === 'systemd' && kind !== 'start-timeout'),
   )
-  const result = between(member.hostStates, endMs - slackMs, untilMs)
-    .map(({ unit }) => UNIT_RESULTS.get(unit?.['Result']))
-    .find(Boolean)
-  const reason = firstOf(IMPOSED_ENDINGS, member, reasons) ?? (result && cause(result, member, endMs))
+  const [recorded] = between(member.hostStates, endMs - slackMs, untilMs).flatMap(({ unit, atMs }) => {
+    const result = unit?.['Result'] ?? ''
+    const key = UNIT_RESULTS.get(result)
+    return key ? cause(key, member, endMs, observed('unit', member, atMs, { result })) : []
+  })
+  const reason = firstOf(IMPOSED_ENDINGS, member, reasons) ?? recorded
   if (reason) {
-    return cause(variantOf(reason), member, Math.min(reason.atMs, endMs), [...reason.lines, ...(end?.lines ?? [])])
+    const lines = [...reason.lines, ...(end?.lines ?? [])]
+    return { ...reason, key: variantOf(reason), atMs: Math.min(reason.atMs, endMs), lines }
   }
   // If the member is back, its host runs, and only SSH fails.
   const isBack = restartMs < Infinity || member.downtime?.isOver === true
@@ -211,7 +231,7 @@ function proofOfFailedStart({ member, lines }: Failure): Line | undefined {
 
 function unexplainedStart(failure: Failure): Finding | undefined {
   const proof = proofOfFailedStart(failure)
-  return proof && noCause(cause('start-failed', failure.member, proof.atMs))
+  return proof && noCause(cause('start-failed', failure.member, proof.atMs, proof))
 }
 
 export interface FailedStart {
@@ -274,7 +294,7 @@ function heldShutdown({ member, lines }: Failure): Finding[] {
     ({ kind }) => kind === 'stopping' || kind === 'stopped',
   )
   const isPresent = end === undefined && member.downtime?.isOver === false
-  return proof ? [{ ...cause('shutdown-held', member, request.atMs, [request, proof]), isPresent }] : []
+  return proof ? [{ ...cause('shutdown-held', member, request.atMs, request, proof), isPresent }] : []
 }
 
 /** Returns the findings in causal order; none if nothing shows that the member failed. */

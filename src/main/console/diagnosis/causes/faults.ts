@@ -2,7 +2,7 @@
 import type { BlockingRow, MemberSessions } from '#contract/sessions'
 import { causeByKind, FAULTS, type Fault, type SymptomClass } from '#core/observe/causes'
 import { TIMING } from './capture'
-import { between, cause, firstOf, fullVolume, type Case, type Finding, type Member } from './finding'
+import { between, cause, firstOf, fullVolume, observed, type Case, type Finding, type Member } from './finding'
 
 export const shows = (incident: Case, ...symptoms: readonly SymptomClass[]): boolean =>
   symptoms.some((symptom) => incident.symptoms.includes(symptom))
@@ -74,9 +74,10 @@ export function queuesOf(sessions: MemberSessions | null): BlockingRow[][] {
 function polledLock(member: Member, incident: Case): Finding | undefined {
   if (member.polledQueue === undefined || !shows(incident, 'writes', 'connections')) return undefined
   const { sinceMs, session, count, isPresent } = member.polledQueue
+  const queue = observed('queue', member, sinceMs)
   return session === undefined
-    ? { ...cause('lock.unknown', member, sinceMs), isPresent }
-    : { ...cause('lock', member, sinceMs), isPresent, parameters: { session, count } }
+    ? { ...cause('lock.unknown', member, sinceMs, queue), isPresent }
+    : { ...cause('lock', member, sinceMs, queue), isPresent, parameters: { session, count } }
 }
 
 /** Only `lock` leads to the advice to terminate the root. */
@@ -99,7 +100,7 @@ export function findLock(member: Member, incident: Case): Finding | undefined {
   const atMs =
     sessions.atMs - Math.max(root.transactionMs ?? 0, ...[root, ...waiters].map(({ stateMs }) => stateMs ?? 0))
   return {
-    ...cause(lockKeyOf(root, waiters[0]), member, Math.round(atMs)),
+    ...cause(lockKeyOf(root, waiters[0]), member, Math.round(atMs), observed('queue', member, sessions.atMs)),
     isPresent: !member.isQueueOver,
     parameters: { session: root.id, ref: root.ref, count: root.blocks },
   }

@@ -1,4 +1,6 @@
 /** What the parts of a diagnosis share. */
+import type { CAUSE_MESSAGES } from '#contract/cause-messages'
+import type { Observation } from '#contract/diagnosis'
 import type { Volume } from '#core/host/member-state'
 import type { CauseWording, SymptomClass } from '#core/observe/causes'
 import type { CauseTable, LineKind } from '../../engines/cause-table'
@@ -25,6 +27,7 @@ export interface Finding {
   /** Set where only its finder can tell. */
   readonly isPresent?: boolean | undefined
   readonly lines: readonly Line[]
+  readonly observations: readonly Observation[]
   readonly parameters?: Readonly<Record<string, string | number>>
 }
 
@@ -41,11 +44,27 @@ export const between = <Each extends { readonly atMs: number }>(
   toMs: number,
 ): Each[] => all.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
 
-export const cause = (key: Finding['key'], member: Member, atMs: number, lines: readonly Line[] = []): Finding => ({
+type Unprefixed<Key> = Key extends `diagnosis.seen.${infer Name}` ? Name : never
+
+export const observed = (
+  what: Unprefixed<keyof typeof CAUSE_MESSAGES>,
+  { name }: Member,
+  atMs: number,
+  parameters: Finding['parameters'] = {},
+): Observation => ({
+  atMs: Math.round(atMs),
+  sentence: { key: `diagnosis.seen.${what}`, parameters: { name, ...parameters } },
+})
+
+export type Proof = Line | Observation
+
+/** The only constructor of a finding, so that none lacks evidence. */
+export const cause = (key: Finding['key'], member: Member, atMs: number, ...proofs: [Proof, ...Proof[]]): Finding => ({
   key,
   member,
   atMs,
-  lines,
+  lines: proofs.filter((each) => 'id' in each),
+  observations: proofs.filter((each) => 'sentence' in each),
   isCause: true,
 })
 
@@ -57,12 +76,13 @@ export function firstOf(
   member: Member,
   lines: readonly Line[],
 ): Finding | undefined {
-  for (const { kind, atMs, isDetail } of lines) {
+  for (const line of lines) {
+    const { kind, atMs, isDetail } = line
     const key = kinds.find((each) => each === kind)
     if (key === undefined || isDetail) continue
     const quoted = lines.filter((each) => each.kind === kind)
     const program = quoted.find(({ by }) => by)?.by
-    return { ...cause(key, member, atMs, quoted), ...(program && { parameters: { program } }) }
+    return { ...cause(key, member, atMs, line), lines: quoted, ...(program && { parameters: { program } }) }
   }
   return undefined
 }
@@ -74,7 +94,9 @@ export function fullVolume(member: Member, holding: 'data' | 'logs', untilMs: nu
   for (const { atMs, volumes } of between(member.hostStates, 0, untilMs))
     for (const volume of volumes) {
       const lack = volume.holds.includes(holding) && lackOf(volume)
-      if (lack) return { ...cause(`disk-full.${lack}`, member, atMs), parameters: { mount: volume.mount } }
+      if (!lack) continue
+      const parameters = { mount: volume.mount }
+      return { ...cause(`disk-full.${lack}`, member, atMs, observed('volume', member, atMs, parameters)), parameters }
     }
   return undefined
 }

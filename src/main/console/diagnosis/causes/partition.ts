@@ -1,6 +1,6 @@
 /** Finds a partition. A lost peer is no evidence by itself: both sides must have been running. Pure. */
 import { TIMING, type Capture } from './capture'
-import { between, cause, type Finding, type Member } from './finding'
+import { between, cause, observed, type Finding, type Member, type Proof } from './finding'
 import type { Line } from './lines'
 
 const isSilentTo = (one: Member, other: Member): boolean =>
@@ -8,11 +8,12 @@ const isSilentTo = (one: Member, other: Member): boolean =>
   true
 
 /** A frozen or dead member logs nothing, so a line from the middle of its downtime shows that it ran. */
-const ranUnseen = ({ downtime, lines }: Member): boolean =>
-  downtime !== null &&
-  between(lines, downtime.downAtMs + TIMING.slackMs, downtime.untilMs - TIMING.togetherMs / 2).some(
-    ({ kind }) => kind === 'peer-lost' || kind === 'quorum-lost' || kind === 'store-lost',
-  )
+const loggedUnseen = ({ downtime, lines }: Member): Line | undefined =>
+  downtime === null
+    ? undefined
+    : between(lines, downtime.downAtMs + TIMING.slackMs, downtime.untilMs - TIMING.togetherMs / 2).find(
+        ({ kind }) => kind === 'peer-lost' || kind === 'quorum-lost' || kind === 'store-lost',
+      )
 
 /** A peer pauses between its attempts to connect, so one reading without a retransmission proves nothing. */
 function isStillCut(member: Member, peers: readonly Member[]): boolean | undefined {
@@ -29,8 +30,8 @@ export function findPartition(members: readonly Member[], capture: Capture): Fin
     between(lines, Math.max(earliestMs, sinceMs - TIMING.togetherMs), sinceMs + TIMING.faultMs).filter(
       ({ kind }) => kind === 'peer-lost',
     )
-  const found = (key: Finding['key'], member: Member, peers: readonly Member[]): Finding => ({
-    ...cause(key, member, sinceMs, [member, ...peers].flatMap(lossesOf)),
+  const found = (key: Finding['key'], member: Member, peers: readonly Member[], proof: Proof): Finding => ({
+    ...cause(key, member, sinceMs, proof, ...[member, ...peers].flatMap(lossesOf).filter((each) => each !== proof)),
     isPresent: isStillCut(member, peers),
     parameters: {
       peers: [...new Set(peers.map(({ host, name }) => (peers.length > 2 && host) || name))].sort().join(', '),
@@ -50,15 +51,20 @@ export function findPartition(members: readonly Member[], capture: Capture): Fin
       peers: running.filter((peer) => isSilentTo(member, peer) || isSilentTo(peer, member)),
     }))
     .sort((one, other) => other.peers.length - one.peers.length)
-  if (cut?.peers.length) return found('partition.packets', cut.member, cut.peers)
+  const sender = cut?.peers.find((peer) => isSilentTo(peer, cut.member)) ?? cut?.member
+  if (cut?.peers.length && sender) {
+    const retransmitted = observed('retransmitted', sender, sender.sockets?.silentAtMs ?? sinceMs)
+    return found('partition.packets', cut.member, cut.peers, retransmitted)
+  }
 
-  const unseen = members.find((each) => each.hostSilentAtMs !== null && ranUnseen(each))
+  const unseen = members.find((each) => each.hostSilentAtMs !== null && loggedUnseen(each))
+  const sign = unseen && loggedUnseen(unseen)
   const witnesses = running.filter(
     (each) =>
       lossesOf(each).length > 0 ||
       between(each.lines, sinceMs, sinceMs + TIMING.faultMs).some(({ kind }) => kind === 'promoted'),
   )
-  if (unseen && witnesses.length > 0) return found('partition', unseen, witnesses)
+  if (sign && witnesses.length > 0) return found('partition', unseen, witnesses, sign)
 
   if (members.some(({ downtime }) => downtime !== null)) return undefined
   const timedOut = running.filter((each) => lossesOf(each).some(({ isTimeout }) => isTimeout))
@@ -67,11 +73,7 @@ export function findPartition(members: readonly Member[], capture: Capture): Fin
   )
   const named = timedOut.filter(({ nodeId }) => nodeIds.includes(nodeId))
   const member = timedOut.length === 2 ? timedOut[0] : [minority, named].find(({ length }) => length === 1)?.[0]
-  return member && timedOut.length > 1
-    ? found(
-        'partition',
-        member,
-        timedOut.filter((each) => each !== member),
-      )
-    : undefined
+  const timeout = member && lossesOf(member).find(({ isTimeout }) => isTimeout)
+  const peers = timedOut.filter((each) => each !== member)
+  return timeout && peers.length > 0 ? found('partition', member, peers, timeout) : undefined
 }
