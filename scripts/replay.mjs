@@ -24,7 +24,7 @@ const V8_FLAGS = [
 
 async function buildProgram() {
   const { bundle } = await import('../test/tapes/bundle.ts')
-  return bundle(inRoot('test', 'tapes', 'replay-main.ts'), program)
+  return bundle(inRoot('test', 'tapes', options.perturb ? 'perturb/main.ts' : 'replay-main.ts'), program)
 }
 
 /** With more than two at once, hosts time out, and stay slow on the tape. */

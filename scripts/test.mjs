@@ -138,6 +138,7 @@ const ALL_TAPES = {
   'All tapes': async () => [
     await replay('tapes of faults', '--skip=agreement'),
     await replay('planted bugs on tapes', '--planted'),
+    await replay('variants of tapes', '--perturb', '--quick'),
   ],
 }
 const quickTests = ({ endToEnd, electron }) => ({

@@ -223,6 +223,19 @@ export const PARTS = {
     argv: [inRoot('scripts', 'replay.mjs'), '--complete'],
     estimatedSeconds: 1_200,
   },
+  perturb: {
+    about: 'All of `npm run replay -- --perturb`: seeded [variants](tapes.md#variants) of the tapes',
+    guards: [
+      OBSERVING,
+      ALL_DRIVERS,
+      HOSTS,
+      modules('alerting', 'diagnosis'),
+      core('evidence', 'log-files'),
+      'test/tapes',
+    ],
+    argv: [inRoot('scripts', 'replay.mjs'), '--perturb'],
+    estimatedSeconds: 480,
+  },
   advice: byFile('advice', {
     about: 'Faults whose next steps are followed until the cluster has recovered',
     guards: [modules('diagnosis', 'alerting'), OBSERVING, OPERATING, BED, 'test/bed/causes'],

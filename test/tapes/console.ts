@@ -29,6 +29,7 @@ export type Snapshot = Awaited<ReturnType<TapeConsole['snapshot']>>
 
 export async function openConsole(setup: Setup, home: string, onError: (text: string) => void) {
   const ignore = (): void => undefined
+  const notifications: string[] = []
   const created = await createConsole({
     dataDirectory: path.join(home, 'data'),
     version: '0.0.0-test',
@@ -40,7 +41,7 @@ export async function openConsole(setup: Setup, home: string, onError: (text: st
     firstCluster: false,
     log: { info: ignore, warn: ignore, error: onError },
     nowMs: Date.now,
-    notify: ignore,
+    notify: ({ body }) => void notifications.push(body),
     ...('clusters' in setup && { config: configOf(setup, home) }),
   })
   if (!created.ok) throw new Error(created.error.message)
@@ -67,6 +68,7 @@ export async function openConsole(setup: Setup, home: string, onError: (text: st
     service,
     clusters,
     call,
+    notifications,
     snapshot: async () => ({
       atMs: Date.now(),
       summary: clusterId === undefined ? null : (await call('clusters.view', { clusterId })).derivation,

@@ -14,16 +14,19 @@ export type Grade = (typeof GRADES)[number]
 export type Mark = readonly [grade: Grade, reason: string]
 
 /** A writer's pause up to `steady` is none, and one of `outage` must be critical. */
-const PAUSE_MS = { steady: 2_500, outage: 30_000 }
+export const PAUSE_MS = { steady: 2_500, outage: 30_000 }
 const STEADY_FOR_MS = 10_000
 /** A writer's own timeout and reconnection. */
-const BOUNDS_TOLERANCE_MS = 3_500
+export const BOUNDS_TOLERANCE_MS = 3_500
 const QUOTATIONS_MAX = 3
 /** These cannot be undone, so they need a known cause. */
 const DRASTIC_STEPS = /rebuild|reinitialize/
 
+/** With whole logs, a console that was closed must find these. */
+export const UNREPORTED: Mark = ['wrong', 'a crash or failover is not reported']
+
 /** A rule's code, or a link such as `gone`, states only what was observed. */
-const isClaim = (kind: string): boolean =>
+export const isClaim = (kind: string): boolean =>
   causeByKind(kind) !== undefined && !['gone', 'exited', 'start-failed', 'host-silent', ...CONSEQUENCES].includes(kind)
 
 type Facts = Pick<Tape, 'cues' | 'writer'> & { readonly truth: Truth; readonly mode: Mode }
@@ -60,7 +63,7 @@ function* marksOfSummary({ atMs, summary }: Verdict, facts: Facts): Iterable<Mar
 
 function markOfSilence({ summary }: Verdict, { mode, truth, writer }: Facts): Mark {
   const hasFailedOver = (writer?.primaries?.length ?? 0) > 1
-  if (mode === 'closed' && (truth.isCrash || hasFailedOver)) return ['wrong', 'a crash or failover is not reported']
+  if (mode === 'closed' && (truth.isCrash || hasFailedOver)) return UNREPORTED
   const claimsHealth = mode !== 'closed' && summary?.state === 'quorate' && summary.writes === 'accepted'
   return claimsHealth ? ['wrong', 'the cluster is called healthy'] : ['unknown', 'no incident']
 }
@@ -94,7 +97,7 @@ function* marksOfImpact({ severity, writes, lostWrites }: Judgement, atMs: numbe
   if (facts.writer.lost && lostWrites?.verdict === 'none-known') yield ['misleading', 'lost writes are not reported']
 }
 
-function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>, facts: Facts): Iterable<Mark> {
+export function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>, facts: Facts): Iterable<Mark> {
   const { row } = facts.truth
   if (row) return yield* marksOfRow(verdict, facts.mode === 'late' ? { ...row, ...row.late } : row)
   if (facts.truth.isHarmless) return yield* marksOfHarmless(snapshots, facts)

@@ -4,6 +4,9 @@ import { SELECT } from '#console/diagnosis/logs/awk'
 import type { Selection } from '#console/hosts/places/log-source'
 import type { LogLine } from './tape'
 
+/** The file name under which a host's kernel messages are kept, as the journal prints them. No recording has any. */
+export const KERNEL_LOG = '(kernel)'
+
 export type Growth = readonly (readonly [atMs: number, bytes: number])[]
 
 /** Dates each line as a host does. A line that states no time is dated by the growth of its file. */

@@ -14,9 +14,12 @@ A NAME is a tape such as redis.full-disk, an engine such as redis, a situation s
   --accept-worse  with --rewrite: renew those too
   --record        record the named situations on real engines, as root, and then --adopt them
   --adopt         add the tapes in test-results/tapes whose replay agrees with their live run
-  --planted       check that each planted bug fails a replay`
+  --planted       check that each planted bug fails a replay
+  --perturb       run seeded variants of the tapes instead. A NAME may also be a variant, such as
+                  postgres.kill/late/noise/3. MODE may also be files, and --quick is a fixed sample
+  --change KINDS  with --perturb: only these rows or kinds of change, such as removal or zone,clone`
 
-const FLAGS = ['quick', 'show', 'complete', 'rewrite', 'accept-worse', 'record', 'adopt', 'planted', 'help']
+const FLAGS = ['quick', 'show', 'complete', 'rewrite', 'accept-worse', 'record', 'adopt', 'planted', 'perturb', 'help']
 
 export function exitWithUsage(mistake) {
   console.error(`${mistake}\n\n${USAGE}`)
@@ -26,6 +29,7 @@ export function exitWithUsage(mistake) {
 export function readOptions() {
   const options = {
     mode: { type: 'string' },
+    change: { type: 'string' },
     skip: { type: 'string' },
     ...Object.fromEntries(FLAGS.map((name) => [name, { type: 'boolean' }])),
   }

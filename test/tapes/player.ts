@@ -5,7 +5,7 @@ import { sleep } from '#console/platform/time/wait'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { PUSHED, retime, type Deck, type Exchange, type Listener } from './deck'
 import { decodeError } from './errors'
-import { printLog } from './logs'
+import { KERNEL_LOG, printLog } from './logs'
 import { mapValues, type Sample, type Tape } from './tape'
 import { isError, Timeline } from './timeline'
 
@@ -53,6 +53,8 @@ export class Player implements Deck {
       const lines = this.#tape.logs[host]?.[file]
       return `@source file ${file}\n${lines ? printLog(lines, selection, Date.now()) : '@missing'}`
     })
+    const kernel = selection.skipsKernel ? undefined : this.#tape.logs[host]?.[KERNEL_LOG]
+    if (kernel) files.push(`@source kernel journal\n${printLog(kernel, selection, Date.now())}`)
     return files.join('\n')
   }
 

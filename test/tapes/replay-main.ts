@@ -1,14 +1,14 @@
 /** Replays the chosen tapes, prints the scorecard, and compares with the stored transcripts and baseline. */
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { Socket } from 'node:net'
 import path from 'node:path'
 import { present, toJson, truncate } from '#core/base'
 import { conclusionsOf } from './console'
+import { contradictionsIn } from './contradictions'
 import { renewExhibit } from './exhibits'
 import { grade, isWorse, type Grade } from './grade'
 import { MODES, modesOf, type Mode } from './modes'
 import { exitWithUsage, readOptions } from './options.mjs'
-import { replay, type Replay } from './replay'
+import { forbidConnections, replay, type Replay } from './replay'
 import { readBaseline, scorecardOf, writeBaseline, type Grades } from './scorecard'
 import { isChosen, SITUATIONS } from './situations'
 import { EXTENSION, FOLDERS, loadTape } from './tape'
@@ -51,15 +51,6 @@ const lateAgreements: boolean[] = []
 
 const tapeFile = (parent: string, name: string): string => path.join(parent, name + EXTENSION)
 const causeOf = (played: Replay | undefined) => played?.verdict.incidents[0]?.judgement.cause?.kind
-
-/** A driver would catch the error, so the attempt itself is the failure. */
-function forbidConnections(): void {
-  Socket.prototype.connect = () => {
-    const error = new Error('A replay opened a socket. Pass that client through platform/seam.ts.')
-    failures.push(String(error.stack))
-    throw error
-  }
-}
 
 function show(label: string, section: string, played: Replay): void {
   const requests = played.unrecorded.map((each) => truncate(each.replace(/\s+/g, ' '), SHOWN_CHARACTERS_MAX))
@@ -116,8 +107,11 @@ async function check(name: string): Promise<void> {
   if (watchedCause && replays.has('late')) lateAgreements.push(watchedCause === causeOf(replays.get('late')))
   if (options.complete && missing.size > 0) failures.push(`OUTDATED: ${name} lacks ${missing.size} requests.`)
   const isStorable = failures.length === failedBefore
-  // The transcript is stored even if the steps differ, because it shows where they part.
+  // The transcript is stored even if the steps differ or a card contradicts itself, because it shows how.
   compareSteps(name, replays)
+  for (const [mode, { snapshots }] of replays)
+    for (const { atMs, text } of contradictionsIn(snapshots))
+      failures.push(`CONTRADICTION: ${name}, ${mode}, at ${Math.round((atMs - tape.cues.fault) / 1_000)}s: ${text}.`)
   if (failures.length > failedBefore) failedTapes.add(name)
   if (!isRewriting || !isStorable) return
   if (isAdopting) renameSync(tapeFile(folder, name), tapeFile(FOLDERS.accepted, name))
@@ -157,7 +151,7 @@ for (const name of baseline.keys()) {
 }
 
 installVirtualTime()
-forbidConnections()
+forbidConnections((stack) => failures.push(stack))
 for (const name of names) if (isChosen(name, filters)) await check(name)
 report()
 process.exitCode = failures.length > 0 ? 1 : 0

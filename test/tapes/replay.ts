@@ -1,5 +1,6 @@
 /** Plays one tape to the real console. Needs virtual time. */
 import { existsSync, rmSync } from 'node:fs'
+import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { newMessages, type Evidence } from '#contract/diagnosis'
 import { truncate } from '#core/base'
@@ -30,6 +31,16 @@ export interface Replay {
   readonly unrecorded: readonly string[]
   /** What the console logged as errors. */
   readonly errors: readonly string[]
+  readonly notifications: readonly string[]
+}
+
+/** A driver would catch the error, so the attempt itself is the failure. */
+export function forbidConnections(onAttempt: (stack: string) => void): void {
+  Socket.prototype.connect = () => {
+    const error = new Error('A replay opened a socket. Pass that client through platform/seam.ts.')
+    onAttempt(String(error.stack))
+    throw error
+  }
 }
 
 async function verdictOf({ call }: TapeConsole, snapshot: Snapshot, faultMs: number): Promise<Verdict> {
@@ -46,6 +57,7 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
   const transcript = new Transcript(tape.cues.fault)
   const snapshots: Snapshot[] = []
   const errors: string[] = []
+  const notifications: string[] = []
   let verdict: Verdict | undefined
   connectDeck(player)
   resetPhases()
@@ -72,6 +84,7 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
       transcript.add(verdictMs, 'console', 'is graded')
     }
     await running.service.stop()
+    notifications.push(...running.notifications)
     overrunMs = endMs - toMs
   }
   const unrecorded = [...player.unrecorded]
@@ -82,6 +95,7 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
     transcript: transcript.lines,
     unrecorded,
     errors,
+    notifications,
   }
 }
 

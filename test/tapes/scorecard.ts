@@ -10,7 +10,7 @@ const BASELINE = 'test/tapes/baseline.txt'
 const NOT_GRADED = '-'
 const COLUMNS = Object.keys(MODES) as Mode[]
 
-const row = (first: string, cells: readonly unknown[]): string =>
+export const tableRow = (first: string, cells: readonly unknown[]): string =>
   [first.padEnd(44), ...cells.map((cell) => String(cell).padEnd(11))].join(' ').trimEnd()
 
 export function readBaseline(): Grades {
@@ -25,21 +25,21 @@ export function readBaseline(): Grades {
 
 export function writeBaseline(grades: Grades): void {
   const rows = Array.from(grades, ([name, own]) =>
-    row(
+    tableRow(
       name,
       COLUMNS.map((mode) => own[mode] ?? NOT_GRADED),
     ),
   )
-  writeFileSync(BASELINE, `${[row('tape', COLUMNS), ...rows.sort()].join('\n')}\n`)
+  writeFileSync(BASELINE, `${[tableRow('tape', COLUMNS), ...rows.sort()].join('\n')}\n`)
 }
 
 export function scorecardOf(grades: Grades): string {
   const count = (mode: Mode, grade: Grade): number => [...grades.values()].filter((own) => own[mode] === grade).length
   const rows = COLUMNS.map((mode) =>
-    row(
+    tableRow(
       MODES[mode],
       GRADES.map((grade) => count(mode, grade)),
     ),
   )
-  return [row(`${grades.size} tapes`, GRADES), ...rows].join('\n')
+  return [tableRow(`${grades.size} tapes`, GRADES), ...rows].join('\n')
 }

@@ -7,7 +7,7 @@ import { failedLoginsIn, type Snapshot } from './console'
 /** Matches a count or duration, but no part of a name or address. */
 const QUANTITY = /(?<![\w.:/-])\d[\d,]*(\.\d+)?(?![\w:/]|\.\d)( (ms|s|min|h|[kKMG]?i?B)\b)?/g
 
-const withoutQuantities = (text: string): string => text.replace(QUANTITY, '#')
+export const withoutQuantities = (text: string): string => text.replace(QUANTITY, '#')
 const listed = (...parts: unknown[]): string => parts.filter(Boolean).join(', ')
 
 function describeLoss({ verdict, count, unit, isLowerBound, atMostBytes, state, member }: JudgedLoss): string {
