@@ -54,7 +54,7 @@ export const diagnosisSchema = v.object({
   chain: v.array(linkSchema),
   unread: v.array(unreadSchema),
   savedLines: v.number(),
-  /** Only while no cause is known: the members that have logged something new. */
+  /** Only while no cause is known: the members whose log says why they ended or did not start. */
   quotedNodeIds: v.exactOptional(v.array(v.string())),
 })
 export type Diagnosis = v.InferOutput<typeof diagnosisSchema>
@@ -74,6 +74,13 @@ export interface QuotedLine extends LogEntry {
   readonly member: string
 }
 
+/**
+ * What ties a message to the symptom, the strongest first: it failed a start, it ended the process, or it is the error
+ * that clients or replicas keep getting.
+ */
+export const QUOTATION_LINKS = ['start', 'end', 'clients', 'replicas'] as const
+export type QuotationLink = (typeof QUOTATION_LINKS)[number]
+
 /** A message that is new or surging on an affected member. */
 export interface Quotation {
   /** Of its first occurrence. */
@@ -82,10 +89,8 @@ export interface Quotation {
   readonly count: number
   /** The log grew faster than it was read, so there were more. */
   readonly isLowerBound: boolean
-  /** It reports no fault, and so never stands in for the cause. */
-  readonly isRoutine?: true
-  /** A running member began to log it after the former leader failed, so it never stands in for the cause. */
-  readonly isAfterFailover?: true
+  /** Omitted for a clue, which never stands in for the cause. */
+  readonly link?: QuotationLink
   readonly lastAtMs: number
 }
 

@@ -4,9 +4,18 @@ import type { LocalizedMessage } from '#core/observe'
 import { formatNames } from '#core/observe/message-builders'
 import { formatBytes, formatDuration } from '#core/observe/messages'
 import { personOf } from './approvals'
-import { newMessages, type CountedLine, type Evidence } from './diagnosis'
+import { newMessages, QUOTATION_LINKS, type CountedLine, type Evidence } from './diagnosis'
 import type { Incident } from './incidents'
-import type { DurationBounds, JudgedCause, JudgedLoss, Judgement, TakenAction, WriteImpact } from './judgement'
+import {
+  CLAIMS,
+  type DurationBounds,
+  type JudgedCause,
+  type JudgedLoss,
+  type Judgement,
+  type Proof,
+  type TakenAction,
+  type WriteImpact,
+} from './judgement'
 import { judgementMessage as message } from './judgement-messages'
 import { entryText } from './logs'
 
@@ -106,7 +115,7 @@ function lossContent(loss: JudgedLoss | null): Content {
   }
 }
 
-function repairContent({ toRepair: pending, cause, writes, lostWrites }: Judgement): Content {
+function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPresent, proofs }: Judgement): Content {
   const [first] = pending
   const isUnobserved = cause?.kind === 'not-observed' && writes.state === 'unknown'
   if (first === undefined && isUnobserved) return { value: message('field.unknown') }
@@ -114,7 +123,11 @@ function repairContent({ toRepair: pending, cause, writes, lostWrites }: Judgeme
   const isWiped = lostWrites?.verdict === 'lost' && lostWrites.member === null && lostWrites.count === null
   if (first === undefined && (writes.state === 'stopped' || isWiped))
     return { value: message('field.unknown'), tone: 'none' }
-  if (first === undefined) return { value: message('field.repair.none'), tone: 'none' }
+  if (first === undefined) {
+    const isProven = proofs?.toRepair.length !== 0
+    const key = isFaultPresent ? 'field.repair.fault' : isProven ? 'field.repair.none' : 'field.unknown'
+    return { value: message(key), tone: 'none' }
+  }
   const alike = pending.filter(({ state }) => state === first.state)
   const others = pending.filter(({ state }) => state !== first.state)
   return {
@@ -127,22 +140,25 @@ function repairContent({ toRepair: pending, cause, writes, lostWrites }: Judgeme
 const UNEXPLAINED_KINDS = ['gone', 'exited', 'start-failed', 'client-writes-failing']
 const QUOTED_CHARACTERS_MAX = 240
 
-/** Returns the quotation that stands in for an unknown cause. */
-export const causeQuotation = (
+/** Returns the quotation that stands in for an unknown cause. Only one with a link to the symptom does. */
+export function causeQuotation(
   cause: JudgedCause | null,
   evidence: Evidence | null | undefined,
-): CountedLine | undefined =>
-  evidence?.quotations && (cause === null || UNEXPLAINED_KINDS.includes(cause.kind))
-    ? newMessages(evidence).find(({ isRoutine, isAfterFailover }) => !isRoutine && !isAfterFailover)
-    : undefined
+): CountedLine | undefined {
+  if (cause !== null && !UNEXPLAINED_KINDS.includes(cause.kind)) return undefined
+  const lines = newMessages(evidence)
+  return QUOTATION_LINKS.map((link) => lines.find((each) => each.link === link)).find(Boolean)
+}
 
 const quoted = (line: CountedLine): LocalizedMessage =>
   message('field.cause.quotation', { text: truncate(entryText(line), QUOTED_CHARACTERS_MAX) })
 
 function causeContent(cause: JudgedCause | null, evidence: Evidence | null | undefined): Content {
   const line = causeQuotation(cause, evidence)
-  if (line) return { value: quoted(line), detail: message('field.cause.quoted-from', { name: line.member }) }
-  const lastWords = cause?.kind === 'crashed' && causeQuotation(null, evidence)
+  if (line?.link)
+    return { value: quoted(line), detail: message(`field.cause.link.${line.link}`, { name: line.member }) }
+  const lastWords =
+    cause?.kind === 'crashed' && newMessages(evidence).find(({ link }) => link === 'start' || link === 'end')
   return { value: cause?.sentence ?? message('field.unknown'), ...(lastWords && { detail: quoted(lastWords) }) }
 }
 
@@ -159,6 +175,33 @@ export function incidentFields(judgement: Judgement, nowMs: number, evidence?: E
     { id: 'lost-writes', label: message('field.loss'), ...lossContent(lostWrites) },
     { id: 'to-repair', label: message('field.repair'), ...repairContent(judgement) },
   ]
+}
+
+const CLAIM_LABELS = {
+  title: 'field.title',
+  cause: 'field.cause',
+  writes: 'field.writes',
+  loss: 'field.loss',
+  toRepair: 'field.repair',
+} as const
+
+/** Returns the proofs of each claim that has any. With `evidence`, a quoted cause has its line. */
+export function proofRows(
+  { proofs, cause }: Judgement,
+  evidence?: Evidence | null,
+): { readonly claim: (typeof CLAIMS)[number]; readonly label: LocalizedMessage; readonly proofs: readonly Proof[] }[] {
+  const line = causeQuotation(cause, evidence)
+  const ofLine = line?.link && {
+    clusterId: line.clusterId,
+    atMs: line.atMs,
+    sentence: message('proof.linked', { linkKey: `field.cause.link.${line.link}`, name: line.member }),
+    lineIds: [line.id],
+  }
+  return CLAIMS.map((claim) => ({
+    claim,
+    label: message(CLAIM_LABELS[claim]),
+    proofs: [...(proofs?.[claim] ?? []), ...(claim === 'cause' && ofLine ? [ofLine] : [])],
+  })).filter((row) => row.proofs.length > 0)
 }
 
 /** Their titles take the subject as their object. Others have one, as "Terminate a session" does. */

@@ -110,6 +110,22 @@ export interface TakenAction {
   readonly state: string
 }
 
+/** An observation, or the log lines, on which a claim rests. */
+export interface Proof {
+  readonly clusterId: string
+  /** Null for the latest polls, or for a statement about the whole incident. */
+  readonly atMs: number | null
+  readonly sentence: LocalizedMessage
+  /** Only those who may read the incident's evidence get the lines themselves. */
+  readonly lineIds: readonly string[]
+}
+
+export const CLAIMS = ['title', 'cause', 'writes', 'loss', 'toRepair'] as const
+export type Proofs = Readonly<Record<(typeof CLAIMS)[number], readonly Proof[]>>
+
+export const mapClaims = <Value>(map: (claim: keyof Proofs) => Value): Record<keyof Proofs, Value> =>
+  Object.fromEntries(CLAIMS.map((claim) => [claim, map(claim)])) as Record<keyof Proofs, Value>
+
 export interface Judgement {
   /** That of the worst effect so far. */
   readonly severity: Severity
@@ -121,6 +137,10 @@ export interface Judgement {
   /** Null if nothing put data at stake. */
   readonly lostWrites: JudgedLoss | null
   readonly toRepair: readonly PendingRepair[]
+  /** The incident's fault is still there, whether or not a member needs a repair. */
+  readonly isFaultPresent?: true
+  /** A claim without a proof is unknown. Absent in the recordings and responses of earlier releases. */
+  readonly proofs?: Proofs
   /** Null if nothing is left to do. */
   readonly nextStep: NextStep | null
   /** How often the fault has returned, from 1. */

@@ -48,6 +48,8 @@ export interface LogEntry {
   readonly isClientText: boolean
   /** A line of the kernel that concerns neither the member nor its disks, memory or network link. */
   readonly isUnrelated?: true
+  /** The line is about one of Quorate's own connections or requests, and so is no evidence against the cluster. */
+  readonly isOfQuorate?: true
 }
 
 /** The time given to the lines of a pasted log that has none. It is never shown. */

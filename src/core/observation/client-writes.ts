@@ -33,6 +33,8 @@ export interface ClientFailure {
   readonly earlierPerSecond?: number
   /** The errors began before the first poll. The log dates them, and the counters show earlier commits. */
   readonly hadCommits?: true
+  /** The errors are rejected logins. */
+  readonly isOfLogins?: true
 }
 
 export interface ClientWrites {

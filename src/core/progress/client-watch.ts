@@ -268,7 +268,7 @@ export class ClientWatch {
   }
 
   #describe({ surge, code }: OpenFailure): ClientFailure {
-    const { key, source, sinceMs, earlierRate, isFromStart } = surge
+    const { key, kind, source, sinceMs, earlierRate, isFromStart } = surge
     const onsetMs = isFromStart && source === 'logged' ? this.#onsets?.get(key) : undefined
     // The latest periods may hold the recovery, which must not lower the severity just before the end.
     const settled = this.#periods.filter(({ fromMs }) => fromMs > sinceMs).slice(-PERIODS.earlier, -ENDS_AFTER.writes)
@@ -278,6 +278,7 @@ export class ClientWatch {
       errorsPerSecond: rounded(this.#errorRate(surge, ENDS_AFTER.noErrors)),
       writesPerSecond: rounded(rateOf(settled, writesIn)),
       ...(earlierRate !== undefined && { earlierPerSecond: rounded(earlierRate) }),
+      ...(kind === 'login' && { isOfLogins: true }),
       // Conflicts may have been there beside the commits.
       ...(onsetMs !== undefined && key !== FAILED_WRITES && this.#hadCommits && { hadCommits: true }),
     }

@@ -14,8 +14,9 @@ import { areTranslations, isTranslations } from '#core/base'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import type { Incident } from '#contract/incidents'
-import type { Judgement, NextStep } from '#contract/judgement'
+import { mapClaims, type Judgement, type NextStep } from '#contract/judgement'
 import { commandOf } from '#contract/judgement-command'
+import { proofRows } from '#contract/judgement-fields'
 import type { Run } from '#contract/plans'
 import { formatInEnglish } from '#console/engines/messages'
 
@@ -70,8 +71,8 @@ function publicLine(line: QuotedLine) {
 }
 
 function publicQuotation(line: CountedLine) {
-  const { novelty = null, count = null, isLowerBound = false, lastAtMs = null, isClientText } = line
-  return { ...publicLine(line), novelty, count, isLowerBound, lastAtMs, isClientText }
+  const { novelty = null, count = null, isLowerBound = false, lastAtMs = null, isClientText, link = null } = line
+  return { ...publicLine(line), novelty, count, isLowerBound, lastAtMs, isClientText, link }
 }
 
 function publicDiagnosis({ quotedNodeIds: _internal, ...diagnosis }: Diagnosis, evidence: Evidence | undefined) {
@@ -80,9 +81,10 @@ function publicDiagnosis({ quotedNodeIds: _internal, ...diagnosis }: Diagnosis, 
     cause: rootCauseOf(diagnosis)?.kind ?? 'unknown',
     summary: diagnosisMessages(diagnosis).map(formatInEnglish).join(' '),
     ...diagnosis,
-    chain: diagnosis.chain.map(({ sentence, lineIds, ...link }) => ({
+    chain: diagnosis.chain.map(({ sentence, lineIds, observations = [], ...link }) => ({
       ...link,
       sentence: formatInEnglish(sentence),
+      observations: observations.map((each) => ({ atMs: each.atMs, text: formatInEnglish(each.sentence) })),
       ...(evidence && { lines: quote(lineIds) }),
     })),
     ...(evidence && {
@@ -90,6 +92,18 @@ function publicDiagnosis({ quotedNodeIds: _internal, ...diagnosis }: Diagnosis, 
       otherErrors: quote(evidence.unrecognisedIds),
     }),
   }
+}
+
+function publicProofs(judgement: Judgement, evidence: Evidence | undefined) {
+  const rows = proofRows(judgement, evidence)
+  return mapClaims((claim) =>
+    (rows.find((row) => row.claim === claim)?.proofs ?? []).map(({ clusterId, atMs, sentence, lineIds }) => ({
+      clusterId,
+      atMs,
+      text: formatInEnglish(sentence),
+      ...(evidence && { lines: quotedLines(evidence, lineIds).map(publicLine) }),
+    })),
+  )
 }
 
 /** `cause` and `lostWrites` are older keys of an incident, so the judgement's have other names. */
@@ -134,6 +148,8 @@ export const publicIncident = (
   ...incident,
   diagnosis: incident.diagnosis ? publicDiagnosis(incident.diagnosis, evidence) : null,
   ...publicJudgement(judgement, incident.id, nameOf),
+  isFaultPresent: judgement.isFaultPresent === true,
+  proofs: publicProofs(judgement, evidence),
   isRecovering: incident.isRecovering === true,
   cluster: nameOf(incident.clusterId),
   what: incident.what.map(formatInEnglish).join(' '),

@@ -11,8 +11,8 @@ import {
   type Diagnosis,
   type Evidence,
 } from '#contract/diagnosis'
-import { causeSentence, type JudgedCause } from '#contract/judgement'
-import { causeQuotation } from '#contract/judgement-fields'
+import { causeSentence, type JudgedCause, type Judgement, type Proof } from '#contract/judgement'
+import { causeQuotation, proofRows } from '#contract/judgement-fields'
 import { entryText, isUndated } from '#contract/logs'
 import { oneLine, truncate } from '#core/base'
 import { formatTimeOfDay } from '#core/observe'
@@ -28,6 +28,9 @@ export const paragraph = (title: string, lines: readonly string[]): string[] =>
 
 const formatLine = (line: CountedLine): string =>
   `${[isUndated(line.atMs) ? '' : formatTimeOfDay(line.atMs), line.member, line.program, countLabel(line)].join(' ').trim()}: ${entryText(line)}`
+
+const formatObservation = ({ atMs, sentence }: Pick<Proof, 'atMs' | 'sentence'>): string =>
+  `${atMs === null || isUndated(atMs) ? '' : formatTimeOfDay(atMs)} ${formatInEnglish(sentence)}`.trim()
 
 /** A stack trace would fill the screen. `--evidence` shows all that is saved of it. */
 const DETAIL_CHARACTERS_MAX = 300
@@ -46,6 +49,7 @@ export const formatDiagnosis = (
       : wrapped(`  ${oneLine(formatInEnglish(causeSentence(cause)))}`, 2)),
     ...diagnosis.chain.flatMap((link, at) => [
       ...wrapped(`  ${at + 1}. ${oneLine(formatInEnglish(link.sentence))}`, 5),
+      ...indented((link.observations ?? []).map(formatObservation)),
       ...quote(quotedLines(evidence, link.lineIds)),
       ...indented(quotedSessions(evidence, link)),
     ]),
@@ -61,14 +65,17 @@ export const formatDiagnosis = (
   ),
 ]
 
-export const formatEvidence = (evidence: Evidence): string[] => [
+export const formatEvidence = (judgement: Judgement, evidence: Evidence): string[] => [
   ...paragraph(
-    'Saved state',
-    indented(
-      evidence.members
-        .flatMap(savedFacts)
-        .map(({ atMs, sentence }) => `${formatTimeOfDay(atMs)} ${formatInEnglish(sentence)}`),
-    ),
+    formatInEnglish({ key: 'field.proofs', parameters: {} }),
+    proofRows(judgement, evidence).flatMap(({ label, proofs }) => [
+      `  ${formatInEnglish(label)}`,
+      ...proofs.flatMap((each) => [
+        ...indented([formatObservation(each)]),
+        ...quote(quotedLines(evidence, each.lineIds)),
+      ]),
+    ]),
   ),
+  ...paragraph('Saved state', indented(evidence.members.flatMap(savedFacts).map(formatObservation))),
   ...paragraph('Saved log lines', quote(quotedLines(evidence), Infinity)),
 ]

@@ -53,7 +53,7 @@ async function show(context: Context<Flags>, typed?: string): Promise<Outcome> {
     const all = showsAll && evidence
     const text = [
       formatIncident(found, nameOf, evidence, verbose ?? !isFitted(), recording?.toMs),
-      ...(all ? formatEvidence(all) : []),
+      ...(all ? formatEvidence(found.judgement, all) : []),
     ].join('\n\n')
     return printed(text, EXIT.ok, { incident, ...(all && { evidence: inEnglish(all.members) }) })
   }

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { ROLES } from '#contract/access'
 import { clusterId, timeMs } from '#contract/fields'
 import { diagnosisSchema } from '#contract/diagnosis'
+import { mapClaims } from '#contract/judgement'
 import { INCIDENTS_LISTED_MAX } from '#contract/incidents'
 import { MEMBER_LABELS } from '#contract/roster'
 import { SITE_LIMITS, siteAddressSchema } from '#contract/sites'
@@ -132,6 +133,7 @@ const step = v.looseObject({
   member: v.nullable(member),
   action: v.looseObject({ kind: text(32) }),
 })
+const proofs = v.array(v.object({ clusterId, atMs: v.nullable(number), sentence: message, lineIds: v.array(id) }))
 const judgement = v.looseObject({
   severity: v.picklist(['info', 'warning', 'critical']),
   title: message,
@@ -139,6 +141,7 @@ const judgement = v.looseObject({
   writes: v.looseObject({ state: text(32), downtime: v.nullable(v.object({ atLeastMs: number, atMostMs: number })) }),
   lostWrites: v.nullable(v.looseObject({ verdict: text(32), member: v.nullable(member) })),
   toRepair: v.array(member),
+  proofs: v.exactOptional(v.object(mapClaims(() => proofs))),
   nextStep: v.nullable(v.looseObject({ ...step.entries, wayOut: v.exactOptional(step) })),
   actions: v.array(v.looseObject({ atMs: number, title: translations })),
 })

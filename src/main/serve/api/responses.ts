@@ -154,6 +154,11 @@ export const RESOURCES = {
       ),
       'Null if nothing is left to do.',
     ),
+    isFaultPresent: described(v.boolean(), 'The fault is still there, even if `toRepair` is empty.'),
+    proofs: described(
+      object,
+      'What each of `title`, `cause`, `writes`, `loss` and `toRepair` rests on: a list of `clusterId`, `atMs` and `text`, with `lines` for those who may read logs.',
+    ),
     occurrences: described(v.number(), 'How often the fault has occurred.'),
     actions: v.array(
       v.looseObject({

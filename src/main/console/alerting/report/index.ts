@@ -113,7 +113,10 @@ function renderDiagnosis({
     )
   const links = diagnosis.chain.map((link) => {
     const sessions = quotedSessions(evidence, link).map((each) => html`<p class="note"><code>${each}</code></p>`)
-    return html`<li>${formatMessages([link.sentence])}${quote(quotedLines(evidence, link.lineIds))}${sessions}</li>`
+    const observations = (link.observations ?? []).map(
+      ({ atMs, sentence }) => html`<p class="note">${formatTimeOfDay(atMs)} ${formatMessages([sentence])}</p>`,
+    )
+    return html`<li>${formatMessages([link.sentence])}${observations}${quote(quotedLines(evidence, link.lineIds))}${sessions}</li>`
   })
   const quotations = quote(newMessages(evidence))
   const unread = diagnosis.unread.map(

@@ -73,6 +73,8 @@ export interface CapturedMember extends SavedMember {
   readonly logSpan: readonly [number, number] | null
   /** Lines from before that span show that its log would tell of a shutdown. Absent: they were not read. */
   readonly loggedEarlier?: boolean
+  /** What its clients have failed to do, as the polls have measured it. */
+  readonly clientsFail?: 'logins' | 'requests'
   readonly hostSilentAtMs: number | null
   readonly sockets: Sockets | null
   readonly counters?: readonly SavedCounter[]
@@ -101,6 +103,8 @@ export interface Capture {
   readonly untilMs?: number
   /** The fault may be older than `sinceMs`, because Quorate had only just begun to watch. */
   readonly isOnsetUnseen?: boolean
+  /** The symptom is a surge of errors in log files, which no poll has measured. */
+  readonly isFromFiles?: true
   /** Only if it was reopened: the causes of its earlier failures. */
   readonly earlier?: readonly CauseLink[]
   /** The start is from the evidence on unobserved time. */

@@ -1,7 +1,7 @@
 /** Joins the findings about all members into one chain. A pure function of the capture, so that it can be replayed. */
 import { isDeepStrictEqual } from 'node:util'
 import type { CauseLink, Diagnosis, UnreadSource } from '#contract/diagnosis'
-import { errorFieldsOf, speaksOfFailure, templateOf } from '#core/evidence'
+import { templateOf } from '#core/evidence'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type Capture } from './capture'
@@ -22,9 +22,9 @@ import {
   type Finding,
   type Member,
 } from './finding'
-import { isError, isOfClient, recognise, type Line } from './lines'
+import { recognise, type Line } from './lines'
 import { isPresent } from './presence'
-import { GIVE_UP_MS, quotationsOf, SERIOUS_DOUBT, type Quoted } from './quotations'
+import { quotationsOf, type Quoted } from './quotations'
 import { sentenceOf } from './sentence'
 import { symptomsOf } from './symptoms'
 import { COMMON_ERRORS, NETWORK_KINDS, systemErrorOf } from './system-errors'
@@ -119,41 +119,12 @@ export function unreadOf({ members }: Pick<Capture, 'members'>): UnreadSource[] 
   )
 }
 
-/** Returns the words that name what a text is about. Short words, and those that any failure has, name nothing. */
-const subjectsOf = (text: string): string[] =>
-  (text.toLowerCase().match(/[a-z]{7,}/g) ?? []).filter(
-    (word) => !/^(directory|database|process|service|\w+ing)$/.test(word) && !speaksOfFailure({ message: word }),
-  )
-
-/** A start may log its reason at a lower level, and then give up with a fatal line on the same subject. */
-function reasonFor(quoted: Quoted, quotations: readonly Quoted[]): Quoted {
-  const { line, member } = quoted
-  if (line.severity !== 'fatal' || line.phase !== 'down' || systemErrorOf(line)) return quoted
-  const subjects = [line.message, ...errorFieldsOf(line)].flatMap(subjectsOf)
-  const previous = between(member.lines, line.atMs - GIVE_UP_MS, line.atMs).findLast(
-    (each) =>
-      each.severity !== 'fatal' &&
-      speaksOfFailure(each) &&
-      subjectsOf(each.message).some((word) => subjects.includes(word)),
-  )
-  return quotations.find((each) => each.line.id === previous?.id) ?? quoted
-}
-
-/** Names a common system error in a quotation that is decisive: a member's last words, or a recurring network error. */
-function quotedCause(quotations: readonly Quoted[], incident: Case): Finding[] {
-  const plausible = quotations.filter(({ doubt, line }) => doubt < SERIOUS_DOUBT && !isOfClient(line))
-  const error = plausible.find(({ line }) => isError(line))
-  const decisive = error ? reasonFor(error, plausible) : plausible[0]
-  const kind = decisive && systemErrorOf(decisive.line)
+/** Names a common system error in a quotation that is linked to the symptom. */
+function quotedCause([decisive]: readonly Quoted[]): Finding[] {
+  const kind = decisive && decisive.link !== 'clients' && systemErrorOf(decisive.line)
   if (!kind || !COMMON_ERRORS.includes(kind)) return []
-  const { member, line, count } = decisive
-  const isFatal = line.phase === 'down' || (member.downtime !== null && line.severity === 'fatal' && line.kind === null)
-  const breaksLinks =
-    NETWORK_KINDS.includes(kind) &&
-    count > 1 &&
-    !shows(incident, 'down') &&
-    shows(incident, 'replication', 'network', 'leadership')
-  return isFatal || breaksLinks ? [cause(kind, member, line.atMs, line)] : []
+  const { member, line, link } = decisive
+  return link !== 'replicas' || NETWORK_KINDS.includes(kind) ? [cause(kind, member, line.atMs, line)] : []
 }
 
 /** Returns the failed starts of the incident's members that no finding states yet. */
@@ -189,8 +160,8 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const unstarted = unexplainedStartsIn(found)
   const isOpen = (member: Member): boolean => !hasCause(found) || unstarted.includes(member)
   const quoted = members.some(isOpen) ? quotationsOf(inCluster(capture.clusterId), incident) : []
-  const quotations = quoted.filter(({ isAfterFailover, member }) => !isAfterFailover && isOpen(member))
-  const own = [...found, ...(lostStores.length > 0 ? [] : quotedCause(quotations, incident))]
+  const quotations = quoted.filter(({ link, member }) => link !== undefined && isOpen(member))
+  const own = [...found, ...(lostStores.length > 0 ? [] : quotedCause(quotations))]
   const ownCause = own.find(({ isCause }) => isCause)
   const dependents = members.filter(({ clusterId }) => lostStores.every((store) => store.clusterId !== clusterId))
   // The failure of a host is one incident for all its clusters.
@@ -231,8 +202,8 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const failedStarts = failedStartsOf(inCluster(capture.clusterId), causes, incident)
   const links = [...(capture.earlier ?? []), ...linksOf([...settled, ...failedStarts, ...consequences])]
   const isUnexplained = (member: Member): boolean => !isExplained || unexplainedStartsIn(causes).includes(member)
-  const quotedNodeIds = quotations.flatMap(({ doubt, line, member }) =>
-    doubt === 0 && !isOfClient(line) && isUnexplained(member) ? member.nodeId : [],
+  const quotedNodeIds = quotations.flatMap(({ link, member }) =>
+    (link === 'start' || link === 'end') && isUnexplained(member) ? member.nodeId : [],
   )
   // An earlier cause that recurs is listed once.
   const isRepeated = ({ sentence }: CauseLink, at: number): boolean =>

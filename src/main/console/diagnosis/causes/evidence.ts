@@ -6,7 +6,6 @@ import { redactSavedEntry } from '../logs/redact'
 import type { Capture, CapturedMember } from './capture'
 import { entryOfCounter } from './counters'
 import { quotationsIn, type Tables } from './diagnose'
-import { isRoutine } from './quotations'
 
 export async function tablesFor({ members }: Capture): Promise<Tables> {
   const load = async (engine: string) => [engine, (await engineOf({ engine })?.loadCauses?.())?.CAUSES] as const
@@ -27,17 +26,16 @@ export async function evidenceOf(capture: Capture, { chain }: Diagnosis): Promis
   const quoted = quotationsIn(capture, await tablesFor(capture))
   return {
     members: await Promise.all(capture.members.map(shownOf)),
-    quotations: quoted.map(({ lineId, novelty, count, isLowerBound, lastAtMs, line, member, isAfterFailover }) => ({
+    quotations: quoted.map(({ lineId, novelty, count, isLowerBound, lastAtMs, link }) => ({
       lineId,
       novelty,
       count,
       isLowerBound,
       lastAtMs,
-      ...(isRoutine(line, member) && { isRoutine: true }),
-      ...(isAfterFailover && { isAfterFailover }),
+      ...(link && { link }),
     })),
     unrecognisedIds: quoted
       .map(({ lineId }) => lineId)
-      .filter((id) => !chain.some(({ lineIds }) => lineIds.includes(id))),
+      .filter((id) => !chain.some(({ kind, lineIds }) => kind !== 'start-failed' && lineIds.includes(id))),
   }
 }

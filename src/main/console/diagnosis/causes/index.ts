@@ -376,6 +376,7 @@ export class Causes {
       if (member === undefined && members.length < LIMITS.membersMax) members.push(now)
       if (member === undefined) continue
       member.host = now.host
+      if (now.clientsFail) member.clientsFail = now.clientsFail
       // The first downtime counts. It may be from before this console's start.
       const { downtime } = member
       if (downtime === null || downtime.downAtMs === now.downtime?.downAtMs) member.downtime = now.downtime
@@ -412,7 +413,8 @@ export class Causes {
   #membersOf(clusterId: string, { sinceMs, untilMs }: Incident): OpenMember[] {
     const { members = [], engine = '' } = this.#ports.cluster(clusterId) ?? {}
     return members.map(({ id: nodeId, name }) => {
-      const { downtime } = this.#sightings.get(clusterId)?.members.get(nodeId) ?? {}
+      const { downtime, observation } = this.#sightings.get(clusterId)?.members.get(nodeId) ?? {}
+      const failure = observation?.clientWrites?.failure
       const isDuring =
         downtime &&
         downtime.downAtMs <= (untilMs ?? Infinity) &&
@@ -425,6 +427,7 @@ export class Causes {
         host: this.#ports.hostOf(clusterId, nodeId),
         wasLeader: hasLedBetween(this.#ports.leadership(clusterId), nodeId, sinceMs - TIMING.shutdownMs, sinceMs),
         downtime: isDuring ? downtime : null,
+        ...(failure && { clientsFail: failure.isOfLogins ? 'logins' : 'requests' }),
         lines: [],
         hostStates: [],
         sessions: null,

@@ -149,7 +149,7 @@ test('a failed start is quoted in place of the shutdown before it, and only to t
     actions: [],
   } as never
   expect(fieldRows(judgement, 0, formatInEnglish, evidence)).toEqual([
-    ['Cause', '“files are incompatible” (quoted from the log of n1)'],
+    ['Cause', '“files are incompatible” (logged by n1 as the start failed)'],
   ])
   expect(visibleEvidence(evidence, () => false).quotations).toEqual([])
 })
@@ -257,65 +257,68 @@ test('earlier complaints crowd out neither the reason for a fatal error, nor an 
   }
 })
 
-test.each([
-  ['Diskless rdb transfer, done reading from pipe, 1 replicas still up.', false],
-  ['Setting secondary replication ID to 3af8, valid up to offset: 5960.', false],
-  ['CONFIG REWRITE executed with success.', false],
-  ['AOF write error looks solved, Redis can write again.', false],
-  ['WARNING: the new maxmemory value is smaller than the current memory usage.', true],
-  ['Failed to load the module.', true],
-])('the warning "%s" stands in for the cause: %s', async (text, isCause) => {
-  const { evidence, quoted } = await explain([[0, `7:M 09 Sep 2001 01:46:40.000 # ${text}`]], {
-    member: { engine: 'redis' },
+describe('a new line stands in for the cause only through a link to the symptom', () => {
+  const STARTING = 'LOG:  starting PostgreSQL 18'
+  const LOGIN = (user: string) => `FATAL:  password authentication failed for user "${user}"`
+  const RESET = 'LOG:  could not receive data from client: Connection reset by peer'
+  const SLOT = 'FATAL:  could not start WAL streaming: ERROR:  replication slot "a" does not exist'
+  const LAGGING = { codes: ['member-stalled'] }
+  const LOCKED_OUT = { member: { clientsFail: 'logins' } } as const
+
+  test.each<[string, Log, Setup, string | undefined]>([
+    ['a fatal line with which the process ended', [[0, 'PANIC:  odd']], DOWN, 'end'],
+    ['a fatal line that the process outlived', [[-10, 'FATAL:  odd']], DOWN, undefined],
+    ['an error shortly before a kill', [[-1, 'ERROR:  odd']], DOWN, undefined],
+    ['the end of one session before a kill', [[-1, '[9] app@shop FATAL:  odd']], DOWN, undefined],
+    [
+      'a fatal line of another process',
+      [
+        [-50, `[7] ${READY}`],
+        [-1, '[9] FATAL:  odd'],
+      ],
+      DOWN,
+      undefined,
+    ],
+    ['a fatal line of a running member', [[0, 'FATAL:  odd']], {}, undefined],
+    ['the last words of a start', [...STOP, [5, `${STARTING}\nFATAL:  odd`]], DOWN, 'start'],
+    ['the warning of a start that was killed', [...STOP, [5, `${STARTING}\nWARNING:  this may fail`]], DOWN, undefined],
+    ['a write that keeps failing', series(0, 30, TIMEOUT), {}, 'clients'],
+    ['a write that failed once', [[0, TIMEOUT]], {}, undefined],
+    ['a write that keeps failing beside a member that is down', series(0, 30, TIMEOUT), DOWN, undefined],
+    ['a write that keeps failing while a replica lags', series(0, 30, TIMEOUT), LAGGING, undefined],
+    ['rejected logins that the polls have counted', series(0, 30, LOGIN('app')), LOCKED_OUT, 'clients'],
+    [
+      'rejected logins beside other errors',
+      series(0, 30, LOGIN('app')),
+      { member: { clientsFail: 'requests' } },
+      undefined,
+    ],
+    ['an error that replication keeps getting', series(0, 30, SLOT, 5), LAGGING, 'replicas'],
+    ['clients that keep hanging up while a replica lags', series(0, 30, RESET), LAGGING, undefined],
+  ])('%s', async (_, log, setup, link) => {
+    const { evidence, quoted } = await explain(log, setup)
+    expect(quoted).not.toEqual([])
+    expect(causeQuotation(null, evidence)?.link).toBe(link)
   })
-  expect(quoted).toHaveLength(1)
-  expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
-})
 
-test.each([
-  ['Partial resynchronization not possible (no cached master)', false],
-  ["Partial resynchronization not accepted: Replication ID mismatch (Replica asked for 'a1')", false],
-  ['Unable to partial resync with replica 10.0.0.2:6379 for lack of backlog (Replica request was: 7).', true],
-])('the notice "%s" stands in for the cause: %s', async (text, isCause) => {
-  const { evidence } = await explain([[0, `7:S 09 Sep 2001 01:46:40.000 * ${text}`]], { member: { engine: 'redis' } })
-  expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
-})
+  test('an error early in a start is passed over for its last words', async () => {
+    const { evidence } = await explain([...STOP, [1, `${STARTING}\nERROR:  no plugin`], [20, 'FATAL:  odd']], DOWN)
+    expect(causeQuotation(null, evidence)?.message).toBe('odd')
+  })
 
-test.each([
-  { name: 'before a failover', seconds: -1, setup: {}, isCause: true },
-  { name: 'long after a failover', seconds: 50, setup: {}, isCause: false },
-  { name: 'late, from the former leader', seconds: 50, setup: { member: { wasLeader: true } }, isCause: true },
-  { name: 'late, with a new stop of writes', seconds: 50, setup: { failingSinceMs: at(51) }, isCause: true },
-])('an error $name is quoted, and stands in for the cause: $isCause', async ({ seconds, setup, isCause }) => {
-  const peerLog: Log = [[5, 'LOG:  received promote request']]
-  const { quoted, evidence } = await explain([[seconds, 'ERROR:  odd']], { ...setup, peerLog })
-  expect(quoted).toMatchObject([{ message: 'odd' }])
-  expect(causeQuotation(null, evidence) !== undefined).toBe(isCause)
-})
+  test('earlier clues do not crowd out the linked line', async () => {
+    const clues = ['a', 'b', 'c', 'd'].map((each) => [0, `ERROR:  odd ${each}`] as const)
+    const { evidence } = await explain([...clues, ...series(1, 30, TIMEOUT)])
+    expect(causeQuotation(null, evidence)?.message).toContain('timeout')
+  })
 
-test('a later fault of the successor does not explain the failure of the leader that is down', async () => {
-  const successor: Log = [
-    [5, 'LOG:  received promote request'],
-    [40, 'ERROR:  odd'],
-  ]
-  const members = [
-    await memberOf('n1', [], { member: { downtime: DOWNTIME, wasLeader: true } }),
-    await memberOf('n2', successor, { member: { wasLeader: true } }),
-  ]
-  const { quoted, evidence } = await explain([], { members, nodeIds: ['n1', 'n2'] })
-  expect(quoted).toMatchObject([{ message: 'odd', member: 'n2' }])
-  expect(causeQuotation(null, evidence)).toBeUndefined()
-})
+  test('a clue does not change the step of a member that is down', async () => {
+    expect((await explain([[-1, 'ERROR:  odd']], DOWN)).diagnosis.quotedNodeIds).toBeUndefined()
+  })
 
-test('what a standby logs once its primary is gone does not explain the failover', async () => {
-  const peerLog: Log = [
-    [1, 'ERROR:  odd'],
-    [5, 'LOG:  received promote request'],
-  ]
-  const member = { downtime: DOWNTIME, wasLeader: true }
-  const { quoted, evidence } = await explain([], { member, peerLog, nodeIds: ['n1', 'n2'] })
-  expect(quoted).toMatchObject([{ message: 'odd', member: 'n2' }])
-  expect(causeQuotation(null, evidence)).toBeUndefined()
+  test("Quorate's own rejected logins are neither the cause nor a clue", async () => {
+    expect((await explain(series(0, 30, LOGIN('quorate')), LOCKED_OUT)).quoted).toEqual([])
+  })
 })
 
 test('an error that ended with a promotion does not explain a later failure of the new leader', async () => {
@@ -373,5 +376,14 @@ describe('a start that fails after the member has ended', () => {
     ]
     const { quoted } = await explain([...KILL, [20, STARTING], [26, 'FATAL:  no state']], { ...DOWN, peerLog })
     expect(quoted.map(({ message }) => message)).toEqual(['access denied for the copy', 'transfer ended', 'no state'])
+  })
+
+  test.each([
+    ['n1', 'access denied for the copy'],
+    ['n3', 'no state'],
+  ])("takes a peer's error about %s for its cause only if that names it", async (name, message) => {
+    const peerLog: Log = [[25, `WARNING:  access denied for the copy\nERROR:  transfer to ${name} ended`]]
+    const { evidence } = await explain([...KILL, [20, STARTING], [26, 'FATAL:  no state']], { ...DOWN, peerLog })
+    expect(causeQuotation(null, evidence)?.message).toBe(message)
   })
 })

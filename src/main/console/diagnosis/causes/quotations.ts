@@ -8,8 +8,8 @@ import { failedStartOf } from './failure'
 import { isLastingFault } from './faults'
 import { byTime, type Case, type Member } from './finding'
 import { isError, isOfClient, isOwn } from './lines'
+import { GIVE_UP_MS, isStartupAdvice, linkedAmong, namesMember } from './links'
 import { isOrderly, restartsOf, withPhases, type PhasedLine } from './phases'
-import { systemErrorOf } from './system-errors'
 
 export interface Quoted extends Quotation {
   readonly key: string
@@ -17,15 +17,15 @@ export interface Quoted extends Quotation {
   readonly line: PhasedLine
   /** The weight of the signs that the message is incidental. */
   readonly doubt: number
+  /** The message belongs to something other than the fault. */
+  readonly isBackground: boolean
 }
 
 const QUOTATIONS_MAX = 3
 /** From this count on, an everyday error may be the outage. */
 const FLOOD_COUNT_MIN = 10
 /** A message with this much more doubt than the best one is never the first quotation. */
-export const SERIOUS_DOUBT = 2
-/** A process that cannot go on after a failure says so within this time. */
-export const GIVE_UP_MS = 100
+const SERIOUS_DOUBT = 2
 
 /** A capture of an earlier release has only its saved lines. */
 const messagesOf = (member: Member, { sinceMs }: Case): Messages =>
@@ -64,26 +64,6 @@ const isPassing = (first: PhasedLine, { lastAtMs }: MessageCount, lines: readonl
   isOrderly(first) &&
   lines.some((line) => isOrderly(line) && line.atMs >= lastAtMs) &&
   (first.phase === 'stopping' || !isError(first) || first.kind === 'routine')
-
-/** A start that warns about its host, or about what may fail later, has not failed for that reason. */
-const isStartupAdvice = ({ phase, message }: PhasedLine): boolean =>
-  phase === 'down' && /^WARNING\b|\b(?:may|might) (?:fail|cause|lead to|result in)\b/.test(message)
-
-/** True for a recovery, or if a running member logged the line and only its level or wording suggests a fault. */
-export function isRoutine(line: PhasedLine, member: Member): boolean {
-  if (line.kind === 'routine' && line.clears !== undefined) return true
-  if (line.phase === 'down' || isError(line) || isOfClient(line) || carriesError(line)) return false
-  // A notice that the engine's table knows as routine may be worded like a failure.
-  if (speaksOfFailure(line)) return line.kind === 'routine' && line.severity === 'info'
-  if (line.kind !== null) return ['routine', 'ready', 'promoted'].includes(line.kind)
-  return (
-    member.table?.hasRoutineWarnings === true &&
-    line.severity === 'warning' &&
-    isOwn(line) &&
-    !/^warning\b/i.test(line.message) &&
-    systemErrorOf(line) === undefined
-  )
-}
 
 function doubtOf(line: PhasedLine, count: number, member: Member, incident: Case): number {
   const isEveryday = isOfClient(line) || line.kind === 'routine'
@@ -125,6 +105,8 @@ function novelOf(member: Member, members: readonly Member[], incident: Case, res
     if (!line || line.atMs > (incident.untilMs ?? Infinity) || isPassing(line, counted, lines)) return []
     // A running member gets over the errors that it merely notes.
     if (!isCandidate(line) && line.phase !== 'down') return []
+    // Only where Quorate cannot log in is its own connection the subject.
+    if (line.isOfQuorate && !incident.codes.includes('not-observed')) return []
     // systemd states no levels.
     if (line.program === 'systemd' && !speaksOfFailure(line)) return []
     const since = { count: count - earlyCount, spanMs: lastAtMs - Math.max(line.atMs, onsetMs) }
@@ -154,7 +136,8 @@ function novelOf(member: Member, members: readonly Member[], incident: Case, res
       (isOlder && isChatter) ||
       (novelty === 'new' && onPeers.has(key))
     const doubt = doubtOf(line, count, member, incident) + (isBackground ? SERIOUS_DOUBT : Number(isOlder))
-    return [{ lineId: firstId, novelty, count, isLowerBound: hasGaps && count > 1, lastAtMs, member, line, doubt, key }]
+    const isLowerBound = hasGaps && count > 1
+    return [{ lineId: firstId, novelty, count, isLowerBound, lastAtMs, member, line, doubt, isBackground, key }]
   })
 }
 
@@ -165,26 +148,6 @@ const leadsTo = ({ line, member }: Quoted, error: Quoted): boolean =>
   error.line.severity === 'fatal' &&
   error.line.atMs - line.atMs <= GIVE_UP_MS &&
   speaksOfFailure(line)
-
-/**
- * True if a running member began to log it once the former leader had failed: it is an effect of the failover, or a
- * later fault. A member that failed may give its reason late, and a new stop of writes may have a new cause.
- */
-function followsFailover({ line, member }: Quoted, members: readonly Member[], incident: Case): boolean {
-  const promotions = members.flatMap(({ lines }) =>
-    lines.flatMap(({ kind, atMs }) => (kind === 'promoted' && atMs >= incident.sinceMs ? atMs : [])),
-  )
-  const ends = members.flatMap(({ wasLeader, downtime }) =>
-    wasLeader && downtime ? downtime.downAtMs - TIMING.slackMs : [],
-  )
-  // If a leader has gone down, one that runs on is its successor.
-  const hasFailed = member.downtime !== null || (member.wasLeader && ends.length === 0)
-  if (promotions.length === 0 || hasFailed) return false
-  const settledMs = Math.min(...promotions) + TIMING.togetherMs
-  const stopMs = incident.failingSinceMs ?? 0
-  if (stopMs > settledMs && line.atMs >= stopMs - TIMING.togetherMs) return false
-  return line.atMs >= Math.min(settledMs, ...ends)
-}
 
 /** Returns the time from a member's first failed start to its last words, if it is still down. */
 function attemptsOf(member: Member, incident: Case): Period | undefined {
@@ -227,11 +190,22 @@ export function quotationsOf(members: readonly Member[], incident: Case): Quoted
   const attempts = affected.flatMap((member) => attemptsOf(member, incident) ?? [])
   const peers = members.filter(({ clusterId, downtime }) => clusterId === incident.clusterId && downtime === null)
   const fromPeers = attempts.length > 0 ? reasonsOnPeers(novelOn(peers), attempts) : []
+  const [peersReason] = fromPeers
+  const isAboutStart = affected.some(
+    (member) => peersReason && attemptsOf(member, incident) && namesMember(peersReason, member),
+  )
+  // What healthy peers log too, or what began long before the fault, explains nothing.
+  const suspects = inOrder.filter(({ isBackground }) => !isBackground)
+  const linked = [
+    ...(peersReason && isAboutStart ? [{ ...peersReason, link: 'start' } as const] : []),
+    ...affected.flatMap((member) => linkedAmong(suspects, member, incident) ?? []),
+  ]
+  const withLink = (quoted: Quoted): Quoted => linked.find(({ line }) => line === quoted.line) ?? quoted
   const ranked = inOrder
     .toSorted((one, other) => one.doubt - other.doubt)
     .filter(({ key }, at, all) => all.findIndex((each) => each.key === key) === at)
   const [best] = ranked
-  if (best === undefined) return fromPeers
+  if (best === undefined) return fromPeers.map(withLink)
   const isPlausible = ({ doubt }: Quoted): boolean => doubt < best.doubt + SERIOUS_DOUBT
   // Chatter at lower levels must not crowd out the first error, its reason, or an error of the system.
   const error = ranked.find((each) => isPlausible(each) && isError(each.line)) ?? best
@@ -242,10 +216,9 @@ export function quotationsOf(members: readonly Member[], incident: Case): Quoted
   const others = ranked.filter((each) => isPlausible(each) || inOrder.indexOf(each) > inOrder.indexOf(best))
   const own = [...new Set([best, error, reason ?? best, systemError ?? best, ...others])]
   // Beside what its peer has logged, a member's error matters most.
-  const chosen = (fromPeers.length > 0 ? [...new Set([error, ...own])] : own)
+  const chosen = [...inOrder.filter((each) => withLink(each).link), ...(fromPeers.length > 0 ? [error] : []), ...own]
+    .filter(({ key }, at, all) => all.findIndex((each) => each.key === key) === at)
     .filter(({ key }) => fromPeers.every((each) => each.key !== key))
     .slice(0, QUOTATIONS_MAX - fromPeers.length)
-  return [...fromPeers, ...inOrder.filter((each) => chosen.includes(each))]
-    .sort(byLineTime)
-    .map((each) => (followsFailover(each, members, incident) ? { ...each, isAfterFailover: true } : each))
+  return [...fromPeers, ...inOrder.filter((each) => chosen.includes(each))].sort(byLineTime).map(withLink)
 }

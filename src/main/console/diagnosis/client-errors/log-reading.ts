@@ -12,22 +12,23 @@ const WRITE_STATEMENT =
 /** An SQLSTATE, or the id of a message. */
 const CODE = /^([\dA-Z]{5}|(MY-)?\d{4,8})$/
 
-/** Returns null for a line that reports no error. */
-function kindOf(entry: LogEntry): ClientErrorKind | null {
+/** Returns null for a line that reports no error of a client. Quorate writes nothing but its canary. */
+export function clientErrorOf(entry: LogEntry): ClientErrorKind | null {
   const { severity, message, detail } = entry
   if (!isCandidate(entry)) return null
   const isError = severity === 'error' || severity === 'fatal' || errorFieldsOf(entry).length > 0
   if (isError && WRITE_STATEMENT.test(detail)) return CONFLICT.test(message) ? 'conflict' : 'write'
+  if (entry.isOfQuorate) return null
   // A member that goes on running after a fatal error has ended a client's session.
   if (LOGIN.test(message) || severity === 'fatal') return 'login'
   return isError ? 'other' : null
 }
 
-export const isFailedLogin = (entry: LogEntry): boolean => kindOf(entry) === 'login'
+export const isFailedLogin = (entry: LogEntry): boolean => clientErrorOf(entry) === 'login'
 
 function errorsOf(entry: LogEntry): LoggedError[] {
   const { atMs, code, isClientText } = entry
-  const kind = kindOf(entry)
+  const kind = clientErrorOf(entry)
   if (kind === null) return []
   const vetted = code !== null && !isClientText && CODE.test(code) ? code : undefined
   const error = { atMs, kind, key: `${kind} ${templateOf(entry)}`, code: vetted }

@@ -17,6 +17,7 @@ const storedSchema = v.object({
     writesPerSecond: v.number(),
     earlierPerSecond: v.exactOptional(v.number()),
     hadCommits: v.exactOptional(v.literal(true)),
+    isOfLogins: v.exactOptional(v.literal(true)),
   }),
 })
 

@@ -32,6 +32,7 @@ export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidenc
     nodeIds: [...new Set(lines.map(({ nodeId }) => nodeId))],
     codes: [...ANY_SYMPTOM, ...engine.rules.map(({ code }) => code)],
     lostStores: [],
+    isFromFiles: true,
     members,
   }
 }

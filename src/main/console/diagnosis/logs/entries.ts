@@ -6,6 +6,7 @@ import { escapeControls, oneLine, redactMessage, truncate } from '#core/base'
 import { engineOf } from '../../engines'
 import { structured, type EngineLogs, type LogLine, type ParsedEntry } from '../../engines/log-format'
 import { concernsMember } from './kernel'
+import { isOfQuorate } from './own-sessions'
 import { redactLogFields } from './redact'
 import { LINE_BYTES_MAX, type RawLog } from '../../hosts/places/log-source'
 import { continuesTrace, exceptionFields } from './stack-traces'
@@ -27,6 +28,8 @@ export interface Origin {
   readonly nodeId: string
   readonly program: string
   readonly format: EngineLogs
+  /** The users as which Quorate connects to the member. */
+  readonly logins?: readonly string[]
 }
 
 interface Draft {
@@ -84,7 +87,7 @@ function toEntry({ line, parsed, continuations, atMs, key }: Draft, log: RawLog,
   const fields = Object.entries(redactLogFields(Object.fromEntries(given), format, parsed.code ?? null)).map(
     ([name, value]) => [oneLine(clip(name, 80)), oneLine(value)] as const,
   )
-  return {
+  const entry = {
     // Of the redacted text, since a hash of the original would confirm a guessed password.
     id: hash('sha1', `${clusterId} ${nodeId} ${key} ${message}`).slice(0, 16),
     atMs,
@@ -101,6 +104,7 @@ function toEntry({ line, parsed, continuations, atMs, key }: Draft, log: RawLog,
     detail: clip(escapeControls(detail.trimEnd()), TEXT_MAX),
     isClientText: parsed.isContinuation === true || [parsed, ...continuations].some((each) => each.isClientText),
   }
+  return isOfQuorate(entry, origin.logins ?? []) ? { ...entry, isOfQuorate: true } : entry
 }
 
 function belongsTo(draft: Draft, line: LogLine, parsed: ParsedEntry, atMs: number): boolean {

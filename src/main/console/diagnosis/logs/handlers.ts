@@ -30,6 +30,10 @@ export function openLogs(modules: Needs): Logs {
     membersOf: (clusterId) => membersOf(modules, clusterId),
     storeOf: (clusterId) => engines.dependencies.dependencyOf(clusterId),
     engineOf: (clusterId) => engines.engineOf(clusterId),
+    loginsOf: (clusterId) => {
+      const { auth, dbAuth } = engines.engines.targetOf(clusterId) ?? {}
+      return [auth, dbAuth].flatMap((login) => login?.user ?? [])
+    },
     inspect: (...args) => engines.inspect(...args),
     clockOffsetMs: (clusterId, nodeId) => {
       const observations = clusters.live.lastPublishedView(clusterId)?.moment.observations

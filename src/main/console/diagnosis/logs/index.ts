@@ -66,6 +66,8 @@ export interface LogsPorts {
   readonly nameOf: (clusterId: string) => string
   readonly storeOf: (clusterId: string) => string | null
   readonly engineOf: (clusterId: string) => Pick<Engine, 'id' | 'loadLogs'> | null
+  /** The users as which Quorate polls the cluster. */
+  readonly loginsOf?: (clusterId: string) => readonly string[]
   /** As its polls measure it, or else 0. */
   readonly clockOffsetMs: (clusterId: string, nodeId: string) => number
   readonly inspect: <Value>(
@@ -171,7 +173,7 @@ export class Logs {
       source: sourceOf(member, log),
       entries: await entriesOf(
         log,
-        { ...member, program: engine.id, format },
+        { ...member, program: engine.id, format, logins: this.#ports.loginsOf?.(clusterId) ?? [] },
         { clusterId, sinceMs, untilMs, grep, limit },
       ),
     })

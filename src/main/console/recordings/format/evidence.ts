@@ -1,5 +1,6 @@
 /** The fields of an incident's evidence in a recording. An anonymized one has none. */
 import * as v from 'valibot'
+import { QUOTATION_LINKS } from '#contract/diagnosis'
 import { LOG_SEVERITIES } from '#contract/logs'
 import { SESSION_STATES, SESSION_VERBS } from '#contract/sessions'
 import { all, fields, flag, number, text, time, translations } from './fields'
@@ -57,7 +58,7 @@ const savedMember = fields({
 
 const quotation = fields(
   { ...all(text, 'lineId', 'novelty'), count: v.number(), isLowerBound: flag, lastAtMs: time },
-  { isRoutine: flag, isAfterFailover: flag },
+  { link: v.picklist(QUOTATION_LINKS) },
 )
 
 export const evidence = fields(

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { asTranslations } from '#core/base'
 import { INCIDENT_PART_KINDS } from '#contract/incidents'
+import { CLAIMS } from '#contract/judgement'
 import { RUN_STATES, STEP_STATUSES } from '#contract/plans'
 import { resultCheckSchema } from '#contract/result-check'
 import { anonymize, treated } from './anonymize'
@@ -53,37 +54,44 @@ const action = fields({
   by: user,
 })
 
-const judgement = fields({
-  severity,
-  title: message,
-  cause: v.nullable(fields({ kind: code, clusterId: id, sentence: message })),
-  writes: fields(
-    {
-      state: code,
-      isPartial: flag,
-      ...all(optionalTime, 'sinceMs', 'untilMs'),
-      downtime: v.nullable(fields(all(number, 'atLeastMs', 'atMostMs'))),
-    },
-    { isStartUnknown: flag },
-  ),
-  lostWrites: v.nullable(
-    fields(
+const proofs = v.array(fields({ clusterId: id, atMs: optionalTime, sentence: message, lineIds: ids }))
+
+const judgement = fields(
+  {
+    severity,
+    title: message,
+    cause: v.nullable(fields({ kind: code, clusterId: id, sentence: message })),
+    writes: fields(
       {
-        verdict: code,
-        count: number,
-        isLowerBound: flag,
-        member: optionalMember,
-        ...all(v.nullable(code), 'unit', 'state'),
+        state: code,
+        isPartial: flag,
+        ...all(optionalTime, 'sinceMs', 'untilMs'),
+        downtime: v.nullable(fields(all(number, 'atLeastMs', 'atMostMs'))),
       },
-      { atMostBytes: number },
+      { isStartUnknown: flag },
     ),
-  ),
-  toRepair: v.array(fields({ ...namedMember, state: code })),
-  // Its action is never read: a recording offers none.
-  nextStep: v.nullable(fields({ code, sentence: message, clusterId: id, member: optionalMember }, { detail: message })),
-  occurrences: number,
-  actions: v.array(titledByVerb(action)),
-})
+    lostWrites: v.nullable(
+      fields(
+        {
+          verdict: code,
+          count: number,
+          isLowerBound: flag,
+          member: optionalMember,
+          ...all(v.nullable(code), 'unit', 'state'),
+        },
+        { atMostBytes: number },
+      ),
+    ),
+    toRepair: v.array(fields({ ...namedMember, state: code })),
+    // Its action is never read: a recording offers none.
+    nextStep: v.nullable(
+      fields({ code, sentence: message, clusterId: id, member: optionalMember }, { detail: message }),
+    ),
+    occurrences: number,
+    actions: v.array(titledByVerb(action)),
+  },
+  { isFaultPresent: flag, proofs: fields(all(proofs, ...CLAIMS)) },
+)
 
 const foundWrites = fields(
   { state: code, count: number, unit: code },
@@ -111,7 +119,7 @@ const lostWrites = v.array(
 
 const causeLink = fields(
   { kind: code, isCause: flag, atMs: time, clusterId: id, nodeIds: ids, sentence: message, lineIds: ids },
-  { isPresent: flag },
+  { isPresent: flag, observations: v.array(fields({ atMs: time, sentence: message })) },
 )
 const unread = fields(
   { clusterId: id, members: v.array(member), source: code, code, message: text },

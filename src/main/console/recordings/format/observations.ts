@@ -187,7 +187,7 @@ const clientWrites = fields(
   {
     failure: fields(
       { sinceMs: time, ...all(number, 'errorsPerSecond', 'writesPerSecond') },
-      { code: term, earlierPerSecond: number, hadCommits: flag },
+      { code: term, earlierPerSecond: number, hadCommits: flag, isOfLogins: flag },
     ),
     silence: fields({ sinceMs: time, earlierPerSecond: number }),
     failingLogins: fields({ errorsPerSecond: number }, { code: term }),

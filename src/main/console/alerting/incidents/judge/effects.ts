@@ -6,6 +6,7 @@ import { causeByKind } from '#core/observe/causes'
 import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord, RecordedLoss } from '../incident-record'
 import { downtimeOf } from '../outages'
+import { Claim, proof, proofsOfLoss, proofsOfRepair, proofsOfWrites } from './claims'
 import { withUnobservedWrites } from './unobserved'
 import type { SymptomFact } from './facts'
 
@@ -79,7 +80,8 @@ const blocksReplication = ({ kind, isPresent }: CauseLink): boolean =>
   causeByKind(kind)?.step !== undefined &&
   causeByKind(kind)?.leadsTo?.every((each) => each === 'replication') === true
 
-function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, chain: readonly CauseLink[]): PendingRepair[] {
+/** Returns each member that needs a repair, with the link that says so where no poll does. */
+function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, chain: readonly CauseLink[]) {
   if (untilMs !== null || facts === undefined) return []
   const causes = chain.filter(({ isCause }) => isCause)
   return facts.members
@@ -88,13 +90,13 @@ function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, chain: rea
       const own = causes.filter(
         (each) => each.clusterId === clusterId && each.nodeIds.includes(nodeId) && each.isPresent !== false,
       )
-      const diagnosed = own.map(({ kind }) => causeByKind(kind)?.leaves).findLast(Boolean)
+      const damage = isAiling ? own.findLast(({ kind }) => causeByKind(kind)?.leaves) : undefined
       // A member that cannot follow seems to catch up at each attempt.
-      const isBlocked = seen === 'catching-up' && own.some(blocksReplication)
-      const state = (isAiling ? diagnosed : undefined) ?? (isBlocked ? 'not-replicating' : seen)
-      return state === null ? [] : { clusterId, nodeId, name, state }
+      const block = seen === 'catching-up' ? own.find(blocksReplication) : undefined
+      const state = causeByKind(damage?.kind ?? '')?.leaves ?? (block ? 'not-replicating' : seen)
+      return state === null ? [] : { repair: { clusterId, nodeId, name, state }, link: damage ?? block }
     })
-    .sort((one, other) => Number(one.state === 'catching-up') - Number(other.state === 'catching-up'))
+    .sort((one, other) => Number(one.repair.state === 'catching-up') - Number(other.repair.state === 'catching-up'))
 }
 
 /**
@@ -116,8 +118,33 @@ export function remainingSymptom(
   return first && { ...first, nodeIds: [...new Set(nodeIds)] }
 }
 
-export const effectsOf = (record: BaseIncidentRecord, chain: readonly CauseLink[]): Effects => ({
-  writes: withUnobservedWrites(writesOf(record, chain), record),
-  lostWrites: lostWritesOf(record),
-  toRepair: repairsOf(record, chain),
-})
+/** True while an alert, an injected fault or a lasting cause of the incident holds. */
+export const isFaultPresent = ({ untilMs, facts }: BaseIncidentRecord, chain: readonly CauseLink[]): boolean =>
+  untilMs === null && (!!facts?.symptoms.length || chain.some(({ isCause, isPresent }) => isCause && isPresent))
+
+function claimRepairs(record: BaseIncidentRecord, chain: readonly CauseLink[]): Claim<readonly PendingRepair[]> {
+  const { untilMs, isDetached, isCutShort, wellSinceMs, facts } = record
+  const repairs = repairsOf(record, chain)
+  const proofs = repairs.flatMap(({ repair, link }) => proofsOfRepair(record, repair, link))
+  // An incident that ends because nobody looks any more has not been repaired.
+  const isWatched =
+    untilMs === null ? !facts?.members.some(({ isUnobserved }) => isUnobserved) : !isDetached && !isCutShort
+  if (repairs.length === 0 && isWatched && !isFaultPresent(record, chain))
+    proofs.push(proof(record, wellSinceMs ?? untilMs, 'proof.no-fault'))
+  return new Claim(
+    repairs.map(({ repair }) => repair),
+    proofs,
+    [],
+  )
+}
+
+export function claimEffects(record: BaseIncidentRecord, chain: readonly CauseLink[]) {
+  const writes = withUnobservedWrites(writesOf(record, chain), record)
+  const loss = lostWritesOf(record)
+  const writeProofs = proofsOfWrites(record, chain, writes.state === 'unaffected')
+  return {
+    writes: new Claim<WriteImpact>(writes, writeProofs, { ...writes, state: 'unknown', downtime: null }),
+    loss: new Claim<JudgedLoss | null>(loss, proofsOfLoss(record), loss && { verdict: 'unknown', ...UNCOUNTED }),
+    toRepair: claimRepairs(record, chain),
+  }
+}

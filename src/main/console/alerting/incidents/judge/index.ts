@@ -1,13 +1,14 @@
 /** Judges an incident from its record alone: cause, severity, title and next step. Pure. */
 import type { CauseLink } from '#contract/diagnosis'
-import type { JudgedCause, Judgement } from '#contract/judgement'
+import { mapClaims, type JudgedCause, type Judgement } from '#contract/judgement'
 import { combineJudgements } from '#contract/judgement-clusters'
 import { judgementMessage } from '#contract/judgement-messages'
-import { CLIENT_WRITES_FAILING, isEngineRule } from '#core/observe'
+import { CLIENT_WRITES_FAILING, isEngineRule, type LocalizedMessage } from '#core/observe'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import { causeByKind } from '#core/observe/causes'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
-import { effectsOf, remainingSymptom, type Effects } from './effects'
+import { Claim, proofOfHead, proofsOfLink, proofsOfTitle } from './claims'
+import { claimEffects, isFaultPresent, remainingSymptom, type Effects } from './effects'
 import { nextStepOf } from './next-step'
 import { severityOf } from './severity'
 import { rejectsLoginAlone } from './steps'
@@ -20,9 +21,15 @@ export interface Judgements {
   readonly dependents: readonly Judgement[]
 }
 
-/** Evidence comes first. Without any, a rule counts only if it states the cause, rather than guesses. */
-function causeOf({ clusterId, head, faultIds, facts }: BaseIncidentRecord, root?: CauseLink): JudgedCause | null {
-  if (root !== undefined) return { kind: root.kind, clusterId: root.clusterId, sentence: root.sentence }
+type CauseClaim = Claim<JudgedCause | null>
+
+const NO_CAUSE: CauseClaim = new Claim(null, [], null)
+
+const causeOfLink = (link: CauseLink, sentence: LocalizedMessage = link.sentence): CauseClaim =>
+  new Claim({ kind: link.kind, clusterId: link.clusterId, sentence }, proofsOfLink(link), null)
+
+/** A rule counts only if it states the cause, rather than guesses. */
+function measuredCauseOf({ clusterId, head, faultIds, facts }: BaseIncidentRecord): JudgedCause | null {
   const { cause: kind, sentence, family } = head
   if (kind === 'dependency-down') return { kind, clusterId, sentence: judgementMessage('field.cause.store') }
   const session = family === 'member' ? undefined : facts?.lock?.sessionId
@@ -44,14 +51,13 @@ function causeOf({ clusterId, head, faultIds, facts }: BaseIncidentRecord, root?
 }
 
 /** Without a cause, the evidence may still tell a dead process from a dead host. */
-function partialCauseOf(chain: readonly CauseLink[]): JudgedCause | null {
+function partialCauseOf(chain: readonly CauseLink[]): CauseClaim {
   const start = chain.find(({ kind }) => kind === 'start-failed')
-  if (start) return { kind: start.kind, clusterId: start.clusterId, sentence: start.sentence }
+  if (start) return causeOfLink(start)
   const link = chain.find(({ kind }) => kind === 'gone' || kind === 'exited' || kind === 'host-silent')
-  if (link === undefined) return null
-  const { kind, clusterId, sentence } = link
-  const key = kind === 'host-silent' ? 'field.cause.host-silent' : 'field.cause.ended'
-  return { kind, clusterId, sentence: judgementMessage(key, sentence.parameters) }
+  if (link === undefined) return NO_CAUSE
+  const key = link.kind === 'host-silent' ? 'field.cause.host-silent' : 'field.cause.ended'
+  return causeOfLink(link, judgementMessage(key, link.sentence.parameters))
 }
 
 /** Returns why the member that `first` has ended is still down, if a start has failed since. */
@@ -71,7 +77,7 @@ function keptDownBy(
 }
 
 /** What is still broken comes before a failure that is over. */
-function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: readonly CauseLink[]): JudgedCause | null {
+function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: readonly CauseLink[]): CauseClaim {
   const causes = chain.filter(({ isCause }) => isCause)
   const brokenIds = remainingSymptom(record, effects)?.nodeIds ?? []
   const isBroken = (id: string): boolean => brokenIds.includes(id)
@@ -80,19 +86,28 @@ function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: rea
     ({ kind, nodeIds, isPresent }) => causeByKind(kind)?.leadsTo && isPresent !== false && nodeIds.some(isBroken),
   )
   // The restart of one member does not explain why another cannot follow.
-  if (fault === undefined && brokenIds.length > 0 && !record.head.nodeIds.some(isBroken)) return null
+  if (fault === undefined && brokenIds.length > 0 && !record.head.nodeIds.some(isBroken)) return NO_CAUSE
   const [first] = causes
-  return causeOf(record, fault ?? (first && keptDownBy(record, chain, first)) ?? first) ?? partialCauseOf(chain)
+  const root = fault ?? (first && keptDownBy(record, chain, first)) ?? first
+  if (root) return causeOfLink(root)
+  const measured = measuredCauseOf(record)
+  return measured ? new Claim(measured, [proofOfHead(record)], null) : partialCauseOf(chain)
 }
 
 function judgeCluster(record: BaseIncidentRecord, chain: readonly CauseLink[]): Judgement {
   const causes = chain.filter(({ isCause }) => isCause)
-  const effects = effectsOf(record, chain)
+  const { writes, loss, toRepair } = claimEffects(record, chain)
+  const effects = { writes: writes.value, lostWrites: loss.value, toRepair: toRepair.value }
+  const title = new Claim(titleOf(record, effects), proofsOfTitle(record, chain), judgementMessage('title.unnamed'))
+  const cause = leadingCauseOf(record, effects, chain)
+  const claims = { title, cause, writes, loss, toRepair }
   return {
     severity: severityOf(record, effects),
-    title: titleOf(record, effects),
-    cause: leadingCauseOf(record, effects, chain),
+    title: title.value,
+    cause: cause.value,
     ...effects,
+    ...(isFaultPresent(record, chain) && { isFaultPresent: true }),
+    proofs: mapClaims((claim) => claims[claim].proofs),
     nextStep: nextStepOf(record, effects, causes),
     occurrences: record.times,
     actions: record.actions ?? [],

@@ -11,19 +11,19 @@ import {
   type Diagnosis,
 } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
-import { causeQuotation } from '#contract/judgement-fields'
+import { causeQuotation, proofRows } from '#contract/judgement-fields'
 import { textOf } from '#core/base'
-import { useFormat, useMessageFormatter } from '#renderer/composables'
+import { useMessageFormatter } from '#renderer/composables'
 import { useTranslation } from '#renderer/composables/message/useTranslation'
 import { Panel } from '#renderer/ui'
 import HostAccessButton from '#renderer/components/hosts/HostAccessButton.vue'
 import QuotedLines from '#renderer/components/incidents/QuotedLines.vue'
+import Observed from './Observed.vue'
 import type { SavedEvidence } from './useEvidence'
 
 const props = defineProps<{ incident: Incident; saved: SavedEvidence }>()
 const NO_DIAGNOSIS: Diagnosis = { chain: [], unread: [], savedLines: 0 }
 const { t } = useI18n()
-const format = useFormat()
 const formatMessage = useMessageFormatter()
 const translate = useTranslation()
 
@@ -39,6 +39,7 @@ const isExplained = computed(
     root.value !== undefined ||
     (cause.value !== null && !diagnosis.value.chain.some(({ kind }) => kind === cause.value?.kind)),
 )
+const claims = computed(() => proofRows(props.incident.judgement, evidence.value))
 const quotations = computed(() => newMessages(evidence.value))
 /** The cluster whose logs need host access, unless setting that up is the next step anyway. */
 const withoutAccess = computed(() => {
@@ -78,6 +79,12 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
           <span class="number tabular" aria-hidden="true">{{ at + 1 }}</span>
           <b>{{ formatMessage(link.sentence) }}</b>
           <div class="proof">
+            <Observed
+              v-for="(each, index) of link.observations"
+              :key="index"
+              :at-ms="each.atMs"
+              :sentence="each.sentence"
+            />
             <QuotedLines :lines="quotedLines(evidence, link.lineIds)" brief />
             <code v-for="session of quotedSessions(evidence, link)" :key="session">{{ session }}</code>
           </div>
@@ -92,6 +99,20 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
         <summary>{{ t('incidents.why.observed') }}</summary>
         <p v-for="(sentence, at) of observed" :key="at">{{ formatMessage(sentence) }}</p>
       </details>
+      <details v-if="claims.length > 0" data-testid="proofs">
+        <summary>{{ formatMessage({ key: 'field.proofs', parameters: {} }) }}</summary>
+        <dl>
+          <template v-for="{ claim, label, proofs } of claims" :key="claim">
+            <dt class="faint">{{ formatMessage(label) }}</dt>
+            <dd>
+              <template v-for="({ atMs, sentence, lineIds }, at) of proofs" :key="at">
+                <Observed :at-ms="atMs" :sentence="sentence" />
+                <QuotedLines :lines="quotedLines(evidence, lineIds)" brief />
+              </template>
+            </dd>
+          </template>
+        </dl>
+      </details>
       <details v-if="diagnosis.unread.length > 0" :open="!isExplained">
         <summary>{{ t('incidents.why.unread', { count: diagnosis.unread.length }) }}</summary>
         <p v-for="(each, at) of diagnosis.unread" :key="at">
@@ -101,9 +122,7 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
         <HostAccessButton v-if="withoutAccess" :cluster-id="withoutAccess" size="s" />
       </details>
       <div v-if="showsAll" class="saved" role="group" tabindex="0" :aria-label="t('incidents.why.evidence')">
-        <p v-for="({ atMs, sentence }, at) of facts" :key="at">
-          <time class="faint tabular">{{ format.clock(atMs) }}</time> {{ formatMessage(sentence) }}
-        </p>
+        <Observed v-for="({ atMs, sentence }, at) of facts" :key="at" :at-ms="atMs" :sentence="sentence" />
         <QuotedLines :lines="quotedLines(evidence)" with-detail />
       </div></div
   ></Panel>
@@ -134,11 +153,15 @@ b {
   background: var(--state-lost-soft);
 }
 code,
-details p,
-.saved p {
+details p {
   display: block;
   padding: 2px var(--space-2);
   font-size: var(--text-s);
+}
+dt {
+  padding: var(--space-1) var(--space-2) 0;
+  font-size: var(--text-s);
+  font-weight: var(--weight-strong);
 }
 summary {
   color: var(--text-2);
