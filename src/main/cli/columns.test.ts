@@ -61,6 +61,8 @@ test('the flags of the console stay options', () => {
   useServer(null, ['--data', 'my data'])
   expect(pasteable("quorate logs 'a -- b'")).toBe("quorate logs 'a -- b' --data 'my data'")
   expect(pasteable("quorate logs -- a '-b'")).toBe("quorate logs --data 'my data' -- a '-b'")
+  for (const grant of ['GRANT SELECT ON pg_hba_file_rules TO quorate;', 'ACL SETUSER quorate +acl|list'])
+    expect(pasteable(grant)).toBe(grant)
   expect(pasteableHint('Set it up: quorate hosts')).toBe("Set it up: quorate hosts --data 'my data'")
   expect(pasteableHint('Let the user quorate read it.')).toBe('Let the user quorate read it.')
 })

@@ -8,9 +8,11 @@ import { consoleFlags } from './running-console'
 /** Everything before a `--` that is outside quotes. */
 const BEFORE_OPERANDS = /^(?:'[^']*'|\\.|[^'\\])*?(?= -- |$)/
 
-/** `command` is quoted for a POSIX shell. */
-export const withConsoleFlags = (command: string): string =>
-  oneLine(command.replace(BEFORE_OPERANDS, (start) => `${start} ${commandLine(consoleFlags())}`.trimEnd()))
+/** `command` is quoted for a POSIX shell. That of another program, such as an SQL statement, gets no flags. */
+export function withConsoleFlags(command: string): string {
+  const flags = command.startsWith('quorate ') ? commandLine(consoleFlags()) : ''
+  return oneLine(command.replace(BEFORE_OPERANDS, (start) => `${start} ${flags}`.trimEnd()))
+}
 
 /** For a hint of the console that may end in a command. */
 export const pasteableHint = (hint = ''): string => hint.replace(/(?<=: )quorate .+$/, withConsoleFlags)
