@@ -185,9 +185,13 @@ export function failedStepQuery({ plan, steps, failure, startedAtMs, endedAtMs }
     member: step.memberId,
     sinceMs: startedAtMs - 1_000,
     untilMs: endedAtMs + 1_000,
-    limit: 10,
+    limit: 200,
   }
 }
+
+/** Returns the last lines of the member itself. Its host's kernel logs whether or not the member has a log. */
+export const lastOwnLines = <Entry extends LogEntry>(entries: readonly Entry[] = []): Entry[] =>
+  entries.filter(({ program }) => program !== 'kernel').slice(-10)
 
 const time = v.pipe(v.number(), v.minValue(0), v.maxValue(8e15))
 

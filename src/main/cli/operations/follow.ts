@@ -1,5 +1,5 @@
 /** Follows a run to its end, and maps runs and refusals to exit codes. */
-import { entryText, failedStepQuery } from '#contract/logs'
+import { entryText, failedStepQuery, lastOwnLines } from '#contract/logs'
 import type { Refusal } from '#contract/operations'
 import { isRunning, type Run, type RunState } from '#contract/plans'
 import { oneLine, type Failure } from '#core/base'
@@ -108,7 +108,7 @@ export async function follow(client: ConsoleClient, first: Run, options: FollowO
 async function logOfFailure(client: ConsoleClient, run: Run): Promise<string[]> {
   const query = failedStepQuery(run)
   const page = query && (await client.call('logs.read', query, { timeoutMs: LOG_TIMEOUT_MS }))
-  const entries = page?.ok ? page.value.entries : []
+  const entries = page?.ok ? lastOwnLines(page.value.entries) : []
   return entries.flatMap((entry, at) => [
     ...(at === 0 ? ['', `The log of ${oneLine(entry.member)} ends with:`] : []),
     `  ${oneLine(`${entry.program}: ${entryText(entry)} ${entry.detail}`.trim())}`,

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The last lines of the member whose host command has failed. */
-import type { failedStepQuery } from '#contract/logs'
+import { lastOwnLines, type failedStepQuery } from '#contract/logs'
 import { useAccess, useConsole, useRequest } from '../../composables'
 import QuotedLines from '../incidents/QuotedLines.vue'
 
@@ -11,5 +11,5 @@ if (useAccess().can('operate', props.query.clusterId)) void run()
 </script>
 
 <template>
-  <QuotedLines :lines="page?.entries ?? []" with-detail />
+  <QuotedLines :lines="lastOwnLines(page?.entries)" with-detail />
 </template>
