@@ -113,7 +113,7 @@ function describe(lane: Lane, atMs: number): string {
   const kind = spanKindOf(span)
   const hasRouteRole = props.route !== undefined && kind !== 'candidate' && span.role !== 'witness'
   const role =
-    kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role)
+    kind === 'stopped' || kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role)
       ? t(`consensus.kinds.${kind}`)
       : t(hasRouteRole ? `route.${props.route}.roles.${kind}` : `drawing.roles.${span.role}`)
   return epoch === null
@@ -250,12 +250,12 @@ function onClick(): void {
             class="dashes"
           />
           <line
-            v-else-if="bar.kind === 'unreachable'"
+            v-else-if="bar.kind === 'unreachable' || bar.kind === 'stopped'"
             :x1="bar.x"
             :x2="bar.x + bar.width"
             :y1="LANE / 2"
             :y2="LANE / 2"
-            class="silent"
+            :class="bar.kind === 'stopped' ? 'stopped' : 'silent'"
           />
           <line v-else :x1="bar.x" :x2="bar.x + bar.width" :y1="LANE / 2" :y2="LANE / 2" class="dots" />
           <text
@@ -364,6 +364,9 @@ function onClick(): void {
   stroke: var(--state-lost);
   stroke-width: 1.5;
   stroke-dasharray: 2 5;
+}
+.stopped {
+  stroke: var(--text-3);
 }
 .dots {
   stroke: var(--state-unknown);

@@ -40,11 +40,11 @@ export function lanesOf(
   }))
 }
 
-export type SpanKind = 'leading' | 'following' | 'candidate' | 'learning' | 'unreachable' | 'unknown'
+export type SpanKind = 'leading' | 'following' | 'candidate' | 'learning' | 'stopped' | 'unreachable' | 'unknown'
 
 /** Returns the pattern that a span is drawn with. */
 export function spanKindOf(span: Pick<TimelineSpan, 'role' | 'reachability'>): SpanKind {
-  if (span.reachability === 'unknown') return 'unknown'
+  if (span.reachability === 'unknown' || span.reachability === 'stopped') return span.reachability
   if (span.reachability !== 'ok') return 'unreachable'
   if (isUnknown(span.role)) return 'unknown'
   switch (span.role) {

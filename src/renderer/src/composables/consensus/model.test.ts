@@ -77,6 +77,7 @@ describe('epoch timeline', () => {
     expect(nextChange(lanes, 700, 1)).toBeNull()
   })
   it('draws one that does not answer as unreachable, whatever role it had', () => {
+    expect(spanKindOf({ role: 'leader', reachability: 'stopped' })).toBe('stopped')
     expect(spanKindOf({ role: 'leader', reachability: 'timeout' })).toBe('unreachable')
     expect(spanKindOf({ role: unknown('not-reported'), reachability: 'ok' })).toBe('unknown')
     expect(spanKindOf({ role: 'primary', reachability: 'ok' })).toBe('leading')

@@ -40,6 +40,7 @@ const listOf = (ids: readonly string[]): string => new Intl.ListFormat(locale.va
 const lanes = computed(() =>
   recorded.timeline.value ? lanesOf(recorded.timeline.value, members.value, range.value) : [],
 )
+const hasStops = computed(() => lanes.value.some(({ spans }) => spans.some((span) => span.reachability === 'stopped')))
 const route = computed(() => derivation.value?.configuration?.route)
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
 /** Names a kind of span by the role that the members reported in it, in the engine's terms. */
@@ -104,6 +105,7 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
           <li v-if="!isLeaderless && !hasPrimary && !configurationGroup">
             <i class="stand" />{{ t('consensus.kinds.candidate') }}
           </li>
+          <li v-if="hasStops"><i class="stopped" />{{ t('consensus.kinds.stopped') }}</li>
           <li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
         </ul>
         <small v-if="time.rangeMs > SPAN_MS_MAX">{{ t('navigation.oneHour') }}</small>
@@ -232,6 +234,10 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
   height: 11px;
   background: repeating-linear-gradient(45deg, var(--text-2) 0 2px, transparent 2px 5px);
   vertical-align: -1px;
+}
+.stopped {
+  border-top: 1px solid var(--text-3);
+  vertical-align: 3px;
 }
 .gone {
   border-top: 2px dotted var(--state-lost);

@@ -5,6 +5,7 @@ export default {
       following: 'follower',
       candidate: 'candidate',
       learning: 'learner',
+      stopped: 'stopped',
       unreachable: 'unreachable',
       unknown: 'unknown',
     },

@@ -8,6 +8,7 @@ export default {
       following: '跟随者',
       candidate: '候选者',
       learning: '学习者',
+      stopped: '已停止',
       unreachable: '不可达',
       unknown: '未知',
     },
