@@ -29,7 +29,7 @@ const button = computed(() => {
   if (!verb.value) return null
   const { id, title, inputs, risk } = verb.value
   const subject = (inputs.slot ? props.input.slot : inputs.member && props.input.member && props.member?.name) ?? ''
-  const action = isRepairVerb(id) ? t('operate.repair.title') : translate(title)
+  const action = isRepairVerb(id) && id !== 'start' ? t('operate.repair.title') : translate(title)
   const key = id === 'confirm-primary' ? 'operate.confirmPrimary' : 'operate.declareLost'
   const named = isDecision(id) ? t(key, { name: subject }) : `${action} ${subject}`
   // A rejoin first saves what it overwrites.

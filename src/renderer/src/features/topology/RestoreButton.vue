@@ -24,6 +24,7 @@ const host = computed(() => props.node.plannedStop?.maintenanceOf)
     ><MaintenanceButton v-if="maintenance.hostsOf(clusterId).includes(host)" :host="host"
   /></template>
   <Button v-else-if="repair" size="s" @press="operations.plan(clusterId, repair.verb.id, repair.preset)"
-    >{{ node.plannedStop ? translate(repair.verb.title) : t('operate.repair.title') }} {{ node.name }}…</Button
+    >{{ repair.verb.id === 'start' ? translate(repair.verb.title) : t('operate.repair.title') }}
+    {{ node.name }}…</Button
   >
 </template>
