@@ -155,6 +155,8 @@ export interface MemberOnHost {
   readonly hasAccess: boolean
   readonly isLeader: boolean
   readonly state: 'up' | 'down' | 'stopped' | 'unknown'
+  /** Neither the console nor the other members can reach its host. */
+  readonly isHostUnreachable?: true
   /** Its host's metrics, while they are current. */
   readonly figures?: HostFigures
 }
@@ -171,15 +173,26 @@ export function hostedMembersOf(
   return members.flatMap((member) => {
     const [{ id, name, endpoint }, { host, zone = null }, node] = [member, locate(member), nodes.get(member.id)]
     const seen =
-      node === undefined || node.isUnobserved || (node.stale && node.reachability === 'ok')
+      node === undefined || node.isUnobserved || (node.stale && ['ok', 'tunnel-down'].includes(node.reachability))
         ? 'unknown'
         : node.reachability
-    const isUnknown = seen === 'unknown' || seen === 'tunnel-down' || seen === 'auth-failed'
+    const isUnknown = seen === 'unknown' || seen === 'auth-failed'
     const state = isUnknown ? 'unknown' : seen === 'ok' ? 'up' : seen === 'stopped' ? seen : 'down'
     const isLeader = state === 'up' && hasLeaders && node !== undefined && leads(node)
     const address = addressHostOf(endpoint) ?? null
     return host
-      ? { clusterId, nodeId: id, name: name || id, host, address, zone, hasAccess: hasAccess(id), isLeader, state }
+      ? {
+          clusterId,
+          nodeId: id,
+          name: name || id,
+          host,
+          address,
+          zone,
+          hasAccess: hasAccess(id),
+          isLeader,
+          state,
+          ...(node?.unreachableHost && { isHostUnreachable: true }),
+        }
       : []
   })
 }

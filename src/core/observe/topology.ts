@@ -2,7 +2,7 @@ import type { LinkObservation, Measured } from '../observation'
 import { isUnknown, unknown } from '../observation'
 import { accusationsOf } from './accusations'
 import { isWitnessOnly } from './groups'
-import { drawnLevelOf, NOWHERE } from './location'
+import { drawnLevelOf, NOWHERE, sshHostOf } from './location'
 import { leadingMember } from './lag-readings'
 import {
   compareEpochs,
@@ -75,7 +75,7 @@ export function nodesOf(groupState: GroupState): TopologyNode[] {
           }
     const fault = reasons.get(member.id)
     const judged = fault && member.answering && isFault(fault) ? { ...base, fault } : base
-    const { isWatcher, unreachedPeers, isOutOfReach } = member.observation ?? {}
+    const { isWatcher, unreachedPeers, isOutOfReach, unreachedHost } = member.observation ?? {}
     const node: TopologyNode = {
       ...judged,
       ...(proven.has(member.id) && { isProvenByzantine: true }),
@@ -83,6 +83,9 @@ export function nodesOf(groupState: GroupState): TopologyNode[] {
       ...(unreachedPeers && { unreachedPeers }),
     }
     if (unobserved.has(member.id)) return { ...node, isUnobserved: true, ...(isOutOfReach && { isOutOfReach }) }
+    const host = node.location?.host
+    if (host && unreachedHost && !node.stale && sshHostOf(unreachedHost) === sshHostOf(host))
+      return { ...node, unreachableHost: host }
     return own !== null && leaderEpochs.some((other) => compareEpochs(own, other) === -1)
       ? { ...node, isDeposed: true }
       : node

@@ -105,6 +105,8 @@ export interface TopologyNode {
   readonly isUnobserved?: true
   /** With `isUnobserved`: the console has never reached it, but other members see it. */
   readonly isOutOfReach?: true
+  /** The name of its host, if neither the console nor the other members can reach that. */
+  readonly unreachableHost?: string
   /** A watcher that has never responded. */
   readonly isWatcher?: true
   /** The addresses of its replicas that the console cannot reach. They have no nodes of their own. */

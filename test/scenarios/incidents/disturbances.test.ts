@@ -345,9 +345,7 @@ test('one late answer, or a link that is down once for a second, is none', () =>
 test('a console that restarts goes on with the incident, says what it missed, and does not ring again', () => {
   const cluster = new Cluster().pass(10, { down: { n1: 'refused' } })
   cluster.restart(60_000)
-  expect(cluster.pass(10).cards()).toEqual([
-    'open: n1 went down. This console was offline or paused for 60 s and has no data for that time.',
-  ])
+  expect(cluster.pass(10).cards()).toEqual(['open: n1 went down. This console was offline or paused for 60 s.'])
   cluster.restart(1_000)
   cluster.pass(10, WELL).restart(1_000)
   expect(cluster.cards()).toEqual([expect.stringMatching(/^over: n1 went down/)])
@@ -388,4 +386,22 @@ test('a partition whose first sign passes is one occurrence', () => {
     .pass(1, WELL)
     .pass(10, { cut: ['n1 n2', 'n1 n3'] })
   expect(cluster.incidents()).toMatchObject([{ judgement: { occurrences: 1 } }])
+})
+
+test('a restart of the console keeps the downtime that was proven before it', () => {
+  const cluster = new Cluster().pass(30, { down: { n1: 'refused', n2: 'refused' }, leader: null })
+  cluster.restart(20_000)
+  cluster.pass(10).restart(20_000)
+  const [incident] = cluster
+    .pass(10)
+    .pass(20, { ...WELL, leader: 'n1', term: 3 })
+    .incidents()
+  expect(incident?.judgement.writes.downtime?.atLeastMs).toSatisfy((ms: number) => ms > 40_000 && ms <= 50_000)
+  expect(incident?.judgement.writes.downtime?.atMostMs).toSatisfy((ms: number) => ms >= 90_000 && ms < 95_000)
+})
+
+test('a member that failed once, and then with all others, has no count', () => {
+  const cluster = new Cluster().pass(10, { down: { n1: 'refused' } }).pass(20, WELL)
+  cluster.pass(1, { down: { n1: 'refused' } }).pass(5, { down: { n1: 'refused', n2: 'refused', n3: 'refused' } })
+  expect(cluster.pass(20, WELL).incidents()).toMatchObject([{ judgement: { occurrences: 1 } }])
 })

@@ -44,6 +44,7 @@ export const HOST_RULES = [
         ? null
         : { message: 'issue.host-away', cause: 'cause.tunnel', advice: 'advice.see-hosts', isSeenByConsole: true },
     shows: ['down'],
+    states: 'cause',
     title: t`Host unreachable`,
     description: t`A host is unreachable over SSH.`,
     messages: {
@@ -61,6 +62,7 @@ export const HOST_RULES = [
     family: 'space',
     detectOnHost: (host, limit) => fullVolume(host, limit) ?? fullHome(host, limit),
     shows: ['disk'],
+    states: 'cause',
     steps: { 'advice.free-disk': STEPS.freeDisk },
     title: t`Host disk nearly full`,
     description: t`Members will stop if they cannot write to disk.`,
@@ -81,6 +83,7 @@ export const HOST_RULES = [
     family: 'space',
     detectOnHost: onVolume('inodeShare', 'issue.host-inodes', 'cause.host-inodes', 'advice.free-inodes'),
     shows: ['disk'],
+    states: 'cause',
     title: t`Host inodes low`,
     description: t`Members will stop if they cannot create a file.`,
     messages: {
@@ -100,6 +103,7 @@ export const HOST_RULES = [
     family: 'disk',
     detectOnHost: onVolume('latencyMs', 'issue.host-io', 'cause.host-io', 'advice.host-io'),
     shows: ['disk'],
+    states: 'cause',
     title: t`Host I/O slow`,
     description: t`A slow volume delays commits.`,
     messages: {
@@ -144,6 +148,7 @@ export const HOST_RULES = [
     needs: 'ssh',
     detectOnHost: exhausted('memoryShare', 'issue.host-memory', 'cause.host-busy', 'advice.relieve-host'),
     shows: ['memory'],
+    states: 'cause',
     title: t`Host memory low`,
     description: t`The OOM killer may terminate a member.`,
     messages: { 'issue.host-memory': t`{name} is using {share} % of its memory; the limit is {limit} %.` },
@@ -157,6 +162,7 @@ export const HOST_RULES = [
     needs: 'ssh',
     detectOnHost: exhausted('cpuShare', 'issue.host-cpu', 'cause.host-busy', 'advice.relieve-host'),
     shows: [],
+    states: 'cause',
     title: t`Host CPU saturated`,
     description: t`High CPU load can delay heartbeats, which triggers elections.`,
     messages: { 'issue.host-cpu': t`{name} is using {share} % of its CPU; the limit is {limit} %.` },

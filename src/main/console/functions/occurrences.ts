@@ -1,6 +1,7 @@
 /** Translates what the recorder publishes into the occurrences that can trigger functions. Leaders are found apart. */
 import type { RecordedEvent } from '#contract/history'
 import type { Incident } from '#contract/incidents'
+import { notificationMessages } from '#contract/judgement-fields'
 import { isRunning, type Run } from '#contract/plans'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import type { Trigger } from '#contract/triggers'
@@ -123,7 +124,7 @@ export class Occurrences {
       atMs: this.#ports.nowMs(),
       subject: id,
       data: {
-        message: incident.what.map(formatInEnglish).join(' '),
+        message: notificationMessages(incident).map(formatInEnglish).join(' '),
         incident: { id, cause, need, sinceMs, untilMs, isSilenced, partOf, ...judged(incident) },
         leader: this.leader(clusterId),
       },

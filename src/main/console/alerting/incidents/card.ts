@@ -49,6 +49,16 @@ export function describeUnobservedTime({
       : incidentMessage('incident.not-observed.members', { ...unobserved.members, forMs })
 }
 
+/** An incident that the polls opened after a gap has counted only the console's later pauses. */
+function unseenMsOf({ unseenMs, sinceMs, past, parts }: BaseIncidentRecord): number {
+  if (past === undefined || past.gap.reason === 'unattached' || sinceMs < past.gap.fromMs) return unseenMs
+  const { fromMs, toMs } = past.gap
+  const countedMs = parts
+    .filter(({ kind, atMs }) => kind === 'unseen' && atMs < toMs)
+    .reduce((sum, { sentence }) => sum + Number(sentence.parameters['forMs']), 0)
+  return unseenMs + Math.max(0, Math.round(toMs - fromMs) - countedMs)
+}
+
 /** Describes the impact on writes, in chronological order. */
 function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[] {
   const { cost, outcome, laterOutcomes = [], losses = [] } = record
@@ -198,12 +208,13 @@ function changesOf(record: IncidentRecord): Pick<Incident, 'changedFirst' | 'omi
  * of its dependents does.
  */
 export function toIncidentCard(record: IncidentRecord): Incident {
-  const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf, manager, past, isStartUnknown } = record
+  const { id, clusterId, head, faultIds, cost, times, partOf, manager, past, isStartUnknown } = record
   const { whole: judgement, own, dependents } = judge(record)
   const others = record.dependents?.map((each) => each.kept) ?? []
   const all = [record, ...others]
   const escalationIds = all.flatMap(({ paging }) => paging?.escalationIds ?? [])
   const notes = all.flatMap((each) => each.notes ?? []).sort((one, other) => one.atMs - other.atMs)
+  const unseenMs = unseenMsOf(record)
   const what = [
     record.hostFailure ?? null,
     head.sentence,

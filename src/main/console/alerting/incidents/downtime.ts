@@ -27,6 +27,17 @@ const outageStartOf = ({ cost, refusal }: IncidentRecord): number =>
 const traceOf = (record: IncidentRecord): string => `${estimatedDowntimeMs(record)} ${record.failover?.to ?? ''}`
 const NO_TRACE = '0 '
 
+/** Each change of the record is saved, so it follows a stop only once that has grown by both of these. */
+const SAVED_GROWTH = { ms: 2_000, share: 0.1 } as const
+
+function prolong(record: IncidentRecord, stop: Stop, byMs: number): void {
+  stop.provenMs += byMs
+  const { earlier, afterMs, provenMs } = stop
+  const savedMs = record.stop?.provenMs ?? 0
+  if (provenMs - savedMs >= Math.max(SAVED_GROWTH.ms, SAVED_GROWTH.share * savedMs))
+    record.stop = { earlier, afterMs, provenMs }
+}
+
 export class DowntimeTracker {
   readonly #watch = new StopWatch()
   readonly #stops = new WeakMap<IncidentRecord, Stop>()
@@ -37,8 +48,8 @@ export class DowntimeTracker {
     for (const record of records) {
       const earlier = downtimeOf(record) ?? NONE
       this.#traces.set(record, traceOf(record))
-      if (isOutage(record))
-        this.#stops.set(record, { earlier, afterMs: outageStartOf(record), awaitsCommit: false, provenMs: 0 })
+      const known = record.stop ?? { earlier, afterMs: outageStartOf(record), provenMs: 0 }
+      if (isOutage(record)) this.#stops.set(record, { ...known, awaitsCommit: false })
     }
   }
 
@@ -51,13 +62,14 @@ export class DowntimeTracker {
       const hasStopped = isOutage(record) || traceOf(record) !== (this.#traces.get(record) ?? NO_TRACE)
       this.#traces.set(record, traceOf(record))
       if (hasStopped && !this.#stops.has(record)) {
+        delete record.stop
         const afterMs = Math.min(workedAtMs ?? record.sinceMs, outageStartOf(record))
         this.#stops.set(record, { earlier: record.downtime ?? NONE, afterMs, awaitsCommit: isBusy, provenMs: 0 })
       }
       const stop = this.#stops.get(record)
       if (stop === undefined) continue
       if (hasStopped) stop.endedAtMs = stop.acceptedAtMs = undefined
-      if (isOutage(record)) stop.provenMs += this.#watch.stoppedMs - stoppedMs
+      if (isOutage(record)) prolong(record, stop, this.#watch.stoppedMs - stoppedMs)
       // The same stop may be found again, and must not count twice.
       else if (!record.isOutOfSight) this.#conclude(record, stop, derivation)
     }
@@ -80,6 +92,7 @@ export class DowntimeTracker {
       atLeastMs: earlier.atLeastMs + Math.floor(provenMs),
       atMostMs: earlier.atMostMs + Math.ceil(Math.max(provenMs, untilMs - afterMs)),
     }
+    if (acceptedAtMs !== undefined) delete record.stop
     if (acceptedAtMs !== undefined && (hasCommitted || !awaitsCommit || atMs - acceptedAtMs > CONFIRMED_FOR_MS))
       this.#stops.delete(record)
   }

@@ -46,6 +46,8 @@ export function reviseHead(incident: TrackedIncident, symptom: Symptom, snapshot
   else if (rank < head.rank) record.head = toDiagnosis(symptom)
   else if (rank === head.rank && (symptom.cause === head.cause || symptom.family === 'member'))
     record.head = extendDiagnosis(snapshot, head, symptom)
+  // The count must hold for every member that the incident names.
+  if (head.family === 'member' && record.head.nodeIds.some((id) => !head.nodeIds.includes(id))) record.times = 1
   // A fault can show a poll before the first write that it rejects.
   if (symptom.stopsWrites && symptom.cause === record.head.cause && !record.head.stopsWrites)
     record.head = { ...record.head, stopsWrites: true }

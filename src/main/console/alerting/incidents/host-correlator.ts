@@ -1,8 +1,8 @@
 /** Correlates incidents across the clusters that share a host, so that its failure is one incident. Pure. */
 import { rootCauseOf } from '#contract/diagnosis'
-import type { ExpectedMember } from '#core/observation'
+import { isDown, type ExpectedMember } from '#core/observation'
 import { createLocator, type LocalizedMessage, type TopologyNode } from '#core/observe'
-import { incidentMessage, isOutage, type IncidentRecord } from './incident-record'
+import { incidentMessage, isOutage, type BaseIncidentRecord, type IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { foretoldCause } from './merging'
 import { isStanding, type IncidentSnapshot } from './symptoms'
@@ -21,10 +21,13 @@ interface Resident {
 const HOST_RULE = /^host-(?!away)/
 const HOST_CAUSES = ['disk-full', 'slow-disk', 'out-of-memory', 'rebooted']
 
+export const diagnosedHostCauseOf = ({ diagnosis }: BaseIncidentRecord): string | undefined =>
+  HOST_CAUSES.find((kind) => kind === rootCauseOf(diagnosis)?.kind)
+
 /** Returns the incident's cause if that is its host's own, and thus the same in each cluster there. */
-function hostCauseOf({ head, diagnosis }: IncidentRecord): string | undefined {
-  if (HOST_RULE.test(head.cause)) return foretoldCause(head) ?? head.cause
-  return HOST_CAUSES.find((kind) => kind === rootCauseOf(diagnosis)?.kind)
+export function hostCauseOf(record: BaseIncidentRecord): string | undefined {
+  const { head } = record
+  return HOST_RULE.test(head.cause) ? (foretoldCause(head) ?? head.cause) : diagnosedHostCauseOf(record)
 }
 
 function shareHostCause(one: IncidentRecord, other: IncidentRecord): boolean {
@@ -85,8 +88,8 @@ export class HostCorrelator {
   describe(host: string): LocalizedMessage | null {
     const nodes = this.#nodesOn(host)
     if (nodes.length < 2 || !nodes.every(fails)) return null
-    const key = nodes.some((node) => node?.isUnobserved) ? 'incident.host-silent' : 'incident.host-down'
-    return incidentMessage(key, { host, total: nodes.length })
+    const areDown = nodes.every((node) => node && isDown(node.reachability))
+    return incidentMessage(areDown ? 'incident.host-down' : 'incident.host-silent', { host, total: nodes.length })
   }
 
   /** True if the host has been back for a while, so that what is left is the cluster's own problem. */

@@ -150,6 +150,8 @@ const baseRecordSchema = v.object({
   refusal: v.exactOptional(v.object({ sentence, sinceMs: v.nullable(number), forMs: number, isWhole: v.boolean() })),
   /** The bounds of the stops of writes that have ended. Read it with `downtimeOf`. */
   downtime: v.exactOptional(bounds),
+  /** What is known of the present stop, for the next run of the console. `downtime.ts` documents the fields. */
+  stop: v.exactOptional(v.object({ earlier: bounds, afterMs: number, provenMs: number })),
   past: v.exactOptional(past),
   /** The fault was there at the first poll, and nothing dates it. */
   isStartUnknown: flag,

@@ -37,7 +37,7 @@ import { hasLimitedSight, isStopOutOfSight } from './lost-sight'
 import { mergeIncidents } from './merging'
 import { Precursors } from './precursors'
 import { completeFailover } from './reconstruction'
-import { RecoveryTracker } from './recovery'
+import { hasMemberDown, RecoveryTracker } from './recovery'
 import {
   issueOfLoss,
   knownLoss,
@@ -469,7 +469,7 @@ export class IncidentTracker {
     else delete record.isOutOfSight
     const isMasked = !record.isDraft && (record.isOutOfSight ?? isRecoveryUnknown(record, snapshot))
     if (present.some(isFailure) || (isMasked && hasFailed(incident))) record.graveAtMs = atMs
-    else if (!isMasked) record.calmAtMs = atMs
+    else if (!isMasked && !hasMemberDown(record)) record.calmAtMs = atMs
     if (isMasked || record.recovery?.areBack || present.some((symptom) => holdsOpen(record, symptom, atMs)))
       return void (record.wellSinceMs = null)
     if (record.wellSinceMs === null) record.isCutShort = isStopped(snapshot)

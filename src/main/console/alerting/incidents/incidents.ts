@@ -509,7 +509,8 @@ export class Incidents {
 
   private describeHost(parent: IncidentRecord, host: string): void {
     const sentence = this.hosts.describe(host)
-    if (sentence !== null) parent.hostFailure = sentence
+    // On a host that is only busy, one round of polls can time out.
+    if (sentence !== null && parent.graveAtMs !== undefined) parent.hostFailure = sentence
   }
 
   join(record: IncidentRecord, parent: IncidentRecord, relation: { storeName: string; host?: string }): void {
@@ -579,7 +580,14 @@ export class Incidents {
     if (isOver) record.isNotified = false
     if (card === this.lastCompared.get(record)) return
     this.lastCompared.set(record, card)
-    const text = JSON.stringify([incident, record.isNotified, record.hasReassured, record.keys.length, record.untilMs])
+    const text = JSON.stringify([
+      incident,
+      record.isNotified,
+      record.hasReassured,
+      record.keys.length,
+      record.untilMs,
+      record.stop,
+    ])
     if (text === this.lastPublished.get(record)) return
     this.lastPublished.set(record, text)
     if (state !== this.lastSaved.get(record)) this.ports.store?.save(record)

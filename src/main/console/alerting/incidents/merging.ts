@@ -23,6 +23,8 @@ function hasComeTrue(warning: TrackedIncident, failure: TrackedIncident): boolea
     head.nodeIds.length === 0 || warning.record.head.nodeIds.length === 0 || involvesMembers(warning, head.nodeIds)
   const leadMs = sinceMs - warning.record.sinceMs
   const isRecent = Math.abs(leadMs) <= LIMITS.precursorMs
+  // A warning that several clusters share is the first sign of one's failure only by evidence.
+  const isShared = (warning.record.dependents ?? warning.record.partOf) !== undefined
   return warning.symptoms.some((symptom) => {
     const { family, measure, alert } = symptom
     if (diagnosis?.chain.some(({ kind, isCause }) => isCause && kind === foretoldCause(symptom))) return true
@@ -33,7 +35,7 @@ function hasComeTrue(warning: TrackedIncident, failure: TrackedIncident): boolea
       )
     // An expired certificate turns connections away, but ends no process.
     if (family === 'certificate') return alert?.severity === 'critical' && isSameMember && !EXITS.includes(head.cause)
-    if (isStanding(symptom) || isUnobserved(head)) return false
+    if (isStanding(symptom) || isUnobserved(head) || isShared) return false
     const hasReachedLimit = leadMs > 0 && isSameMember && measure !== undefined && head.family === family
     return hasReachedLimit || isRecent
   })

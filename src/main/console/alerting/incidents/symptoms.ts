@@ -70,6 +70,7 @@ const NO_SPACE = /^(no-?space|disk-nearly-full)$/i
 export const isCause = ({ family }: Pick<Symptom, 'family'>): boolean => family !== 'effect'
 
 export const NOT_OBSERVED = 'not-observed'
+export const HOST_AWAY = 'host-away'
 export const REPEATED_FAILURE = 'repeated-failure'
 
 /** True for a warning about what is to come, which neither causes nor follows from a disturbance. */
@@ -185,6 +186,14 @@ function faultSymptoms(snapshot: IncidentSnapshot): Symptom[] {
   })
 }
 
+/** Null unless these members' hosts are all unreachable. */
+function describeAbsentHosts({ derivation }: IncidentSnapshot, nodeIds: readonly string[]): LocalizedMessage | null {
+  const hosts = new Set(nodeIds.map((id) => derivation.topology.nodes.find((each) => each.id === id)?.unreachableHost))
+  return hosts.has(undefined)
+    ? null
+    : incidentMessage('incident.host-away', { name: [...hosts].sort().join(', '), count: hosts.size })
+}
+
 /** Classifies a member failure. A member that is known not to run is confirmed immediately. */
 function memberSymptom(snapshot: IncidentSnapshot, symptom: Symptom, nodeId: string): Symptom {
   const observation = snapshot.moment.observations.find((each) => each.nodeId === nodeId)
@@ -204,6 +213,8 @@ function memberSymptom(snapshot: IncidentSnapshot, symptom: Symptom, nodeId: str
     return { ...symptom, key: `planned:${nodeId}`, family: 'planned', isConfirmed: false }
   if (observation?.reachability === 'ended') return withCause(process?.state === 'killed' ? 'killed' : 'ended', true)
   if (observation?.reachability === 'refused') return withCause('refused', true)
+  const sentence = describeAbsentHosts(snapshot, [nodeId])
+  if (sentence !== null) return { ...symptom, cause: HOST_AWAY, sentence }
   return observation?.reachability === 'timeout' ? withCause('silent', symptom.isConfirmed) : symptom
 }
 
@@ -280,7 +291,7 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     ...((issue?.stopsWrites ?? (issue?.stopsSomeWrites && issue.severity === 'critical')) && { stopsWrites: true }),
   }
   if (rejectsByDesign(snapshot, alert)) return { ...symptom, family: 'effect', isByDesign: true }
-  if (code === 'host-away' && symptom.nodeIds.some((id) => unobservedMemberIds(snapshot).includes(id)))
+  if (code === HOST_AWAY && symptom.nodeIds.some((id) => unobservedMemberIds(snapshot).includes(id)))
     return { ...symptom, family: 'other', cause: NOT_OBSERVED }
   if (code === 'members-disagree' && looksPartitioned(snapshot, symptom)) {
     return {
@@ -348,6 +359,8 @@ export function extendDiagnosis(
 ): IncidentDiagnosis {
   const nodeIds = [...new Set([...head.nodeIds, ...more])].sort()
   if (nodeIds.length === head.nodeIds.length) return head
+  if (head.cause === HOST_AWAY)
+    return { ...head, nodeIds, sentence: describeAbsentHosts(snapshot, nodeIds) ?? head.sentence }
   if (!head.sentence.key.startsWith('incident.') || !('names' in head.sentence.parameters)) return { ...head, nodeIds }
   const { expected } = snapshot.moment
   const place = (['host', 'rack', 'domain', 'region'] as const).flatMap((kind) => {

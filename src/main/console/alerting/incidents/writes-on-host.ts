@@ -1,7 +1,7 @@
 /** What the former primary's own files add to a loss. Pure. */
 import type { WritesOnHost } from '#contract/lost-writes'
 import { formatBytes, type LocalizedMessage } from '#core/observe'
-import { wasLossPolled } from './failovers'
+import { hasLostWrites, wasLossPolled } from './failovers'
 import { incidentMessage, type RecordedLoss } from './incident-record'
 
 /** A saved copy stays. Writes that were counted, and are no longer there, are erased. */
@@ -21,9 +21,8 @@ export function mergeWrites(known: WritesOnHost | undefined, found: WritesOnHost
 }
 
 /** Speaks of lost writes only if the polls or the files have shown some. */
-function describeWhereabouts(loss: RecordedLoss, { state, count, host, path = '' }: WritesOnHost): LocalizedMessage {
-  if (state !== 'none' && !count && !wasLossPolled(loss))
-    return incidentMessage(`incident.unproven.${state}`, { host, path })
+function describeWhereabouts(loss: RecordedLoss, { state, host, path = '' }: WritesOnHost): LocalizedMessage {
+  if (state !== 'none' && !hasLostWrites(loss)) return incidentMessage(`incident.unproven.${state}`, { host, path })
   return incidentMessage(`incident.found.${state === 'on-disk' && path === '' ? 'on-member' : state}`, { host, path })
 }
 
@@ -42,7 +41,7 @@ export function describeLoss(loss: RecordedLoss): LocalizedMessage[] {
     ...(count
       ? [
           incidentMessage(
-            `incident.found.${unit}`,
+            hasLostWrites(loss) ? `incident.found.${unit}` : 'incident.unproven.bytes',
             unit === 'bytes' ? { amount: `${onHost.isLowerBound ? '≥ ' : ''}${formatBytes(count)}` } : { count },
           ),
         ]

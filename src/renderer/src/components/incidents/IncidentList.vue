@@ -23,7 +23,6 @@ const detailsOf = ({ incident }: IncidentRow): string =>
   [
     incident.clusterId !== (props.clusterId ?? incident.clusterId) && clusters.nameOf(incident.clusterId),
     incident.judgement.cause && incidentText.cause(incident),
-    incident.judgement.occurrences > 1 && t('incidents.times', { n: incident.judgement.occurrences }),
     incident.reconstructed && t('incidents.reconstructed'),
     incident.notes?.length && t('fleet.notes', incident.notes.length),
   ]

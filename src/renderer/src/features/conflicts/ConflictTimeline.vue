@@ -61,8 +61,9 @@ const networkIncident = computed(() =>
       ><Button size="s" @press="time.goTo(conflict.sinceMs)">{{ t('conflicts.moment') }}</Button></template
     >
     <div class="drawing">
-      <p v-if="networkIncident?.what[0]" class="why">
-        {{ format.when(networkIncident.sinceMs) }} {{ formatMessage(networkIncident.what[0]) }}
+      <p v-if="networkIncident" class="why">
+        {{ format.when(networkIncident.sinceMs) }}
+        {{ formatMessage(networkIncident.judgement.cause?.sentence ?? networkIncident.judgement.title) }}
       </p>
       <div class="lanes" aria-hidden="true">
         <i

@@ -92,14 +92,16 @@ const routed = computed(() =>
     <td class="members">
       <div>
         <RouterLink
-          v-for="{ clusterId, nodeId, name, state, isLeader } of machine.members"
+          v-for="{ clusterId, nodeId, name, state, isLeader, isHostUnreachable } of machine.members"
           :key="`${clusterId}/${nodeId}`"
           :class="state"
           :to="{ name: 'topology', params: { clusterId } }"
         >
           <span class="cluster">{{ clusters.byId(clusterId)?.name }}</span> {{ name }}
           <Crown v-if="isLeader" :size="12" role="img" aria-hidden="false" :aria-label="t('hosts.page.leader')" />
-          <span v-if="state !== 'up'" class="cluster">{{ t(`hosts.page.members.${state}`) }}</span>
+          <span v-if="state !== 'up'" class="cluster">{{
+            t(`hosts.page.members.${isHostUnreachable ? 'unreachable' : state}`)
+          }}</span>
         </RouterLink>
         <span v-if="routed?.length" class="faint">{{ t('hosts.page.jump', { names: routed.join(', ') }) }}</span>
         <HostAccessButton v-if="withoutAccess" :key="withoutAccess" :cluster-id="withoutAccess" size="s" />

@@ -79,6 +79,7 @@ export default {
       none: 'No hosts yet',
       noneHint: 'Give Quorate SSH access to a member’s host to monitor the host’s volumes and read its logs.',
       conditions: {
+        unreachable: 'Unreachable',
         down: 'Down',
         degraded: 'Degraded',
         unknown: 'Unknown',
@@ -87,6 +88,7 @@ export default {
         'no-access': 'No host access',
       },
       counts: {
+        unreachable: '{n} unreachable',
         down: '{n} down',
         degraded: '{n} degraded',
         unknown: '{n} unknown',
@@ -94,7 +96,7 @@ export default {
         healthy: '{n} healthy',
         'no-access': '{n} without host access',
       },
-      members: { down: 'down', stopped: 'stopped', unknown: 'not observed' },
+      members: { unreachable: 'unreachable', down: 'down', stopped: 'stopped', unknown: 'not observed' },
       leader: 'Primary or leader',
       jump: 'Jump host for {names}',
       uptime: 'Booted {span} ago',

@@ -78,6 +78,7 @@ export default {
       none: '还没有主机',
       noneHint: '能经由 SSH 访问成员的主机后，Quorate 会监控其存储卷并读取其日志。',
       conditions: {
+        unreachable: '不可达',
         down: '宕机',
         degraded: '降级',
         unknown: '未知',
@@ -86,6 +87,7 @@ export default {
         'no-access': '无主机访问',
       },
       counts: {
+        unreachable: '{n} 台不可达',
         down: '{n} 台宕机',
         degraded: '{n} 台降级',
         unknown: '{n} 台未知',
@@ -93,7 +95,7 @@ export default {
         healthy: '{n} 台健康',
         'no-access': '{n} 台无主机访问',
       },
-      members: { down: '宕机', stopped: '已停止', unknown: '未观测到' },
+      members: { unreachable: '不可达', down: '宕机', stopped: '已停止', unknown: '未观测到' },
       leader: '主节点或领导者',
       jump: '{names} 的跳板机',
       uptime: '已运行 {span}',

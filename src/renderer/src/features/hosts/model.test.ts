@@ -83,3 +83,10 @@ it('ends a way at the hop that failed: what lies behind was not tried, whatever 
     '  - greeting: not tried',
   ])
 })
+
+it('calls a host unreachable only if the other members cannot reach it either', () => {
+  const conditions = [{}, { isHostUnreachable: true }].map((each) =>
+    conditionOf({ members: [{ state: 'down', ...each }] as never }, 'failed', false),
+  )
+  expect(conditions).toEqual(['down', 'unreachable'])
+})

@@ -53,6 +53,7 @@ export function machinesOf(used: readonly UsedHost[], members: readonly MemberOn
 
 /** Worst first, each with its mark. */
 export const CONDITIONS = {
+  unreachable: 'no-quorum',
   down: 'no-quorum',
   degraded: 'at-risk',
   unknown: 'unknown',
@@ -69,7 +70,7 @@ export function conditionOf(
   hasAlert: boolean,
 ): Condition {
   const has = (state: MemberOnHost['state']): boolean => members.some((each) => each.state === state)
-  if (has('down') && !has('up')) return 'down'
+  if (has('down') && !has('up')) return members.some((each) => each.isHostUnreachable) ? 'unreachable' : 'down'
   if (has('down') || hasAlert) return 'degraded'
   if (has('unknown')) return 'unknown'
   return ssh === null ? 'no-access' : ssh === 'reached' ? 'healthy' : 'unknown'

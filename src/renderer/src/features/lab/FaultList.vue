@@ -49,7 +49,11 @@ function effectOf({ incident, inForce }: FaultRow): string {
         <div class="words">
           <p class="done">
             <time>{{ format.when(row.sinceMs) }}</time>
-            {{ row.incident?.what[0] ? formatMessage(row.incident.what[0]) : row.inForce.map(textOf).join() }}
+            {{
+              row.incident?.judgement.cause
+                ? formatMessage(row.incident.judgement.cause.sentence)
+                : row.inForce.map(textOf).join()
+            }}
           </p>
           <p class="effect">{{ effectOf(row) }}</p>
         </div>

@@ -57,6 +57,7 @@ export default {
       responding: 'Responding',
       outOfReach: 'Not reachable from here',
       unobserved: 'Not observed',
+      hostUnreachable: '{host} is unreachable',
       was: 'was {role}',
       address: 'Address',
       data: 'Data',

@@ -56,6 +56,7 @@ export default {
       responding: '响应正常',
       outOfReach: '从本机无法访问',
       unobserved: '无法观测',
+      hostUnreachable: '{host} 不可达',
       was: '原{role}',
       address: '地址',
       data: '数据',

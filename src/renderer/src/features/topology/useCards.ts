@@ -56,6 +56,7 @@ export function useCards(
     if (node.plannedStop) return t('topology.card.stoppedBy', { name: node.plannedStop.by })
     if (node.isOutOfReach) return t('topology.card.outOfReach')
     if (condition === 'unknown') return t('topology.card.unobserved')
+    if (node.unreachableHost) return t('topology.card.hostUnreachable', { host: node.unreachableHost })
     if (node.reachability !== 'ok' || node.isDeposed) return terms.role(roleKeyOf(node, processes()))
     if (node.isProvenByzantine) return terms.role('byzantine')
     const issue = issueOf(node, now)

@@ -39,10 +39,9 @@ const rank = (severity: Severity): number => SEVERITIES.indexOf(severity)
 const standsAlone = ({ clusterId, needsAcknowledgement }: AlertState): boolean =>
   clusterId === CONSOLE_ALERTS_ID || needsAcknowledgement === true
 
-function causeOf({ id, diagnosis }: Incident): string | undefined {
-  const root = rootCauseOf(diagnosis)
-  return root && `${id} ${root.kind}`
-}
+/** A cause that a rule states is in the first message. One from the evidence gets a message of its own. */
+const causeOf = ({ id, diagnosis, judgement: { cause } }: Incident): string | undefined =>
+  cause && rootCauseOf(diagnosis) ? `${id} ${cause.kind}` : undefined
 
 function withCauses(alerts: readonly Subject[], incidents: readonly Incident[]): Subject[] {
   const causes = new Map(

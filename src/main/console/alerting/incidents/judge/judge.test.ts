@@ -72,6 +72,12 @@ test.each([
     'Failover from pg2 to pg1: ≤41 s down',
     recordOf({ ...failedOver(), losses: [], downtime: { atLeastMs: 30_000, atMostMs: 40_200 } }),
   ],
+  [
+    'warning',
+    'Failover from pg2 to pg1',
+    recordOf({ ...failedOver(), losses: [], downtime: { atLeastMs: 0, atMostMs: 68_000 } }, { writes: 'unknown' }),
+  ],
+  ['critical', 'Failover from pg2 to pg1: 31 s down', recordOf({ ...failedOver(), losses: [], times: 2 })],
   ['warning', 'Member diverged (pg2)', recordOf({}, { ...RUNNING, symptoms: [symptom('member-diverged')] })],
   [
     'critical',
@@ -267,6 +273,28 @@ test.each<[string, IncidentRecord, string?, string?]>([
   expect([nextStep?.code, found]).toEqual([code, command ? `quorate ${command}` : null])
 })
 
+test.each([
+  [['start'], 'save-writes'],
+  [['rejoin'], 'rejoin'],
+])('with the verbs %j, a surplus of log alone is not called lost writes', (verbs, code) => {
+  const record = recordOf(failedOver(), { verbs })
+  const onHost = { state: 'on-disk', count: 840, unit: 'bytes', host: 'db2' } as const
+  record.losses = record.losses!.map((each) => ({ ...each, isIdle: true, onHost }))
+  const { judgement, what } = toIncidentCard(record)
+  expect(judgement.nextStep).toMatchObject({ code, sentence: { key: expect.stringMatching(/unproven$/) } })
+  expect(what.filter(({ key }) => key.startsWith('incident.found.'))).toEqual([])
+})
+
+test('an incident that opens after a gap states the whole gap, and the later pauses', () => {
+  const gap = { fromMs: SINCE_MS - 60_000, toMs: SINCE_MS, reason: 'closed' } as const
+  const times = { sinceMs: null, stoppedAtMs: null, resumedAtMs: null, downtime: null }
+  const past = { gap, kind: 'failover', writes: 'unknown', mayLoseWrites: false, takeovers: [], ...times } as const
+  expect(toIncidentCard(recordOf({ past, unseenMs: 6_000 })).what).toContainEqual({
+    key: 'incident.unseen',
+    parameters: { forMs: 66_000 },
+  })
+})
+
 test('a process that is gone is all that is known of the cause', () => {
   const { whole } = judge(recordOf(diagnosed('gone', { isCause: false })))
   expect(fieldRows(whole, 0, formatInEnglish)[0]).toEqual(['Cause', 'The process on pg2 exited for an unknown reason.'])
@@ -317,7 +345,7 @@ describe('a store that hangs', () => {
   const card = toIncidentCard(recordOf({ ...diagnosed('slow-disk', { isPresent: true }), dependents }, STOPPED))
 
   test('leads to its disk', () => {
-    expect(formatInEnglish(card.judgement.title)).toBe('Writes stopped in shop: store dcs down')
+    expect(formatInEnglish(card.judgement.title)).toBe('Writes stopped in shop: store dcs unavailable')
     expect(card.judgement.nextStep).toMatchObject({ code: 'relieve-disk', clusterId: 'c1' })
   })
 
@@ -422,7 +450,8 @@ test('the files that a missed failover has rewritten are not listed as changed f
   const sentence = { key: 'change.file', parameters: {} }
   const listed = [-5, 5, 40].map((seconds) => ({ atMs: SINCE_MS + seconds * 1_000, kind: 'file-changed', sentence }))
   const takeovers = [{ atMs: SINCE_MS + 4_000, sentence }]
-  const past = { kind: 'failover', sinceMs: SINCE_MS, writes: 'unknown', downtime: null, takeovers }
+  const gap = { fromMs: 0, toMs: SINCE_MS, reason: 'closed' }
+  const past = { gap, kind: 'failover', sinceMs: SINCE_MS, writes: 'unknown', downtime: null, takeovers }
   expect(toIncidentCard(recordOf({ past, comparison: { listed } })).changedFirst).toEqual([listed[0], listed[2]])
 })
 

@@ -155,6 +155,17 @@ function subjectOf(
   }
 }
 
+/** Files may hold more log than the new primary has, without any write being known as lost. */
+function savingStep(
+  record: BaseIncidentRecord,
+  code: 'save-writes' | 'save-and-rejoin',
+  action: NextAction,
+  member: PendingRepair,
+): NextStep {
+  const isProven = record.losses?.some((each) => each.finding.formerPrimaryId === member.nodeId && hasLostWrites(each))
+  return { ...step(record, isProven ? code : `${code}.unproven`, action, member), code }
+}
+
 function manualStep(
   record: BaseIncidentRecord,
   member: PendingRepair,
@@ -162,7 +173,7 @@ function manualStep(
   action: NextAction,
 ): NextStep {
   const { facts, manager, head } = record
-  if (subject.hasUnsavedWrites) return step(record, 'save-writes', action, member)
+  if (subject.hasUnsavedWrites) return savingStep(record, 'save-writes', action, member)
   if (facts?.isInPods && manager !== undefined) return step(record, 'check-pod', open('logs'), member, { manager })
   if (subject.isFormerPrimary) return step(record, 'rejoin-by-hand', action, member)
   if (member.state !== 'down') return step(record, 'rebuild-by-hand', action, member)
@@ -185,8 +196,10 @@ function plannedStep(
   const isUnsafeToStart = wording === 'rejoin' && subject.isFormerPrimary && factOf(record, member)?.state === 'down'
   const mustSave = wording === 'start' && factOf(record, member)?.risk === 'own-writes'
   if (mustSave) return { ...step(record, 'start-saving', operation(verb, input), member), code: verb }
-  const code = subject.hasUnsavedWrites ? 'save-and-rejoin' : isUnsafeToStart ? 'rejoin-former' : wording
-  return { ...step(record, code, operation(verb, input), member), code: verb }
+  const chosen = subject.hasUnsavedWrites
+    ? savingStep(record, 'save-and-rejoin', operation(verb, input), member)
+    : step(record, isUnsafeToStart ? 'rejoin-former' : wording, operation(verb, input), member)
+  return { ...chosen, code: verb }
 }
 
 const EFFECTS: Readonly<Record<string, Proposal['effect']>> = {

@@ -16,9 +16,10 @@ import { alertRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
 import { estimatedDowntimeMs } from '../outages'
-import { REPEATED_FAILURE } from '../symptoms'
+import { HOST_AWAY, REPEATED_FAILURE } from '../symptoms'
 import { memberOf, remainingSymptom, type Effects } from './effects'
-import type { SymptomFact } from './facts'
+import type { MemberFact, SymptomFact } from './facts'
+import { hostPhraseOf } from './host-title'
 
 /** By the advice of a rule that covers several faults. */
 const ADVICE_PHRASES: Readonly<Record<string, JudgementKey>> = {
@@ -103,6 +104,8 @@ function faultOf({ head, facts, untilMs, diagnosis }: BaseIncidentRecord): Fault
   if (root?.kind === 'slow-disk' && head.cause === 'partition' && down.length === 0)
     return { ...head, cause: root.kind, nodeIds: root.nodeIds }
   if (untilMs !== null || facts === undefined || head.cause === 'stop-overdue') return head
+  const isOnAbsentHost = ({ nodeId, mayRun }: MemberFact): boolean => mayRun && head.nodeIds.includes(nodeId)
+  if (head.cause === HOST_AWAY && down.length > 0 && down.every(isOnAbsentHost)) return head
   const stopping = facts.symptoms.find(({ stopsWrites }) => stopsWrites)
   if (down.length > 0 && head.cause !== 'other-cluster' && stopping?.isEffect !== false)
     return {
@@ -130,7 +133,16 @@ function wordingsOf(record: BaseIncidentRecord, { cause, nodeIds, advice }: Faul
   const { headline, title: text } = traitsOf(cause) ?? {}
   const own = headline && (`title.${headline}` as const)
   const phrase = headline === 'not-observed' ? (ADVICE_PHRASES[advice] ?? own) : (own ?? ADVICE_PHRASES[advice])
-  const isBack = phrase === 'title.down' && (record.untilMs !== null || areUp(record))
+  const isOver = record.untilMs !== null || areUp(record)
+  if (cause === HOST_AWAY && record.head.cause === cause) {
+    const { name = '', count = 1 } = record.head.sentence.parameters
+    const hosts = message(isOver ? 'title.was-unreachable' : 'title.unreachable', {
+      names: listedNames(`${name}`),
+      count,
+    })
+    return [hosts, ...namings.slice(-1).map((names) => message('title.silent', { names }))]
+  }
+  const isBack = phrase === 'title.down' && isOver
   const loop = record.diagnosis?.chain.findLast(({ kind }) => kind === 'crash-loop')
   if (phrase === 'title.down' && !isBack && loop && nodeIds.every((id) => loop.nodeIds.includes(id)))
     return namings.map((names) => message('title.crash-loop', { ...loop.sentence.parameters, names }))
@@ -165,12 +177,14 @@ const TOLERANCE = { ms: 2_000, share: 0.1 } as const
 type Duration = Readonly<{ forMs: number; bound: '' | '≤' | '≥' }>
 
 /** The estimate, or the upper bound where clients may have waited much longer. Null if it is too short to matter. */
-function durationOf(record: BaseIncidentRecord, { writes: { downtime, isStartUnknown } }: Effects): Duration | null {
-  if (downtime === null) return null
-  const { atLeastMs, atMostMs } = downtime
+function durationOf(record: BaseIncidentRecord, { writes }: Effects): Duration | null {
+  if (writes.downtime === null) return null
+  const { atLeastMs, atMostMs } = writes.downtime
+  // Without a known start and end, the field shows the lower bound alone.
+  if (writes.isStartUnknown || writes.state === 'unknown')
+    return atLeastMs < INCIDENT_LIMITS.needMs ? null : { forMs: atLeastMs, bound: '≥' }
   const forMs = Math.min(Math.max(estimatedDowntimeMs(record), atLeastMs), atMostMs)
   if (forMs < INCIDENT_LIMITS.needMs) return null
-  if (isStartUnknown) return { forMs, bound: '≥' }
   return atMostMs - forMs <= Math.max(TOLERANCE.ms, TOLERANCE.share * forMs)
     ? { forMs, bound: '' }
     : { forMs: roundedUpMs(atMostMs), bound: '≤' }
@@ -258,8 +272,10 @@ function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessag
 
 export function titleOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessage {
   const times = message('title.times', { count: record.times })
+  // What is counted is the failure of a member, and only one of those may have led to a failover.
+  const isCounted = record.times > 1 && record.failover === undefined
   return firstThatFits(
-    titlesOf(record, effects).flatMap((each) => (record.times > 1 ? [pair(each, times, 'title.comma'), each] : each)),
+    titlesOf(record, effects).flatMap((each) => (isCounted ? [pair(each, times, 'title.comma'), each] : each)),
   )
 }
 
@@ -272,7 +288,7 @@ export function combinedTitleOf(
 ): LocalizedMessage {
   const { dependents = [] } = record
   const struck = [
-    { kept: record, name: undefined, judgement: own },
+    { kept: record, name: undefined, host: dependents[0]?.host, judgement: own },
     ...dependents.map((each, at) => ({ ...each, judgement: others[at] ?? own })),
   ]
   const impacts = struck.flatMap(({ kept, name, judgement }) => {
@@ -280,7 +296,7 @@ export function combinedTitleOf(
     const isLoss = writes.state !== 'stopped' && lostWrites?.verdict === 'lost'
     const phrase = isLoss ? lossPhrase(lostWrites) : stopPhrase(judgement, durationOf(kept, judgement))
     const weight = writes.state === 'stopped' ? 2 : Number(isLoss)
-    return phrase ? { phrase, name, weight, isShown: writes === shownWrites } : []
+    return phrase ? { phrase, name, judgement, weight, isShown: writes === shownWrites } : []
   })
   // A tie goes to the cluster whose writes the fields show, and then to the dependents, which applications use.
   const worst = impacts
@@ -288,7 +304,12 @@ export function combinedTitleOf(
     .at(-1)
   const [first] = dependents
   if (first === undefined || (first.host === undefined && worst?.name === undefined)) return own.title
-  const fault = message(first.host === undefined ? 'title.store' : 'title.host', { name: first.storeName })
+  const parts = struck
+    .filter(({ host }) => host === first.host)
+    .map(({ kept }) => ({ record: kept, faultKey: wordingsOf(kept, faultOf(kept))[0]?.key }))
+  const fault =
+    first.host === undefined ? message('title.store', { name: first.storeName }) : hostPhraseOf(first.host, parts)
+  if (fault === undefined) return (worst?.judgement ?? own).title
   const count = new Set(struck.map(({ kept }) => kept.clusterId)).size
   if (worst === undefined) return firstThatFits([pair(fault, message('title.clusters', { count })), fault, own.title])
   const { phrase, name } = worst
