@@ -32,3 +32,6 @@ export const occurrencesIn = (text: string, keys: readonly string[]): Partial<Re
   keys.flatMap(patternsOf).flatMap((pattern) => Array.from(text.matchAll(pattern), ({ groups }) => ({ ...groups })))
 
 export const namesIn = (list = ''): string[] => list.split(/, | and /).filter(Boolean)
+
+export const withSortedNames = (text: string): string =>
+  text.replace(new RegExp(NAMES, 'g'), (list) => namesIn(list).sort().join(', '))

@@ -4,6 +4,7 @@ import { incidentFields, type IncidentField } from '#contract/judgement-fields'
 import { formatInEnglish } from '#console/engines/messages'
 import type { Tape } from '../tape'
 import { withoutQuantities } from '../transcript'
+import { withSortedNames } from '../wordings'
 import { secondsAfterFault } from './change'
 import type { Outcome } from './outcome'
 
@@ -19,7 +20,9 @@ export const causeFieldOf = ({ incident, evidence }: ExplainedIncident): string 
 export function gistOf(card: ExplainedIncident): string {
   const { title, cause, nextStep } = card.incident.judgement
   const step = [nextStep?.code ?? 'no step', nextStep?.member?.name].filter(Boolean).join(' ')
-  const texts = [formatInEnglish(title).replace(/[≤≥]/g, ''), causeFieldOf(card)].map(withoutQuantities)
+  const texts = [formatInEnglish(title).replace(/[≤≥]/g, ''), causeFieldOf(card)]
+    .map(withoutQuantities)
+    .map(withSortedNames)
   return [...texts, cause?.kind ?? 'no cause', step].join(' | ')
 }
 

@@ -1,16 +1,18 @@
 /** Finds the statements of a variant that neither its tape's truth nor the unchanged replay supports. Pure. */
 import type { Incident } from '#contract/incidents'
-import { causeByKind } from '#core/observe/causes'
 import { formatInEnglish } from '#console/engines/messages'
 import { BOUNDS_TOLERANCE_MS, isClaim, PAUSE_MS, type Mark } from '../grade'
 import type { Tape, Truth } from '../tape'
-import { occurrencesIn } from '../wordings'
+import { namesIn, occurrencesIn } from '../wordings'
 import { hasFailed, hostOf } from './members'
 import type { Outcome } from './outcome'
 
-/** Each says that a process ended or could not start. */
-const ENDINGS = ['killed', 'crashed', 'out-of-memory', 'stopped', 'exited', 'gone', 'start-failed', 'crash-loop']
 const ABRUPT_ENDINGS = ['killed', 'crashed', 'out-of-memory']
+const OTHER_ENDINGS = ['stopped', 'exited', 'gone', 'start-failed', 'crash-loop']
+/** An earlier incident is one of the tape's own, in a wrong time zone. */
+const SETUP_MS_MAX = 600_000
+/** A server may abort on these. */
+const FATAL_CAUSES = ['disk-full', 'corrupt']
 const FAILOVER_TITLES = ['title.failover.from', 'title.failover.to', 'title.switchover']
 
 export interface Known {
@@ -26,46 +28,56 @@ interface Claim {
   readonly allowed: number
 }
 
-/** Setting up a cluster has restarts and elections, about which the truth says nothing. */
-const isOfSetup = ({ untilMs }: Incident, { cues }: Tape): boolean => untilMs !== null && untilMs < cues.start
+/** Setting up a cluster takes restarts and elections, about which the truth says nothing. It kills no process. */
+const isOfSetup = ({ sinceMs, untilMs }: Incident, { cues }: Tape): boolean =>
+  sinceMs > cues.start - SETUP_MS_MAX && untilMs !== null && untilMs < cues.start
 
-/** etcd's members are known by their IDs, and only a sentence has their names. */
-const namesOf = ({ parameters: { names, name } }: { parameters: Record<string, string | number> }): string[] =>
-  String(names ?? name ?? '')
-    .split(/, | and /)
-    .filter(Boolean)
-
-function* causeClaimsOf({ judgement: { cause }, diagnosis }: Incident, { tape, truth }: Known): Iterable<Claim> {
+function* endingsOf(incident: Incident, { tape, truth }: Known): Iterable<Claim> {
   const { causes = [], ignoresCause, isCrash } = truth
-  if (cause && isClaim(cause.kind) && !ENDINGS.includes(cause.kind))
-    yield { text: `the cause ${cause.kind}`, allowed: causes.includes(cause.kind) || ignoresCause ? Infinity : 0 }
-  for (const { kind, sentence } of diagnosis?.chain ?? []) {
-    if (!ENDINGS.includes(kind) || causeByKind(kind) === undefined) continue
-    const isPossible = ABRUPT_ENDINGS.includes(kind)
-      ? causes.includes(kind) || ignoresCause
-      : kind !== 'start-failed' || isCrash || causes.includes('stopped') || ignoresCause
-    for (const name of namesOf(sentence))
-      yield { text: `${kind} ${hostOf(tape, name)}`, allowed: isPossible && hasFailed(tape, name) ? Infinity : 0 }
+  for (const { kind, sentence } of incident.diagnosis?.chain ?? []) {
+    const isAbrupt = ABRUPT_ENDINGS.includes(kind)
+    if (!isAbrupt && (!OTHER_ENDINGS.includes(kind) || isOfSetup(incident, tape))) continue
+    const isPossible = isAbrupt
+      ? [kind, ...(kind === 'crashed' ? FATAL_CAUSES : [])].some((each) => causes.includes(each)) &&
+        !isOfSetup(incident, tape)
+      : kind !== 'start-failed' || isCrash || causes.includes('stopped')
+    // The ID of a member may be a number, and only the sentence has its name.
+    const { names, name } = sentence.parameters
+    for (const each of namesIn(String(names ?? name ?? ''))) {
+      const isTrue = (isPossible || ignoresCause) && hasFailed(tape, each)
+      yield { text: `${kind} ${hostOf(tape, each)}`, allowed: isTrue ? Infinity : 0 }
+    }
   }
 }
 
-function* failoverClaimsOf({ judgement }: Incident, { tape }: Known): Iterable<Claim> {
-  const primaries = tape.writer?.primaries
+function* causeOf(
+  { judgement: { cause } }: Incident,
+  { truth: { causes = [], ignoresCause } }: Known,
+): Iterable<Claim> {
+  if (cause === null || !isClaim(cause.kind) || [...ABRUPT_ENDINGS, ...OTHER_ENDINGS].includes(cause.kind)) return
+  yield { text: `the cause ${cause.kind}`, allowed: causes.includes(cause.kind) || ignoresCause ? Infinity : 0 }
+}
+
+function* failoversOf({ judgement }: Incident, { tape }: Known): Iterable<Claim> {
+  const primaries = tape.writer?.primaries ?? []
+  const countIn = (hosts: readonly string[], host: string): number => hosts.filter((each) => each === host).length
   for (const { from, to = '' } of occurrencesIn(formatInEnglish(judgement.title), FAILOVER_TITLES)) {
     const [former, successor] = [from && hostOf(tape, from), hostOf(tape, to)]
-    // A successor may lead without the writer ever reaching it, so only a failed leader's succession is in doubt.
-    const allowed = primaries?.slice(1).filter((each) => each === successor).length ?? 0
-    yield { text: `a failover to ${successor}`, allowed }
-    if (former) yield { text: `a failover from ${former}`, allowed: primaries?.includes(former) ? 1 : 0 }
+    yield { text: `a failover to ${successor}`, allowed: countIn(primaries.slice(1), successor) }
+    if (former) yield { text: `a failover from ${former}`, allowed: countIn(primaries, former) }
   }
 }
 
-function claimsOf(incidents: readonly Incident[], known: Known): Map<string, Claim[]> {
-  const claims = incidents.flatMap((incident) => {
-    const own = [...causeClaimsOf(incident, known), ...failoverClaimsOf(incident, known)]
-    return [...new Map(own.map((claim) => [claim.text, claim])).values()]
+/** A second cluster on the same members repeats the first one's claims, so each cluster is counted alone. */
+function claimsOf(incidents: readonly Incident[], known: Known): (Claim & { readonly count: number })[] {
+  return [...Map.groupBy(incidents, ({ clusterId }) => clusterId).values()].flatMap((ofCluster) => {
+    const claims = ofCluster.flatMap((incident) => {
+      const kinds = isOfSetup(incident, known.tape) ? [endingsOf] : [endingsOf, causeOf, failoversOf]
+      const own = kinds.flatMap((each) => [...each(incident, known)])
+      return [...new Map(own.map((claim) => [claim.text, claim])).values()]
+    })
+    return claims.map((claim) => ({ ...claim, count: claims.filter(({ text }) => text === claim.text).length }))
   })
-  return Map.groupBy(claims, ({ text }) => text)
 }
 
 /** Returns the spans without an acknowledged write. */
@@ -93,14 +105,11 @@ function* marksOfDowntime({ judgement: { writes }, sinceMs, untilMs }: Incident,
 }
 
 export function* marksOfClaims({ cards }: Outcome, known: Known): Iterable<Mark> {
-  const { tape, reference } = known
-  const incidents = cards.map(({ incident }) => incident).filter((each) => reference || !isOfSetup(each, tape))
-  const before = claimsOf(reference?.cards.map(({ incident }) => incident) ?? [], known)
-  for (const [text, alike] of claimsOf(incidents, known)) {
-    const allowed = Math.max(alike[0]?.allowed ?? 0, before.get(text)?.length ?? 0)
-    if (alike.length > allowed) yield ['wrong', allowed === 0 ? `it claims ${text}` : `it claims ${text} again`]
+  const incidents = cards.map(({ incident }) => incident)
+  const before = claimsOf(known.reference?.cards.map(({ incident }) => incident) ?? [], known)
+  for (const { text, allowed, count } of claimsOf(incidents, known)) {
+    const countBefore = before.find((each) => each.text === text)?.count ?? 0
+    if (count > Math.max(allowed, countBefore)) yield ['wrong', `it claims ${text}${allowed > 0 ? ' again' : ''}`]
   }
-  const setups = reference?.cards.filter(({ incident }) => isOfSetup(incident, tape)) ?? []
-  for (const incident of incidents)
-    if (!isOfSetup(incident, tape) || setups.length === 0) yield* marksOfDowntime(incident, known)
+  for (const incident of incidents) if (!isOfSetup(incident, known.tape)) yield* marksOfDowntime(incident, known)
 }

@@ -47,7 +47,9 @@ async function diagnoseFiles(tape: Tape): Promise<Outcome> {
 
 export async function outcomeOf(tape: Tape, way: Way): Promise<Outcome> {
   if (way === 'files') return diagnoseFiles(tape)
-  const played = await replay(tape, way)
+  // The default interval would make a replay three times as long.
+  const setup = 'clusters' in tape.setup ? { ...tape.setup, settings: { pollInterval: '1s' } } : tape.setup
+  const played = await replay({ ...tape, setup }, way)
   const { snapshots, verdict } = played
   const cards = (snapshots.find(({ atMs }) => atMs === verdict.atMs)?.incidents ?? []).map((incident) => ({
     incident,

@@ -111,9 +111,6 @@ const FIELDS: readonly Edit[] = [
     ...['electionCandidateMetrics', 'electionParticipantMetrics', 'majorityVoteCount', 'writeMajorityCount'],
     ...['votingMembersCount', 'writableVotingMembersCount', 'optimeWritten', 'optimeWrittenDate', 'writtenOpTime'],
   ]),
-  withoutKeys('the columns that came after MariaDB 10.1', /^mysql SHOW ALL SLAVES STATUS/, [
-    ...['SQL_Delay', 'SQL_Remaining_Delay', 'Slave_SQL_Running_State'],
-  ]),
 ]
 
 const isEdited = ({ request }: Edit, peer: string, sent: string): boolean =>

@@ -24,10 +24,10 @@ export interface Variant {
   readonly seed: number
 }
 
-/** Files cost a twentieth of a replay. */
-const SEEDS_OF_FILES = 2
+/** Files cost a fifth of a replay, and a cut can fall in many places. */
+const SEEDS_OF_FILES = { removal: 2, other: 1 }
 /** The chance that a tape gets a replay with a certain kind of change. */
-const SHARES = { situation: 0.6, agreement: 0.15 }
+const SHARES = { situation: 0.45, agreement: 0.08 }
 
 export const nameOf = ({ tapeName, way, kind, seed }: Variant): string => [tapeName, way, kind, seed].join('/')
 
@@ -51,7 +51,7 @@ export function variantsOf(tapeName: string): Variant[] {
       ways.filter((each) => modes.includes(each)),
       random,
     )
-    const fileCount = ways.includes('files') ? (row === 'unchanged' ? 1 : SEEDS_OF_FILES) : 0
+    const fileCount = ways.includes('files') ? SEEDS_OF_FILES[row === 'removal' ? row : 'other'] : 0
     return [
       ...Array.from({ length: fileCount }, (_, at): Variant => ({ tapeName, way: 'files', kind, seed: at + 1 })),
       ...(isReplayed && way ? [{ tapeName, way, kind, seed: 1 }] : []),
