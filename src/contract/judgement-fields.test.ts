@@ -46,6 +46,9 @@ const fieldsOf = (judgement: object) =>
 test.each([
   [5_000, 5_000, 'field.period'],
   [3_000, 11_000, 'field.period.about'],
+  [3_000, 71_000, 'field.period.around'],
+  [20_000, 21_000, 'field.period.around'],
+  [1_000, 2_000, 'field.period.several'],
 ])('a downtime of %i to %i ms has the period %s', (atLeastMs, atMostMs, key) => {
   const writes = { state: 'resumed', sinceMs: 0, untilMs: 5_000, downtime: { atLeastMs, atMostMs } }
   expect(fieldsOf({ writes })[1]?.detail?.key).toBe(key)
@@ -53,4 +56,22 @@ test.each([
 
 test('an unknown loss says why it is unknown', () => {
   expect(fieldsOf({ lostWrites: { verdict: 'unknown' } })[2]?.detail?.key).toBe('field.loss.not-compared')
+})
+
+test('a stop that goes on after a restart of the console counts from its start', () => {
+  const writes = { state: 'stopped', sinceMs: -19_000, downtime: { atLeastMs: 17_000, atMostMs: 17_000 } }
+  expect(fieldsOf({ writes })[1]?.value.parameters).toEqual({ forMs: 36_000 })
+})
+
+test('each member is listed with its own state', () => {
+  const toRepair = [
+    { name: 'n2', state: 'down' },
+    { name: 'n1', state: 'not-replicating' },
+    { name: 'n3', state: 'catching-up' },
+  ]
+  const { value, detail } = fieldsOf({ toRepair })[3]!
+  expect([value, detail!].map((each) => renderMessage(each, CONSOLE_MESSAGES))).toEqual([
+    'n2 is down',
+    'n1 is not replicating, n3 is catching up',
+  ])
 })

@@ -2,7 +2,7 @@
 import { truncate } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { formatNames } from '#core/observe/message-builders'
-import { formatBytes, formatDuration } from '#core/observe/messages'
+import { formatBytes, formatDuration, messageText } from '#core/observe/messages'
 import { personOf } from './approvals'
 import { newMessages, QUOTATION_LINKS, type CountedLine, type Evidence } from './diagnosis'
 import type { Incident } from './incidents'
@@ -13,10 +13,11 @@ import {
   type JudgedLoss,
   type Judgement,
   type Proof,
+  type RepairState,
   type TakenAction,
   type WriteImpact,
 } from './judgement'
-import { judgementMessage as message } from './judgement-messages'
+import { JUDGEMENT_MESSAGES, judgementMessage as message } from './judgement-messages'
 import { entryText } from './logs'
 
 export interface IncidentField {
@@ -65,14 +66,27 @@ export function formatLasted(
   return isPartlySeen ? formatMessage(message('field.duration.seen', { duration })) : duration
 }
 
-function writesContent({ state, sinceMs, untilMs, downtime, isStartUnknown }: WriteImpact, nowMs: number): Content {
+/** The times of a stop must not suggest another duration than its bounds. */
+function periodMessage(sinceAtMs: number, untilAtMs: number, downtime: DurationBounds | null): LocalizedMessage {
+  const [times, periodMs] = [{ sinceAtMs, untilAtMs }, untilAtMs - sinceAtMs]
+  if (downtime === null) return message('field.period', times)
+  const { atLeastMs, atMostMs } = downtime
+  if (periodMs > atMostMs + POLL_SLACK_MS) return message('field.period.several', times)
+  if (periodMs < atLeastMs - POLL_SLACK_MS || atMostMs > 2 * (periodMs + POLL_SLACK_MS))
+    return message('field.period.around', { sinceAtMs })
+  return message(boundsMessage(downtime).key === 'field.duration' ? 'field.period' : 'field.period.about', times)
+}
+
+function writesContent(writes: WriteImpact, nowMs: number): Content {
+  const { state, sinceMs, untilMs, downtime, isStartUnknown } = writes
+  if (writes.isProvisional && state !== 'stopped') return { value: message('field.writes.reading') }
   if (state === 'unaffected') return { value: message('field.writes.unaffected'), tone: 'none' }
   const since = sinceMs !== null && {
     detail: message(isStartUnknown ? 'field.since-before' : 'field.since', { sinceAtMs: sinceMs }),
   }
   if (state === 'stopped') {
-    const forMs = Math.max(0, nowMs - (sinceMs ?? nowMs))
     const earlierMs = downtime?.atLeastMs ?? 0
+    const forMs = earlierMs + Math.max(0, nowMs - (sinceMs ?? nowMs))
     const again = sinceMs !== null &&
       earlierMs > 0 && { detail: message('field.since.again', { sinceAtMs: sinceMs, forMs: earlierMs }) }
     const value = message(isStartUnknown ? 'field.duration.at-least' : 'field.writes.stopped', { forMs })
@@ -89,9 +103,7 @@ function writesContent({ state, sinceMs, untilMs, downtime, isStartUnknown }: Wr
     return { value: message('field.duration.at-least', { forMs: downtime.atLeastMs }), ...since }
   const value = downtime === null ? message('field.writes.resumed') : boundsMessage(downtime)
   if (sinceMs === null || untilMs === null || untilMs - sinceMs < 1_000) return { value }
-  // Exact times would contradict a duration that is known only within bounds.
-  const key = downtime === null || value.key === 'field.duration' ? 'field.period' : 'field.period.about'
-  return { value, detail: message(key, { sinceAtMs: sinceMs, untilAtMs: untilMs }) }
+  return { value, detail: periodMessage(sinceMs, untilMs, downtime) }
 }
 
 function lossContent(loss: JudgedLoss | null): Content {
@@ -115,6 +127,12 @@ function lossContent(loss: JudgedLoss | null): Content {
   }
 }
 
+const joinedClauses = (first: LocalizedMessage, second: LocalizedMessage): LocalizedMessage =>
+  message('title.comma', {
+    first: messageText(first, JUDGEMENT_MESSAGES),
+    second: messageText(second, JUDGEMENT_MESSAGES),
+  })
+
 function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPresent, proofs }: Judgement): Content {
   const [first] = pending
   const isUnobserved = cause?.kind === 'not-observed' && writes.state === 'unknown'
@@ -128,12 +146,12 @@ function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPr
     const key = isFaultPresent ? 'field.repair.fault' : isProven ? 'field.repair.none' : 'field.unknown'
     return { value: message(key), tone: 'none' }
   }
-  const alike = pending.filter(({ state }) => state === first.state)
-  const others = pending.filter(({ state }) => state !== first.state)
-  return {
-    value: message(`field.repair.${first.state}`, { names: formatNames(alike), count: alike.length }),
-    ...(others.length > 0 && { detail: message('field.repair.others', { names: formatNames(others) }) }),
+  const clauseOf = (state: RepairState): LocalizedMessage => {
+    const alike = pending.filter((each) => each.state === state)
+    return message(`field.repair.${state}`, { names: formatNames(alike), count: alike.length })
   }
+  const others = [...new Set(pending.map(({ state }) => state))].slice(1).map(clauseOf)
+  return { value: clauseOf(first.state), ...(others.length > 0 && { detail: others.reduce(joinedClauses) }) }
 }
 
 /** These causes say that a process ended or gave errors, but not why. */

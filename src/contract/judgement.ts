@@ -47,6 +47,8 @@ export interface WriteImpact {
   readonly untilMs: number | null
   /** Writes had stopped before the first poll, so each duration is only a lower bound. */
   readonly isStartUnknown?: true
+  /** The logs of unobserved time are still being read, so the times and the downtime may change. */
+  readonly isProvisional?: true
   /** The sum of the stops that have ended. */
   readonly downtime: DurationBounds | null
 }
@@ -65,7 +67,7 @@ export interface JudgedLoss {
   readonly member: NamedMember | null
 }
 
-export const REPAIR_STATES = ['down', 'diverged', 'not-replicating', 'damaged', 'catching-up'] as const
+export const REPAIR_STATES = ['down', 'diverged', 'not-replicating', 'damaged', 'catching-up', 'cut-off'] as const
 export type RepairState = (typeof REPAIR_STATES)[number]
 
 export interface PendingRepair extends NamedMember {

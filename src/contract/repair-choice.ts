@@ -27,6 +27,7 @@ const VERBS: Readonly<Record<RepairState, readonly string[]>> = {
   'not-replicating': ['rejoin', 'reinitialize'],
   damaged: ['rebuild', 'rejoin', 'reinitialize'],
   'catching-up': [],
+  'cut-off': [],
 }
 
 /** Null if none of the offered verbs fits. Only `rejoin` saves lost writes before anything can erase them. */

@@ -405,3 +405,13 @@ test('a member that failed once, and then with all others, has no count', () => 
   cluster.pass(1, { down: { n1: 'refused' } }).pass(5, { down: { n1: 'refused', n2: 'refused', n3: 'refused' } })
   expect(cluster.pass(20, WELL).incidents()).toMatchObject([{ judgement: { occurrences: 1 } }])
 })
+
+test('a leader that the Lab has partitioned is listed as cut off', () => {
+  const cluster = new Cluster()
+  const lab = inLab({ kind: 'partition', groups: [['n1', 'n3'], ['n2']] })
+  const [incident] = cluster.pass(5, { lab, cut: ['n1 n2', 'n2 n3'], leader: 'n1', term: 3 }).incidents()
+  expect(incident?.judgement).toMatchObject({
+    toRepair: [{ name: 'n2', state: 'cut-off' }],
+    nextStep: { code: 'clear-fault' },
+  })
+})

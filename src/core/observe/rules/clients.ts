@@ -18,7 +18,7 @@ export const CLIENT_RULES = [
       'advice.client-writes': {
         ...reworded(
           STEPS.readLog,
-          t`Fix the error that {name} is returning. Check recent changes, the member’s log and a client’s log.`,
+          t`Fix the error that {name} is returning to its clients. Check what changed when it began.`,
         ),
         freesLeader: true,
       },
@@ -31,7 +31,7 @@ export const CLIENT_RULES = [
       'client-errors.coded': t`{errors} errors/s ({code})`,
       'client-errors.uncoded': t`{errors} errors/s`,
       'cause.client-writes': t`The member is responding, but returning errors to these clients.`,
-      'advice.client-writes': t`Read the error in the member’s log or a client’s log, and check what changed when the errors began.`,
+      'advice.client-writes': t`Look for a deployment, a migration or a changed privilege at the time when the errors began. If the incident quotes no error, ask the clients which one they get.`,
     },
   },
   {

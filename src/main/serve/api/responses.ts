@@ -109,6 +109,7 @@ export const RESOURCES = {
     writes: v.looseObject({
       state: v.picklist(['unaffected', 'stopped', 'resumed', 'unknown']),
       isPartial: v.boolean(),
+      isProvisional: v.optional(described(v.boolean(), 'Logs are still being read, so the figures may change.')),
       sinceMs: optionalTime,
       untilMs: optionalTime,
       downtime: described(
@@ -134,7 +135,7 @@ export const RESOURCES = {
         clusterId: text,
         nodeId: text,
         name: text,
-        state: described(text, '`down`, `diverged`, `not-replicating`, `damaged` or `catching-up`.'),
+        state: described(text, '`down`, `diverged`, `not-replicating`, `damaged`, `catching-up` or `cut-off`.'),
       }),
     ),
     nextStep: described(

@@ -68,7 +68,7 @@ const judgement = fields(
         ...all(optionalTime, 'sinceMs', 'untilMs'),
         downtime: v.nullable(fields(all(number, 'atLeastMs', 'atMostMs'))),
       },
-      { isStartUnknown: flag },
+      all(flag, 'isStartUnknown', 'isProvisional'),
     ),
     lostWrites: v.nullable(
       fields(

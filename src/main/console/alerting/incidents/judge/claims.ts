@@ -127,5 +127,6 @@ export function proofsOfRepair(record: BaseIncidentRecord, repair: PendingRepair
     `${parameters['name'] ?? parameters['names']}`.split(', ').includes(name)
   const alerted = lastPart(record, ({ kind, sentence }) => kind === 'alert' && isAbout(sentence))
   if (state === 'catching-up') return [proof(record, null, judgementMessage('proof.member.behind', { name }))]
+  if (state === 'cut-off') return [proof(record, null, judgementMessage('proof.member.cut-off', { name })), ...alerted]
   return alerted.length > 0 ? alerted : [proof(record, null, judgementMessage('proof.member.ailing', { name }))]
 }

@@ -93,7 +93,9 @@ function repairsOf({ clusterId, facts, untilMs }: BaseIncidentRecord, chain: rea
       const damage = isAiling ? own.findLast(({ kind }) => causeByKind(kind)?.leaves) : undefined
       // A member that cannot follow seems to catch up at each attempt.
       const block = seen === 'catching-up' ? own.find(blocksReplication) : undefined
-      const state = causeByKind(damage?.kind ?? '')?.leaves ?? (block ? 'not-replicating' : seen)
+      const isCutOff = facts.symptoms.some((each) => each.isCutOff && each.nodeIds.includes(nodeId))
+      const polled = seen ?? (isCutOff ? 'cut-off' : null)
+      const state = causeByKind(damage?.kind ?? '')?.leaves ?? (block ? 'not-replicating' : polled)
       return state === null ? [] : { repair: { clusterId, nodeId, name, state }, link: damage ?? block }
     })
     .sort((one, other) => Number(one.repair.state === 'catching-up') - Number(other.repair.state === 'catching-up'))

@@ -63,6 +63,8 @@ const symptom = v.object({
   isRecent: v.optional(v.boolean()),
   lock: v.optional(lock),
   isStall: v.optional(v.boolean()),
+  /** The Lab or the members' links show a partition that separates its members from the others. */
+  isCutOff: v.exactOptional(v.boolean()),
   /** The code of the symptom that tells why, where this one's rule can only guess. */
   explainedBy: optionalText,
 })

@@ -154,6 +154,7 @@ function symptomFactOf(symptom: Symptom, all: readonly Symptom[], { derivation }
     stopsWrites: issue?.stopsWrites ?? issue?.stopsSomeWrites ?? (isOutage || issue?.clientsFailSinceMs !== undefined),
     lock: issue?.lock,
     isStall: symptom.isStall,
+    ...(cause === 'partition' && code !== 'members-disagree' && { isCutOff: true }),
     explainedBy: all.find((other) => explains(other, symptom))?.alert?.code,
     isRecent: derivation.atMs - (alert?.firedAtMs ?? derivation.atMs) < INCIDENT_LIMITS.diagnosisMs,
     isOnlyMember:

@@ -295,6 +295,24 @@ test('an incident that opens after a gap states the whole gap, and the later pau
   })
 })
 
+test.each([
+  [{ isCatchingUp: true }, 'Failover from pg2 to pg1', 'Reading logs…'],
+  [{}, 'Failover from pg2 to pg1: ≤68 s down', 'At most 68 s'],
+])('title and field agree on the downtime in a gap: %j', (facts, title, field) => {
+  const gap = { fromMs: SINCE_MS - 68_000, toMs: SINCE_MS, reason: 'closed' } as const
+  const downtime = { atLeastMs: 0, atMostMs: 68_000 }
+  const times = { sinceMs: null, stoppedAtMs: gap.fromMs, resumedAtMs: null, downtime }
+  const past = { gap, kind: 'failover', writes: 'resumed', mayLoseWrites: false, takeovers: [], ...times } as const
+  const { whole } = judge(recordOf({ ...failedOver(), losses: [], downtime, past }, facts))
+  expect([formatInEnglish(whole.title), fieldRows(whole, 0, formatInEnglish)[1]?.[1]]).toEqual([title, field])
+})
+
+test('the step for failing clients sends nobody to a log, whose error the cause quotes', () => {
+  const symptoms = [symptom('client-writes-failing', { advice: 'advice.client-writes', stopsWrites: true })]
+  const { nextStep } = judge(recordOf({}, { ...RUNNING, symptoms })).whole
+  expect([nextStep!.sentence, nextStep!.detail!].map(formatInEnglish).join()).not.toMatch(/\blog\b/)
+})
+
 test('a process that is gone is all that is known of the cause', () => {
   const { whole } = judge(recordOf(diagnosed('gone', { isCause: false })))
   expect(fieldRows(whole, 0, formatInEnglish)[0]).toEqual(['Cause', 'The process on pg2 exited for an unknown reason.'])
@@ -423,9 +441,9 @@ test('a member whose replication login is refused is not recovering', () => {
   expect([isRecovering, judgement.toRepair[0]?.state]).toEqual([undefined, 'not-replicating'])
 })
 
-test('a second stop of writes is counted from its own start', () => {
+test('a second stop of writes adds to the first, without the time between them', () => {
   const { whole } = judge(recordOf({ downtime: { atLeastMs: 51_000, atMostMs: 52_000 } }, STOPPED))
-  expect(fieldRows(whole, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(/^15 s so far .*51 s earlier/)
+  expect(fieldRows(whole, SINCE_MS + 15_000, formatInEnglish)[1]?.[1]).toMatch(/^66 s so far .*51 s of that before/)
 })
 
 test.each(['on-disk', 'saved', 'archived', 'gone'] as const)('uncounted files that are %s prove no loss', (state) => {

@@ -280,7 +280,9 @@ function proposedStep(record: BaseIncidentRecord, effects: Effects, causes: read
   const { facts, untilMs } = record
   if (untilMs === null) {
     if (facts === undefined) return recordedStep(record)
-    const found = { ...effects, record, facts, causes }
+    // A member that is only cut off needs no repair of its own.
+    const toRepair = effects.toRepair.filter(({ state }) => state !== 'cut-off')
+    const found = { ...effects, toRepair, record, facts, causes }
     const chosen = firstAccepted(REMEDIES, found) ?? firstAccepted(FALLBACKS, found)
     if (chosen) return chosen
     if (effects.writes.state === 'stopped') return step(record, 'await-writes', { kind: 'wait' })

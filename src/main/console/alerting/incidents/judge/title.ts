@@ -178,7 +178,7 @@ type Duration = Readonly<{ forMs: number; bound: '' | '≤' | '≥' }>
 
 /** The estimate, or the upper bound where clients may have waited much longer. Null if it is too short to matter. */
 function durationOf(record: BaseIncidentRecord, { writes }: Effects): Duration | null {
-  if (writes.downtime === null) return null
+  if (writes.downtime === null || writes.isProvisional) return null
   const { atLeastMs, atMostMs } = writes.downtime
   // Without a known start and end, the field shows the lower bound alone.
   if (writes.isStartUnknown || writes.state === 'unknown')

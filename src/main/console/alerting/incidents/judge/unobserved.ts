@@ -8,7 +8,7 @@ const sum = (one: DurationBounds | null, other: DurationBounds | null): Duration
     ? { atLeastMs: one.atLeastMs + other.atLeastMs, atMostMs: one.atMostMs + other.atMostMs }
     : (one ?? other)
 
-export function withUnobservedWrites(seen: WriteImpact, record: BaseIncidentRecord): WriteImpact {
+function withPastWrites(seen: WriteImpact, record: BaseIncidentRecord): WriteImpact {
   const { past, facts, isStartUnknown } = record
   const firstStopMs = facts?.stop?.firstSinceMs
   if (firstStopMs === undefined) {
@@ -29,4 +29,11 @@ export function withUnobservedWrites(seen: WriteImpact, record: BaseIncidentReco
   const sinceMs = Math.min(firstStopMs, past.stoppedAtMs)
   if (seen.downtime === null) return { ...seen, sinceMs }
   return { ...seen, ...(seen.state !== 'stopped' && { sinceMs }), downtime: sum(seen.downtime, past.downtime) }
+}
+
+export function withUnobservedWrites(seen: WriteImpact, record: BaseIncidentRecord): WriteImpact {
+  const { past, facts, untilMs } = record
+  // No log is read before a member is in sight again.
+  const isReading = facts?.isCatchingUp === true && facts.members.some(({ isUnobserved }) => !isUnobserved)
+  return { ...withPastWrites(seen, record), ...(past && untilMs === null && isReading && { isProvisional: true }) }
 }
