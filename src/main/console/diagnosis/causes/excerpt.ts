@@ -20,7 +20,9 @@ export interface Onset {
 
 const LIMITS = { baselineMax: 500, earlyCountsMax: 20, countsMax: 80, recurrencesMin: 3, spanMs: 86_400_000 } as const
 
-export const keyOf = (line: LogEntry): string => hash('sha1', templateOf(line)).slice(0, 12)
+/** A template masks the user, so the lines about Quorate's own sessions are counted apart. */
+export const keyOf = (line: LogEntry): string =>
+  hash('sha1', templateOf(line) + (line.isOfQuorate ? '|own' : '')).slice(0, 12)
 
 export const isUsual = (line: LogEntry, { messages }: CapturedMember): boolean =>
   messages?.baseline.counts[keyOf(line)] !== undefined

@@ -316,6 +316,14 @@ describe('a new line stands in for the cause only through a link to the symptom'
     expect((await explain([[-1, 'ERROR:  odd']], DOWN)).diagnosis.quotedNodeIds).toBeUndefined()
   })
 
+  test.each(['quorate', 'intern'])(
+    'a rejected login of %s does not stand for those of the application',
+    async (user) => {
+      const { evidence } = await explain([[0, LOGIN(user)], ...series(1, 30, LOGIN('app'))], LOCKED_OUT)
+      expect(causeQuotation(null, evidence)?.message).toContain('"app"')
+    },
+  )
+
   test("Quorate's own rejected logins are neither the cause nor a clue", async () => {
     expect((await explain(series(0, 30, LOGIN('quorate')), LOCKED_OUT)).quoted).toEqual([])
   })

@@ -1,9 +1,10 @@
 /** Chooses the new or surging messages that an incident quotes. It needs no pattern for a fault. Pure. */
 import type { Quotation } from '#contract/diagnosis'
+import { withoutNumbers } from '#contract/logs'
 import { carriesError, isCandidate, noveltyOf, speaksOfFailure } from '#core/evidence'
 import { CONSEQUENCES } from '#core/observe/causes'
 import { TIMING, type MessageCount, type Messages, type Period } from './capture'
-import { countMessages } from './excerpt'
+import { countMessages, keyOf } from './excerpt'
 import { failedStartOf } from './failure'
 import { isLastingFault } from './faults'
 import { byTime, type Case, type Member } from './finding'
@@ -180,6 +181,14 @@ function reasonsOnPeers(onPeers: readonly Quoted[], attempts: readonly Period[])
   return reason ? [reason, error] : [error]
 }
 
+/** A template masks users and tables, so its first line may be another client's. The commonest saved one stands for it. */
+function typical(quoted: Quoted): Quoted {
+  const alike = withPhases(quoted.member.lines).filter((line) => keyOf(line) === quoted.key)
+  const groups = [...Map.groupBy(alike, ({ message }) => withoutNumbers(message)).values()]
+  const line = groups.sort((one, other) => other.length - one.length)[0]?.find(({ atMs }) => atMs >= quoted.line.atMs)
+  return line ? { ...quoted, line, lineId: line.id } : quoted
+}
+
 /** Returns up to three, earliest first. A message that several members log is quoted from one of them. */
 export function quotationsOf(members: readonly Member[], incident: Case): Quoted[] {
   const restarts = members.flatMap(({ lines }) => restartsOf(withPhases(lines).filter(isOwn)))
@@ -220,5 +229,8 @@ export function quotationsOf(members: readonly Member[], incident: Case): Quoted
     .filter(({ key }, at, all) => all.findIndex((each) => each.key === key) === at)
     .filter(({ key }) => fromPeers.every((each) => each.key !== key))
     .slice(0, QUOTATIONS_MAX - fromPeers.length)
-  return [...fromPeers, ...inOrder.filter((each) => chosen.includes(each))].sort(byLineTime).map(withLink)
+  return [...fromPeers, ...inOrder.filter((each) => chosen.includes(each))]
+    .map(withLink)
+    .map((each) => (each.link === 'clients' ? typical(each) : each))
+    .sort(byLineTime)
 }
