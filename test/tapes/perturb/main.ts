@@ -13,8 +13,17 @@ import { outcomeOf, type Outcome } from './outcome'
 import { readTape, TAPE_NAMES } from './shelf'
 import { CHANGES, nameOf, randomFor, variantNamed, variantsOf, type Variant } from './variants'
 
-/** Together, their variants have every kind of change. */
-const QUICK = ['postgres.bad-setting', 'postgres.failover', 'sentinel.kill', 'mariadb.administration', 'etcd.kill']
+/** The tapes have every kind of change to files, and the single variants add those to a console's view. */
+const QUICK = [
+  'postgres.bad-setting',
+  'sentinel.kill',
+  'mariadb.kill',
+  'etcd.bad-setting',
+  ...['noise', 'borrowed'].map((kind) => `postgres.revoked-grant/late/${kind}/1`),
+  ...['kernel', 'no-log', 'no-host', 'no-grant', 'clone'].map((kind) => `postgres.kill/late/${kind}/1`),
+  'etcd.kill/closed/no-field/1',
+  ...['cpu', 'twin', 'twin-cpu'].map((kind) => `mariadb.administration/late/${kind}/1`),
+]
 const REASON_CHARACTERS_MAX = 400
 
 const options = readOptions()
