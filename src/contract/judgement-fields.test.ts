@@ -46,9 +46,9 @@ const fieldsOf = (judgement: object) =>
 test.each([
   [5_000, 5_000, 'field.period'],
   [3_000, 11_000, 'field.period.about'],
-  [3_000, 71_000, 'field.period.around'],
-  [20_000, 21_000, 'field.period.around'],
-  [1_000, 2_000, 'field.period.several'],
+  [3_000, 71_000, 'field.writes.around'],
+  [20_000, 21_000, 'field.writes.around'],
+  [1_000, 2_000, 'field.writes.in-total'],
 ])('a downtime of %i to %i ms has the period %s', (atLeastMs, atMostMs, key) => {
   const writes = { state: 'resumed', sinceMs: 0, untilMs: 5_000, downtime: { atLeastMs, atMostMs } }
   expect(fieldsOf({ writes })[1]?.detail?.key).toBe(key)

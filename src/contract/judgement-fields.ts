@@ -71,9 +71,9 @@ function periodMessage(sinceAtMs: number, untilAtMs: number, downtime: DurationB
   const [times, periodMs] = [{ sinceAtMs, untilAtMs }, untilAtMs - sinceAtMs]
   if (downtime === null) return message('field.period', times)
   const { atLeastMs, atMostMs } = downtime
-  if (periodMs > atMostMs + POLL_SLACK_MS) return message('field.period.several', times)
+  if (periodMs > atMostMs + POLL_SLACK_MS) return message('field.writes.in-total', times)
   if (periodMs < atLeastMs - POLL_SLACK_MS || atMostMs > 2 * (periodMs + POLL_SLACK_MS))
-    return message('field.period.around', { sinceAtMs })
+    return message('field.writes.around', { sinceAtMs })
   return message(boundsMessage(downtime).key === 'field.duration' ? 'field.period' : 'field.period.about', times)
 }
 

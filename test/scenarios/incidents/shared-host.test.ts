@@ -69,7 +69,7 @@ test('the errors of one cluster’s clients are no part of the warning about its
 
 test.each<[Reachability, string, string]>([
   ['refused', 'Members on db1 down', 'Members on db1 went down'],
-  ['timeout', 'Members on db1 not responding', 'Members on db1 not responding'],
+  ['timeout', 'Members on db1 not responding', 'Members on db1 stopped responding'],
   ['tunnel-down', 'db1 is unreachable', 'db1 was unreachable'],
 ])('members whose polls end in %s', (reachability, open, over) => {
   const clusters = new Neighbours().pass(10, { reachability })

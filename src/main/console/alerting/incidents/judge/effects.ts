@@ -131,8 +131,8 @@ function claimRepairs(record: BaseIncidentRecord, chain: readonly CauseLink[]): 
   // An incident that ends because nobody looks any more has not been repaired.
   const isWatched =
     untilMs === null ? !facts?.members.some(({ isUnobserved }) => isUnobserved) : !isDetached && !isCutShort
-  if (repairs.length === 0 && isWatched && !isFaultPresent(record, chain))
-    proofs.push(proof(record, wellSinceMs ?? untilMs, 'proof.no-fault'))
+  const isClear = !isFaultPresent(record, chain) && (untilMs !== null || !facts?.isFiring)
+  if (repairs.length === 0 && isWatched && isClear) proofs.push(proof(record, wellSinceMs ?? untilMs, 'proof.no-fault'))
   return new Claim(
     repairs.map(({ repair }) => repair),
     proofs,

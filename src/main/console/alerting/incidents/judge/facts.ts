@@ -75,6 +75,8 @@ export const factsSchema = v.object({
   members: v.array(member),
   /** The present ones, other than members that are down. The most telling comes first. */
   symptoms: v.array(symptom),
+  /** One of its alerts still fires, so a fault that the latest poll did not show may not be over. */
+  isFiring: v.exactOptional(v.boolean()),
   /** The worst of its alerts so far. */
   severity: v.picklist(SEVERITIES),
   /** A rule has found that data is gone. */

@@ -240,6 +240,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     run: blockingRun(latestRun, offer.verbs, derivation.writes),
     symptoms,
     severity: SEVERITIES.findLast((each) => each === last?.severity || severities.includes(each)) ?? 'info',
+    ...(severities.length > 0 && { isFiring: true }),
     hasLostData: last?.hasLostData === true || incident.symptoms.some(provesLoss),
     lock: symptoms.find(({ lock }) => lock)?.lock ?? last?.lock,
     writes: derivation.writes,

@@ -24,13 +24,14 @@ const HOST_FAULTS: Readonly<Record<string, JudgementKey>> = {
   'host-clock': 'title.host.clock',
 }
 
-/** By the phrase of a part. The first that any part has applies, since it also holds for the later ones. */
+/** By the phrase of a part. The first that any part has applies, so a failure that lasts comes first. */
 const FAILURES: readonly (readonly [part: JudgementKey, whole: JudgementKey])[] = [
   ['title.unreachable', 'title.unreachable'],
-  ['title.was-unreachable', 'title.was-unreachable'],
   ['title.silent', 'title.host.silent'],
   ['title.down', 'title.host'],
   ['title.crash-loop', 'title.host'],
+  ['title.was-unreachable', 'title.was-unreachable'],
+  ['title.went-silent', 'title.host.went-silent'],
   ['title.went-down', 'title.host.went-down'],
   ['title.not-observed', 'title.not-observed'],
 ]

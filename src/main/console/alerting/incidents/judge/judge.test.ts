@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { visibleIncident } from '#contract/incidents'
 import { commandOf } from '#contract/judgement-command'
 import { withJudgements } from '#contract/judgement-fallback'
-import { actionMessage, fieldRows } from '#contract/judgement-fields'
+import { actionMessage, fieldRows, incidentFields } from '#contract/judgement-fields'
 import { t } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
 import { toIncidentCard } from '../card'
@@ -56,6 +56,16 @@ const withoutFacts = ({ facts: _facts, ...record }: IncidentRecord): IncidentRec
 
 test.each([
   ['warning', 'pg2 down', recordOf()],
+  ['warning', 'pg2 went down', recordOf({}, RUNNING)],
+  ['warning', 'pg2 stopped responding', recordOf({ head: headOf('silent') }, RUNNING)],
+  [
+    'warning',
+    'Member not replicating (pg3)',
+    recordOf(
+      { times: 2 },
+      { members: [member('pg3', 'not-replicating')], symptoms: [symptom('standby-astray', { nodeIds: ['id-pg3'] })] },
+    ),
+  ],
   ['warning', 'pg2 went down, 3 times', recordOf({ ...OVER, times: 3 })],
   ['critical', 'Writes stopped: pg2 down', recordOf({}, STOPPED)],
   ['critical', 'Write recovery not confirmed: pg2 down', recordOf({}, { ...STOPPED, writes: 'unknown' })],
@@ -311,6 +321,13 @@ test('the step for failing clients sends nobody to a log, whose error the cause 
   const symptoms = [symptom('client-writes-failing', { advice: 'advice.client-writes', stopsWrites: true })]
   const { nextStep } = judge(recordOf({}, { ...RUNNING, symptoms })).whole
   expect([nextStep!.sentence, nextStep!.detail!].map(formatInEnglish).join()).not.toMatch(/\blog\b/)
+})
+
+test.each([
+  [{ isFiring: true }, 'field.unknown'],
+  [{}, 'field.repair.none'],
+])('nothing is left to repair only once the alerts have resolved: %j', (facts, key) => {
+  expect(incidentFields(judge(recordOf({}, { ...RUNNING, ...facts })).whole, 0).at(-1)?.value.key).toBe(key)
 })
 
 test('a process that is gone is all that is known of the cause', () => {

@@ -16,7 +16,7 @@ import { alertRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
 import { estimatedDowntimeMs } from '../outages'
-import { HOST_AWAY, REPEATED_FAILURE } from '../symptoms'
+import { HOST_AWAY } from '../symptoms'
 import { memberOf, remainingSymptom, type Effects } from './effects'
 import type { MemberFact, SymptomFact } from './facts'
 import { hostPhraseOf } from './host-title'
@@ -119,11 +119,16 @@ function faultOf({ head, facts, untilMs, diagnosis }: BaseIncidentRecord): Fault
   return isDisplaced && head.cause !== 'dependency-down' ? { ...stopping, cause: stopping.code } : head
 }
 
-/** True if its members run again, and something else holds the incident open. */
-function areUp({ recovery, facts, faultIds }: BaseIncidentRecord): boolean {
-  if (recovery !== undefined || facts === undefined) return recovery?.areBack === true
-  const isNoneDown = faultIds.length === 0 && facts.members.every(({ state }) => state !== 'down')
-  return facts.symptoms.some(({ code }) => code === REPEATED_FAILURE || (isNoneDown && isEngineRule(code)))
+/** True unless the latest polls still show one of its members down, or its host unreachable. */
+function isFailureOver({ untilMs, recovery, facts }: BaseIncidentRecord): boolean {
+  if (untilMs !== null || recovery?.areBack) return true
+  if (facts === undefined || facts.symptoms.some(({ code }) => code === HOST_AWAY)) return false
+  return facts.members.every(({ state }) => state !== 'down' && state !== 'damaged')
+}
+
+const PAST_PHRASES: Partial<Record<JudgementKey, JudgementKey>> = {
+  'title.down': 'title.went-down',
+  'title.silent': 'title.went-silent',
 }
 
 /** Returns the wordings of what has failed. */
@@ -133,20 +138,20 @@ function wordingsOf(record: BaseIncidentRecord, { cause, nodeIds, advice }: Faul
   const { headline, title: text } = traitsOf(cause) ?? {}
   const own = headline && (`title.${headline}` as const)
   const phrase = headline === 'not-observed' ? (ADVICE_PHRASES[advice] ?? own) : (own ?? ADVICE_PHRASES[advice])
-  const isOver = record.untilMs !== null || areUp(record)
+  const isOver = isFailureOver(record)
   if (cause === HOST_AWAY && record.head.cause === cause) {
     const { name = '', count = 1 } = record.head.sentence.parameters
     const hosts = message(isOver ? 'title.was-unreachable' : 'title.unreachable', {
       names: listedNames(`${name}`),
       count,
     })
-    return [hosts, ...namings.slice(-1).map((names) => message('title.silent', { names }))]
+    return [hosts, ...namings.slice(-1).map((names) => message('title.went-silent', { names }))]
   }
-  const isBack = phrase === 'title.down' && isOver
   const loop = record.diagnosis?.chain.findLast(({ kind }) => kind === 'crash-loop')
-  if (phrase === 'title.down' && !isBack && loop && nodeIds.every((id) => loop.nodeIds.includes(id)))
+  if (phrase === 'title.down' && !isOver && loop && nodeIds.every((id) => loop.nodeIds.includes(id)))
     return namings.map((names) => message('title.crash-loop', { ...loop.sentence.parameters, names }))
-  if (phrase !== undefined) return namings.map((names) => message(isBack ? 'title.went-down' : phrase, { names }))
+  if (phrase !== undefined)
+    return namings.map((names) => message((isOver && PAST_PHRASES[phrase]) || phrase, { names }))
   const { effectKey } = (
     record.facts?.symptoms.find((each) => each.code === cause && each.advice === advice) ?? record.head.sentence
   ).parameters
@@ -272,8 +277,9 @@ function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessag
 
 export function titleOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessage {
   const times = message('title.times', { count: record.times })
-  // What is counted is the failure of a member, and only one of those may have led to a failover.
-  const isCounted = record.times > 1 && record.failover === undefined
+  // The count is that of the first fault, and not of a failover or another member's fault that has followed once.
+  const { nodeIds } = remainingSymptom(record, effects) ?? faultOf(record)
+  const isCounted = record.times > 1 && !record.failover && nodeIds.every((id) => record.head.nodeIds.includes(id))
   return firstThatFits(
     titlesOf(record, effects).flatMap((each) => (isCounted ? [pair(each, times, 'title.comma'), each] : each)),
   )
