@@ -234,7 +234,7 @@ export const PARTS = {
       'test/tapes',
     ],
     argv: [inRoot('scripts', 'replay.mjs'), '--perturb'],
-    estimatedSeconds: 480,
+    estimatedSeconds: 720,
   },
   advice: byFile('advice', {
     about: 'Faults whose next steps are followed until the cluster has recovered',

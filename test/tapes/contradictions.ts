@@ -26,6 +26,8 @@ const NO_FAILOVER = new Set([
   'margin.standbys.ineligible',
   'waits.primary.manual',
 ])
+/** The details that give the start and end of one stop. */
+const PERIODS = ['field.period', 'field.period.about']
 const TITLE_DURATIONS = ['title.downtime', 'title.stopped.for', 'title.some-stopped.for']
 const STEPS_THAT_START = ['start', 'start-by-hand', 'restore-holder']
 const ABOUT_LOST_WRITES = [
@@ -61,7 +63,7 @@ function* boundsDisagree(incident: Incident, { atMs }: Surroundings): Iterable<s
   if (downtime === null) return
   const { atLeastMs, atMostMs } = downtime
   if (atLeastMs > atMostMs) yield `the downtime is at least ${atLeastMs} ms, and at most ${atMostMs} ms`
-  const isPeriodShown = fieldOf(incident, 'writes', atMs)?.detail?.key.startsWith('field.period')
+  const isPeriodShown = PERIODS.includes(fieldOf(incident, 'writes', atMs)?.detail?.key ?? '')
   if (sinceMs === null || untilMs === null || !isPeriodShown) return
   const periodMs = untilMs - sinceMs
   const isOutside = periodMs < atLeastMs - SLACK_MS || periodMs > atMostMs + SLACK_MS

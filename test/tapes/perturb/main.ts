@@ -17,7 +17,6 @@ import { CHANGES, nameOf, randomFor, variantNamed, variantsOf, type Variant } fr
 const QUICK = [
   'postgres.bad-setting',
   'sentinel.kill',
-  'mariadb.kill',
   'etcd.bad-setting',
   ...['noise', 'borrowed'].map((kind) => `postgres.revoked-grant/late/${kind}/1`),
   ...['kernel', 'no-log', 'no-host', 'no-grant', 'clone'].map((kind) => `postgres.kill/late/${kind}/1`),

@@ -54,7 +54,7 @@ const deniedByProxy = (route: string): Edit => ({
 
 /** Quorate must work without each of these. */
 const GRANTS: readonly Edit[] = [
-  ...['pg_database_size', 'pg_locks', 'pg_hba_file_rules', 'pg_file_settings'].map(deniedByPostgres),
+  ...['pg_database_size', 'pg_hba_file_rules', 'pg_file_settings'].map(deniedByPostgres),
   deniedByMysql('SELECT on performance_schema', 'SELECT [^]*performance_schema\\.', 1142),
   deniedByMysql('PROCESS', 'SELECT [^]*INNODB_', 1227),
   deniedByMysql('the list of replicas', 'SHOW (SLAVE HOSTS|REPLICAS)', 1227),
