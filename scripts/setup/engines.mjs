@@ -96,6 +96,9 @@ export const CURRENT_VERSIONS = {
 /** Earlier release lines that are still widely run. `ENGINE_VERSIONS=previous` selects them. */
 export const PREVIOUS_VERSIONS = { etcd: '3.5.37', kafka: '3.9.2', 'mysql-server': '8.4.2' }
 
+/** Patroni's and Spilo's images still have this line, whose Status lacks several fields. */
+export const OLDEST_ETCD = '3.3.15'
+
 const SELECTED_VERSIONS = {
   ...CURRENT_VERSIONS,
   ...TOOL_VERSIONS,
@@ -107,6 +110,7 @@ const FROM_MAKERS = { etcd: goModule, 'nats-server': goModule, patroni: patroniF
 
 const SOURCES = {
   ...FROM_MAKERS,
+  [`etcd ${OLDEST_ETCD}`]: condaForge,
   kafka: mavenJars,
   elasticsearch: elasticsearchFromMaven,
   cloudnativepg: cloudNativePgFromGo,
@@ -146,7 +150,8 @@ export function preferCurrentEngines() {
 /** Returns why it failed, or null. */
 async function install(name, version) {
   const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-buildvcs=false', PIP_DISABLE_PIP_VERSION_CHECK: '1' }
-  for (const [command, ...args] of (SOURCES[name] ?? condaForge)(name, version, prefixOf(name, version))) {
+  const source = SOURCES[`${name} ${version}`] ?? SOURCES[name] ?? condaForge
+  for (const [command, ...args] of source(name, version, prefixOf(name, version))) {
     if (findCommand(command) === undefined) return `${command} is missing.`
     const { code, text } = await run(command, args, { env, timeoutMs: INSTALL_TIMEOUT_MS })
     if (code !== 0) return text.trim().split('\n').at(-1)

@@ -26,6 +26,8 @@ export interface EtcdFiles {
 
 export interface EtcdOptions {
   readonly members?: number
+  /** A version before 3.4, in place of the one on the PATH. */
+  readonly oldProgram?: string
   readonly tls?: EtcdFiles
   /** Members show each other its server certificate. */
   readonly peerTls?: EtcdFiles
@@ -127,7 +129,7 @@ export class EtcdTestCluster {
     }
     const place = { name: member.name, serve }
     serveEtcd(place, {
-      program: ETCD,
+      program: this.options.oldProgram ?? ETCD,
       clientUrl: client,
       advertisedClientUrl: advertised,
       listenPeerUrl: peer(member, '127.0.0.1'),
@@ -143,8 +145,7 @@ export class EtcdTestCluster {
         '50',
         '--election-timeout',
         String(this.options.electionMs ?? (this.options.isCalm === true ? 2_500 : 500)),
-        '--logger',
-        'zap',
+        ...(this.options.oldProgram === undefined ? ['--logger', 'zap'] : []),
         ...(this.options.quotaBytes === undefined ? [] : ['--quota-backend-bytes', String(this.options.quotaBytes)]),
         ...(tls === undefined
           ? []

@@ -27,11 +27,15 @@ export const backendQuotaOf = ({ status, health }: EtcdResponse): bigint | null 
 export const isLeader = ({ status, raft }: EtcdResponse): boolean =>
   status.leader === status.header.member_id && (raft === null || raft.raftState === 'StateLeader')
 
+/** Returns the last entry that is not known to wait. Without an applied index, only uncommitted entries are. */
+export const settledIndexOf = ({ raftAppliedIndex, raftIndex }: EtcdResponse['status']): bigint =>
+  raftAppliedIndex ?? raftIndex
+
 type Availability = Pick<GroupObservation, 'writesRefused' | 'writesInDoubt' | 'ineligible'>
 
 export function availabilityOf(response: EtcdResponse): Availability & { readonly readings: readonly Reading[] } {
   const { status, raft, members } = response
-  const isOverloaded = status.raftIndex - status.raftAppliedIndex > APPLY_GAP_MAX
+  const isOverloaded = status.raftIndex - settledIndexOf(status) > APPLY_GAP_MAX
   const writesRefused = isOverloaded && isLeader(response) ? 'etcd.too-many-requests' : null
   const isInDoubt = isLeader(response) && response.areAlarmsUnknown === true
   // Every member checks its quota when it applies a write, and raises the alarm for the whole cluster.

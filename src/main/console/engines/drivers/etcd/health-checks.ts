@@ -4,7 +4,7 @@ import { t } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import type { Requests } from '../../polling/requests'
 import { sideIntervalMs, type Paced } from '../../polling/side-requests'
-import { isLeader } from './availability'
+import { isLeader, settledIndexOf } from './availability'
 import type { EtcdEndpoint } from './endpoint'
 import type { MemberHttpEndpoints } from './http-endpoints'
 import { CHECK_TIMEOUT_MS, HEALTH_INTERVAL_MS } from './limits'
@@ -64,7 +64,7 @@ export class HealthChecks {
     if (failures !== this.#clearedFailures && !this.#isReading)
       await withTimeoutOr(this.#read(failures, response), waitMs, undefined)
     if (failures !== this.#clearedFailures) return true
-    return response.status.raftAppliedIndex === this.#unprovenAt ? undefined : false
+    return settledIndexOf(response.status) === this.#unprovenAt ? undefined : false
   }
 
   async #read(failures: number, { status }: EtcdResponse): Promise<void> {
@@ -78,6 +78,6 @@ export class HealthChecks {
     this.#isReading = false
     if (!read.ok && isUnanswered(read.error)) return
     this.#clearedFailures = failures
-    this.#unprovenAt = read.ok && !BEFORE_3_5.test(status.version) ? null : status.raftAppliedIndex
+    this.#unprovenAt = read.ok && !BEFORE_3_5.test(status.version) ? null : settledIndexOf(status)
   }
 }

@@ -70,7 +70,7 @@ function logOf({ status, raft }: EtcdResponse, position: (value: bigint) => Posi
     persisted: durable ? match : unknown('not-reported'),
     // Named raftIndex in the API; the server fills it with its commit index (etcdserver/api/v3rpc/maintenance.go).
     committed: position(status.raftIndex),
-    applied: position(status.raftAppliedIndex),
+    applied: status.raftAppliedIndex === null ? NOT_REPORTED : position(status.raftAppliedIndex),
   }
 }
 

@@ -38,6 +38,9 @@ export type ReadOutcome =
 
 type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
 
+/** Status lists no alarms then. */
+const BEFORE_3_4 = /^3\.[0-3]\./
+
 /** The fraction of the remaining poll time that may be spent waiting for a token or for the first scrape. */
 const WAIT_FRACTION = 0.6
 const waitBudgetMs = (deadlineMs: number): number => WAIT_FRACTION * (deadlineMs - Date.now())
@@ -168,12 +171,15 @@ export class EtcdMemberConnection implements MemberClient {
     const isFollower = leader !== NO_LEADER && leader !== header.member_id
     const cachedMembers =
       !this.#areMembersDue(this.#access, known, header.member_id, leader, raftTerm) && isFollower ? this.#members : null
+    const lacksAlarms = BEFORE_3_4.test(status.value.version)
     const [members, raft] = await Promise.all([
       cachedMembers ?? this.#listMembers(deadlineMs).then((list) => list?.members ?? null),
       isFollower ? null : this.#readRaft(deadlineMs),
+      lacksAlarms && !isFollower && this.#readAlarms(deadlineMs),
     ])
     this.#diagnosis = null
-    return { ok: true, response: { status: status.value, members, raft, rttMs } }
+    const areAlarmsUnknown = lacksAlarms && this.#alarms === null
+    return { ok: true, response: { status: status.value, members, raft, rttMs, areAlarmsUnknown } }
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Derives the facts of progress from successive responses of one member. */
 import type { ProgressFacts, ProgressReason, Reading, ReplicaFacts } from '#core/observation'
-import { isLeader, isUnstarted } from './availability'
+import { isLeader, isUnstarted, settledIndexOf } from './availability'
 import { clientCountersOf } from './client-counters'
 import { NO_LEADER, parseAlarm } from './protocol'
 import type { EtcdResponse } from './response'
@@ -28,20 +28,16 @@ export const electionReadings = (response: EtcdResponse): Reading[] =>
     : []
 
 /** A leader counts its own entry only once that is on disk (since 3.6), but sends it to the followers before. */
-function unappliedCount({
-  status: { raftIndex, raftAppliedIndex },
-  raft,
-  health,
-  isRaftBlocked,
-}: EtcdResponse): number {
+function unappliedCount({ status, raft, health, isRaftBlocked }: EtcdResponse): number {
+  const settled = settledIndexOf(status)
   const sent = Object.values(raft?.progress ?? {}).map(({ match, next, state }) =>
     state === 'StateReplicate' && next > match ? next - 1n : match,
   )
-  const proposals = health?.metrics?.applied === Number(raftAppliedIndex) ? (health.metrics.pending ?? 0) : 0
+  const proposals = health?.metrics?.applied === Number(settled) ? (health.metrics.pending ?? 0) : 0
   return Math.max(
     proposals,
     isRaftBlocked ? 1 : 0,
-    ...[raftIndex, ...sent].map((index) => Number(index - raftAppliedIndex)),
+    ...[status.raftIndex, ...sent].map((index) => Number(index - settled)),
   )
 }
 
@@ -61,6 +57,9 @@ function followersOf({ status, raft, members, health }: EtcdResponse, reason: Pr
   })
 }
 
+const hasAdvanced = (previous: EtcdResponse, { status }: EtcdResponse): boolean =>
+  settledIndexOf(previous.status) !== settledIndexOf(status)
+
 export class ProgressReader {
   #previous: EtcdResponse | null = null
   #slowUntilMs = -Infinity
@@ -79,7 +78,7 @@ export class ProgressReader {
     this.#previous = response
     const count = leader === NO_LEADER ? 0 : unappliedCount(response)
     // Entries are always in flight under load. They wait only if the previous poll saw the same ones.
-    const isStill = previous === null || (previous.status.raftAppliedIndex === applied && unappliedCount(previous) > 0)
+    const isStill = previous === null || (!hasAdvanced(previous, response) && unappliedCount(previous) > 0)
     if (response.isStatusBlocked || (count > 0 && (hasSlowFlushes(response) || (previous !== null && isStill))))
       this.#slowUntilMs = nowMs + SLOW_FOR_MS
     if (previous !== null) this.#count(previous, response, this.isSlow(nowMs))
@@ -93,11 +92,13 @@ export class ProgressReader {
     const [leads, isOpen] = [isLeader(response), leader !== NO_LEADER && !errors.some((each) => parseAlarm(each))]
     const waits = leads && isOpen && count > 0 && (isStill || this.isSlow(nowMs))
     const own: ReplicaFacts = {
-      applied: {
-        position: applied,
-        isBehind: applied < raftIndex && leader !== NO_LEADER,
-        ...(!status.isLearner && { reason: { rule: 'etcd.apply-behind', ...(!leads && soon) } }),
-      },
+      ...(applied !== null && {
+        applied: {
+          position: applied,
+          isBehind: applied < raftIndex && leader !== NO_LEADER,
+          ...(!status.isLearner && { reason: { rule: 'etcd.apply-behind', ...(!leads && soon) } }),
+        },
+      }),
     }
     const { pending, openFiles, openFilesMax = NaN } = health?.metrics ?? {}
     const isPassable =
@@ -134,7 +135,7 @@ export class ProgressReader {
     if (hasRisen('confirmed')) this.#hasConfirmed = true
     else if (hasRisen('failed') && response.status.leader !== NO_LEADER) this.#failures += 1
     // A scrape comes late, and must not date a commit into a stall.
-    if (previous.status.raftAppliedIndex === response.status.raftAppliedIndex) return
+    if (!hasAdvanced(previous, response)) return
     const isRevised = (response.status.header.revision ?? 0n) > (previous.status.header.revision ?? Infinity)
     const trustsRevision = isLeader(response) && (!isSlow || response.portWithoutMetrics !== undefined)
     if (this.#hasConfirmed || (isRevised && trustsRevision)) this.#commits += 1

@@ -3,7 +3,7 @@ import type { RaftStatus } from './raft-status'
 import type { EtcdMember, EtcdStatus } from './protocol'
 import type { ScrapeResult } from './member-metrics'
 
-/** The Status response. It has nulls only if it was reconstructed from the HTTP endpoints. */
+/** The Status response. These fields are null only if it was reconstructed from the HTTP endpoints. */
 export interface MemberStatus extends Omit<EtcdStatus, 'header' | 'leader' | 'raftTerm'> {
   readonly header: { readonly cluster_id: string | null; readonly member_id: string; readonly revision?: bigint }
   /** Null if the member has a leader but does not report its ID. */

@@ -29,15 +29,15 @@ export function statusFromHttpEndpoints(
   clusterId: string | null,
   errors: readonly string[],
 ): MemberStatus | null {
-  const { serverId, hasLeader, isLeader } = metrics
-  if (serverId === undefined || hasLeader === undefined) return null
+  const { serverId, hasLeader, isLeader, committed, applied } = metrics
+  if (serverId === undefined || hasLeader === undefined || (committed ?? applied) === undefined) return null
   return {
     header: { cluster_id: clusterId, member_id: serverId },
     version: metrics.version ?? '',
     leader: raft?.lead ?? (isLeader === 1 ? serverId : hasLeader === 1 ? null : NO_LEADER),
     raftTerm: raft?.term ?? null,
-    raftIndex: toBigInt(Math.max(metrics.committed ?? 0, metrics.applied ?? 0)),
-    raftAppliedIndex: toBigInt(metrics.applied),
+    raftIndex: toBigInt(Math.max(committed ?? 0, applied ?? 0)),
+    raftAppliedIndex: applied === undefined ? null : toBigInt(applied),
     dbSize: toBigInt(metrics.sizeBytes),
     dbSizeInUse: toBigInt(metrics.inUseBytes),
     dbSizeQuota: 0n,
