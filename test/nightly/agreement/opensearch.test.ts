@@ -105,7 +105,7 @@ agreement('opensearch', {
       ...withIndex({ number_of_replicas: 3 }),
       writes: 'accepted',
       canLose: 1,
-      alerts: ['opensearch.unassigned', 'under-replicated'],
+      alerts: [],
       passing: DURING_CREATION,
     },
     {

@@ -1,8 +1,7 @@
 /** The limits by which a cluster or a node turns requests away. Pure. */
 import type { LimitFacts } from '#core/observation'
 import type { ClusterState } from './cluster-state'
-import { holdsShards } from './identity'
-import { SCROLL_LIMIT, SHARD_LIMIT, type NodeInfo, type NodeStats, type Settings } from './responses'
+import { holdsShards, SCROLL_LIMIT, SHARD_LIMIT, type NodeInfo, type NodeStats, type Settings } from './responses'
 
 const TOTAL_LIMIT = 'cluster.routing.allocation.total_shards_limit'
 /** An index has a primary and a replica by default. */

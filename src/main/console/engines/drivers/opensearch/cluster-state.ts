@@ -48,11 +48,11 @@ const isBeingCreated = ({ primary, state, recovery_source, unassigned_info }: Co
   unassigned_info?.reason !== 'ALLOCATION_FAILED' &&
   (state === 'INITIALIZING' || unassigned_info?.allocation_status !== 'deciders_no')
 
-/** A replica that has never had data, and is getting it now, is no lost copy. */
-const isBeingAdded = ({ primary, state, unassigned_info: info }: Copy): boolean =>
-  !primary &&
-  state === 'INITIALIZING' &&
-  ['INDEX_CREATED', 'REPLICA_ADDED', 'NEW_INDEX_RESTORED'].includes(info?.reason ?? '')
+/** A replica that has never had data is no lost copy. */
+export const isNewReplica = ({ primary, unassigned_info: info }: Copy): boolean =>
+  !primary && ['INDEX_CREATED', 'REPLICA_ADDED', 'NEW_INDEX_RESTORED'].includes(info?.reason ?? '')
+
+const isBeingAdded = (copy: Copy): boolean => copy.state === 'INITIALIZING' && isNewReplica(copy)
 
 /** Such an index has a shard limit of its own. */
 const isFrozen = ({ settings }: Index): boolean =>
@@ -89,7 +89,6 @@ export function clusterStateOf(
 ): ClusterState {
   const declared = matcherOf(readOnly)
   let copyCount = 0
-  const isSingleNode = Object.keys(nodes).length === 1
   const shards = Object.entries(routing_table?.indices ?? {}).flatMap(([name, routing]) => {
     const index = metadata?.indices[name]
     if (index?.state === 'close') return []
@@ -103,8 +102,6 @@ export function clusterStateOf(
       const copies = all.filter(({ searchOnly }) => !searchOnly).sort((a, b) => Number(b.primary) - Number(a.primary))
       if (copies.length === 0 || copies.some(isBeingCreated)) return []
       const [active, settled] = [copies.filter(isActive), copies.filter((copy) => !isBeingAdded(copy))]
-      // The default replica of a single node's index is no lost copy.
-      const isAlone = isSingleNode && copies.every((copy) => formerNodeOf(copy) === undefined)
       return [
         {
           groupId: shardId(name, number),
@@ -115,7 +112,7 @@ export function clusterStateOf(
           replicas: [...new Set(settled.flatMap((copy) => copy.node ?? formerNodeOf(copy) ?? []))],
           inSync: active.flatMap(({ node }) => node ?? []),
           minimum: awaited === 'all' ? copies.length : Number(awaited) || 1,
-          wanted: isAlone ? 1 : settled.length,
+          wanted: settled.length,
           inactive: copies.filter((copy) => !isActive(copy)),
           isAsync: index?.settings['index.translog.durability']?.toLowerCase() === 'async',
           ...refusal,

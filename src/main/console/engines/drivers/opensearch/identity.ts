@@ -32,9 +32,6 @@ export function addressesOf(info: NodeInfo | undefined): string[] {
 export const isEligible = ({ roles }: NodeInfo): boolean =>
   roles.includes('cluster_manager') || roles.includes('master')
 
-/** Frozen and warm nodes fill their disks with a cache, by design. */
-export const holdsShards = ({ roles }: NodeInfo): boolean => roles.some((role) => /^data(?!_frozen)/.test(role))
-
 async function nodeAt(connection: MemberConnection, endpoint: string): Promise<string | undefined> {
   const api = new Api(connection.openSibling(endpoint))
   const response = await api.get(SELF, DIRECT_TIMEOUT_MS).catch(() => undefined)

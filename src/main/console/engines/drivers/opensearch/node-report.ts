@@ -16,8 +16,16 @@ import {
 } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
 import { BLOCK_IDS, indicesOf, shardId, writeBlocks, type ClusterState, type Shard } from './cluster-state'
-import { addressesOf, holdsShards, isEligible } from './identity'
-import { allocationLimit, AWARENESS, type Head, type NodeInfo, type NodeStats, type Settings } from './responses'
+import { addressesOf, isEligible } from './identity'
+import {
+  allocationLimit,
+  AWARENESS,
+  holdsShards,
+  type Head,
+  type NodeInfo,
+  type NodeStats,
+  type Settings,
+} from './responses'
 import { describeUnassigned, unassignedIn } from './unassigned'
 import { diskOf } from './watermarks'
 import { nodeLimitsOf, shardLimitsOf } from './client-limits'

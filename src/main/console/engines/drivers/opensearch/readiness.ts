@@ -4,8 +4,9 @@ import type { EngineReadiness } from '../../engine'
 import { HARMS, isSet, listOf, named, type Check } from '../../readiness'
 import type { Api } from './api'
 import { indicesOf, type Shard } from './cluster-state'
-import { ALLOCATION, AWARENESS, HEAD, settingsRequest, SHARD_LIMIT } from './responses'
+import { ALLOCATION, AWARENESS, HEAD, PEERS, settingsRequest, SHARD_LIMIT } from './responses'
 import { readClusterState } from './state-cache'
+import { dataNodeCountOf, surplusOf } from './surplus'
 import { DISK_THRESHOLDS } from './watermarks'
 
 const SECTIONS = ['action', 'cluster', 'discovery', 'gateway', 'http', 'indices', 'path.repo', 'script', 'search']
@@ -32,6 +33,17 @@ const OF_CLUSTER: readonly Check[] = [
     harm: t`A restart would stop writes to these indices, and a disk failure would lose their data`,
     needs: t`Another data node must have room for the copies.`,
     fix: putOnIndices({ 'index.number_of_replicas': 1 }),
+    source: INDEX,
+  },
+  {
+    code: 'surplus-replicas',
+    area: 'durability',
+    of: ['indices with more copies than data nodes', 'data nodes'],
+    when: isSet,
+    title: t`More copies of {value} are configured than there are data nodes`,
+    harm: t`The surplus replicas protect nothing, and keep the cluster’s health yellow, which can hide a real loss`,
+    needs: t`To keep that many copies, add data nodes instead.`,
+    fix: (it, indices) => putOnIndices({ 'index.number_of_replicas': it.number('data nodes') - 1 })(it, indices),
     source: INDEX,
   },
   {
@@ -149,14 +161,18 @@ export const READINESS: EngineReadiness<Api> = {
       ? t`Remove ${name} from the node’s configuration file.`
       : [t`in its configuration file`, `${name}: ${JSON.stringify(value)}`],
   async read({ control, observation }, sheet) {
-    const [settings, head] = await Promise.all([control.get(SETTINGS), control.get(HEAD)])
+    const [settings, head, peers] = await Promise.all([control.get(SETTINGS), control.get(HEAD), control.get(PEERS)])
     for (const [name, value] of Object.entries(settings.defaults)) sheet.set(name, value)
     for (const origin of ['persistent', 'transient'] as const)
       for (const [name, value] of Object.entries(settings[origin])) sheet.set(name, value, { origin })
-    const { shards, nodes, coordination } = await readClusterState(control, head.state_uuid)
+    const state = await readClusterState(control, head.state_uuid)
+    const { shards, nodes, coordination } = state
+    const dataNodeCount = dataNodeCountOf(state, peers.nodes)
+    sheet.note('data nodes', dataNodeCount)
     const noteIndices = (name: string, holds: (shard: Shard) => boolean): void =>
       sheet.note(name, listFirstNames(indicesOf(shards.filter(holds))))
     noteIndices('indices without replicas', (shard) => copiesOf(shard) === 1)
+    noteIndices('indices with more copies than data nodes', (each) => surplusOf(each, state, dataNodeCount).length > 0)
     noteIndices('indices that wait for all copies', ({ wanted, minimum }) => wanted > 1 && minimum >= wanted)
     noteIndices('indices with an async translog', ({ isAsync }) => isAsync)
     const excluded = coordination?.voting_config_exclusions.map(({ node_name }) => node_name) ?? []

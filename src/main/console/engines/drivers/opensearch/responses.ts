@@ -62,6 +62,9 @@ export const SELF = nodeInfo('/_nodes/_local/http')
 export const PEERS = nodeInfo('/_nodes/_all/http?timeout=3s')
 export type NodeInfo = ResponseTo<typeof SELF>['nodes'][string]
 
+/** Frozen and warm nodes fill their disks with a cache, by design. */
+export const holdsShards = ({ roles }: NodeInfo): boolean => roles.some((role) => /^data(?!_frozen)/.test(role))
+
 const blocks = byName(v.object({ description: v.optional(line, ''), levels: listOf(line) }))
 export type Blocks = v.InferOutput<typeof blocks>
 

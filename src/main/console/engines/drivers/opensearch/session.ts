@@ -13,10 +13,12 @@ import { LIKELY_ADDRESS, type KnownMember } from '../../polling/membership'
 import { buildObservation, NOT_REPORTED, timed } from '../../polling/observation-builders'
 import type { Session } from '../../polling/session'
 import { Api } from './api'
+import type { ClusterState } from './cluster-state'
 import { addressesOf, identify, type Identity } from './identity'
 import { NodeReporter, type Evidence } from './node-report'
 import { ALL_STATS, ALLOCATION_SETTINGS, HEAD, OWN_STATS, PEERS, SELF, type Head, type NodeInfo } from './responses'
 import { readClusterState } from './state-cache'
+import { dataNodeCountOf, withoutSurplus } from './surplus'
 import { explainUnassigned, unassignedIn } from './unassigned'
 
 /** How long a poll waits for background requests, so that a small cluster is reported with current data. */
@@ -43,7 +45,7 @@ export class NodeSession implements Session {
   )
   readonly #settings = new BackgroundFetch(async () => (await this.#api.get(ALLOCATION_SETTINGS)).effective)
   readonly #explanations = new BackgroundFetch(
-    () => explainUnassigned(this.#api, this.#state.latest ? unassignedIn(this.#state.latest.value) : []),
+    () => explainUnassigned(this.#api, this.#latestState ? unassignedIn(this.#latestState) : []),
     () => IDLE_MS.explanations,
   )
   readonly #areSettingsDue = createRefreshSchedule('rarely')
@@ -117,6 +119,11 @@ export class NodeSession implements Session {
     this.#reporting.delete(this)
   }
 
+  get #latestState(): ClusterState | undefined {
+    const state = this.#state.latest?.value
+    return state && withoutSurplus(state, dataNodeCountOf(state, this.#peers.latest?.value.responding))
+  }
+
   get #nodeIds(): string[] {
     return Object.keys(this.#state.latest?.value.nodes ?? {})
   }
@@ -134,7 +141,7 @@ export class NodeSession implements Session {
     // An entrance is asked only once for the nodes' addresses.
     if (identity.kind === 'entrance') await this.#peers.refresh()
     await withTimeoutOr(this.#refresh(identity, head), POLL_WAIT_MS, null)
-    const state = this.#state.latest?.value
+    const state = this.#latestState
     if (state === undefined) throw this.#state.failure ?? new TextError(t`no cluster state`)
     for (const { failure, latest } of [this.#peers, this.#stats])
       if (latest === null && failure instanceof DriverError && failure.connectionError.code === 'no-rights')
