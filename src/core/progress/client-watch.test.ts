@@ -54,6 +54,12 @@ function play(phases: readonly Phase[], { logLinesMax = 0, attachAt = 0, inherit
 }
 
 const BUSY: Phase = [60, { writes: 50 }]
+/** Every 9 s, `burst` for half a second. */
+const bursts = (steady: Rates, burst: Rates): Phase[] =>
+  Array.from({ length: 8 }, (): Phase[] => [
+    [0.5, { ...steady, ...burst }],
+    [8.5, steady],
+  ]).flat()
 const WITH_LOG = { logLinesMax: 2_000 }
 
 describe.each<[string, Phase[], Rates, object?]>([
@@ -126,6 +132,8 @@ test.each<[string, Phase[], object?]>([
   ['readers roll back after a batch job', [BUSY, [400, { other: 50 }]], WITH_LOG],
   ['an import ignores its duplicates', [BUSY, [90, { conflict: 50 }]]],
   ['the errors are those of the console', [BUSY, [90, { own: 4 }]]],
+  ['another console is denied a few requests after a batch job', [[60, { writes: 4 }], ...bursts({}, { other: 16 })]],
+  ['such requests pass for failed writes while writes are slow', [BUSY, ...bursts({ writes: 1 }, { failed: 16 })]],
   ['another fault has stopped writes', [BUSY, [3, { failed: 50 }], [60, { failed: 50, isStopped: true }], [30, {}]]],
   ['reads fail on an idle member', [[90, { other: 20 }]]],
   ['most inserts are duplicates from the start', [[90, { writes: 1, failed: 9, conflict: 9 }]]],

@@ -37,6 +37,8 @@ export interface Surge extends Omit<ErrorCount, 'count'> {
   readonly isTolerated: boolean
   /** It has outlasted a burst, such as the one that a restarted client causes. */
   readonly isSustained: boolean
+  /** Most periods have it, unlike the denied requests of a monitor, which asks now and then. */
+  readonly isSteady: boolean
   /** It was there in the first period that is known. */
   readonly isFromStart: boolean
 }
@@ -51,6 +53,8 @@ const SUSTAINED = { errorsMin: 10, periodsMin: 3, forMs: 16_000 } as const
 /** Errors that were there at the first poll have already lasted for an unknown time. */
 const SUSTAINED_FROM_START = { errorsMin: 5, periodsMin: 3, forMs: 4_000 } as const
 const ERRORS_MIN = 3
+/** Of the periods since the onset. */
+const STEADY_SHARE = 2 / 3
 /** A lesser rise suffices if it makes up for a share of the missing writes, as beside steady duplicate keys. */
 const RISE = { factor: 10, lesserFactor: 2.5, shareOfMissing: 0.25 } as const
 /** A surge reaches back as far as its errors exceed this share of their present rate. No period weighs above `max`. */
@@ -150,6 +154,7 @@ function surgeOf(
     usualRate,
     writeRate,
     isFromStart,
+    isSteady: failing.length >= STEADY_SHARE * run.length,
     // After a pause, as for a deployment, only failed writes of a like volume show that the same clients are back.
     earlierRate: hasFallen && (isCoincident || (kind === 'write' && makesUp)) ? steadyRate : undefined,
     isTolerated:
@@ -183,6 +188,9 @@ export function failsWrites(surge: Surge, all: readonly Surge[]): boolean {
   const { kind, key, rate, writeRate, earlierRate, isSustained } = surge
   // MySQL also counts the conflicts that a statement ignores, so conflicts count only among the failed writes.
   if (!isSustained || kind === 'conflict') return false
+  // Each process of Quorate provokes a few errors when it looks at a member, and does so just when writes have slowed.
+  const isOfClients = surge.isSteady || (kind === 'write' && (surge.source === 'logged' || writeRate === 0))
+  if (!isOfClients) return false
   if (earlierRate !== undefined)
     return (
       kind === 'write' ||

@@ -14,3 +14,6 @@ test.each([
     errors: { 'asserts.user': failed },
   }),
 )
+
+test('denied commands beside writes that succeed are no failed writes', () =>
+  expect(countClients(undefined, statusOf(0, 0, 0), statusOf(3, 2, 2), false)?.failedWrites).toBe(0))

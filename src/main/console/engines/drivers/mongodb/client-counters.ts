@@ -17,8 +17,8 @@ function documentsWritten({ metrics, transactions }: ServerStatus): number {
 }
 
 /**
- * Adds what has happened between two statuses. Failed heartbeats are user assertions too, so while a peer is down, an
- * assertion counts only beside a write request that wrote nothing.
+ * Adds what has happened between two statuses. A monitor's denied command is a user assertion too, so an assertion is a
+ * failed write only beside a write request that wrote nothing. While a peer's heartbeats fail, no other counts at all.
  */
 export function countClients(
   last: ClientCounters | undefined,
@@ -29,9 +29,9 @@ export function countClients(
   const { asserts, metrics } = now
   if (metrics?.document === undefined) return undefined
   const rise = (counter: (server: ServerStatus) => number | undefined): number =>
-    (counter(now) ?? 0) - (counter(before) ?? 0)
+    (counter(now) ?? NaN) - (counter(before) ?? NaN) || 0
   const assertions = rise((server) => server.asserts?.user)
-  const attempts = rise((server) => server.opLatencies?.writes.ops) - (isPeerDown ? rise(documentsWritten) : 0)
+  const attempts = rise((server) => server.opLatencies?.writes.ops) - rise(documentsWritten)
   const failed = Math.max(0, Math.min(assertions - rise(failedLogins), attempts))
   const earlierAssertions = last?.errors['asserts.user'] ?? before.asserts?.user ?? NaN
   return {
