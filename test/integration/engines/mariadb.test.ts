@@ -15,6 +15,18 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   })
   afterAll(() => cluster.close())
 
+  test('attaching and reading sessions abort no connection', async () => {
+    const aborted = (): Promise<string[]> =>
+      Promise.all(NUMBERS.map((n) => cluster.sql(n, "SHOW GLOBAL STATUS LIKE 'Aborted_c%'")))
+    const before = await aborted()
+    const watched = await watch(cluster.target(3))
+    await watched.untilWell()
+    expect(await watched.client.call('sessions.read', { clusterId: watched.clusterId, nodeId: '1' })).toMatchObject({
+      ok: true,
+    })
+    expect(await aborted(), cluster.servers.logOf('m3')).toEqual(before)
+  })
+
   test('a replica hangs, the primary dies, and the promoted replica silently stops waiting for the other', async () => {
     const watched = await watch(cluster.target(3))
     await watched.untilSaid(

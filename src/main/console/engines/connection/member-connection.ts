@@ -9,6 +9,7 @@ import { resetOnDestroy } from '#main/ssh/reset'
 import type { UntestedProduct } from '#core/observation'
 import type { ConnectionConfig } from '../engine'
 import type { Destination } from '../ports'
+import { takeGreeted } from './greeted'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
 import { BULK_RESPONSE_MAX, POLL_RESPONSE_BYTES_MAX } from '../limits'
 import { requestsOf, type Requests } from '../polling/requests'
@@ -60,7 +61,7 @@ export class MemberConnection {
 
   /** Opens a socket without TLS. It may still be connecting when it is returned. */
   openPlainSocket(): Socket {
-    return this.trackSocket(connect(this.destination).setNoDelay())
+    return this.trackSocket((takeGreeted(this.access, this.endpoint) ?? connect(this.destination)).setNoDelay())
   }
 
   /** The certificate must name `host`, unless the user has given a server name. */

@@ -2,7 +2,7 @@
  * Tests the transport to an endpoint step by step: DNS, TCP, TLS, and which server responds. Used to explain why a
  * member is unreachable.
  */
-import { connect, isIP, type LookupFunction } from 'node:net'
+import { connect, isIP, Socket, type LookupFunction } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { CONSOLE_MESSAGES, type ConsoleMessageKey } from '#contract/console-messages'
@@ -13,6 +13,7 @@ import { pollLookup } from '#main/outgoing'
 import { intercept } from '../../platform/seam'
 import type { ConnectionConfig, EngineSpec, Greeting } from '../engine'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { keepGreeted } from './greeted'
 import { tlsOptionsOf, type TlsMaterial } from './tls'
 import { splitHostPort } from '../polling/membership'
 import type { Destination, Tunnel } from '../ports'
@@ -168,7 +169,7 @@ function handshake(
 
 /**
  * Sends the greeting and classifies the response. With TLS 1.3, a rejected client certificate shows only here, on the
- * first read.
+ * first read. `keep` takes the socket over if the response is the expected one.
  */
 function greet(
   spec: EngineSpec,
@@ -176,6 +177,7 @@ function greet(
   socket: Duplex,
   host: string,
   tls: TlsMaterial | null,
+  keep?: (response: Buffer) => void,
 ): Promise<Outcome<Greeting>> {
   return new Promise((resolve) => {
     const parts: Buffer[] = []
@@ -193,7 +195,11 @@ function greet(
       bytes += part.length
       parts.push(part)
       const greeting = classifyGreeting(Buffer.concat(parts), spec)
-      if (bytes > GREETING_BYTES_MAX || greeting.kind === 'expected') done()
+      if (keep && greeting.kind === 'expected') {
+        clearTimeout(timer)
+        keep(Buffer.concat(parts))
+        resolve({ ok: true, value: greeting })
+      } else if (bytes > GREETING_BYTES_MAX || greeting.kind === 'expected') done()
     })
     socket.on('end', done)
     socket.on('close', done)
@@ -320,8 +326,13 @@ async function runSteps(
       (await speaksPlain(spec, endpoint, host, dialled))
     return end(plain ? tlsNotSupportedError(endpoint, spec) : stream.connectionError)
   }
-  const greeting = await greet(spec, endpoint, stream.value, host, tls)
-  socket.value.destroy()
+  const plain = stream.value
+  const keep =
+    spec.blocksHosts && tunnel === null && plain instanceof Socket
+      ? (response: Buffer): void => keepGreeted(access, endpoint, plain, response)
+      : undefined
+  const greeting = await greet(spec, endpoint, plain, host, tls, keep)
+  if (!keep) socket.value.destroy()
   if (!greeting.ok) return end(greeting.connectionError)
   const silent = tls === null && greeting.value.kind === 'silent'
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
