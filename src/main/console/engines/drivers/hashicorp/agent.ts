@@ -114,7 +114,7 @@ const autopilotSchema = v.object({
         ID: v.string(),
         Name: v.optional(v.string(), ''),
         SerfStatus: v.optional(v.string(), ''),
-        Healthy: v.optional(v.boolean(), false),
+        Healthy: v.optional(v.boolean()),
       }),
     ),
     [],

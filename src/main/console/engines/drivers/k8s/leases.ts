@@ -123,7 +123,7 @@ interface Tracked extends Lease {
 
 function track(lease: Lease, before: Tracked | undefined, dateMs: number, nowMs: number): Tracked {
   if (before === undefined)
-    return { ...lease, renewedAtMs: nowMs - Math.max(0, dateMs - (Date.parse(lease.renewTime) || 0)), movedAtMs: [] }
+    return { ...lease, renewedAtMs: nowMs - Math.max(0, dateMs - Date.parse(lease.renewTime) || 0), movedAtMs: [] }
   const moves = Math.min(Math.max(0, lease.transitions - before.transitions), LIMITS.readings)
   return {
     ...lease,

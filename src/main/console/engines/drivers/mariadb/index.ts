@@ -199,7 +199,8 @@ class MariadbSession implements Session {
       pageWrites: server.innodb_buffer_pool_write_requests ?? 0,
       read: server.rows_read,
     }
-    const commits = Number(galera?.wsrep_last_committed ?? (server.log_bin ? server.binlog_commits : rows.changed))
+    const logged = server.log_bin ? server.binlog_commits : undefined
+    const commits = Number(galera?.wsrep_last_committed ?? logged ?? rows.changed)
     const work = { running, commits, rowsChanged: rows.changed, rowsRead: rows.read }
     const waits = this.#waits.find({ server, atSeconds: clock.value, threads, work })
     return {
@@ -207,7 +208,7 @@ class MariadbSession implements Session {
       rows,
       clients: this.#countClients({
         server,
-        commits: galera?.wsrep_local_commits ?? (server.log_bin ? server.binlog_commits : undefined),
+        commits: galera?.wsrep_local_commits ?? logged,
         rowsChanged: rows.changed,
         rowsOffered: server.handler_write,
       }),

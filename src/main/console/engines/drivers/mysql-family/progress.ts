@@ -117,7 +117,7 @@ export function channelSteps<Source extends CommonSource>(
             reason: { detail: receiving.Slave_IO_State },
           },
     applied:
-      applying === undefined
+      applying?.Exec_Master_Log_Pos === undefined
         ? idle
         : applierStep(
             server,

@@ -99,7 +99,7 @@ const SERVER = {
   handler_update: count,
   handler_delete: count,
   rows_read: v.optional(count, '0'),
-  binlog_commits: v.optional(count, '0'),
+  binlog_commits: v.optional(count),
   slave_parallel_threads: v.optional(count, '0'),
 }
 export const serverSchema = v.object(SERVER)
@@ -185,7 +185,7 @@ export const sourceSchema = v.object({
   SQL_Delay: count,
   Last_IO_Errno: count,
   Read_Master_Log_Pos: digits,
-  Exec_Master_Log_Pos: v.optional(digits, '0'),
+  Exec_Master_Log_Pos: v.optional(digits),
   Slave_IO_State: v.nullish(text, ''),
   Slave_SQL_Running_State: v.nullish(text, ''),
   Slave_received_heartbeats: digits,

@@ -169,7 +169,9 @@ test.each([
   ['leads a stream that is being scaled down', 'n3', 2, 1, 'accepted'],
 ])('the last listed replica %s', (_story, leader, quorum, wanted, writes) => {
   const text = limited('n3', { cluster: { leader, raft_group: 'S' }, config: { num_replicas: wanted } })
-  const raftz = v.parse(raftzSchema, { APP: { S: { leader, term: 1, quorum_needed: quorum } } })
+  const raftz = v.parse(raftzSchema, {
+    APP: { S: { leader, term: 1, pindex: 0, committed: 0, applied: 0, quorum_needed: quorum } },
+  })
   const server = { self: 'n3', known: [], isLameDuck: false, raftNodes: new Map(Object.entries(raftz['APP'] ?? {})) }
   const { groups } = jetStreamStateOf(v.parse(jszSchema, parseExactJson(text)), server, new GroupCache())
   expect(seen({ ...about('n3'), ...buildObservation({ rttMs: 1, version: '2.15.3', groups }) }).writes).toBe(writes)

@@ -172,9 +172,9 @@ const raftNode = v.object({
   term: int64OrZero,
   quorum_needed: numberOrZero,
   /** The end of the log. */
-  pindex: int64OrZero,
-  committed: int64OrZero,
-  applied: int64OrZero,
+  pindex: int64,
+  committed: int64,
+  applied: int64,
   ipq_proposal_len: numberOrZero,
   ipq_apply_len: numberOrZero,
 })

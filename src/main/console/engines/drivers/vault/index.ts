@@ -203,9 +203,10 @@ class VaultSession implements Session {
   }
 
   async #progressOf(group: GroupObservation, leader: Leader | null): Promise<ProgressFacts> {
-    const { raft_committed_index: stored = 0n, raft_applied_index: applied = 0n, is_self = false } = leader ?? {}
-    const facts = this.#check.addTo(progressOf(group, { stored, applied }), is_self)
-    const isUnhindered = facts.waiting?.length === 0 && !facts.requests?.[0]?.error
+    const { raft_committed_index: stored, raft_applied_index: applied, is_self = false } = leader ?? {}
+    const hasIndexes = stored !== undefined && applied !== undefined
+    const facts = this.#check.addTo(hasIndexes ? progressOf(group, { stored, applied }) : {}, is_self)
+    const isUnhindered = hasIndexes && facts.waiting?.length === 0 && !facts.requests?.[0]?.error
     return {
       ...facts,
       ...(isUnhindered && { waiting: await this.#pendingWrites(applied) }),

@@ -66,7 +66,7 @@ export const autopilotSchema = v.pipe(
           id: v.string(),
           address: v.string(),
           status: v.optional(v.string(), ''),
-          healthy: flag,
+          healthy: v.optional(v.boolean()),
           last_contact: v.optional(v.string(), ''),
           last_term: v.optional(index, 0),
         }),
@@ -85,7 +85,7 @@ export const autopilotSchema = v.pipe(
           address,
           voter: status === 'leader' || status === 'voter',
           term: last_term,
-          isUnhealthy: !healthy,
+          isUnhealthy: healthy === false,
           ...(silentMs > CONTACT_MS.down ? { status: 'down' } : silentMs < CONTACT_MS.up && { status: 'up' }),
         }
       }),

@@ -30,6 +30,7 @@ export function progressOf(status: SrvrStatus, sample: MetricsSample, connection
   if (status.mode === 'read-only') return {}
   // Until the first transaction of an epoch, only the leader's zxid is of that epoch.
   const position = status.counter === 0n ? 0n : zxid
+  const znodes = status.metrics.get('Node count')
   return {
     ...(isWriter(status) && { commits: position, logEnd: position }),
     ...(COMPLETED.every((name) => sample.metrics.has(name)) && {
@@ -37,7 +38,7 @@ export function progressOf(status: SrvrStatus, sample: MetricsSample, connection
       isPassable: sample.backlogs.proposals === 0 && status.metrics.get('Outstanding') === 0,
     }),
     replicas: [replicaOf(status, zxid, sample)],
-    contents: { position: String(zxid), counters: `znodes=${status.metrics.get('Node count')}` },
+    ...(znodes !== undefined && { contents: { position: String(zxid), counters: `znodes=${znodes}` } }),
     // maxClientCnxns limits each address by itself.
     ...(rejected !== undefined && {
       rejectedConnections: { total: rejected, reason: { detail: connectionLimit }, stopsWriters: false },
