@@ -16,6 +16,7 @@ export const CAUSE_MESSAGES = {
   'diagnosis.seen.silent': t`{name} did not respond to polls.`,
   'diagnosis.seen.host-silent': t`The host of {name} did not respond over SSH.`,
   'diagnosis.seen.absent': t`The host of {name} listed no server process.`,
+  'diagnosis.seen.no-server': t`The container for {name} was running, and listed no server process.`,
   'diagnosis.seen.suspended': t`The host of {name} listed the server process as suspended.`,
   'diagnosis.seen.booted': t`The host of {name} booted.`,
   'diagnosis.seen.unit': t`systemd recorded the result {result} for {name}.`,

@@ -27,6 +27,10 @@ export interface Launch {
   readonly copiesDespite?: string
 }
 
+/** Returns the test under which alone a container's command may replace the data. */
+export const guardOf = ({ erasesDespite, copiesDespite }: Launch, directory: string): string =>
+  `if [ ! -s ${directory}/${String(erasesDespite ?? copiesDespite)} ]`
+
 export interface Mount {
   readonly path: string
   /** `shared`: another container of the project mounts it too. `memory`: a stop erases it. */

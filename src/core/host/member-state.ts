@@ -24,4 +24,8 @@ export interface MemberHostState {
   readonly utcOffsetMinutes: number | null
   /** From systemd: ActiveState, SubState, Result, ExecMainCode, ExecMainStatus, ExecMainPID and NRestarts. */
   readonly unit: Readonly<Record<string, string>> | null
+  /** Only while its container runs: since when, by the daemon's clock, and the names of the processes in it. */
+  readonly container?: { readonly startedAtMs: number; readonly programs: readonly string[] }
+  /** None of them is the server. `guard` is the test that its command lacks before it waits for a copy of the data. */
+  readonly withoutServer?: { readonly guard?: string }
 }

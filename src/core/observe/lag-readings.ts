@@ -208,6 +208,16 @@ function standbyReadings(
 
 /** Returns at most one reading per member, and none while a leader is missing. */
 export function lagReadings(groupState: GroupState): LagReading[] {
+  const none = unknown('not-supported')
+  return measuredReadings(groupState).map((reading) => {
+    const { id } = reading.member
+    const isAhead = groupState.byId.get(id)?.group?.ineligible?.some((why) => why.isAhead && why.memberId === id)
+    const { behind: _behind, ...rest } = reading
+    return isAhead ? { ...rest, entries: none, bytes: none, seconds: none, distance: null } : reading
+  })
+}
+
+function measuredReadings(groupState: GroupState): LagReading[] {
   const { orderedMembership, rule, memberStates } = groupState
   if (orderedMembership !== null)
     return dataMembers(groupState).flatMap((member) => readingsReportedBy(senderOf(orderedMembership, member), member))

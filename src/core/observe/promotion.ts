@@ -19,6 +19,7 @@ export const PREFERENCES: readonly IneligibilityReason[] = [
 
 /** Which of a member's reasons counts. An intended one hides lag, but a mere preference hides no stall. */
 function precedenceOf(why: Ineligibility): number {
+  if (why.isAhead) return 7
   if (why.isStalled && why.reason !== 'replay-stopped') return 6
   if (!isFault(why)) return PREFERENCES.includes(why.reason) ? 1 : why.reason === 'delayed' ? 5 : 3
   return why.isStalled ? 4 : why.reason === 'diverged' ? 2 : 0

@@ -147,6 +147,11 @@ export const STEPS = {
     text: t`Repair the data identified in the log on {name}, and resume replication.`,
     opens: 'logs',
   },
+  compareCopies: {
+    code: 'compare-copies',
+    text: t`Find out whether the primary still has all the data of {name}, before you rebuild or reconnect a replica.`,
+    opens: 'replication',
+  },
   repairNetwork: {
     code: 'repair-network',
     text: t`Repair the network between {name} and the rest of the cluster.`,
@@ -217,6 +222,16 @@ export const STEPS = {
   readLog: {
     code: 'read-log',
     text: t`Look for the cause in {name}’s log before you restart anything.`,
+    opens: 'logs',
+  },
+  readContainerLog: {
+    code: 'read-container-log',
+    text: t`Read the log of {name}’s container to find out why its entrypoint does not start the server.`,
+    opens: 'logs',
+  },
+  guardCopy: {
+    code: 'guard-copy',
+    text: t`In the command of {name}’s container, replace the data only \`{command}\`, and recreate the container.`,
     opens: 'logs',
   },
   restoreMembers: {

@@ -11,6 +11,7 @@ import {
   type NodeObservation,
   type ProgressFacts,
 } from '../observation'
+import { AheadWatch } from './ahead'
 import { markGroup, takesWrites, withProgress } from './annotate'
 import { CommitFlow } from './commit-flow'
 import { ContentsWatch } from './contents'
@@ -71,6 +72,7 @@ export class ProgressTracker {
   readonly #finders = new Map<string, GroupFinder>()
   readonly #undecided = new Set<string>()
   readonly #unobserved = new UnobservedWatch()
+  readonly #ahead = new AheadWatch()
   readonly #onSuspicion: () => void
   #sweptAtMs = -Infinity
 
@@ -92,19 +94,23 @@ export class ProgressTracker {
   /** Call it with the result of every poll, also a failed one. `restMs` is that of a `Sample`. */
   judge(observation: NodeObservation, facts: ProgressFacts = {}, restMs = 0): NodeObservation {
     this.#undecided.delete(observation.nodeId)
-    return observation.reachability === 'ok'
-      ? this.#unobserved.judge(
-          this.#responding(observation, facts, Math.min(restMs, REST_MS_MAX)),
-          (id) => this.#groups.get(id)?.lastCommit.atMs ?? -Infinity,
-        )
-      : this.#unreached(observation)
+    if (observation.reachability !== 'ok') return this.#unreached(observation)
+    const sample: Sample = {
+      atMs: observation.atMs,
+      restMs: Math.min(restMs, REST_MS_MAX),
+      askAgain: () => void this.#undecided.add(observation.nodeId),
+      suspect: this.#onSuspicion,
+    }
+    return this.#unobserved.judge(
+      this.#responding(this.#ahead.judge(observation, facts, sample), facts, sample),
+      (id) => this.#groups.get(id)?.lastCommit.atMs ?? -Infinity,
+    )
   }
 
-  #responding(observation: NodeObservation, facts: ProgressFacts, restMs: number): NodeObservation {
+  #responding(observation: NodeObservation, facts: ProgressFacts, sample: Sample): NodeObservation {
     const { nodeId, atMs, groups } = observation
     if (Object.keys(facts).length === 0 && !this.#requests.has(nodeId)) return observation
     this.#sweep(atMs)
-    const sample = { atMs, restMs, askAgain: (): void => void this.#undecided.add(nodeId), suspect: this.#onSuspicion }
     const data = groups.filter(holdsData)
     const ownId = facts.groups === undefined && data.length === 1 ? (data[0]?.groupId ?? WHOLE) : WHOLE
     const [requests, isWriter] = [entryOf(this.#requests, nodeId, () => new RequestsWatch()), data.some(takesWrites)]
@@ -246,6 +252,7 @@ export class ProgressTracker {
 
   #forget(nodeId: string): void {
     this.#requests.delete(nodeId)
+    this.#ahead.forget(nodeId)
     this.#limits.delete(nodeId)
     this.#commits.delete(nodeId)
     this.#finders.delete(nodeId)

@@ -48,6 +48,18 @@ describe.runIf(canRunDocker()).concurrent('PostgreSQL in Compose', LONG, () => {
     await context.expect.poll(temporary, { timeout: 60_000, interval: 1_000 }).toBe('')
   })
 
+  test('a standby that repeats its base backup does not return from a restart, and is not to be started', async (context) => {
+    const stack = postgresStack()
+    const [shell = '', flag = '', guarded = ''] = stack.services['pg3']?.command ?? []
+    Object.assign(stack.services['pg3'] ?? {}, { command: [shell, flag, guarded.replace(/^(if .*|fi)\n/gm, '')] })
+    const story = await Story.begin(context, 'pg-copy', 'linux', stack)
+    const sinceMs = Date.now()
+    await story.project.docker('restart', 'pg3')
+    const { nextStep } = await story.untilJudged('no server', sinceMs, ({ cause }) => cause?.kind === 'no-server')
+    context.expect(nextStep?.code).toBe('guard-copy')
+    context.expect(nextStep?.sentence.parameters['command']).toBe(`if [ ! -s ${PGDATA}/PG_VERSION ]`)
+  })
+
   test('on BusyBox: a recreation, a crash loop and a switchover, but no rebuild', async (context) => {
     const story = await Story.begin(context, 'pg-loop', 'desktop', postgresStack({ published: 'all', tag: 'alpine' }))
     const writer = await story.project.startWriter()

@@ -53,6 +53,18 @@ const CONFLICTING_ROW: Situation = {
   },
 }
 
+/** The writer does not take the primary past its replicas again while the tape runs. */
+const resetLog = (statement: string): Situation => ({
+  causes: ['log-went-back'],
+  steps: ['compare-copies'],
+  prepare: ({ db }, leader) =>
+    db.query(
+      leader.name,
+      Array.from({ length: 1_000 }, (_, at) => `INSERT INTO shop.written VALUES ('early-${at}')`).join(';'),
+    ),
+  begin: ({ db }, leader) => db.query(leader.name, statement).then(() => undefined),
+})
+
 const outdatedLogin = (decisiveLine: RegExp, begin: Situation['begin']): Situation => ({
   causes: ['login-refused'],
   steps: ['correct-login'],
@@ -142,6 +154,7 @@ export const FAULT_SITUATIONS: Situations = {
   'mariadb.bad-setting': badSetting(/unknown variable/),
   'mariadb.port-in-use': PORT_IN_USE,
   'mariadb.conflicting-row': CONFLICTING_ROW,
+  'mariadb.reset-log': resetLog('RESET MASTER'),
   'mariadb.replication-login': outdatedLogin(
     /Access denied for user/,
     statements(["STOP SLAVE; CHANGE MASTER TO MASTER_PASSWORD = 'outdated'; START SLAVE"], [], 'n2'),
@@ -153,6 +166,7 @@ export const FAULT_SITUATIONS: Situations = {
 
   'mysql.bad-setting': badSetting(/unknown variable/),
   'mysql.conflicting-row': CONFLICTING_ROW,
+  'mysql.reset-log': resetLog('RESET BINARY LOGS AND GTIDS'),
   'mysql.replication-login': outdatedLogin(
     /Access denied for user/,
     statements(["STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD = 'outdated'; START REPLICA"], [], 'n2'),

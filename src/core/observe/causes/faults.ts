@@ -79,6 +79,14 @@ export const FAULTS = [
     step: STEPS.changeServerId,
   },
   {
+    kind: 'log-went-back',
+    leadsTo: ['replication'],
+    evidence: 'current',
+    text: t`The primary’s log went back: it no longer holds entries that {names} had replicated from it.`,
+    step: STEPS.compareCopies,
+    background: t`The log was reset, or the primary was restored or lost its last writes in a crash. If its data went back too, the replicas hold the only copy of those writes, and a rebuild would destroy it.`,
+  },
+  {
     kind: 'log-removed',
     leadsTo: ['replication'],
     evidence: 'logged-once',

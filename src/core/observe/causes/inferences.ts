@@ -23,6 +23,18 @@ export const INFERENCES = [
   },
   { kind: 'gone', text: t`The host of {names} is responding, but the process is gone.` },
   { kind: 'start-failed', text: t`{names} failed to start.` },
+  {
+    kind: 'no-server',
+    text: t`The container for {names} was running without its server.`,
+    variants: {
+      copy: {
+        text: t`The container for {names} was running without its server: its command waits for a data copy that requires an empty directory.`,
+        step: STEPS.guardCopy,
+      },
+    },
+    step: STEPS.readContainerLog,
+    background: t`The container’s entrypoint is waiting or looping, so a start changes nothing.`,
+  },
   { kind: 'rebooted', text: t`The host of {names} rebooted.` },
   { kind: 'host-silent', text: t`The host of {names} did not respond either.` },
   {

@@ -4,7 +4,7 @@ import { fateLines } from '../../hosts/places/container-fate'
 import { entriesOf } from '../logs/entries'
 import { withContainerFate } from './container'
 import { explainFailure } from './failure'
-import { byTime, type Member } from './finding'
+import { byTime, cause, observed, type Member } from './finding'
 import { recognise } from './lines'
 
 const IDS = { clusterId: 'c', nodeId: 'db' }
@@ -55,4 +55,22 @@ test.each([
   const failure = explainFailure(member as Member, { sinceMs: AT_MS, earliestMs: 0 })
   const findings = withContainerFate(failure, member as Member, AT_MS)
   expect(findings.flatMap(({ key, parameters = {} }) => [key, ...Object.values(parameters)]).join(' ')).toBe(expected)
+})
+
+test.each([
+  ['has only just started', 2_000, {}, 'stopped'],
+  ['waits', 20_000, {}, 'no-server'],
+  ['waits for a copy', 20_000, { guard: 'if empty' }, 'no-server.copy'],
+])('a restarted container that %s', (_, afterMs, withoutServer, expected) => {
+  const container = { startedAtMs: AT_MS, programs: ['sh', 'sleep'] }
+  const member = {
+    ...IDS,
+    lines: [],
+    downtime: { upAtMs: AT_MS, downAtMs: AT_MS, refusedAtMs: AT_MS, untilMs: AT_MS + afterMs, isOver: false },
+    hostStates: [{ atMs: AT_MS + 1_000, container, withoutServer }],
+    readAtMs: AT_MS + afterMs,
+  } as unknown as Member
+  const stop = cause('stopped', member, AT_MS, observed('refused', member, AT_MS))
+  const causes = withContainerFate([stop], member, AT_MS).filter(({ isCause }) => isCause)
+  expect(causes.map(({ key }) => key)).toEqual([expected])
 })

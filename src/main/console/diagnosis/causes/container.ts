@@ -1,6 +1,7 @@
 /** Adds what only a container's runtime knows to the findings about a failure. Pure. */
+import { causeByKind } from '#core/observe/causes'
 import { TIMING } from './capture'
-import { between, cause, hasCause, kindOf, noCause, type Finding, type Member } from './finding'
+import { between, cause, hasCause, kindOf, noCause, observed, type Finding, type Member } from './finding'
 
 /** A failed health check explains a member that hangs, or that a watchdog then restarts. */
 function withHealthCheck(findings: readonly Finding[], member: Member): Finding[] {
@@ -13,6 +14,42 @@ function withHealthCheck(findings: readonly Finding[], member: Member): Finding[
   )
   if (line?.kind !== 'unhealthy') return [...findings]
   return [cause('unhealthy', member, line.atMs, line), ...findings.map((each) => (each === end ? noCause(each) : each))]
+}
+
+/** An entrypoint may prepare the server's start for this long. */
+const ENTRYPOINT_MS = 10_000
+
+/** Returns a finding if the container has run without its server. Only once that has lasted is it a cause. */
+function idleContainer(member: Member): Finding | undefined {
+  const { hostStates, downtime, readAtMs } = member
+  const at = hostStates.findLastIndex(({ withoutServer }) => withoutServer)
+  const [state, next] = [hostStates[at], hostStates[at + 1]]
+  if (!state?.container || downtime === null) return undefined
+  const sinceMs = Math.max(downtime.downAtMs, Math.min(state.container.startedAtMs, state.atMs))
+  const isPresent = next === undefined && !downtime.isOver
+  const untilMs = isPresent ? (readAtMs ?? state.atMs) : Math.min(next?.atMs ?? Infinity, downtime.untilMs)
+  const hasLasted = untilMs - Math.min(state.container.startedAtMs, state.atMs) >= ENTRYPOINT_MS
+  if (!isPresent && !hasLasted) return undefined
+  const command = state.withoutServer?.guard
+  const proof = observed('no-server', member, state.atMs)
+  return {
+    ...cause(command ? 'no-server.copy' : 'no-server', member, sinceMs, proof),
+    isCause: hasLasted,
+    isPresent,
+    ...(command && { parameters: { command } }),
+  }
+}
+
+/** What keeps the server from starting outranks a routine end. A reason that the server has logged outranks both. */
+function withIdleContainer(findings: readonly Finding[], member: Member): Finding[] {
+  const idle = idleContainer(member)
+  if (idle === undefined) return [...findings]
+  const last = { ...idle, atMs: Math.max(idle.atMs, ...findings.map(({ atMs }) => atMs)) }
+  if (!idle.isCause) return [...findings, last]
+  const isRoutine = (each: Finding): boolean => ['stopped', 'recreated', 'unhealthy'].includes(kindOf(each))
+  const earlier = findings.map((each) => (isRoutine(each) ? noCause(each) : each))
+  const isExplained = findings.some((each) => each.isCause && causeByKind(kindOf(each))?.prevents !== undefined)
+  return [...earlier, isExplained && idle.isPresent ? noCause(last) : last]
 }
 
 /** A recreation is routine. If the new container does not start, that is the cause, unless only the image tells why. */
@@ -37,5 +74,6 @@ export function withContainerFate(findings: readonly Finding[], member: Member, 
       parameters: { count: Number(loop.fields['restarts']) },
     })
   const isAftermath = (each: Finding): boolean => !['recreated', 'shutdown-held'].includes(kindOf(each))
-  return all.map((each) => (each.key === 'recreated' ? worded(each, all.filter(isAftermath)) : each))
+  const withWording = all.map((each) => (each.key === 'recreated' ? worded(each, all.filter(isAftermath)) : each))
+  return withIdleContainer(withWording, member)
 }

@@ -1,6 +1,7 @@
 /** Reads a member's counters, and presents them as lines, so that they are judged and quoted like its log. */
 import type { LogEntry } from '#contract/logs'
 import { oneLine, redactMessage, truncate } from '#core/base'
+import { isUnknown, positionLabel } from '#core/observation'
 import type { CauseTable, CounterRule, CounterSource } from '../../engines/cause-table'
 import { metricAtLeast, SLOW_FLUSH_MS } from '../../engines/counters'
 import type { CapturedMember, SavedCounter } from './capture'
@@ -13,7 +14,18 @@ const rejectedConnections: CounterRule = ({ observation }) =>
     .filter(({ kind, count }) => kind === 'connect' && count !== undefined)
     .map(({ count, detail = '' }) => ({ kind: 'connection-limit', text: `connections-rejected=${count} ${detail}` }))
 
-const SHARED_COUNTERS = [metricAtLeast('slow-disk', 'flush-sustained-ms', SLOW_FLUSH_MS), rejectedConnections]
+const logWentBack: CounterRule = ({ observation: { groups, atMs } }) =>
+  groups.flatMap(({ ineligible = [], log }) => {
+    const why = ineligible.find(({ hasSourceGoneBack }) => hasSourceGoneBack)
+    const position = isUnknown(log.applied) ? [] : `applied=${positionLabel(log.applied)}`
+    return why ? { kind: 'log-went-back', atMs, text: [position, why.setting].flat().join(' ') } : []
+  })
+
+const SHARED_COUNTERS = [
+  metricAtLeast('slow-disk', 'flush-sustained-ms', SLOW_FLUSH_MS),
+  rejectedConnections,
+  logWentBack,
+]
 
 /** Returns the first counter of each kind so far. A read that fails ends no state. */
 export async function readCounters(

@@ -1,4 +1,5 @@
 /** Joins the capture of evidence to the other modules. */
+import { ok } from '#core/base'
 import type { ClustersModule } from '../../clusters/module'
 import type { EnginesModule } from '../../engines/module'
 import type { HostsModule } from '../../hosts/module'
@@ -7,6 +8,7 @@ import type { PlatformModule } from '../../platform/module'
 import type { Logs } from '../logs'
 import { readSessions } from '../sessions/handlers'
 import { Causes } from '.'
+import { withServerSought } from './container-server'
 
 interface Needs {
   readonly platform: PlatformModule
@@ -38,7 +40,15 @@ export function openCauses(modules: Needs, logs: Logs): Causes {
       const service = hosts.members.serviceOf(...member)
       return service && hosts.members.placeAt(service).name
     },
-    hostState: (...request) => hosts.members.state(...request),
+    hostState: async (clusterId, nodeId, signal) => {
+      const state = await hosts.members.state(clusterId, nodeId, signal)
+      const [engine, service] = [
+        engines.engines.attached(clusterId)?.engine,
+        hosts.members.serviceOf(clusterId, nodeId),
+      ]
+      if (!state.ok || !engine || !service) return state
+      return ok(await withServerSought(state.value, engine, hosts.members.placeAt(service)))
+    },
     onHost: async (clusterId, nodeId, script, signal) => {
       const service = hosts.members.serviceOf(clusterId, nodeId)
       const read = service && (await hosts.members.read(service, script, { signal }))

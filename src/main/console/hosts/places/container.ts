@@ -145,14 +145,16 @@ export class ContainerPlace implements Place {
     return readDefinition(this.project, found.value, peerName.ok ? peerName.value : null)
   }
 
-  async #stateInside({ mounts }: Container): Promise<Pick<MemberHostState, 'process' | 'volumes'>> {
+  async #stateInside({ mounts, startedAtMs }: Container): Promise<Partial<MemberHostState>> {
     const mounted = mounts.filter(({ RW, Type }) => RW && Type !== 'tmpfs').map(({ Destination }) => Destination)
     const paths = mounted.length > 0 ? mounted : ['/']
-    const script = `exec 2>/dev/null\n${VOLUMES_FUNCTION}\ngrep -h '^State:.T' /proc/[0-9]*/status\nlimit=; volumes ${paths.map(shellQuote).join(' ')}`
+    const script = `exec 2>/dev/null\n${VOLUMES_FUNCTION}\ngrep -h -e '^State:.T' -e '^Name:' /proc/[0-9]*/status\nlimit=; volumes ${paths.map(shellQuote).join(' ')}`
     const ran = await this.read(script, AbortSignal.timeout(VOLUMES_TIMEOUT_MS), 64 * 1024)
     const output = ran.ok ? ran.value.output : ''
+    const programs = [...new Set(Array.from(output.matchAll(/^Name:\t(.+)$/gm), ([, name = '']) => name))]
     return {
       process: output.includes('(stopped)') ? 'stopped' : 'running',
+      ...(programs.length > 0 && { container: { startedAtMs, programs } }),
       volumes: volumesOf(output.split('\n'), paths).map(({ mount, usedBytes, totalBytes, inodes }) => ({
         mount,
         usedBytes,

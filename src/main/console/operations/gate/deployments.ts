@@ -2,7 +2,7 @@
  * Judges a plan by how its members' containers are defined. The definitions are part of the plan's snapshot, and a
  * plan is not applied once they have changed, so one judgement covers all steps.
  */
-import { isOnVolume, mountedDirectoryOf, mountOf, type Deployment } from '#contract/deployment'
+import { guardOf, isOnVolume, mountedDirectoryOf, mountOf, type Deployment } from '#contract/deployment'
 import type { Explanation } from '#contract/plans'
 import { joined, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
@@ -73,10 +73,7 @@ const volumeEdit = ({ deployment, directory = 'DATA_DIRECTORY' }: Fate): Transla
   edit(deployment, t`mount a volume, with a copy of the data: \`${deployment.name}-data:${directory}\``)
 
 const guardEdit = ({ deployment, directory = '' }: Fate): Translations =>
-  edit(
-    deployment,
-    t`replace the data only \`if [ ! -s ${directory}/${String(deployment.launch.erasesDespite ?? deployment.launch.copiesDespite)} ]\``,
-  )
+  edit(deployment, t`replace the data only \`${guardOf(deployment.launch, directory)}\``)
 
 /** Returns the edit after which a member starts in its role under `leaderId`, or null if it does already. */
 export function roleEdit(

@@ -126,7 +126,12 @@ export const groupReport = fields(
     isr: fields({ ids, minimum: number, wanted: number }),
     votingGroups: v.array(v.record(id, number)),
     waitsFor: fields({ count: number, among: ids }, { refusesBy: text, isLoweredByManager: flag }),
-    ineligible: v.array(fields({ memberId: id, reason: code, setting: text }, { isStalled: flag, isUnrelayed: flag })),
+    ineligible: v.array(
+      fields(
+        { memberId: id, reason: code, setting: text },
+        { isStalled: flag, isUnrelayed: flag, isAhead: flag, hasSourceGoneBack: flag },
+      ),
+    ),
     sources: ids,
     forkedAt: exactPosition,
     slots: v.array(slot),

@@ -110,6 +110,18 @@ const releaseLock: Choice = ({ record, facts }) => {
   return [symptom && symptomStep(record, symptom)]
 }
 
+/** Returns the link which shows that the member's container is running, so that it cannot be started. */
+const idleContainerOf = ({ diagnosis }: BaseIncidentRecord, nodeId = ''): CauseLink | undefined =>
+  diagnosis?.chain.findLast(
+    ({ kind, nodeIds, isPresent }) => kind === 'no-server' && nodeIds.includes(nodeId) && isPresent !== false,
+  )
+
+function withoutFutileStart(proposal: Proposal, { record }: Case): Proposal {
+  const { effect, member } = proposal
+  const idle = effect === 'starts' && member ? idleContainerOf(record, member.nodeId) : undefined
+  return (idle && member && causeStep(record, { ...idle, nodeIds: [member.nodeId] })) ?? proposal
+}
+
 function* removeCause({ record, facts, causes, toRepair }: Case): Iterable<Proposal | null> {
   const repairAt = ({ nodeIds }: CauseLink): PendingRepair | undefined =>
     toRepair.find(({ nodeId, state }) => state !== 'catching-up' && nodeIds.includes(nodeId))
@@ -124,7 +136,7 @@ function* removeCause({ record, facts, causes, toRepair }: Case): Iterable<Propo
     const member = repairAt(cause)
     // Nothing will show that the cause is gone, so the step must lead on to the repair.
     const leadsOn = (!cause.isPresent || remedy?.isUnverifiable) && (member?.state === 'down' || remedy?.isPreventive)
-    const repair = leadsOn && member ? repairStep(record, member) : null
+    const repair = leadsOn && member && !idleContainerOf(record, member.nodeId) ? repairStep(record, member) : null
     if (!removal || !repair || repair.code === 'reach-member') yield removal
     // A host that refuses connections is up again.
     else yield removal.code === 'start-host' ? repair : leadingOn(removal, repair)
@@ -254,8 +266,9 @@ function withPrerequisites(chosen: NextStep, { effect }: Proposal, { record, fac
 function firstAccepted(choices: readonly Choice[], found: Case): NextStep | undefined {
   const blocked: (Exclude<Verdict, { accepted: NextStep }> & { proposal: Proposal })[] = []
   for (const choose of choices)
-    for (const proposal of choose(found)) {
-      if (!proposal) continue
+    for (const proposed of choose(found)) {
+      if (!proposed) continue
+      const proposal = withoutFutileStart(proposed, found)
       const verdict = verdictOn(proposal, found)
       if ('accepted' in verdict) return withPrerequisites(afterReadingLog(verdict.accepted, found), proposal, found)
       if (verdict.instead) blocked.push({ ...verdict, proposal })
