@@ -288,6 +288,7 @@ export const PARTS = {
       'next-steps': [modules('alerting'), OBSERVING, ROUTING, OPERATING],
       'present-state': [modules('alerting'), OBSERVING, drivers('postgres', 'mariadb', 'redis')],
       'patroni-store': [OBSERVING, ROUTING],
+      reconstructions: [modules('diagnosis', 'alerting'), HOSTS, drivers('postgres', 'etcd')],
       quotations: [core('evidence'), modules('diagnosis'), drivers('postgres', 'patroni', 'mariadb', 'etcd')],
       'redis-restart': OPERATING,
       'this-machine': HOSTS,

@@ -34,23 +34,40 @@ export interface LogFilesReport {
   /** Null if the logs state their own. */
   readonly assumedTimeZone: string | null
   readonly assumedYear: number | null
+  /** The members whose assumed zone was corrected by the events that their logs share with the others. */
+  readonly shiftedMembers: readonly string[]
+  /** The members whose assumed zone does not fit the other logs, with which they were therefore not compared. */
+  readonly unalignedMembers: readonly string[]
+  /** The starts before which no log shows an end or a failure. Oldest first. */
+  readonly unexplainedStarts: readonly { readonly name: string; readonly atMs: number }[]
   /** Newest first. */
   readonly incidents: readonly ExplainedIncident[]
 }
 
+const STARTS_SHOWN_MAX = 5
+const inUtc = (atMs: number): string => `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+
 /** What a reader must know about the limits of a report. */
 export function caveatsOf(report: LogFilesReport): Text[] {
   const { members, ignored, emptyFiles, engine, likelierEngine, assumedTimeZone, assumedYear } = report
+  const { shiftedMembers, unalignedMembers, unexplainedStarts } = report
   const undated = members.flatMap(({ name, period }) => (period ? [] : name))
   const truncated = members.flatMap(({ name, isTruncated }) => (isTruncated ? name : []))
   return [
     likelierEngine !== null &&
       t`These logs appear to be from ${likelierEngine}, not ${engine.name}, so the result may be wrong.`,
+    ...unexplainedStarts
+      .slice(-STARTS_SHOWN_MAX)
+      .map(({ name, atMs }) => t`${name} started at ${inUtc(atMs)}; the log does not show how it stopped.`),
     t`This diagnosis comes from the logs alone. The cluster’s current state is unknown.`,
     assumedTimeZone === null
       ? undated.length < members.length &&
         t`The time zone was inferred from log lines that include a zone or a Unix timestamp.`
       : t`Times without a zone were read as ${assumedTimeZone}.`,
+    shiftedMembers.length > 0 &&
+      t`The times from ${listed(shiftedMembers)} were shifted to another zone, to match the events in the other logs.`,
+    unalignedMembers.length > 0 &&
+      t`The times from ${listed(unalignedMembers)} may be in another zone, so they were not compared with the other logs.`,
     assumedYear !== null && t`Dates without a year were read as ${String(assumedYear)}.`,
     undated.length > 0 && t`The log lines from ${listed(undated)} have no timestamps, so only their order is known.`,
     truncated.length > 0 &&

@@ -2,4 +2,4 @@
 export { HEAD_BYTES, isGzip, logDecoder } from './decoder'
 export { Digester, DIGEST_LIMITS, type DigestEntry, type MemberDigest } from './digest'
 export { memberNamesOf } from './member-names'
-export { CLOCKS, type Clock } from './stamps'
+export { CLOCKS, stampOf, type Clock } from './stamps'

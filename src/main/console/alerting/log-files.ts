@@ -8,10 +8,11 @@ import { ok, type Result } from '#core/base'
 import { TIMING, type Capture } from '../diagnosis/causes/capture'
 import { diagnose } from '../diagnosis/causes/diagnose'
 import { evidenceOf } from '../diagnosis/causes/evidence'
-import { readLogFiles } from '../diagnosis/files'
+import { byTime } from '../diagnosis/causes/finding'
+import { periodOf, readLogFiles, type FileMember, type LogFiles } from '../diagnosis/files'
 import { findBursts } from '../diagnosis/files/bursts'
 import { captureOfBurst, unfolding } from '../diagnosis/files/captures'
-import { findEpisodes } from '../diagnosis/past/episodes'
+import { findEpisodes, findUnexplainedStarts } from '../diagnosis/past/episodes'
 import { toIncidentCard } from './incidents/card'
 import { createDraftRecord, type IncidentRecord } from './incidents/incident-record'
 import { UNCOUNTED } from './incidents/judge/effects'
@@ -56,15 +57,11 @@ function withRemedy(incident: Incident, capture: Capture): Incident {
   return { ...incident, judgement: { ...incident.judgement, nextStep: { ...nextStep, action: { kind: 'wait' } } } }
 }
 
-export async function diagnoseLogFiles(
-  request: LogFilesRequest,
-  nowMs: number,
-): Promise<Result<LogFilesReport, 'invalid-input'>> {
-  const files = await readLogFiles(request, nowMs)
-  if (!files.ok) return files
-  const { engine, members, about } = files.value
+/** Examines members whose times can be compared. */
+async function examine(members: readonly FileMember[], files: LogFiles, sinceMs: number) {
+  const { engine } = files
   const table = (await engine.loadCauses?.())?.CAUSES
-  const periods = about.members.flatMap(({ period }) => period ?? [])
+  const periods = members.flatMap(({ counted }) => periodOf(counted) ?? [])
   const toMs = Math.max(UNDATED_MS, ...periods.map((each) => each.toMs))
   const past = {
     clusterId: LOG_FILES_CLUSTER_ID,
@@ -76,9 +73,10 @@ export async function diagnoseLogFiles(
   }
   const dated = past.members.map((each) => ({ ...each, entries: each.entries.filter(({ atMs }) => !isUndated(atMs)) }))
   const episodes = findEpisodes({ ...past, members: dated })
-  const explained = episodes.map(({ capture, untilMs }) => ({
+  const explained = episodes.map(({ capture, untilMs, failovers }) => ({
     fromMs: capture.sinceMs - TIMING.faultMs,
     toMs: (untilMs ?? toMs) + TIMING.togetherMs,
+    lateMs: untilMs === null ? (failovers.at(-1)?.atMs ?? capture.sinceMs) + TIMING.faultMs : Infinity,
   }))
   const unfold = unfolding(members)
   const found = [
@@ -86,17 +84,38 @@ export async function diagnoseLogFiles(
       .filter(({ kind }) => kind !== 'switchover')
       .map((episode) => ({ ...episode, capture: unfold(episode.capture), incident: incidentOfEpisode(episode) })),
     ...findBursts(members, table, explained).map((burst) => {
-      const capture = unfold(captureOfBurst(burst, past, files.value))
+      const capture = unfold(captureOfBurst(burst, past, files))
       const diagnosis = diagnose(capture, new Map([[engine.id, table]]))
       return { capture, diagnosis, incident: incidentOfBurst(capture, diagnosis, burst.toMs) }
     }),
   ]
-  const incidents = found
-    .filter(({ incident }) => isUndated(incident.sinceMs) || (incident.untilMs ?? toMs) >= (request.sinceMs ?? 0))
+  const isReported = ({ name, atMs }: LogFilesReport['unexplainedStarts'][number]): boolean =>
+    episodes.some(
+      ({ capture, untilMs }) => capture.nodeIds.includes(name) && atMs >= capture.sinceMs && atMs <= (untilMs ?? toMs),
+    )
+  return {
+    found: found.filter(({ incident }) => isUndated(incident.sinceMs) || (incident.untilMs ?? toMs) >= sinceMs),
+    starts: findUnexplainedStarts({ ...past, members: dated }).filter(
+      (start) => start.atMs >= sinceMs && !isReported(start),
+    ),
+  }
+}
+
+export async function diagnoseLogFiles(
+  request: LogFilesRequest,
+  nowMs: number,
+): Promise<Result<LogFilesReport, 'invalid-input'>> {
+  const files = await readLogFiles(request, nowMs)
+  if (!files.ok) return files
+  const { sets, about } = files.value
+  const results = await Promise.all(sets.map((members) => examine(members, files.value, request.sinceMs ?? 0)))
+  const incidents = results
+    .flatMap(({ found }) => found)
     .sort((one, other) => other.incident.sinceMs - one.incident.sinceMs)
     .map(async ({ incident, capture, diagnosis }) => ({
       incident: withRemedy(incident, capture),
       evidence: await evidenceOf(capture, diagnosis),
     }))
-  return ok({ ...about, incidents: await Promise.all(incidents) })
+  const unexplainedStarts = results.flatMap(({ starts }) => starts).sort(byTime)
+  return ok({ ...about, unexplainedStarts, incidents: await Promise.all(incidents) })
 }

@@ -27,6 +27,8 @@ export interface LineOptions {
   readonly by?: string
   /** It is about one of the server's child processes. */
   readonly isOfChild?: true
+  /** A start says that the previous process was shut down in order. A time in the message is that of the stop. */
+  readonly followsCleanStop?: true
   /** The fault is over, or the recovery follows no crash. */
   readonly clears?: Fault | 'recovery'
 }
@@ -85,6 +87,10 @@ export interface PastLines {
   /** A member has sent a full copy to a replica, and a replica has dropped its data for one. */
   readonly seeds?: RegExp
   readonly flushes?: RegExp
+  /** A start from a backup states when that was taken. */
+  readonly backedUp?: RegExp
+  /** Captures the term that a promotion begins, or that a replica follows. The first term is 1. */
+  readonly term?: RegExp
   /** No crash or election loses an acknowledged write. */
   readonly isLossless?: true
 }

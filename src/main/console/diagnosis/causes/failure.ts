@@ -17,7 +17,7 @@ import {
 } from './finding'
 import { isError, isOfClient, isOwn, OOM_KILL, type Line } from './lines'
 import { withPhases, type PhasedLine } from './phases'
-import { isAnothersLog, logsShutdowns } from './silence'
+import { isAnothersLog, isServers, logsShutdowns, verdictOfStart } from './silence'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
 
@@ -102,8 +102,22 @@ function loggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | unde
 const reportsExit = (line: Line): boolean =>
   line.kind === null && isOwn(line) && !isOfClient(line) && /\bexited with\b/.test(line.message)
 
+const ENDED_ABRUPTLY = 'exited.abruptly' as Finding['key']
+const ENDED_UNSEEN = 'exited.unseen' as Finding['key']
+
+/** True if nothing was logged about the end itself, so that its time is only a bound. */
+const isUnlogged = ({ key }: Finding): boolean => ['killed.silently', ENDED_ABRUPTLY, ENDED_UNSEEN].includes(key)
+
+/** A log that may lack lines proves nothing by its silence, so only the next start can tell how the process ended. */
+function endByRestart({ member, downAtMs, lines }: Failure, restart: Line): Finding {
+  const verdict = verdictOfStart(lines.slice(lines.indexOf(restart)))
+  if (verdict?.followsCleanStop) return cause('stopped', member, downAtMs, verdict)
+  return noCause(cause(verdict ? ENDED_ABRUPTLY : ENDED_UNSEEN, member, downAtMs, verdict ?? restart))
+}
+
 /** Without a line: from systemd's record of the exit, or because a log that would tell of a shutdown does not. */
-function unloggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | undefined {
+function unloggedEnd(failure: Failure): Finding | undefined {
+  const { member, upAtMs, downAtMs, lines } = failure
   const { downtime, hostStates, logSpan, table } = member
   const endedByMs = (downtime?.refusedAtMs ?? Infinity) <= downAtMs + togetherMs ? Infinity : downAtMs + togetherMs
   const gone = between(hostStates, downAtMs - slackMs, endedByMs).find(({ process }) => process === 'absent')
@@ -125,24 +139,27 @@ function unloggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | un
   const turn = lines.findLast(({ kind }) => kind === 'starting' || kind === 'redirected')
   const hasServerLog = !hasManager(member) || wouldTell || turn?.kind === 'starting'
   const recovers = hasServerLog && !isNewCopy && lines.some(({ kind }) => kind === 'recovery')
+  const isWhole = logSpan !== null && logSpan[0] <= upAtMs && logSpan[1] >= seen.atMs
+  const hasLastWords = last.some(({ kind, severity }) =>
+    kind === null ? severity === 'fatal' : ENDINGS.some((each) => each === kind),
+  )
+  const byRestart = restart && downtime && restart.atMs >= downAtMs ? endByRestart(failure, restart) : undefined
   const isSilent =
     table?.lines.some(([kind]) => kind === 'stopped') &&
     code !== '1' &&
-    logSpan !== null &&
-    logSpan[0] <= upAtMs &&
-    logSpan[1] >= seen.atMs &&
+    isWhole &&
+    byRestart?.key !== 'stopped' &&
     ((downtime !== null && wouldTell) || recovers) &&
     !last.some(reportsExit) &&
     !fullVolume(member, 'logs', seen.atMs) &&
-    !last.some(({ kind, severity }) =>
-      kind === null ? severity === 'fatal' : ENDINGS.some((each) => each === kind),
-    ) &&
+    !hasLastWords &&
     (!last.some(isTranslatable) || member.lines.some((line) => isTranslatable(line) && line.kind !== null))
   const absence = gone ? [observed('absent', member, gone.atMs)] : []
   if (isSilent)
     return cause('killed.silently', member, downAtMs, observed('no-shutdown', member, seen.atMs), ...absence)
   const exit = firstOf(['exited'], member, last) ?? (absence[0] && cause('gone', member, downAtMs, absence[0]))
-  return exit && noCause(exit)
+  if (exit) return noCause(exit)
+  return isWhole || hasLastWords ? undefined : byRestart
 }
 
 /** By systemd's `Result`. */
@@ -189,7 +206,7 @@ function faultBefore(end: Finding, { member, lines }: Failure): Finding | undefi
   if (end.key === 'killed' || ['stopped', 'host-shutdown', ...IMPOSED_ENDINGS].includes(kindOf(end))) return undefined
   const last = between(lines, end.atMs - togetherMs, end.atMs + slackMs)
   const isFull = firstOf(['disk-full'], member, last) && fullVolume(member, 'data', end.atMs + togetherMs)
-  const isSilent = end.key === 'killed.silently' && !isFull
+  const isSilent = isUnlogged(end) && !isFull
   return (
     firstOf(
       FATAL_FAULTS,
@@ -211,20 +228,38 @@ function isOfNewProcess(line: Line, { downtime, lines }: Member): boolean {
   return severity === 'fatal' && isWhileDown && !hasLoggedBefore
 }
 
+/** True if the attempt that logged `phased[at]` has ended without success. A start that only complains may yet succeed. */
+function hasGivenUp(phased: readonly PhasedLine[], at: number, { downtime, hostStates, table }: Member): boolean {
+  const ready = phased.findIndex(({ kind }, index) => index > at && kind === 'ready')
+  const rest = phased.slice(at, ready < 0 ? undefined : ready)
+  // A line with a level may be the last of the previous process. A start that fails early has no logger yet.
+  const isAnnounced = phased.slice(0, at + 1).findLast(({ kind }) => kind === 'starting' || kind === 'ready')
+  if (downtime?.isOver && isAnnounced?.kind !== 'starting') return phased[at]?.severity === null
+  if (rest.some(({ isRetry, isLast, kind }) => isRetry || isLast || kind === 'exited' || kind === 'crashed'))
+    return true
+  if (ready >= 0 || downtime?.isOver) return false
+  if (hostStates.length > 0) return hostStates.at(-1)?.process !== 'running'
+  const lastWords = rest.findLast((line) => isServers(line, table) && !line.isTimeEstimated) ?? rest[0]
+  return lastWords !== undefined && (isError(lastWords) || speaksOfFailure(lastWords))
+}
+
 /** Returns the line which shows that the member tried to start after its end, and stayed down. */
 function proofOfFailedStart({ member, lines }: Failure): Line | undefined {
   const isGone = member.hostStates.at(-1)?.process !== 'running' || member.downtime?.isOver === true
-  const isServers = (line: Line): boolean => isOwn(line) && line.program === (member.table?.translated ?? line.program)
   const phased = withPhases(lines)
   const attempt = phased.findIndex(({ kind, phase }) => kind === 'starting' || phase === 'stopping')
   const isOfAttempt = (line: PhasedLine, at: number): boolean =>
     (attempt >= 0 && at >= attempt && line.phase === 'down') || (isGone && isOfNewProcess(line, member))
+  const isDecisive = (line: PhasedLine): boolean =>
+    line.severity === 'fatal' ||
+    (isGone && (isError(line) || speaksOfFailure(line)) && hasGivenUp(phased, phased.indexOf(line), member))
   const complaint = phased
     .filter((line, at) => isOfAttempt(line, at) && [null, 'exited', 'crashed', ...FATAL_FAULTS].includes(line.kind))
-    .filter((line) => isServers(line) && !isOfClient(line) && !isUsual(line, member))
-    .find((line) => line.severity === 'fatal' || (isGone && (isError(line) || speaksOfFailure(line))))
+    .filter((line) => isServers(line, member.table) && !isOfClient(line) && !isUsual(line, member))
+    .find(isDecisive)
   // Whatever its last words were, a process that announced its start and is gone again has failed.
-  const goneByMs = member.hostStates.at(-1)?.process === 'absent' ? (member.readAtMs ?? 0) - slackMs : 0
+  const isAbsent = member.hostStates.at(-1)?.process === 'absent' && member.downtime?.isOver !== true
+  const goneByMs = isAbsent ? (member.readAtMs ?? 0) - slackMs : 0
   const lastStart = phased.findLast(({ kind }) => kind === 'starting')
   return complaint ?? (lastStart?.phase === 'down' && lastStart.atMs < goneByMs ? lastStart : undefined)
 }
@@ -284,6 +319,20 @@ function failedStart({ member, upAtMs, lines }: Failure, end: Finding | undefine
   )
 }
 
+/** An assertion or an abort says less than the error just before it, with which a start has failed. */
+function reasonOfAbort(end: Finding, { member }: Failure): Finding | undefined {
+  if (end.key !== 'crashed' && end.key !== 'exited') return undefined
+  const errors = between(member.lines, end.atMs - slackMs, end.atMs).filter(
+    (line) => isServers(line, member.table) && isError(line) && !isOfClient(line),
+  )
+  const turn = between(member.lines, 0, end.atMs).findLast(({ kind }) => kind === 'starting' || kind === 'ready')
+  if (turn?.kind === 'ready') return undefined
+  const error = errors.find(({ kind }) => kind === null)
+  const isStarting = error !== undefined && turn !== undefined && turn.atMs >= end.atMs - faultMs
+  const unexplained = isStarting ? noCause(cause('start-failed', member, error.atMs, error)) : undefined
+  return firstOf(START_FAILURES, member, errors) ?? unexplained
+}
+
 /** Returns a finding if the server still waited for its sessions long after it was told to stop. */
 function heldShutdown({ member, lines }: Failure): Finding[] {
   const request = lines.find(({ awaitsClients }) => awaitsClients)
@@ -307,7 +356,7 @@ export function explainFailure(member: Member, onset: Onset): Finding[] {
   const start =
     failedStart(failure, end) ?? (end || member.downtime?.refusedAtMs ? unexplainedStart(failure) : undefined)
   if (end === undefined) return start ? [start] : []
-  const fault = ofHost ? undefined : faultBefore(end, failure)
+  const fault = ofHost ? undefined : (faultBefore(end, failure) ?? reasonOfAbort(end, failure))
   if (fault)
     return [{ ...fault, atMs: Math.min(fault.atMs, end.atMs) }, ...(end.lines.length > 0 ? [noCause(end)] : [])]
   const isManagersDoing =

@@ -1,4 +1,5 @@
 /** Divides a member's log by the starts and ends of its process. Pure. */
+import { withoutNumbers } from '#contract/logs'
 import { TIMING, type Period } from './capture'
 import { isError, isOwn, type Line } from './lines'
 
@@ -7,15 +8,19 @@ export type Phase = 'running' | 'stopping' | 'down' | 'starting'
 
 export interface PhasedLine extends Line {
   readonly phase: Phase
+  /** It announces a start, although the previous one has not succeeded. */
+  readonly isRetry?: true
 }
 
 /** Lines are given oldest first. */
 export function withPhases(lines: readonly Line[]): PhasedLine[] {
-  const phased: (Line & { phase: Phase })[] = []
+  const phased: (PhasedLine & { phase: Phase })[] = []
   let phase: Phase = 'running'
   // The indexes at which the pending stop and the pending start began.
   let stop: number | null = null
   let start: number | null = null
+  // An engine may announce one start with several different lines.
+  const announced = new Map<string, number>()
   // A manager goes on logging while its server stops or starts.
   const complete = (from: number, last: Line, completed: Phase): void => {
     for (const line of phased.slice(from))
@@ -24,13 +29,18 @@ export function withPhases(lines: readonly Line[]): PhasedLine[] {
   for (const [at, line] of lines.entries()) {
     const { kind } = line
     const isExit = line.isLast === true || (kind === 'exited' && !isOwn(line))
+    const wording = kind === 'starting' ? withoutNumbers(line.message) : ''
+    const isRetry = (announced.get(wording) ?? Infinity) < line.atMs
+    if (isRetry || kind === 'ready') announced.clear()
+    if (kind === 'starting') announced.set(wording, line.atMs)
     if (kind === 'starting' || kind === 'crashed' || kind === 'killed') {
       phase = 'down'
       stop = null
-      start = kind === 'starting' ? firstOfStart(lines, line, at) : null
+      if (isRetry || kind !== 'starting') start = null
+      if (kind === 'starting') start ??= firstOfStart(lines, line, at)
     }
     if (kind === 'stopped' && !line.isDetail && phase === 'running') stop ??= at
-    phased.push({ ...line, phase })
+    phased.push({ ...line, phase, ...(isRetry && { isRetry }) })
     if (isExit && stop !== null) complete(stop, line, 'stopping')
     if (kind === 'ready' && start !== null) complete(start, line, 'starting')
     if (isExit || kind === 'ready') {

@@ -6,6 +6,7 @@ import type { MemberHostState } from '#core/host'
 import type { NodeObservation } from '#core/observation'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember } from './capture'
+import { copiedIdsOf } from './copies'
 import { readCounters } from './counters'
 import { addEntries, type Onset } from './excerpt'
 import { queuesOf } from './faults'
@@ -121,7 +122,11 @@ async function readLogs(member: OpenMember, reading: Reading): Promise<void> {
   // On a slow host, the cause is published without waiting for the baseline.
   if (needsBaseline) member.lines = addEntries(member, entries, reading).lines
   const history = needsBaseline ? await readHistory(member, reading, historyEndMs) : []
-  const { lines, messages } = addEntries(member, [...history, ...entries], reading)
+  const all = [...history, ...entries]
+  const copiedIds = copiedIdsOf([[...new Map(all.map((each) => [each.id, each])).values()]], reading.table)
+  const isWritten = ({ id }: LogEntry): boolean => !copiedIds.has(id)
+  member.lines = member.lines.filter(isWritten)
+  const { lines, messages } = addEntries(member, all.filter(isWritten), reading)
   const hasGaps = messages.hasGaps === true || startOf(latest) > (logSpan?.[1] ?? Math.max(fromMs, messages.fromMs))
   member.lines = lines
   if (isReadable) member.messages = { ...messages, hasGaps }

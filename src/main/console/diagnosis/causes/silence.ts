@@ -1,5 +1,7 @@
 /** Decides whether a log would have told of a shutdown. The wrong file or a raised level is silent too. Pure. */
-import { LOG_SEVERITIES } from '#contract/logs'
+import { LOG_SEVERITIES, type LogEntry } from '#contract/logs'
+import { stampOf } from '#core/log-files'
+import type { CauseTable } from '../../engines/cause-table'
 import { TIMING } from './capture'
 import { between, type Member } from './finding'
 import { isOwn, type Line } from './lines'
@@ -7,13 +9,30 @@ import { isOwn, type Line } from './lines'
 /** A process logs for this long before its `starting` line. */
 const STARTING_MS = 5_000
 
+/** False for the lines of the system, and for those of the server's manager. */
+export const isServers = (entry: LogEntry, table: CauseTable | undefined): boolean =>
+  isOwn(entry) && entry.program === (table?.translated ?? entry.program)
+
+/** Returns the time with which a message ends, if its zone is known. */
+export function statedTimeOf({ message }: Line): number | undefined {
+  const stamp = stampOf(message.slice(message.lastIndexOf(' at ') + ' at '.length))
+  return stamp?.clock === 'zoned' ? stamp.atMs : undefined
+}
+
+/** Returns the line with which a start tells how the previous process ended. `lines` begin with that start. */
+export function verdictOfStart(lines: readonly Line[]): Line | undefined {
+  const start = between(lines, 0, (lines[0]?.atMs ?? 0) + TIMING.togetherMs)
+  const verdict = start.find(({ kind, followsCleanStop }) => kind === 'recovery' || followsCleanStop)
+  // The first start from a backup recovers too, although nothing has crashed.
+  return start.some(({ clears }) => clears === 'recovery') ? undefined : verdict
+}
+
 /** Returns the lines of the program that logs shutdowns, at a level that shows them, in a log that outlives it. */
 const witnessesOf = ({ lines, table }: Member): Line[] =>
   lines.filter(
     (line) =>
-      isOwn(line) &&
+      isServers(line, table) &&
       line.source !== 'engine' &&
-      line.program === (table?.translated ?? line.program) &&
       !line.isClientText &&
       line.severity !== null &&
       LOG_SEVERITIES.indexOf(line.severity) <= LOG_SEVERITIES.indexOf(table?.shutdownLevel ?? 'info'),

@@ -61,8 +61,12 @@ const unquoted = (text: string): string =>
 export function systemErrorOf(entry: LogEntry): LoggedKind | undefined {
   if (entry.isClientText || !isCandidate(entry)) return undefined
   const texts = [entry.message, ...errorFieldsOf(entry)]
-  if (!texts.some((text) => ANY_TEXT.test(text))) return undefined
-  const own = texts.map(unquoted)
+  // Healthy servers warn that a limit or a priority is not permitted, so only an error counts as a denial.
+  const worded = ['error', 'fatal'].includes(entry.severity ?? '')
+    ? texts.map((text) => text.replace(/operation not permitted/i, 'permission denied'))
+    : texts
+  if (!worded.some((text) => ANY_TEXT.test(text))) return undefined
+  const own = worded.map(unquoted)
   const [kind] = PATTERNS.find(([, pattern]) => own.some((text) => pattern.test(text))) ?? []
   if (kind === undefined || NETWORK_KINDS.includes(kind)) return kind
   const isLocal = !own.some((text) => FOREIGN.test(text))

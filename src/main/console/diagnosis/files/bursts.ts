@@ -15,6 +15,11 @@ export interface Burst extends Period {
   readonly lines: readonly Line[]
 }
 
+/** The period of an episode. If no log shows its end, a fault that begins after `lateMs` is another one. */
+export interface Explained extends Period {
+  readonly lateMs: number
+}
+
 type CountedLine = Line & { readonly count: number }
 
 const WINDOW_MS = 60_000
@@ -62,7 +67,7 @@ const lastSeriesOf = (lines: readonly CountedLine[]): CountedLine[] =>
     }),
   )
 
-function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explained: readonly Period[]): Burst[] {
+function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explained: readonly Explained[]): Burst[] {
   const startMs = counted[0]?.entry.atMs ?? 0
   const spanMs = (counted.at(-1)?.entry.atMs ?? 0) - startMs
   const total = counted.reduce((sum, { count }) => sum + count, 0)
@@ -70,9 +75,16 @@ function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explai
   const complains = (line: Line): boolean => isCandidate(line) && (isError(line) || speaksOfFailure(line))
   // Without times there are no episodes, so a promotion or a recovery is reported here.
   const isEvent = ({ atMs, kind }: Line): boolean => isUndated(atMs) && causeByKind(kind ?? '') !== undefined
-  const lines = withPhases(counted.map(({ entry }) => recognise(entry, table)))
+  const phased = withPhases(counted.map(({ entry }) => recognise(entry, table)))
+  const beginnings = new Map(phased.toReversed().map(({ kind, atMs }) => [kind, atMs]))
+  const isExplained = (line: Line): boolean =>
+    explained.some(
+      ({ fromMs, toMs, lateMs }) =>
+        line.atMs >= fromMs && line.atMs <= toMs && !(isFault(line) && (beginnings.get(line.kind) ?? 0) > lateMs),
+    )
+  const lines = phased
     .map((line, at) => ({ ...line, count: counted[at]?.count ?? 1 }))
-    .filter(({ atMs, count }) => count > 0 && !explained.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs))
+    .filter((line) => line.count > 0 && !isExplained(line))
     .filter((line) => !line.isUnrelated && (isFault(line) || isEvent(line) || (complains(line) && !isOrderly(line))))
   return [...Map.groupBy(lines, keyOf).values()].flatMap((all) => {
     const isGrave = all.some((line) => isFault(line) || (isError(line) && line.kind === null && !isOfClient(line)))
@@ -87,7 +99,7 @@ function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explai
 export function findBursts(
   members: readonly FileMember[],
   table: CauseTable | undefined,
-  explained: readonly Period[],
+  explained: readonly Explained[],
 ) {
   const all = members
     .flatMap((each) => burstsOf(each, table, explained))

@@ -21,8 +21,7 @@ export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidenc
   const members = witnessesOf(past).map(({ table, entries, ...witness }) => {
     const downAtMs = lines.find((line) => line.nodeId === witness.nodeId && endsProcess(line))?.atMs
     const downtime = downAtMs ? { upAtMs: fromMs, downAtMs, refusedAtMs: downAtMs, untilMs: toMs, isOver: false } : null
-    // An excerpt is too short to prove anything by its silence.
-    const member = { ...witness, lines: [], logSpan: null, downtime }
+    const member = { ...witness, lines: [], downtime }
     return { ...member, ...addEntries(member, between(entries, 0, toMs + TIMING.slackMs), { table, sinceMs: fromMs }) }
   })
   return {

@@ -1,9 +1,9 @@
 /** Puts the entries of log files on one clock. */
 import { UNIT_MS } from '#core/base'
-import type { Clock, DigestEntry, MemberDigest } from '#core/log-files'
+import { stampOf, type Clock, type DigestEntry, type MemberDigest } from '#core/log-files'
 
-const QUARTER_MS = 15 * UNIT_MS.min
-const OFFSET_MS_MAX = 14 * UNIT_MS.h
+export const QUARTER_MS = 15 * UNIT_MS.min
+export const OFFSET_MS_MAX = 14 * UNIT_MS.h
 /** Neighbouring lines that differ by whole quarters of an hour, give or take this, were written together. */
 const TOGETHER_MS = 30_000
 
@@ -38,6 +38,13 @@ function offsetFromNeighbours(entries: readonly DigestEntry[], clock: Clock): nu
   return offsets.sort((one, other) => one - other)[offsets.length >> 1]
 }
 
+/** Returns the local zone that a member's lines state nearest to a time. A server may log in UTC on any host. */
+function statedOffsetOf(entries: readonly DigestEntry[]): (wallMs: number) => number | undefined {
+  const stamps = entries.flatMap(({ clock, text }) => (clock === 'zoned' && stampOf(text)) || [])
+  const changes = stamps.filter(({ offsetMs }, at) => offsetMs && offsetMs !== stamps[at - 1]?.offsetMs)
+  return (wallMs) => (changes.findLast(({ atMs, offsetMs = 0 }) => atMs + offsetMs <= wallMs) ?? changes[0])?.offsetMs
+}
+
 /** Returns the last such date up to `latestMs`. */
 function withYear(atMs: number, latestMs: number): number {
   const year = new Date(latestMs).getUTCFullYear()
@@ -45,29 +52,34 @@ function withYear(atMs: number, latestMs: number): number {
   return sameYearMs <= latestMs ? sameYearMs : new Date(atMs).setUTCFullYear(year - 1)
 }
 
-/** Every entry that has a time comes back as `zoned`. */
+/** Every entry that has a time comes back as `zoned`. `isAssumed` marks the files for which `toUtc` was needed. */
 export function onOneClock(digests: readonly MemberDigest[], toUtc: (wallMs: number) => number, nowMs: number) {
   const all = digests.flatMap(({ entries }) => entries)
   const dated = all.findLast(({ clock }) => clock === 'zoned' || clock === 'local')
   const latestMs = dated ? dated.atMs + 90 * UNIT_MS.d : nowMs + UNIT_MS.d
   const yearless = dated ? undefined : all.findLast(({ clock }) => clock === 'yearless')
-  const assumed = {
-    isZone: false,
-    year: yearless ? new Date(withYear(yearless.atMs, latestMs)).getUTCFullYear() : null,
-  }
-  const resolve = (entries: DigestEntry[], clock: Clock): DigestEntry[] => {
-    const offsetMs = offsetFromNeighbours(entries, clock)
-    return entries.map((entry) => {
-      if (entry.clock !== clock) return entry
-      assumed.isZone ||= offsetMs === undefined
-      return { ...entry, clock: 'zoned', atMs: offsetMs === undefined ? toUtc(entry.atMs) : entry.atMs - offsetMs }
-    })
-  }
+  const assumedYear = yearless ? new Date(withYear(yearless.atMs, latestMs)).getUTCFullYear() : null
+  const byMember = [...Map.groupBy(digests, ({ name }) => name)]
+  const statedByMember = new Map(
+    byMember.map(([name, parts]) => [name, statedOffsetOf(parts.flatMap(({ entries }) => entries))]),
+  )
   const resolved = digests.map((digest) => {
-    const entries = digest.entries.map((each) =>
+    const statedAt = statedByMember.get(digest.name)
+    let isAssumed = false
+    function resolve(entries: DigestEntry[], clock: Clock): DigestEntry[] {
+      const inferredMs = offsetFromNeighbours(entries, clock)
+      return entries.map((entry) => {
+        if (entry.clock !== clock) return entry
+        const offsetMs = inferredMs ?? statedAt?.(entry.atMs)
+        isAssumed ||= offsetMs === undefined
+        return { ...entry, clock: 'zoned', atMs: offsetMs === undefined ? toUtc(entry.atMs) : entry.atMs - offsetMs }
+      })
+    }
+    const dated = digest.entries.map((each) =>
       each.clock === 'yearless' ? { ...each, atMs: withYear(each.atMs, latestMs) } : each,
     )
-    return { ...digest, entries: resolve(resolve(entries, 'local'), 'yearless') }
+    const entries = resolve(resolve(dated, 'local'), 'yearless')
+    return { ...digest, entries, isAssumed }
   })
-  return { digests: resolved, assumed }
+  return { digests: resolved, assumedYear }
 }

@@ -5,9 +5,14 @@ import { bySurface, fail, ok, oneLine, t, truncate, type Result } from '#core/ba
 import { speaksOfFailure } from '#core/evidence'
 import type { MemberDigest } from '#core/log-files'
 import { ENGINES, type Engine } from '../../engines'
+import type { CauseTable } from '../../engines/cause-table'
+import { copiedIdsOf } from '../causes/copies'
+import type { Period } from '../past/evidence'
+import { aligned, type ClockedLog } from './alignment'
 import { onOneClock, zoneNamed } from './clocks'
 import { fits, likeliestEngine, rankEngines } from './detect'
 import { parseDigest, type CountedEntry } from './entries'
+import { oldestFirst, withoutRepeats } from './order'
 
 export interface FileMember {
   readonly name: string
@@ -17,8 +22,9 @@ export interface FileMember {
 
 export interface LogFiles {
   readonly engine: Engine
-  readonly members: readonly FileMember[]
-  readonly about: Omit<LogFilesReport, 'incidents'>
+  /** The times of two members can be compared only within a set. */
+  readonly sets: readonly (readonly FileMember[])[]
+  readonly about: Omit<LogFilesReport, 'incidents' | 'unexplainedStarts'>
 }
 
 const NAME_CHARACTERS_MAX = 64
@@ -68,6 +74,39 @@ async function chooseEngine(digests: readonly MemberDigest[], named: Engine | un
   return ok({ engine, likelier, own: digests.some(isOwn) ? digests.filter(isOwn) : digests })
 }
 
+const inOrder = (logs: readonly (readonly CountedEntry[])[]): CountedEntry[] =>
+  logs.flat().sort((one, other) => one.entry.atMs - other.entry.atMs)
+
+async function parseLogs(digests: readonly (MemberDigest & Pick<ClockedLog, 'isAssumed'>)[], engine: Engine) {
+  const logs: ClockedLog[] = []
+  let key = 0
+  for (const [name, parts] of Map.groupBy(digests, (each) => each.name))
+    for (const [isAssumed, alike] of Map.groupBy(parts, (each) => each.isAssumed)) {
+      const parsed = await Promise.all(withoutRepeats(alike).map((each) => parseDigest(each, engine, key++)))
+      logs.push({ name, isAssumed, counted: inOrder(parsed) })
+    }
+  return logs
+}
+
+/** Each member keeps only the entries that it wrote. */
+function membersOf(logs: readonly ClockedLog[], table: CauseTable | undefined): FileMember[] {
+  const members = [...Map.groupBy(logs, ({ name }) => name)].map(([name, parts]) => ({
+    name,
+    counted: inOrder(parts.map(({ counted }) => counted)),
+  }))
+  const entries = members.map(({ counted }) => counted.map(({ entry }) => entry))
+  const copiedIds = copiedIdsOf(entries, table)
+  return members.map(({ name, counted }) => ({
+    name,
+    counted: counted.filter(({ entry }) => !copiedIds.has(entry.id)),
+  }))
+}
+
+export function periodOf(counted: readonly CountedEntry[]): Period | null {
+  const fromMs = counted.find(({ entry }) => !isUndated(entry.atMs))?.entry.atMs
+  return fromMs === undefined ? null : { fromMs, toMs: counted.at(-1)?.entry.atMs ?? fromMs }
+}
+
 export async function readLogFiles(
   request: LogFilesRequest,
   nowMs: number,
@@ -82,30 +121,27 @@ export async function readLogFiles(
   const chosen = await chooseEngine(given, settings.value.engine)
   if (!chosen.ok) return chosen
   const { engine, likelier, own } = chosen.value
-  const { digests, assumed } = onOneClock(own, settings.value.toUtc, nowMs)
-  const members: (FileMember & LogFilesReport['members'][number])[] = []
-  for (const [name, parts] of Map.groupBy(digests, (each) => each.name)) {
-    const parsed = await Promise.all(parts.map((each) => parseDigest(each, engine, digests.indexOf(each))))
-    const counted = parsed.flat().sort((one, other) => one.entry.atMs - other.entry.atMs)
-    const fromMs = counted.find(({ entry }) => !isUndated(entry.atMs))?.entry.atMs
-    members.push({
-      name,
-      counted,
-      files: parts.map(({ file }) => file),
-      lineCount: parts.reduce((sum, { lineCount }) => sum + lineCount, 0),
-      period: fromMs === undefined ? null : { fromMs, toMs: counted.at(-1)?.entry.atMs ?? fromMs },
-      isTruncated: parts.some(({ isTruncated }) => isTruncated),
-    })
-  }
+  const { digests, assumedYear } = onOneClock(own.map(oldestFirst), settings.value.toUtc, nowMs)
+  const table = (await engine.loadCauses?.())?.CAUSES
+  const { sets, correctedNames } = aligned(await parseLogs(digests, engine), table)
+  const members = [...Map.groupBy(digests, (each) => each.name)].map(([name, parts]) => ({
+    name,
+    files: parts.map(({ file }) => file),
+    lineCount: parts.reduce((sum, { lineCount }) => sum + lineCount, 0),
+    period: periodOf(inOrder(sets.flat().flatMap((each) => (each.name === name ? [each.counted] : [])))),
+    isTruncated: parts.some(({ isTruncated }) => isTruncated),
+  }))
   const files = new Set(request.digests.map(({ file }) => oneLine(file)))
   const about = {
     engine: { id: engine.id, name: engine.name },
-    members: members.map(({ counted: _counted, ...member }) => member),
+    members,
     ignored: given.flatMap((each) => (own.includes(each) ? [] : each.name)),
     emptyFiles: [...files].filter((file) => given.every((each) => each.file !== file)),
     likelierEngine: likelier?.name ?? null,
-    assumedTimeZone: assumed.isZone ? request.timeZone : null,
-    assumedYear: assumed.year,
+    assumedTimeZone: digests.some(({ isAssumed }) => isAssumed) ? request.timeZone : null,
+    assumedYear,
+    shiftedMembers: correctedNames,
+    unalignedMembers: sets.slice(1).flatMap((logs) => logs.map(({ name }) => name)),
   }
-  return ok({ engine, members, about })
+  return ok({ engine, sets: sets.map((logs) => membersOf(logs, table)), about })
 }

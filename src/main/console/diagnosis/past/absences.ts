@@ -1,14 +1,16 @@
 /** Finds the periods in which a member did not run, from its log, its peers' logs and its start time. Pure. */
-import { withoutNumbers } from '#contract/logs'
+import { speaksOfFailure } from '#core/evidence'
 import { mayBeStopped } from '#core/observation'
 import { ENDINGS, FATAL_FAULTS, START_FAILURES } from '#core/observe/causes'
 import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
-import { isOwn, type Line } from '../causes/lines'
+import { isError, isOwn, type Line } from '../causes/lines'
 import { withPhases, type PhasedLine } from '../causes/phases'
+import { isServers, statedTimeOf, verdictOfStart } from '../causes/silence'
 import { correctedMs, isAbsent, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
+import { provenUntilMs, unannouncedReturnsOf } from './proofs'
 
-const { slackMs, togetherMs, faultMs } = TIMING
+const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
 /** A process logs for this long before its `starting` line. */
 const PREAMBLE_MS = 5_000
 /** A peer may learn of a closed connection only with its next message, but before replication times out. */
@@ -34,6 +36,12 @@ export interface Absence {
   /** Null if the member was still down at the end of the period. */
   backAtMs: number | null
   hasFailedToStart?: boolean
+  /** The log does not say when the member was ready again, but shows that it started or ran. */
+  isReturnUnseen?: boolean
+  /** Set if the log may lack lines: the absence is proven only until then. */
+  lastedUntilMs?: number
+  /** Nothing but a start suggests that the member failed. */
+  readonly isUnproven?: boolean
 }
 
 const isAmong = (kinds: readonly string[], { kind, isDetail }: Line): boolean => !isDetail && kinds.includes(kind ?? '')
@@ -55,53 +63,74 @@ const isClean = ({ kind, message, fields }: Line): boolean =>
 /** Returns the times at which the server is known to have run, oldest first. */
 function signsOfLife(member: Witness): number[] {
   const { lines, table, before } = member
-  const own = lines.filter(
-    (line) => isOwn(line) && line.program === (table?.translated ?? line.program) && !line.isTimeEstimated,
-  )
+  const own = lines.filter((line) => isServers(line, table) && !line.isTimeEstimated)
   return [...own, ...signsOf(member, 'leads'), ...(before?.reachability === 'ok' ? [before] : [])]
     .sort(byTime)
     .map(({ atMs }) => atMs)
 }
 
+/** Returns the absence before a start whose log has no end. `start` begins with its first line. */
+function absenceBeforeStart(member: Witness, start: readonly Line[], upAtMs: number | null): Absence {
+  const { table, logSpan, before, after } = member
+  const atMs = start[0]?.atMs ?? 0
+  const absence = { member, upAtMs, downAtMs: atMs, backAtMs: null }
+  const verdict = verdictOfStart(start)
+  if (verdict?.kind === 'recovery') return { ...absence, ending: 'abrupt' }
+  const isWhole = logSpan !== null && logSpan[0] <= (upAtMs ?? atMs)
+  // A whole log without a shutdown contradicts the start: a tool may have run the recovery.
+  if (verdict && isWhole) return { ...absence, ending: 'unknown' }
+  if (verdict) {
+    const statedMs = statedTimeOf(verdict) ?? Infinity
+    const downAtMs = statedMs >= (upAtMs ?? 0) - slackMs ? Math.min(Math.max(statedMs, upAtMs ?? 0), atMs) : atMs
+    return { ...absence, ending: 'clean', downAtMs }
+  }
+  const wouldTell = isWhole && table?.lines.some(([kind]) => kind === 'stopped') === true
+  // The log before a start from a backup may have come with that backup.
+  const mayBeCopy = before === undefined && start.some(({ clears }) => clears === 'recovery')
+  return { ...absence, ending: wouldTell ? 'abrupt' : 'unknown', isUnproven: mayBeCopy || after === undefined }
+}
+
+/** True if the log ends with a start that has not complained. */
+function endsWithQuietStart({ lines, table }: Witness, sinceMs: number): boolean {
+  const start = lines.findLastIndex(({ kind, atMs }) => kind === 'starting' && atMs >= sinceMs)
+  const own = lines.slice(start).filter((line) => isServers(line, table) && line.kind !== 'routine')
+  const last = own.at(-1)
+  return start >= 0 && !own.some((line) => isError(line) || line.isLast) && !(last && speaksOfFailure(last))
+}
+
 function loggedAbsences(member: Witness, life: readonly number[]): Absence[] {
-  const { lines, table } = member
-  const logsStops = table?.lines.some(([kind]) => kind === 'stopped') === true
+  const lines = withPhases(member.lines)
+  const returnIds = unannouncedReturnsOf(member)
   const absences: Absence[] = []
   let open: Absence | undefined
   let isStarting = false
   let readyAtMs: number | undefined
-  // An engine may announce one start with several different lines.
-  const announced = new Set<string>()
-  for (const line of withPhases(lines)) {
+  for (const [at, line] of lines.entries()) {
     const { kind, atMs } = line
-    const isRetry = kind === 'starting' && announced.has(withoutNumbers(line.message))
-    if (kind === 'starting') announced.add(withoutNumbers(line.message))
-    if (kind === 'ready') {
-      if (open) open.backAtMs = atMs
+    if (kind === 'ready' || returnIds.has(line.id)) {
+      if (open) Object.assign(open, { backAtMs: atMs, isReturnUnseen: kind !== 'ready' })
       open = undefined
       isStarting = false
       readyAtMs = atMs
-      announced.clear()
     } else if (open) {
       if (kind === 'stopped') open.stoppedAtMs = atMs
-      open.hasFailedToStart ||= isRetry || failsStart(line)
+      open.hasFailedToStart ||= (line.isRetry && isStarting) || failsStart(line)
+      isStarting ||= kind === 'starting'
     } else if (isEnding(line)) {
       open = { member, ending: isClean(line) ? 'clean' : 'abrupt', upAtMs: atMs, downAtMs: atMs, backAtMs: null }
       absences.push(open)
     } else if ((kind === 'starting' || kind === 'recovery') && !isStarting) {
       isStarting = true
       const upAtMs = Math.max(life.findLast((each) => each < atMs - PREAMBLE_MS) ?? -Infinity, readyAtMs ?? -Infinity)
-      const start = between(lines, atMs, atMs + togetherMs)
-      const recovers =
-        start.some((each) => each.kind === 'recovery') && !start.some(({ clears }) => clears === 'recovery')
+      const start = between(lines.slice(at), atMs, atMs + togetherMs)
       // Installers and copy tools write to the same log before a first start.
       const hasRun = readyAtMs !== undefined || member.before !== undefined || (life[0] ?? atMs) < atMs - faultMs
-      if (!(hasRun || (recovers && upAtMs > -Infinity))) continue
-      const ending = logsStops || recovers ? 'abrupt' : 'unknown'
-      open = { member, ending, upAtMs: upAtMs > -Infinity ? upAtMs : null, downAtMs: atMs, backAtMs: null }
+      if (!(hasRun || (verdictOfStart(start)?.kind === 'recovery' && upAtMs > -Infinity))) continue
+      open = absenceBeforeStart(member, start, upAtMs > -Infinity ? upAtMs : null)
       absences.push(open)
     }
   }
+  if (open && member.after === undefined) open.isReturnUnseen = endsWithQuietStart(member, open.downAtMs ?? 0)
   return absences
 }
 
@@ -144,7 +173,20 @@ function datedByPeers(absence: Absence, peers: readonly Witness[], { fromMs, toM
   const promotions = peers.flatMap(({ lines }) => lines.filter(({ kind }) => kind === 'promoted')).sort(byTime)
   const promotedAtMs = promotions.find(({ atMs }) => atMs > (upAtMs ?? fromMs))?.atMs ?? Infinity
   const [first] = lastBurstOf(between(closings.sort(byTime), 0, promotedAtMs - PROMOTION_MS), togetherMs)
-  return first ? { ...absence, downAtMs: first.atMs, upAtMs: Math.max(upAtMs ?? 0, first.atMs - NOTICE_MS) } : absence
+  if (first === undefined) return absence
+  return { ...absence, downAtMs: first.atMs, upAtMs: Math.max(upAtMs ?? 0, first.atMs - NOTICE_MS), isUnproven: false }
+}
+
+/** In a span that is missing from its log, the member may have run. */
+function withProvenLength(absence: Absence, peers: readonly Witness[]): Absence {
+  const { member, downAtMs, stoppedAtMs, backAtMs, isReturnUnseen } = absence
+  const isKnown = !isReturnUnseen && (member.logSpan !== null || member.after !== undefined)
+  if (isKnown || downAtMs === null) return absence
+  const dating = between(member.lines, downAtMs, backAtMs ?? Infinity).findLast(
+    (line) => line.followsCleanStop && (statedTimeOf(line) ?? Infinity) <= (stoppedAtMs ?? downAtMs) + shutdownMs,
+  )
+  const provenMs = provenUntilMs(dating?.atMs ?? downAtMs, [member, ...peers])
+  return { ...absence, lastedUntilMs: Math.min(provenMs, backAtMs ?? Infinity) }
 }
 
 /** Oldest first. */
@@ -155,9 +197,12 @@ export function absencesOf(member: Witness, peers: readonly Witness[], period: P
   return withPolls(loggedAbsences(member, life), member, life, period).map((each, at) =>
     wasDown && at === 0
       ? { ...each, ending: 'observed', upAtMs: period.fromMs, downAtMs: period.fromMs }
-      : datedByPeers(each, peers, period),
+      : withProvenLength(datedByPeers(each, peers, period), peers),
   )
 }
 
-export const isCleanRestart = ({ ending, downAtMs, backAtMs, hasFailedToStart }: Absence): boolean =>
-  ending === 'clean' && !hasFailedToStart && (backAtMs ?? Infinity) - (downAtMs ?? 0) <= RESTART_MS_MAX
+export function isCleanRestart(absence: Absence): boolean {
+  const { ending, downAtMs, backAtMs, lastedUntilMs, isReturnUnseen, hasFailedToStart } = absence
+  const untilMs = isReturnUnseen ? lastedUntilMs : backAtMs
+  return ending === 'clean' && !hasFailedToStart && (untilMs ?? Infinity) - (downAtMs ?? 0) <= RESTART_MS_MAX
+}

@@ -6,6 +6,8 @@ import { isOfClient, type Line } from '../causes/lines'
 import { isCleanRestart, RESTART_MS_MAX, type Absence } from './absences'
 import { correctedMs, groupOf, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
 import { polledLeader, promotionsIn, termsIn, type Promotion } from './leadership'
+import { provenUntilMs } from './proofs'
+import { fullRestartsOf } from './restarts'
 import { isWipe } from './wipes'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
@@ -34,6 +36,8 @@ export interface Disruption {
   readonly isPlanned?: boolean
   /** The leader came back empty, and its replicas copied that. */
   readonly isWipe?: boolean
+  /** All members were restarted together, on request. */
+  readonly isFullRestart?: boolean
 }
 
 interface Group extends Period {
@@ -61,6 +65,10 @@ function predecessorOf({ member, atMs, source }: Promotion, group: Group): Witne
 
 const linesOf = (members: readonly Witness[], fromMs: number, toMs: number): Line[] =>
   members.flatMap(({ lines }) => between(lines, fromMs, toMs)).sort(byTime)
+
+/** Log files may lack a promotion, or the member that was promoted. Null if polls tell who led afterwards. */
+const lastProofOf = (sinceMs: number, { members }: Group): number | null =>
+  members.some(({ logSpan, after }) => logSpan ?? after) ? null : provenUntilMs(sinceMs, members)
 
 /** A leader also loses its quorum while the whole cluster is restarted. */
 const stepDownIn = (lines: readonly Line[], { absences }: Group): Line | undefined =>
@@ -175,7 +183,8 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
     if (isManual || mayBeManual) return member !== undefined && wasSwitchedByHand(member, absence, promotion, group)
     if (absence) return absence.ending === 'clean' && wasHandedOver(absence, promotion)
     if (hasTimeouts(members, atMs) || wasMissedByWatchers(promotion, group)) return false
-    return member?.logSpan ? member.before === undefined : source === 'log' && !noticed
+    const ranOn = member?.logSpan ?? (member?.after === undefined && (member?.lines.at(-1)?.atMs ?? 0) > atMs)
+    return ranOn ? member?.before === undefined : source === 'log' && !noticed
   }
 
   const proofs = [absence?.downAtMs ?? Infinity, stepDown?.atMs ?? Infinity].filter((each) => each <= atMs)
@@ -198,6 +207,7 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
       source === 'comparison' ? (signsOf(successor, 'follows').at(-1)?.atMs ?? 0) : atMs,
       // A primary that returns before its replacement may accept writes again.
       member === successor ? Infinity : (absence?.backAtMs ?? Infinity),
+      lastProofOf(stoppedAtMs ?? atMs, group) ?? Infinity,
     ),
     resumedAtMs: writableAtMs,
   }
@@ -229,14 +239,16 @@ function isLostLeader({ member, downAtMs }: Absence, group: Group): boolean {
 function failureOf(absence: Absence, group: Group): Disruption[] {
   const { members, toMs } = group
   const { member, ending, upAtMs, downAtMs, backAtMs, hasFailedToStart } = absence
-  const vacancy = { workedAtMs: upAtMs, stoppedAtMs: downAtMs, lastedUntilMs: backAtMs, resumedAtMs: backAtMs }
+  const lastedUntilMs = absence.lastedUntilMs ?? backAtMs
+  const vacancy = { workedAtMs: upAtMs, stoppedAtMs: downAtMs, lastedUntilMs, resumedAtMs: backAtMs }
   const failure = { atMs: downAtMs, member, absence }
   if (isWipe(absence, members)) return [{ ...failure, vacancy, isWipe: true }]
-  if (ending === 'observed' || isCleanRestart(absence)) return []
+  if (ending === 'observed' || isCleanRestart(absence) || (absence.isUnproven && !hasFailedToStart)) return []
   if (ending === 'presumed' && !isLostLeader(absence, group)) return []
   const leader = ending === 'presumed' ? member : leaderBefore(downAtMs ?? toMs, group)
   const areOthersReplicas =
     !polledLeader(members, 'after') &&
+    (member.after !== undefined || !wasFollowing(member, downAtMs ?? toMs)) &&
     members.every((each) => each === member || groupOf(each.after)?.rule === 'primary')
   if (leader ? leader === member : areOthersReplicas) return [{ ...failure, vacancy }]
   if (ending === 'clean' && !hasFailedToStart && backAtMs !== null) return []
@@ -256,7 +268,8 @@ function lastingVacancy(group: Group): Disruption[] {
   const line = stepDownIn(linesOf(last ? [last.member] : members, last?.atMs ?? fromMs, toMs), group)
   if (line === undefined) return []
   const { atMs, nodeId } = line
-  const vacancy = { workedAtMs: atMs - faultMs, stoppedAtMs: atMs, lastedUntilMs: null, resumedAtMs: null }
+  const lastedUntilMs = lastProofOf(atMs, group)
+  const vacancy = { workedAtMs: atMs - faultMs, stoppedAtMs: atMs, lastedUntilMs, resumedAtMs: null }
   return [{ atMs, member: members.find((each) => each.nodeId === nodeId), vacancy }]
 }
 
@@ -265,10 +278,17 @@ export function disruptionsOf(
   watchers: readonly Witness[],
   absences: readonly Absence[],
   period: Period,
+  isLossless: boolean,
 ): Disruption[] {
   const promotions = promotionsIn(members, period)
   const group = { ...period, members, watchers, absences, promotions, terms: termsIn(members, period) }
-  const takeovers = promotions.flatMap((each, at, all) => takeoverOf(each, all[at - 1]?.atMs ?? period.fromMs, group))
-  const others = absences.filter((each) => takeovers.every(({ absence }) => absence !== each))
-  return [...takeovers, ...others.flatMap((each) => failureOf(each, group)), ...lastingVacancy(group)]
+  const restarts = isLossless ? fullRestartsOf(members, absences, promotions) : []
+  const takeovers = promotions.flatMap((each, at, all) =>
+    restarts.some((restart) => restart.promotions.includes(each))
+      ? []
+      : takeoverOf(each, all[at - 1]?.atMs ?? period.fromMs, group),
+  )
+  const explained = [...restarts.flatMap(({ disruptions }) => disruptions), ...takeovers]
+  const others = absences.filter((each) => explained.every(({ absence }) => absence !== each))
+  return [...explained, ...others.flatMap((each) => failureOf(each, group)), ...lastingVacancy(group)]
 }

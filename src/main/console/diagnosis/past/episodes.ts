@@ -39,7 +39,7 @@ export interface PastFailover {
 }
 
 export interface Episode {
-  /** `restart`: no log tells how the process ended. A `switchover` was planned, and is no failure. */
+  /** `restart`: no log tells how the process ended, or all members were restarted. A `switchover` is no failure. */
   readonly kind: 'failover' | 'outage' | 'crash' | 'restart' | 'switchover'
   readonly period: Period
   /** Null: at some time in the period. */
@@ -84,7 +84,10 @@ function joined(disruptions: readonly Disruption[], { toMs }: Period): Disruptio
   const startOf = ({ atMs }: Disruption): number => atMs ?? toMs
   const reaches = (earlier: Disruption, later: Disruption): boolean => {
     if (earlier.isPlanned || later.isPlanned) return false
-    const endMs = earlier.vacancy ? (earlier.vacancy.resumedAtMs ?? toMs) : startOf(earlier)
+    const { vacancy } = earlier
+    // An outage whose end no log shows must not take in everything that follows.
+    const openUntilMs = vacancy?.lastedUntilMs ? vacancy.lastedUntilMs + faultMs : toMs
+    const endMs = vacancy ? (vacancy.resumedAtMs ?? openUntilMs) : startOf(earlier)
     const recurs = earlier.member === later.member && startOf(later) <= (earlier.absence?.backAtMs ?? 0) + faultMs
     return recurs || startOf(later) <= endMs + togetherMs
   }
@@ -157,7 +160,9 @@ const isStillCutOff = ({ member, absence, promotion }: Disruption): boolean =>
 function kindOf(run: readonly Disruption[], failovers: readonly PastFailover[]): Episode['kind'] {
   if (run.every(({ isPlanned }) => isPlanned)) return 'switchover'
   if (failovers.length > 0) return 'failover'
-  if (run.every(({ absence }) => absence?.ending === 'unknown' && absence.backAtMs !== null)) return 'restart'
+  const isRestart = ({ absence, isFullRestart }: Disruption): boolean =>
+    isFullRestart ?? (absence?.ending === 'unknown' && absence.backAtMs !== null && !absence.hasFailedToStart)
+  if (run.every(isRestart)) return 'restart'
   return run.some(({ vacancy }) => vacancy) ? 'outage' : 'crash'
 }
 
@@ -231,6 +236,17 @@ function episodeOf(
 export const findClaims = (evidence: PastEvidence): Claim[] =>
   groupsOf(witnessesOf(evidence)).flatMap((members) => claimsOf(members, evidence))
 
+/** Returns the starts before which no log shows an end or a failure. */
+export function findUnexplainedStarts(evidence: PastEvidence): { readonly name: string; readonly atMs: number }[] {
+  const witnesses = witnessesOf(evidence)
+  return witnesses.flatMap((member) => {
+    const peers = witnesses.filter((each) => each !== member)
+    return absencesOf(member, peers, evidence).flatMap(({ isUnproven, downAtMs }) =>
+      isUnproven && downAtMs !== null ? { name: member.name, atMs: downAtMs } : [],
+    )
+  })
+}
+
 /** Oldest first. A cluster's first start and its clean restarts give none. */
 export function findEpisodes(evidence: PastEvidence): Episode[] {
   const witnesses = witnessesOf(evidence)
@@ -238,7 +254,7 @@ export function findEpisodes(evidence: PastEvidence): Episode[] {
   const all = groupsOf(witnesses).flatMap((members) => {
     const peersOf = (member: Witness): Witness[] => members.filter((each) => each !== member)
     const absences = members.flatMap((member) => absencesOf(member, peersOf(member), evidence))
-    return disruptionsOf(members, watchers, absences, evidence)
+    return disruptionsOf(members, watchers, absences, evidence, isLossless(evidence))
   })
   return joined(all, evidence)
     .slice(-EPISODES_MAX)

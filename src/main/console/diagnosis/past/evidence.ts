@@ -3,13 +3,14 @@ import type { LogEntry } from '#contract/logs'
 import { knownOr, type GroupObservation, type NodeObservation } from '#core/observation'
 import type { CauseTable, PastLines } from '../../engines/cause-table'
 import type { CapturedMember } from '../causes/capture'
+import { copiedIdsOf } from '../causes/copies'
 import { byTime, type Member } from '../causes/finding'
 import { isOwn, recognise, type Line } from '../causes/lines'
 
 export interface PastMember extends Partial<Pick<CapturedMember, 'host' | 'hostStates' | 'unread' | 'logSpan'>> {
   readonly nodeId: string
   readonly name: string
-  /** Without `logSpan`, they are taken to cover the whole period. */
+  /** Without `logSpan`, any line may be missing. */
   readonly entries: readonly LogEntry[]
   /** The member's last poll before the period, and its first after. */
   readonly before?: NodeObservation | undefined
@@ -32,27 +33,34 @@ export type Period = Pick<PastEvidence, 'fromMs' | 'toMs'>
 /** A member whose lines have been recognised. */
 export type Witness = Member & PastMember
 
-export const witnessesOf = ({ clusterId, engine, table, fromMs, toMs, members }: PastEvidence): Witness[] =>
-  members.map((member) => ({
-    clusterId,
-    engine,
-    table,
-    host: null,
-    hostStates: [],
-    unread: [],
-    logSpan: member.entries.length > 0 ? [fromMs, toMs] : null,
-    readAtMs: toMs,
-    wasLeader: false,
-    downtime: null,
-    sessions: null,
-    sockets: null,
-    hostSilentAtMs: null,
-    ...member,
-    lines: member.entries
-      .filter(({ atMs }) => atMs <= toMs)
-      .map((entry) => recognise(entry, table))
-      .sort(byTime),
-  }))
+export function witnessesOf({ clusterId, engine, table, toMs, members }: PastEvidence): Witness[] {
+  const logs = members.map(({ entries }) => entries)
+  const copiedIds = copiedIdsOf(logs, table)
+  return members.map((member) => {
+    const entries = member.entries.filter(({ id }) => !copiedIds.has(id))
+    return {
+      clusterId,
+      engine,
+      table,
+      host: null,
+      hostStates: [],
+      unread: [],
+      logSpan: null,
+      readAtMs: toMs,
+      wasLeader: false,
+      downtime: null,
+      sessions: null,
+      sockets: null,
+      hostSilentAtMs: null,
+      ...member,
+      entries,
+      lines: entries
+        .filter(({ atMs }) => atMs <= toMs)
+        .map((entry) => recognise(entry, table))
+        .sort(byTime),
+    }
+  })
+}
 
 const SIGNS = [
   'leads',

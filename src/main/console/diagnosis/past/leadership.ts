@@ -6,7 +6,7 @@ import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
 import { correctedMs, groupOf, signsOf, type Period, type Witness } from './evidence'
 
-const { togetherMs, faultMs } = TIMING
+const { slackMs, togetherMs, faultMs } = TIMING
 
 /** Other epochs also rise with a change of members. */
 const TERM_KINDS: readonly Epoch['kind'][] = ['raft-term', 'pg-timeline', 'zab-epoch']
@@ -78,10 +78,14 @@ export function wasPromotedBySentinel({ nodeId }: Witness, witnesses: readonly W
   )
 }
 
-/** Oldest first. The engine's own history adds what no log shows. */
+/** Oldest first. The engine's own history adds what no log shows, and overrules a log that names another member. */
 function datedPromotions(members: readonly Witness[]): Promotion[] {
-  const logged = members.flatMap(loggedPromotions)
-  const remembered = rememberedPromotions(members).filter(
+  const history = rememberedPromotions(members)
+  const logged = members.flatMap(loggedPromotions).filter(({ member, atMs }) => {
+    const isConfirmed = between(history, atMs - togetherMs, atMs + faultMs).some((each) => each.member === member)
+    return isConfirmed || between(history, atMs - slackMs, atMs + slackMs).length === 0
+  })
+  const remembered = history.filter(
     ({ member, atMs }) => !between(logged, atMs - faultMs, atMs + togetherMs).some((each) => each.member === member),
   )
   return [...logged, ...remembered].sort(byTime)

@@ -75,6 +75,7 @@ export const evidenceOf = (members: Readonly<Record<string, Given>>): PastEviden
     nodeId,
     name: nodeId,
     entries: entriesOf(nodeId, log),
+    logSpan: log.length > 0 ? [at(-60), at(END)] : null,
     ...polls,
   })),
 })

@@ -35,6 +35,7 @@ export const CAUSES: CauseTable = {
     ['promoted', ['21450']],
     ['promoted', ['4615652'], { isDetail: true }],
     ['recovery', /Detected unclean shutdown/],
+    ['routine', /mongod startup complete/, { field: /from clean shutdown\?=true$/, followsCleanStop: true }],
     ['starting', /MongoDB starting/],
     ['ready', /Waiting for connections/],
   ],

@@ -69,6 +69,7 @@ export const CAUSES: CauseTable = {
     ['starting', /starting PostgreSQL /],
     // The first start from a base backup also says that the system was interrupted.
     ['routine', /starting backup recovery/, { clears: 'recovery' }],
+    ['routine', /database system was shut down (in recovery )?at /, { followsCleanStop: true }],
     ['ready', /database system is ready to accept/],
     ['routine', /started streaming WAL/, { clears: 'log-removed' }],
     // These show that the log is in English, and that a FATAL has ended only a session.

@@ -18,6 +18,8 @@ export const PAST = {
   follows:
     /^(database system is ready to accept read.only|started streaming WAL|could not receive data from WAL stream|replication terminated by primary|restartpoint )/,
   resumes: /^started streaming WAL/,
+  backedUp: /^database system was interrupted; last known up at /,
+  term: /^(?:selected new timeline ID:|(?:re)?started (?:streaming WAL|WAL streaming) .* on timeline) (\d+)/,
   closed:
     /^could not receive data from WAL stream: (server closed the connection|SSL (SYSCALL error: EOF|error: unexpected eof|connection has been closed))/,
 } satisfies PastLines
