@@ -24,6 +24,8 @@ export interface ParsedEntry {
 export type LogParser = (text: string) => ParsedEntry | null
 
 export interface EngineLogs<Control = unknown> {
+  /** A second server that may run beside the member, and whose log has the same format. */
+  readonly companion?: { readonly name: string; readonly lines: RegExp }
   /** The first that accepts a line counts. */
   readonly parsers: readonly LogParser[]
   readonly quoting?: Quoting

@@ -22,9 +22,10 @@ export function statedTimeOf({ message }: Line): number | undefined {
 /** Returns the line with which a start tells how the previous process ended. `lines` begin with that start. */
 export function verdictOfStart(lines: readonly Line[]): Line | undefined {
   const start = between(lines, 0, (lines[0]?.atMs ?? 0) + TIMING.togetherMs)
-  const verdict = start.find(({ kind, followsCleanStop }) => kind === 'recovery' || followsCleanStop)
+  const at = start.findIndex(({ kind, followsCleanStop }) => kind === 'recovery' || followsCleanStop)
   // The first start from a backup recovers too, although nothing has crashed.
-  return start.some(({ clears }) => clears === 'recovery') ? undefined : verdict
+  const next = start.slice(at).find(({ kind, clears }) => kind === 'starting' || clears === 'recovery')
+  return next?.clears ? undefined : start[at]
 }
 
 /** Returns the lines of the program that logs shutdowns, at a level that shows them, in a log that outlives it. */

@@ -43,12 +43,13 @@ const overlapMs = (one: Period, other: Period, shiftMs: number): number =>
 function shiftOf(own: Times, others: readonly Times[]): number | null {
   const events = others.flatMap((each) => each.events)
   const overlapAt = (shiftMs: number): number => Math.max(...others.map((each) => overlapMs(own, each, shiftMs)))
+  const isApart = overlapAt(0) <= TIMING.faultMs - QUARTER_MS
   const shifts = own.events.flatMap((atMs) => [
     ...new Set(
       events.flatMap((otherMs) => {
         const shiftMs = Math.round((atMs - otherMs) / QUARTER_MS) * QUARTER_MS
-        // The assumed zone gets the benefit of the doubt.
-        const toleranceMs = shiftMs === 0 ? TIMING.shutdownMs : TIMING.slackMs
+        // The assumed zone gets the benefit of the doubt, unless it keeps the logs apart.
+        const toleranceMs = shiftMs === 0 || isApart ? TIMING.shutdownMs : TIMING.slackMs
         return Math.abs(atMs - otherMs - shiftMs) <= toleranceMs && Math.abs(shiftMs) <= OFFSET_MS_MAX ? shiftMs : []
       }),
     ),
@@ -57,7 +58,7 @@ function shiftOf(own: Times, others: readonly Times[]): number | null {
     (one, other) => other.length - one.length,
   )
   const agreeing = shifts.filter((each) => each === 0).length
-  if (best.length <= 2 * agreeing) return overlapAt(0) > TIMING.faultMs - QUARTER_MS ? 0 : null
+  if (best.length <= 2 * agreeing) return isApart ? null : 0
   const [shiftMs = 0] = best
   return best.length > second.length && overlapAt(shiftMs) >= overlapAt(0) ? shiftMs : null
 }

@@ -12,7 +12,7 @@ import { aligned, type ClockedLog } from './alignment'
 import { onOneClock, zoneNamed } from './clocks'
 import { fits, likeliestEngine, rankEngines } from './detect'
 import { parseDigest, type CountedEntry } from './entries'
-import { oldestFirst, withoutRepeats } from './order'
+import { oldestFirst, withoutPrependedLogs, withoutRepeats } from './order'
 
 export interface FileMember {
   readonly name: string
@@ -74,6 +74,17 @@ async function chooseEngine(digests: readonly MemberDigest[], named: Engine | un
   return ok({ engine, likelier, own: digests.some(isOwn) ? digests.filter(isOwn) : digests })
 }
 
+/** The starts and ends of a second server on the host are not the member's. */
+async function withCompanionsApart(digests: readonly MemberDigest[], engine: Engine): Promise<readonly MemberDigest[]> {
+  const { companion } = (await engine.loadLogs?.())?.LOGS ?? {}
+  const isCompanions = ({ entries }: MemberDigest): boolean =>
+    2 * entries.filter(({ text }) => companion?.lines.test(text)).length > entries.length
+  const servers = new Set(digests.flatMap((each) => (isCompanions(each) ? [] : each.name)))
+  return digests.map((each) =>
+    servers.has(each.name) && isCompanions(each) ? { ...each, name: `${each.name}-${companion?.name}` } : each,
+  )
+}
+
 const inOrder = (logs: readonly (readonly CountedEntry[])[]): CountedEntry[] =>
   logs.flat().sort((one, other) => one.entry.atMs - other.entry.atMs)
 
@@ -121,7 +132,8 @@ export async function readLogFiles(
   const chosen = await chooseEngine(given, settings.value.engine)
   if (!chosen.ok) return chosen
   const { engine, likelier, own } = chosen.value
-  const { digests, assumedYear } = onOneClock(own.map(oldestFirst), settings.value.toUtc, nowMs)
+  const apart = await withCompanionsApart(own.map(oldestFirst), engine)
+  const { digests, assumedYear } = onOneClock(withoutPrependedLogs(apart), settings.value.toUtc, nowMs)
   const table = (await engine.loadCauses?.())?.CAUSES
   const { sets, correctedNames } = aligned(await parseLogs(digests, engine), table)
   const members = [...Map.groupBy(digests, (each) => each.name)].map(([name, parts]) => ({

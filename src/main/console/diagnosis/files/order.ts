@@ -63,6 +63,22 @@ function stretchesOf(digest: MemberDigest): MemberDigest[] {
   return stretches.map((entries) => ({ ...digest, entries }))
 }
 
+const keyOf = ({ atMs, text }: DigestEntry): string => `${atMs} ${text.split('\n', 1)[0]}`
+
+/** Drops the stretches of a file that are another member's whole log. */
+export function withoutPrependedLogs(digests: readonly MemberDigest[]): MemberDigest[] {
+  const logs = digests.map(({ name, entries }) => ({ name, keys: new Set(entries.map(keyOf)) }))
+  const isForeign = ({ name, entries }: MemberDigest): boolean => {
+    const own = new Set(entries.map(keyOf))
+    return logs.some((log) => log.name !== name && log.keys.size === own.size && own.isSubsetOf(log.keys))
+  }
+  return digests.map((digest) => {
+    const stretches = stretchesOf(digest)
+    const own = stretches.filter((each) => stretches.length === 1 || !isForeign(each))
+    return { ...digest, entries: own.flatMap(({ entries }) => entries) }
+  })
+}
+
 const startOf = ({ entries }: MemberDigest): number => entries.find(({ clock }) => clock !== 'none')?.atMs ?? Infinity
 
 /** Takes the files of one member, on one clock. An entry counts as often as one stretch of them has it. */
@@ -70,8 +86,8 @@ export function withoutRepeats(digests: readonly MemberDigest[]): MemberDigest[]
   const kept = new Map<string, number>()
   function novelOf(stretch: MemberDigest): DigestEntry[] {
     const seen = new Map<string, number>()
-    return stretch.entries.filter(({ atMs, text }) => {
-      const key = `${atMs} ${text.split('\n', 1)[0]}`
+    return stretch.entries.filter((entry) => {
+      const key = keyOf(entry)
       const count = (seen.get(key) ?? 0) + 1
       seen.set(key, count)
       if (count <= (kept.get(key) ?? 0)) return false

@@ -159,6 +159,10 @@ function isFirstElection({ member, atMs, source }: Promotion): boolean {
   return after?.startedAtMs !== undefined && Math.abs(atMs - correctedMs(after, after.startedAtMs)) <= togetherMs
 }
 
+const isUnexplainedStart = ({ member, ending, downAtMs, backAtMs }: Absence): boolean =>
+  ending === 'unknown' &&
+  between(member.lines, downAtMs ?? Infinity, backAtMs ?? 0).some(({ kind }) => kind === 'starting')
+
 function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disruption[] {
   const { member: successor, atMs, source, writableAtMs } = promotion
   const { members, fromMs } = group
@@ -211,7 +215,9 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
     ),
     resumedAtMs: writableAtMs,
   }
-  return [{ atMs: firstSignMs, member, absence, promotion, vacancy, isPlanned: isPlanned() }]
+  const takeover = { atMs: firstSignMs, member, promotion, vacancy, isPlanned: isPlanned() }
+  // A handover does not explain a start whose log shows no shutdown.
+  return [takeover.isPlanned && absence && isUnexplainedStart(absence) ? takeover : { ...takeover, absence }]
 }
 
 /** True if the member's connections to its leader have been refused since `sinceMs`, and it has not reconnected. */
@@ -235,11 +241,18 @@ function isLostLeader({ member, downAtMs }: Absence, group: Group): boolean {
   return hasLed && replicas.length > 0 && replicas.every((each) => staysRefused(each, downAtMs))
 }
 
+/** Members that elect their leader may have replaced it, unless all of their logs are whole or the polls deny it. */
+function mayBeReplaced({ member, backAtMs }: Absence, { members }: Group): boolean {
+  const { table, after } = member
+  const elects = table?.lines.some(([kind]) => kind === 'promoted') === true && table.past?.resumes === undefined
+  return elects && (after === undefined || backAtMs !== null) && members.some(({ logSpan }) => logSpan === null)
+}
+
 /** For an absence that no promotion has followed. */
 function failureOf(absence: Absence, group: Group): Disruption[] {
   const { members, toMs } = group
   const { member, ending, upAtMs, downAtMs, backAtMs, hasFailedToStart } = absence
-  const lastedUntilMs = absence.lastedUntilMs ?? backAtMs
+  const lastedUntilMs = mayBeReplaced(absence, group) ? (downAtMs ?? backAtMs) : (absence.lastedUntilMs ?? backAtMs)
   const vacancy = { workedAtMs: upAtMs, stoppedAtMs: downAtMs, lastedUntilMs, resumedAtMs: backAtMs }
   const failure = { atMs: downAtMs, member, absence }
   if (isWipe(absence, members)) return [{ ...failure, vacancy, isWipe: true }]

@@ -30,15 +30,19 @@ export function polledLeader(members: readonly Witness[], side: 'before' | 'afte
   return rival === undefined ? leader : undefined
 }
 
-function loggedPromotions(member: Witness): Promotion[] {
+function loggedPromotions(member: Witness, members: readonly Witness[]): Promotion[] {
   const turns = member.lines.filter(
     ({ kind, isDetail }) => !isDetail && ['promoted', 'starting', 'quorum-lost', 'demoted'].includes(kind ?? ''),
   )
   const leads = signsOf(member, 'leads')
+  const rivals = members.flatMap((each) =>
+    each === member ? [] : each.lines.filter(({ kind }) => kind === 'promoted'),
+  )
   // One promotion logs several lines.
   const firsts = turns.filter(({ kind, atMs }, at) => {
     const previous = turns[at - 1]
-    return kind === 'promoted' && (previous?.kind !== 'promoted' || atMs - previous.atMs > togetherMs)
+    if (kind !== 'promoted' || previous?.kind !== 'promoted') return kind === 'promoted'
+    return atMs - previous.atMs > togetherMs || between(rivals, previous.atMs + 1, atMs - 1).length > 0
   })
   return firsts.map(({ atMs }) => ({
     member,
@@ -81,10 +85,12 @@ export function wasPromotedBySentinel({ nodeId }: Witness, witnesses: readonly W
 /** Oldest first. The engine's own history adds what no log shows, and overrules a log that names another member. */
 function datedPromotions(members: readonly Witness[]): Promotion[] {
   const history = rememberedPromotions(members)
-  const logged = members.flatMap(loggedPromotions).filter(({ member, atMs }) => {
-    const isConfirmed = between(history, atMs - togetherMs, atMs + faultMs).some((each) => each.member === member)
-    return isConfirmed || between(history, atMs - slackMs, atMs + slackMs).length === 0
-  })
+  const logged = members
+    .flatMap((member) => loggedPromotions(member, members))
+    .filter(({ member, atMs }) => {
+      const isConfirmed = between(history, atMs - togetherMs, atMs + faultMs).some((each) => each.member === member)
+      return isConfirmed || between(history, atMs - slackMs, atMs + slackMs).length === 0
+    })
   const remembered = history.filter(
     ({ member, atMs }) => !between(logged, atMs - faultMs, atMs + togetherMs).some((each) => each.member === member),
   )
