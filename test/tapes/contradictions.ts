@@ -2,6 +2,7 @@
 import { rootCauseOf } from '#contract/diagnosis'
 import type { AlertState } from '#contract/health'
 import type { Incident } from '#contract/incidents'
+import { CLAIMS } from '#contract/judgement'
 import { incidentFields } from '#contract/judgement-fields'
 import { UNIT_MS } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
@@ -126,7 +127,19 @@ function* causeFollowsEnd({ diagnosis, untilMs }: Incident): Iterable<string> {
     yield `the cause ${cause.kind} comes ${cause.atMs - untilMs} ms after the end`
 }
 
+function* lacksProof({ judgement: { proofs, cause, writes, lostWrites, toRepair } }: Incident): Iterable<string> {
+  const isClaimed = {
+    title: true,
+    cause: cause !== null,
+    writes: writes.state !== 'unknown',
+    loss: lostWrites !== null && lostWrites.verdict !== 'unknown',
+    toRepair: toRepair.length > 0,
+  }
+  for (const claim of CLAIMS) if (isClaimed[claim] && !proofs?.[claim].length) yield `the claim ${claim} has no proof`
+}
+
 const CHECKS: readonly Check[] = [
+  lacksProof,
   awaitsImpossibleFailover,
   boundsDisagree,
   titleDisagrees,

@@ -1,6 +1,6 @@
 /** Finds a message by its key, even inside another: a title or a step holds its parts only as text. */
 import { CONSOLE_MESSAGES } from '#contract/console-messages'
-import { english, type Text } from '#core/base'
+import { english, present, type Text } from '#core/base'
 
 const NAME = String.raw`[\w.:-]*\w`
 const NAMES = `${NAME}(?:(?:, | and )${NAME})*`
@@ -21,8 +21,8 @@ function patternOf(template: string): RegExp {
 }
 
 function patternsOf(key: string): RegExp[] {
-  const template = templates[key]
-  const own = patterns.get(key) ?? (template === undefined ? [] : english(template).split(' | ').map(patternOf))
+  const template = present(templates[key], `${key} is a message`)
+  const own = patterns.get(key) ?? english(template).split(' | ').map(patternOf)
   patterns.set(key, own)
   return own
 }

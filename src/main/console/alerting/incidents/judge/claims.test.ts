@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest'
+import { visibleJudgement } from '#contract/judgement-clusters'
+import { incidentFields } from '#contract/judgement-fields'
+import { judge } from '.'
+import { diagnosed, failedOver, headOf, recordOf, SINCE_MS, STOPPED, symptom } from './records.fixture'
+
+const keysOf = (proofs: readonly { sentence: { key: string } }[] = []) => proofs.map(({ sentence }) => sentence.key)
+const repairOf = (...given: Parameters<typeof recordOf>) =>
+  incidentFields(judge(recordOf(...given)).whole, SINCE_MS).find(({ id }) => id === 'to-repair')?.value.key
+
+test('each claim of a failover has the observations or lines that prove it', () => {
+  const absent = { atMs: SINCE_MS, sentence: { key: 'diagnosis.seen.absent', parameters: { name: 'pg2' } } }
+  const record = recordOf(
+    { ...failedOver('on-disk'), ...diagnosed('killed', { lineIds: ['a'], observations: [absent] }) },
+    { stop: { ...STOPPED.stop, untilMs: SINCE_MS + 31_000 } },
+  )
+  const { proofs } = judge(record).whole
+  expect(proofs?.cause).toMatchObject([{ lineIds: ['a'] }, absent])
+  expect(proofs?.writes.map(({ atMs }) => atMs)).toEqual([SINCE_MS, SINCE_MS + 31_000])
+  expect(keysOf(proofs?.loss)).toContain('incident.found.transactions')
+  expect(keysOf(proofs?.toRepair)).toEqual(['proof.member.gone'])
+  expect(keysOf(proofs?.title)).toEqual(['incident.refused'])
+})
+
+test('downtime that no poll or log has dated is unknown', () => {
+  const past = {
+    gap: { fromMs: 0, toMs: SINCE_MS, reason: 'closed' as const },
+    kind: 'outage',
+    sinceMs: null,
+    writes: 'resumed' as const,
+    stoppedAtMs: null,
+    resumedAtMs: null,
+    downtime: { atLeastMs: 5_000, atMostMs: 9_000 },
+    mayLoseWrites: false,
+    takeovers: [],
+  }
+  expect(judge(recordOf({ past })).whole.writes).toMatchObject({ state: 'unknown', downtime: null })
+})
+
+test('nothing is left to repair only where polls have shown no fault', () => {
+  const well = { members: [] }
+  expect(repairOf({ untilMs: SINCE_MS }, well)).toBe('field.repair.none')
+  expect(repairOf({ untilMs: SINCE_MS, isDetached: true }, well)).toBe('field.unknown')
+  expect(repairOf({ head: headOf('host-cpu') }, { ...well, symptoms: [symptom('host-cpu')] })).toBe(
+    'field.repair.fault',
+  )
+})
+
+test('a cause in a hidden store takes its proofs with it', () => {
+  const { whole } = judge(recordOf(diagnosed('killed', { clusterId: 'store' })))
+  expect(whole.proofs?.cause).toHaveLength(1)
+  expect(visibleJudgement(whole, 'c1', (id) => id === 'c1').proofs?.cause).toEqual([])
+})
