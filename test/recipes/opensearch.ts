@@ -16,7 +16,7 @@ const homeScript = (home: string): string => `mkdir -p ${home} && cd ${home}
   cp ${INSTALLED}/config/log4j2.properties ${INSTALLED}/config/opensearch.yml config`
 
 /** Without the launcher's further JVMs and its Java agent, which double the time to start. */
-const serverCommand = (home: string, name: string, settings: readonly string[]): Command => [
+const serverCommand = (home: string, name: string, settings: readonly string[], voters: readonly string[]): Command => [
   `${PROGRAMS}/java`,
   ...'-Xms384m -Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xverify:none'.split(' '),
   ...'--enable-native-access=ALL-UNNAMED -Dlog4j2.disable.jmx=true -Dlog4j.shutdownHookEnabled=false'.split(' '),
@@ -32,7 +32,7 @@ const serverCommand = (home: string, name: string, settings: readonly string[]):
     'cluster.name=shop',
     `node.name=${name}`,
     `node.attr.zone=zone-${name}`,
-    `cluster.initial_cluster_manager_nodes=${NODES.join()}`,
+    `cluster.initial_cluster_manager_nodes=${voters.join()}`,
     'cluster.info.update.interval=10s',
     'node.store.allow_mmap=false',
     'bootstrap.system_call_filter=false',
@@ -41,7 +41,12 @@ const serverCommand = (home: string, name: string, settings: readonly string[]):
 ]
 
 /** The place must run tools and the server as the same user. */
-export async function serveOpenSearch(place: Place, home: string, settings: readonly string[]): Promise<void> {
+export async function serveOpenSearch(
+  place: Place,
+  home: string,
+  settings: readonly string[],
+  voters: readonly string[] = NODES,
+): Promise<void> {
   await place.run(['sh', '-ec', homeScript(home)])
-  await place.serve(serverCommand(home, place.name, settings))
+  await place.serve(serverCommand(home, place.name, settings, voters))
 }
