@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { isUnknown, positionLabel } from '#core/observation'
 import { hasMariadb, MariadbCluster, NUMBERS } from './support/mariadb'
 import { watch, type Seen } from './support/watched'
@@ -15,13 +15,13 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   })
   afterAll(() => cluster.close())
 
-  test('attaching and reading sessions abort no connection', async () => {
+  test('attaching and a check of readiness abort no connection', async () => {
     const aborted = (): Promise<string[]> =>
       Promise.all(NUMBERS.map((n) => cluster.sql(n, "SHOW GLOBAL STATUS LIKE 'Aborted_c%'")))
     const before = await aborted()
     const watched = await watch(cluster.target(3))
     await watched.untilWell()
-    expect(await watched.client.call('sessions.read', { clusterId: watched.clusterId, nodeId: '1' })).toMatchObject({
+    expect(await watched.client.call('readiness.get', { clusterId: watched.clusterId, isFresh: true })).toMatchObject({
       ok: true,
     })
     expect(await aborted(), cluster.servers.logOf('m3')).toEqual(before)
@@ -80,3 +80,24 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     expect(await watched.firedSince(sinceMs)).toEqual(['mariadb.asynchronous', 'no-leader', 'node-failed'])
   })
 })
+
+test.skipIf(!hasMariadb())(
+  'a replica that its primary has passed again after RESET MASTER has no known lag',
+  async () => {
+    const cluster = await MariadbCluster.start()
+    onTestFinished(() => cluster.close())
+    await cluster.sql(1, 'SET gtid_seq_no = 500; INSERT INTO shop.orders VALUES ()')
+    await cluster.catchUp(2, 1)
+    await cluster.sql(2, 'STOP SLAVE')
+    await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_enabled = 0; RESET MASTER; INSERT INTO shop.orders VALUES ()')
+    await cluster.sql(2, 'START SLAVE')
+    await expect.poll(() => cluster.sql(2, 'SHOW SLAVE STATUS'), { timeout: 30_000 }).toContain('fatal error 1236')
+    await cluster.sql(1, 'SET gtid_seq_no = 600; INSERT INTO shop.orders VALUES ()')
+
+    const watched = await watch({ ...cluster.target(), endpoints: [1, 2].map((n) => cluster.endpoint(n)) })
+    await watched.untilSeen('an unknown lag, after a log that went back', ({ derivation, moment }) => {
+      const why = moment.observations.find(({ nodeId }) => nodeId === '2')?.groups[0]?.ineligible?.[0]
+      return why?.hasSourceGoneBack === true && isUnknown(derivation.lag.find(({ nodeId }) => nodeId === '2')?.entries)
+    })
+  },
+)

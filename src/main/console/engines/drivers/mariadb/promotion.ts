@@ -1,5 +1,6 @@
 /** Determines why a replica should not be promoted, and where a promoted one forked. Pure. */
 import { isUnknown, type GroupObservation, type Ineligibility } from '#core/observation'
+import { aheadOfSource } from '../mysql-family/channels'
 import { REPLICATION_FILTERS, type ReplicationStatus } from '../mysql-family/responses'
 import { latestPerDomain, parseGtids, parseGtidsOrEmpty, gtidPosition, sequenceIn, type Gtid } from './gtid'
 import { upstreamOf, type ServerReport, type ServerReports } from '../mysql-family/topology'
@@ -60,7 +61,7 @@ export function dataGapOf(
     return { reason: 'replay-stopped', setting: 'Slave_SQL_Running=No' }
   const errant = errantGtid(status, sourceIds, reports)
   return errant === undefined
-    ? null
+    ? aheadOfSource(sources)
     : { reason: 'diverged', setting: `gtid_binlog_state ${errant.domain}-${errant.writer}-*` }
 }
 

@@ -1,6 +1,6 @@
 /** The replication channels of a server, which may also be a Galera node. Pure. */
 import { localize } from '#core/base'
-import type { NodeObservation, Reading } from '#core/observation'
+import type { Ineligibility, NodeObservation, Reading } from '#core/observation'
 import { findMemberByAddress } from '../../polling/membership'
 import { splitEndpoint } from '../../connection/transport'
 import { resolveReportedEndpoint, type CommonSource } from './responses'
@@ -23,6 +23,20 @@ export const sourceIdOf = (source: CommonSource, context: PollContext): string |
   isIoRunning(source)
     ? source.Master_Server_Id
     : findMemberByAddress(context.known, sourceAddressOf(source, context) ?? '')?.id
+
+/** The source's replies to a replica that asks for more than it has logged. MariaDB's names the writer of that GTID. */
+const BEYOND_SOURCE =
+  /fatal error 1236 .*(?:has more GTIDs|position > file size|impossible position|GTID \d+-(\d+)-\d+, which is not in)/
+
+/** The error stays, even once new writes have taken the source past the replica. */
+export function aheadOfSource(sources: readonly CommonSource[]): Omit<Ineligibility, 'memberId'> | null {
+  for (const { Last_IO_Error: error, Master_Server_Id: sourceId } of sources) {
+    const [found, writer = sourceId] = BEYOND_SOURCE.exec(typeof error === 'string' ? error : error.en) ?? []
+    const why = { reason: 'diverged', setting: 'Last_IO_Errno=1236', isAhead: true } as const
+    if (found) return { ...why, ...(writer === sourceId && { hasSourceGoneBack: true }) }
+  }
+  return null
+}
 
 const lagMsOf = ({ Seconds_Behind_Master: seconds, SQL_Delay }: CommonSource): number | null =>
   seconds === null ? null : 1_000 * Math.max(0, seconds - SQL_Delay)

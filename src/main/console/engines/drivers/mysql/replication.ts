@@ -6,7 +6,7 @@ import { MEMBERS_MAX } from '../../limits'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { channelReadings, isIoRunning, isReplicating, lagMetric, pauseOf } from '../mysql-family/channels'
-import { sourceAddressOf, sourceIdOf } from '../mysql-family/channels'
+import { aheadOfSource, sourceAddressOf, sourceIdOf } from '../mysql-family/channels'
 import { channelSteps, progressOf } from '../mysql-family/progress'
 import { REPLICATION_FILTERS } from '../mysql-family/responses'
 import { buildServerObservation, versionOf, type PollContext } from '../mysql-family/server'
@@ -86,7 +86,7 @@ function dataGapOf({ channels }: Status, errant: GtidSet): ServerReport['gap'] {
   if (filter !== undefined) return { reason: 'filtered', setting: filter }
   if (channels.some(({ Slave_SQL_Running }) => Slave_SQL_Running === 'No'))
     return { reason: 'replay-stopped', setting: 'Replica_SQL_Running=No' }
-  return errant.size === 0 ? null : { reason: 'diverged', setting: 'gtid_executed' }
+  return errant.size === 0 ? aheadOfSource(channels) : { reason: 'diverged', setting: 'gtid_executed' }
 }
 
 /** A replica has at most what the intermediate replicas relay from the primary. */
