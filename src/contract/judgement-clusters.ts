@@ -29,12 +29,14 @@ export function combineJudgements(own: Judgement, others: readonly Judgement[], 
   const losing = all.filter(({ lostWrites }) => lostWrites !== null)
   const lost = losing.find(({ lostWrites }) => lostWrites?.verdict === 'lost') ?? losing[0] ?? own
   const broken = all.filter(({ toRepair }) => toRepair.length > 0)
+  // Nothing is left to repair only if that is proven for each cluster.
+  const isClear = all.every(({ proofs }) => proofs?.toRepair.length !== 0)
   const sources = {
     title: all,
     cause: [explained],
     writes: [stopped],
     loss: [lost],
-    toRepair: broken.length > 0 ? broken : all,
+    toRepair: broken.length === 0 && isClear ? all : broken,
   }
   const proofsOf = (claim: keyof Proofs) => sources[claim].flatMap(({ proofs }) => proofs?.[claim] ?? [])
   // A dependent's step only points at the store, whose own step says more.

@@ -18,6 +18,7 @@ const DOWN = [
   'title.down',
   'title.went-down',
   'title.silent',
+  'title.went-silent',
   'field.repair.down',
   'incident.silent',
   'incident.host-down',

@@ -379,6 +379,12 @@ describe('a store that hangs', () => {
   const dependents = [{ name: 'shop', storeName: 'dcs', kept }]
   const card = toIncidentCard(recordOf({ ...diagnosed('slow-disk', { isPresent: true }), dependents }, STOPPED))
 
+  test('has nothing left to repair only once no cluster has an alert', () => {
+    const firing = [{ ...dependents[0]!, kept: recordOf({ clusterId: 'shop' }, { ...RUNNING, isFiring: true }) }]
+    const { whole } = judge(recordOf({ dependents: firing }, RUNNING))
+    expect(incidentFields(whole, 0).at(-1)?.value.key).toBe('field.unknown')
+  })
+
   test('leads to its disk', () => {
     expect(formatInEnglish(card.judgement.title)).toBe('Writes stopped in shop: store dcs unavailable')
     expect(card.judgement.nextStep).toMatchObject({ code: 'relieve-disk', clusterId: 'c1' })

@@ -181,6 +181,9 @@ const TOLERANCE = { ms: 2_000, share: 0.1 } as const
 
 type Duration = Readonly<{ forMs: number; bound: '' | '≤' | '≥' }>
 
+const estimateOf = (record: BaseIncidentRecord, { downtime }: Effects['writes']): number =>
+  downtime === null ? 0 : Math.min(Math.max(estimatedDowntimeMs(record), downtime.atLeastMs), downtime.atMostMs)
+
 /** The estimate, or the upper bound where clients may have waited much longer. Null if it is too short to matter. */
 function durationOf(record: BaseIncidentRecord, { writes }: Effects): Duration | null {
   if (writes.downtime === null || writes.isProvisional) return null
@@ -188,7 +191,7 @@ function durationOf(record: BaseIncidentRecord, { writes }: Effects): Duration |
   // Without a known start and end, the field shows the lower bound alone.
   if (writes.isStartUnknown || writes.state === 'unknown')
     return atLeastMs < INCIDENT_LIMITS.needMs ? null : { forMs: atLeastMs, bound: '≥' }
-  const forMs = Math.min(Math.max(estimatedDowntimeMs(record), atLeastMs), atMostMs)
+  const forMs = estimateOf(record, writes)
   if (forMs < INCIDENT_LIMITS.needMs) return null
   return atMostMs - forMs <= Math.max(TOLERANCE.ms, TOLERANCE.share * forMs)
     ? { forMs, bound: '' }
@@ -215,7 +218,7 @@ function lockTitles({ facts }: BaseIncidentRecord, duration: Duration | null): L
 
 function failoverTitles(
   record: BaseIncidentRecord,
-  { lostWrites }: Effects,
+  { lostWrites, writes }: Effects,
   duration: Duration | null,
 ): LocalizedMessage[] {
   const { name, leader } = record.losses?.[0]?.sentence.parameters ?? {}
@@ -226,7 +229,8 @@ function failoverTitles(
     ...(duration === null ? [] : [message('title.downtime', duration)]),
   ]
   // An election displaces its cause only if it accounts for the downtime.
-  const isCostly = first !== undefined && record.cost.leaderlessMs >= (record.refusal?.forMs ?? 0)
+  const hasCost = first !== undefined || estimateOf(record, writes) >= INCIDENT_LIMITS.needMs
+  const isCostly = hasCost && record.cost.leaderlessMs >= (record.refusal?.forMs ?? 0)
   const isTelling = successor !== undefined || (from !== undefined && (isCostly || record.cost.hasPrimary))
   if (to === undefined || from === to || !isTelling) return []
   const cost = first && second ? pair(first, second, 'title.comma') : first
