@@ -33,7 +33,9 @@ function recordOf({ clusterId, sinceMs, nodeIds }: Capture): IncidentRecord {
 
 /** Errors alone tell neither whether writes stopped, nor whether any were lost. */
 function incidentOfBurst(capture: Capture, diagnosis: Diagnosis, untilMs: number): Incident {
-  const record = { ...recordOf(capture), diagnosis, untilMs }
+  // The other members' errors may have nothing to do with a known fault.
+  const nodeIds = rootCauseOf(diagnosis)?.nodeIds ?? capture.nodeIds
+  const record = { ...recordOf({ ...capture, nodeIds }), diagnosis, untilMs }
   const card = toIncidentCard(record)
   const writes = { ...card.judgement.writes, state: 'unknown' } as const
   return {

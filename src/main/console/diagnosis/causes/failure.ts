@@ -102,6 +102,15 @@ function loggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | unde
 const reportsExit = (line: Line): boolean =>
   line.kind === null && isOwn(line) && !isOfClient(line) && /\bexited with\b/.test(line.message)
 
+/** True for the line of a child process, whose fatal error ends only one session. */
+function isOfSession({ pid, atMs, source }: Line, { lines, hostStates }: Member): boolean {
+  const readyPid = lines.findLast((each) => each.kind === 'ready' && each.atMs <= atMs)?.pid
+  // In a container a server has other process IDs than on its host.
+  const hostPid =
+    source === 'file' && pid !== 1 ? hostStates.find(({ process }) => process === 'absent')?.pids[0] : undefined
+  return pid !== null && pid !== (readyPid ?? hostPid ?? pid)
+}
+
 const ENDED_ABRUPTLY = 'exited.abruptly' as Finding['key']
 const ENDED_UNSEEN = 'exited.unseen' as Finding['key']
 
@@ -140,8 +149,10 @@ function unloggedEnd(failure: Failure): Finding | undefined {
   const hasServerLog = !hasManager(member) || wouldTell || turn?.kind === 'starting'
   const recovers = hasServerLog && !isNewCopy && lines.some(({ kind }) => kind === 'recovery')
   const isWhole = logSpan !== null && logSpan[0] <= upAtMs && logSpan[1] >= seen.atMs
-  const hasLastWords = last.some(({ kind, severity }) =>
-    kind === null ? severity === 'fatal' : ENDINGS.some((each) => each === kind),
+  const hasLastWords = last.some((line) =>
+    line.kind === null
+      ? line.severity === 'fatal' && !isOfSession(line, member)
+      : ENDINGS.some((each) => each === line.kind),
   )
   const byRestart = restart && downtime && restart.atMs >= downAtMs ? endByRestart(failure, restart) : undefined
   const isSilent =

@@ -90,9 +90,12 @@ export class PastReader {
     const found = isCut(latest) ? await this.#logs(member, sinceMs, toMs, landmarksOf(table)) : latest
     const own = found.sources.filter(({ kind }) => kind !== 'kernel' && kind !== 'engine')
     const isRead = own.length > 0 && own.every(({ problem }) => problem === null)
+    const read = withEntries(member, [latest, found])
+    const readAtMs = this.#readers.nowMs()
+    const readSinceMs = Math.min(startOf(latest), startOf(found))
     return {
-      ...withEntries(member, [latest, found]),
-      logSpan: isRead ? [Math.min(startOf(latest), startOf(found)), this.#readers.nowMs()] : null,
+      ...read,
+      logSpan: isRead ? [Math.max(readSinceMs, await this.#keptSinceMs(read, sinceMs)), readAtMs] : null,
       unread: [
         ...[...latest.sources, ...found.sources].flatMap(({ kind, problem }) =>
           problem ? { source: kind, ...problem } : [],
@@ -100,6 +103,15 @@ export class PastReader {
         ...(isRead && isCut(found) ? [TOO_LONG] : []),
       ],
     }
+  }
+
+  /** A log without a line from before the period may have been rotated, and have lost the shutdown that it logged. */
+  async #keptSinceMs({ nodeId, before, entries }: PastMember, sinceMs: number): Promise<number> {
+    const { clusterId, fromMs } = this.#known
+    const firstMs = Math.min(...entries.filter(isOwn).map(({ atMs }) => atMs))
+    if (before === undefined || firstMs <= fromMs || firstMs === Infinity) return 0
+    const query = { clusterId, nodeId, sinceMs: 0, untilMs: sinceMs, limit: 1, skipsKernel: true }
+    return (await this.#readers.logs(query, this.#signal)).entries.length > 0 ? 0 : firstMs
   }
 
   async #deepen(member: PastMember, times: readonly number[], stops: readonly Episode[]): Promise<PastMember> {
