@@ -4,7 +4,7 @@ import type { ExplainedIncident } from '#contract/log-files'
 import { incidentFields } from '#contract/judgement-fields'
 import { formatInEnglish } from '#console/engines/messages'
 import { contradictionsIn } from '../contradictions'
-import { isWorse, marksOf, UNREPORTED, type Mark } from '../grade'
+import { isClaim, isWorse, marksOf, UNREPORTED, type Mark } from '../grade'
 import type { LogLine } from '../tape'
 import { namesIn, occurrencesIn } from '../wordings'
 import { causeFieldOf, gistOf } from './card'
@@ -54,13 +54,19 @@ function quotedAsCause(card: ExplainedIncident) {
   )
 }
 
+/** A report on short files lists every error by design. Without a cause, such a card claims nothing but those lines. */
+const onlyListsErrors = ({ incident }: ExplainedIncident): boolean =>
+  incident.judgement.title.key === 'title.logged-errors' && !isClaim(incident.judgement.cause?.kind ?? 'unknown')
+
 function* marksOfNoise(outcome: Outcome, reference: Outcome, added: readonly LogLine[]): Iterable<Mark> {
   for (const { message, atMs } of outcome.cards.flatMap(quotedAsCause)) {
     const start = message.slice(0, QUOTED_CHARACTERS)
     if (added.some(([, stampMs, text]) => text.includes(start) && (stampMs ?? atMs) === atMs))
       yield ['wrong', `a harmless line is the cause: ${message}`]
   }
-  const [before = [], after = []] = [reference, outcome].map(({ cards }) => cards.map(gistOf))
+  const [before = [], after = []] = [reference, outcome].map(({ cards, replay }) =>
+    cards.filter((card) => replay !== null || !onlyListsErrors(card)).map(gistOf),
+  )
   const only = (own: string[], other: string[]): string => own.filter((each) => !other.includes(each)).join('; ')
   if (before.join() !== after.join()) yield ['misleading', `[${only(before, after)}] became [${only(after, before)}]`]
 }

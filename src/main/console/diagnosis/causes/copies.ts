@@ -7,57 +7,68 @@ import { recognise, type Line } from './lines'
 import { isServers, statedTimeOf } from './silence'
 
 const { slackMs, togetherMs, faultMs } = TIMING
+/** A process logs for this long before its `starting` line. */
+const PREAMBLE_MS = 5_000
+/** The last lines before each of the last starts are compared. */
+const COMPARED = { startsMax: 20, linesMax: 50, offsetsMax: 20 }
 /** Members that do the same at once also log the same, but not at so many equal intervals, to the millisecond. */
 const STAMPS_MIN = 3
-/** The share of its source's lines that a copy has. A long log is not read whole. */
+/** The share of a copy that is found in its source. A long log is not read whole. */
 const SHARE_MIN = 0.9
 
 interface Log {
   readonly lines: readonly Line[]
   readonly byText: ReadonlyMap<string, readonly Line[]>
+  readonly stampedTexts: ReadonlySet<string>
 }
 
 const textOf = (line: Line): string => `${line.pid} ${entryText(line)}`
 const isStart = ({ kind }: Line): boolean => kind === 'starting'
 const isFromBackup = ({ clears }: Line): boolean => clears === 'recovery'
 
-/** Returns the difference between the corrections of both hosts' clocks, if most equal lines agree on it. */
-function commonOffsetMs(one: Log, other: Log): number | undefined {
-  const pairs = [...one.byText].flatMap(([text, [line, repeat]]) => {
-    const [twin, twinsRepeat] = other.byText.get(text) ?? []
-    return line && twin && !repeat && !twinsRepeat ? { atMs: line.atMs, offsetMs: line.atMs - twin.atMs } : []
-  })
-  const near = pairs.filter(({ offsetMs }) => Math.abs(offsetMs) <= faultMs)
-  return [...Map.groupBy(near, ({ offsetMs }) => offsetMs)].find(
-    ([, same]) => 2 * same.length > near.length && new Set(same.map(({ atMs }) => atMs % 1_000)).size >= STAMPS_MIN,
-  )?.[0]
+const stampedTextOf = (line: Line, offsetMs = 0): string => `${Math.round(line.atMs - offsetMs)} ${textOf(line)}`
+
+/** Each host's times are corrected for its own clock, so a copy differs from its source by a constant. */
+function offsetsOf(lines: readonly Line[], { byText }: Log): number[] {
+  const offsets = lines.flatMap((line) =>
+    (byText.get(textOf(line)) ?? []).slice(-COMPARED.offsetsMax).map(({ atMs }) => line.atMs - atMs),
+  )
+  const near = offsets.filter((each) => Math.abs(each) <= faultMs)
+  return [...Map.groupBy(near, (each) => each)]
+    .sort(([, one], [, other]) => other.length - one.length)
+    .slice(0, COMPARED.offsetsMax)
+    .map(([offsetMs]) => offsetMs)
 }
 
-const twinsIn = ({ lines }: Log, other: Log, offsetMs: number): Line[] =>
-  lines.filter((line) =>
-    other.byText.get(textOf(line))?.some(({ atMs }) => Math.abs(line.atMs - atMs - offsetMs) <= slackMs),
-  )
-
-/** Returns the lines of a log that are not among the shared ones, from the first of those on. */
-function restOf({ lines }: Log, shared: readonly Line[]): Line[] {
-  const isShared = new Set(shared)
-  return lines.filter((line) => line.atMs >= (shared[0]?.atMs ?? 0) && !isShared.has(line))
+/** True if the source has the last lines before a start, at the same intervals. */
+function isCopy(last: readonly Line[], start: Line, source: Log, offsetMs: number): boolean {
+  const isShared = (line: Line): boolean => source.stampedTexts.has(stampedTextOf(line, offsetMs))
+  const shared = last.filter(isShared)
+  const compared = last.slice(0, last.findLastIndex(isShared) + 1)
+  if ((last[compared.length] ?? start).atMs < start.atMs - PREAMBLE_MS) return false
+  if (new Set(shared.map(({ atMs }) => atMs % 1_000)).size >= STAMPS_MIN)
+    return shared.length >= SHARE_MIN * compared.length
+  // Coarser times prove less, but a start names its process or its server.
+  return shared.length === compared.length && Math.abs(offsetMs) <= slackMs && shared.some(isStart)
 }
 
 /** Shared lines belong to the member whose log goes on with their process. If both start anew, they are nobody's. */
-function copiedFrom(log: Log, source: Log): Line[] {
-  const offsetMs = commonOffsetMs(log, source)
-  if (offsetMs === undefined) return []
-  const copies = twinsIn(log, source, offsetMs)
-  const originals = twinsIn(source, log, -offsetMs)
-  const spanned = between(source.lines, originals[0]?.atMs ?? 0, originals.at(-1)?.atMs ?? 0)
-  if (originals.length < SHARE_MIN * spanned.length) return []
-  const rest = restOf(log, copies)
-  const nextMs = rest.find(({ atMs }) => atMs >= (copies.at(-1)?.atMs ?? 0))?.atMs ?? Infinity
-  const startsAnew = between(rest, 0, nextMs + slackMs).some(isStart)
-  const isRestored = (lines: readonly Line[]): boolean =>
-    between(lines, 0, (lines[0]?.atMs ?? 0) + togetherMs).some(isFromBackup)
-  return startsAnew && (isRestored(rest) || !isRestored(restOf(source, originals))) ? copies : []
+function copiedFrom({ lines }: Log, source: Log): Line[] {
+  const isRestored = (all: readonly Line[], atMs: number): boolean =>
+    between(all, atMs, atMs + togetherMs).some(isFromBackup)
+  for (const start of lines.filter(isStart).slice(-COMPARED.startsMax).reverse()) {
+    const earlier = lines.slice(0, lines.indexOf(start))
+    const last = earlier.slice(-COMPARED.linesMax)
+    const offsetMs = offsetsOf(last, source).find((each) => isCopy(last, start, source, each))
+    if (offsetMs === undefined || source.stampedTexts.has(stampedTextOf(start, offsetMs))) continue
+    const copies = earlier.filter((line) => source.stampedTexts.has(stampedTextOf(line, offsetMs)))
+    const endMs = (copies.at(-1)?.atMs ?? 0) - offsetMs
+    const next = source.lines.find(({ atMs }) => atMs > endMs + 1)
+    // Of two members that both start anew, the clone is the one that starts from a backup.
+    const isSource = next?.kind === 'starting' && isRestored(source.lines, next.atMs) && !isRestored(lines, start.atMs)
+    return isSource ? [] : earlier.filter(({ atMs }) => atMs <= endMs + offsetMs)
+  }
+  return []
 }
 
 /**
@@ -93,7 +104,11 @@ export function copiedIdsOf(members: readonly (readonly LogEntry[])[], table: Ca
   const logs = members.map((entries): Log => {
     const own = entries.filter((entry) => entry.source === 'file' && isServers(entry, table))
     const lines = own.map((entry) => recognise(entry, table)).sort(byTime)
-    return { lines, byText: Map.groupBy(lines, textOf) }
+    return {
+      lines,
+      byText: Map.groupBy(lines, textOf),
+      stampedTexts: new Set(lines.map((line) => stampedTextOf(line))),
+    }
   })
   const copies = logs.flatMap((log) => [
     ...copiedWithBackup(log, table),

@@ -54,13 +54,13 @@ function shiftOf(own: Times, others: readonly Times[]): number | null {
       }),
     ),
   ])
-  const [best = [], second = []] = [...Map.groupBy(shifts, (each) => each).values()].sort(
-    (one, other) => other.length - one.length,
+  const [best = []] = [...Map.groupBy(shifts, (each) => each).values()].sort(
+    (one, other) => other.length - one.length || overlapAt(other[0] ?? 0) - overlapAt(one[0] ?? 0),
   )
   const agreeing = shifts.filter((each) => each === 0).length
   if (best.length <= 2 * agreeing) return isApart ? null : 0
   const [shiftMs = 0] = best
-  return best.length > second.length && overlapAt(shiftMs) >= overlapAt(0) ? shiftMs : null
+  return overlapAt(shiftMs) >= overlapAt(0) ? shiftMs : null
 }
 
 const shifted = (log: ClockedLog, shiftMs: number): ClockedLog => ({

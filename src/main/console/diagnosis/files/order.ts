@@ -70,7 +70,9 @@ export function withoutPrependedLogs(digests: readonly MemberDigest[]): MemberDi
   const logs = digests.map(({ name, entries }) => ({ name, keys: new Set(entries.map(keyOf)) }))
   const isForeign = ({ name, entries }: MemberDigest): boolean => {
     const own = new Set(entries.map(keyOf))
-    return logs.some((log) => log.name !== name && log.keys.size === own.size && own.isSubsetOf(log.keys))
+    return logs.some(
+      (log) => log.name !== name && log.keys.size === own.size && [...own].every((key) => log.keys.has(key)),
+    )
   }
   return digests.map((digest) => {
     const stretches = stretchesOf(digest)

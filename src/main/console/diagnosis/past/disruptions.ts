@@ -4,7 +4,7 @@ import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
 import { isOfClient, type Line } from '../causes/lines'
 import { isCleanRestart, RESTART_MS_MAX, type Absence } from './absences'
-import { correctedMs, groupOf, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
+import { correctedMs, groupOf, isAbsent, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
 import { polledLeader, promotionsIn, termsIn, type Promotion } from './leadership'
 import { provenUntilMs } from './proofs'
 import { fullRestartsOf } from './restarts'
@@ -204,6 +204,10 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
     isMissed && diedAfterMs === null && firstSignMs !== null ? firstSignMs - faultMs : null,
     successor.before ? fromMs : null,
   ].filter((each) => each !== null)
+  // Another member that is down, and whose log is unread, may have led in between.
+  const mayHaveLed = members.some(
+    (each) => each !== member && each.logSpan === null && each.after && isAbsent(each.after),
+  )
   const vacancy = {
     workedAtMs: floors.length > 0 ? Math.max(...floors) : null,
     stoppedAtMs,
@@ -211,7 +215,7 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
       source === 'comparison' ? (signsOf(successor, 'follows').at(-1)?.atMs ?? 0) : atMs,
       // A primary that returns before its replacement may accept writes again.
       member === successor ? Infinity : (absence?.backAtMs ?? Infinity),
-      lastProofOf(stoppedAtMs ?? atMs, group) ?? Infinity,
+      mayHaveLed ? 0 : (lastProofOf(stoppedAtMs ?? atMs, group) ?? Infinity),
     ),
     resumedAtMs: writableAtMs,
   }
