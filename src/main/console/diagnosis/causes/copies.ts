@@ -1,7 +1,7 @@
 /** Finds the lines that another member wrote: a log in the data directory is copied with the data. Pure. */
 import { entryText, type LogEntry } from '#contract/logs'
 import type { CauseTable } from '../../engines/cause-table'
-import { TIMING } from './capture'
+import { TIMING, type CapturedMember } from './capture'
 import { between, byTime } from './finding'
 import { recognise, type Line } from './lines'
 import { isServers, statedTimeOf } from './silence'
@@ -97,6 +97,12 @@ function copiedWithBackup({ lines }: Log, table: CauseTable): readonly Line[] {
   })
   return lines.slice(0, copy ?? 0)
 }
+
+type Span = CapturedMember['logSpan']
+
+/** A copy has replaced what the member itself had logged until then. */
+export const spanAfter = (copies: readonly LogEntry[], span: Span): Span =>
+  span && [copies.reduce((sinceMs, { atMs }) => Math.max(sinceMs, atMs), span[0]), span[1]]
 
 /** Takes the entries of each member, and returns the ids of the copies among them. */
 export function copiedIdsOf(members: readonly (readonly LogEntry[])[], table: CauseTable | undefined): Set<string> {

@@ -6,7 +6,7 @@ import type { MemberHostState } from '#core/host'
 import type { NodeObservation } from '#core/observation'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember } from './capture'
-import { copiedIdsOf } from './copies'
+import { copiedIdsOf, spanAfter } from './copies'
 import { readCounters } from './counters'
 import { addEntries, type Onset } from './excerpt'
 import { queuesOf } from './faults'
@@ -125,6 +125,8 @@ async function readLogs(member: OpenMember, reading: Reading): Promise<void> {
   const all = [...history, ...entries]
   const copiedIds = copiedIdsOf([[...new Map(all.map((each) => [each.id, each])).values()]], reading.table)
   const isWritten = ({ id }: LogEntry): boolean => !copiedIds.has(id)
+  const copies = all.filter((entry) => !isWritten(entry))
+  member.logSpan = spanAfter(copies, member.logSpan)
   member.lines = member.lines.filter(isWritten)
   const { lines, messages } = addEntries(member, all.filter(isWritten), reading)
   const hasGaps = messages.hasGaps === true || startOf(latest) > (logSpan?.[1] ?? Math.max(fromMs, messages.fromMs))

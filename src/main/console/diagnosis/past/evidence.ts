@@ -3,7 +3,7 @@ import type { LogEntry } from '#contract/logs'
 import { knownOr, type GroupObservation, type NodeObservation } from '#core/observation'
 import type { CauseTable, PastLines } from '../../engines/cause-table'
 import type { CapturedMember } from '../causes/capture'
-import { copiedIdsOf } from '../causes/copies'
+import { copiedIdsOf, spanAfter } from '../causes/copies'
 import { byTime, type Member } from '../causes/finding'
 import { isOwn, recognise, type Line } from '../causes/lines'
 
@@ -38,6 +38,7 @@ export function witnessesOf({ clusterId, engine, table, toMs, members }: PastEvi
   const copiedIds = copiedIdsOf(logs, table)
   return members.map((member) => {
     const entries = member.entries.filter(({ id }) => !copiedIds.has(id))
+    const copies = member.entries.filter(({ id }) => copiedIds.has(id))
     return {
       clusterId,
       engine,
@@ -45,7 +46,6 @@ export function witnessesOf({ clusterId, engine, table, toMs, members }: PastEvi
       host: null,
       hostStates: [],
       unread: [],
-      logSpan: null,
       readAtMs: toMs,
       wasLeader: false,
       downtime: null,
@@ -53,6 +53,7 @@ export function witnessesOf({ clusterId, engine, table, toMs, members }: PastEvi
       sockets: null,
       hostSilentAtMs: null,
       ...member,
+      logSpan: spanAfter(copies, member.logSpan ?? null),
       entries,
       lines: entries
         .filter(({ atMs }) => atMs <= toMs)
