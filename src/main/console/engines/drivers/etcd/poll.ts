@@ -64,6 +64,8 @@ export class EtcdMemberConnection implements MemberClient {
   #clusterId: string | null = null
   /** Alarms from /health; null if it has not reported them. */
   #alarms: readonly string[] | null = null
+  /** /health has said so, which on 3.3 is the only sign of an alarm. */
+  #isUnhealthy = false
   /** The errors in the last Status. */
   #errors: readonly string[] = []
   #hasResponded = false
@@ -178,7 +180,7 @@ export class EtcdMemberConnection implements MemberClient {
       lacksAlarms && !isFollower && this.#readAlarms(deadlineMs),
     ])
     this.#diagnosis = null
-    const areAlarmsUnknown = lacksAlarms && this.#alarms === null
+    const areAlarmsUnknown = lacksAlarms && this.#isUnhealthy
     return { ok: true, response: { status: status.value, members, raft, rttMs, areAlarmsUnknown } }
   }
 
@@ -254,9 +256,9 @@ export class EtcdMemberConnection implements MemberClient {
 
   async #readAlarms(deadlineMs: number): Promise<void> {
     if (!this.#areAlarmsDue(this.#access, this.#scraper.scrapeCount)) return
-    this.#alarms = parseHealthAlarms(
-      (await this.#http.tryGet('/health?serializable=true', deadlineMs - Date.now()))?.text ?? '',
-    )
+    const text = (await this.#http.tryGet('/health?serializable=true', deadlineMs - Date.now()))?.text ?? ''
+    this.#alarms = parseHealthAlarms(text)
+    this.#isUnhealthy = /"health"\s*:\s*"false"/.test(text)
   }
 
   /** Reads /debug/vars. Discards a response from another member, which a load balancer may return. */
