@@ -174,6 +174,9 @@ function cellsOf(groupState: GroupState, member: MemberState, reference: Referen
   const order = epochVerdict(group.fence, reference)
   const leaderVerdict = valueVerdict(leader, reference.leader, reference.reporters)
   const { last, committed, applied } = group.log
+  const isAhead = group.ineligible?.some((why) => why.isAhead && why.memberId === member.id)
+  const verdictOn = (position: Measured<Position>, against: Reference): MatrixCell['verdict'] =>
+    isAhead && !isUnknown(position) ? 'differs' : positionVerdict(position, against)
   const cells: MatrixCell[] = [
     {
       column: 'leader',
@@ -186,16 +189,16 @@ function cellsOf(groupState: GroupState, member: MemberState, reference: Referen
       claim: reportedValueOf(member, members),
       verdict: valueVerdict(members, reference.members, reference.reporters),
     },
-    { column: 'last', claim: reportedValueOf(member, positionText(last)), verdict: positionVerdict(last, reference) },
+    { column: 'last', claim: reportedValueOf(member, positionText(last)), verdict: verdictOn(last, reference) },
     {
       column: 'committed',
       claim: reportedValueOf(member, positionText(committed)),
-      verdict: positionVerdict(committed, reference),
+      verdict: verdictOn(committed, reference),
     },
     {
       column: 'applied',
       claim: reportedValueOf(member, positionText(applied)),
-      verdict: positionVerdict(
+      verdict: verdictOn(
         applied,
         reference.log ? { ...reference, committed: applyTargetOf(reference.log) } : reference,
       ),

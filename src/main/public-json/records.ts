@@ -14,7 +14,7 @@ import { areTranslations, isTranslations } from '#core/base'
 import { alertMembersOf, type AlertState } from '#contract/health'
 import type { RecordedEvent } from '#contract/history'
 import type { Incident } from '#contract/incidents'
-import { mapClaims, type Judgement, type NextStep } from '#contract/judgement'
+import { causeSentence, mapClaims, type Judgement, type NextStep } from '#contract/judgement'
 import { commandOf } from '#contract/judgement-command'
 import { proofRows } from '#contract/judgement-fields'
 import type { Run } from '#contract/plans'
@@ -153,7 +153,7 @@ export const publicIncident = (
   isRecovering: incident.isRecovering === true,
   cluster: nameOf(incident.clusterId),
   what: incident.what.map(formatInEnglish).join(' '),
-  likelyCause: formatMessageKey(incident.likelyCause),
+  likelyCause: formatInEnglish(causeSentence(judgement.cause)),
   advice: judgement.nextStep ? formatInEnglish(judgement.nextStep.sentence) : '',
   parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
   changedFirst: (incident.changedFirst ?? []).map((each) => ({ ...each, sentence: formatInEnglish(each.sentence) })),

@@ -59,7 +59,8 @@ export function judgeGroup(
         ends.get(id) ?? null,
         consumers?.get(partition) ?? null,
       ]
-      const lag = committed === null || end === null ? null : Math.max(0, Number(end - committed))
+      // The end is read last, so an offset beyond it is one of a log that was cut back or recreated.
+      const lag = committed === null || end === null || committed > end ? null : Number(end - committed)
       const known = before?.waiting.get(id)
       const was = known?.committed === committed ? known : undefined
       if (committed !== null && (lag === null ? was !== undefined : lag > MARKER_LAG)) {
