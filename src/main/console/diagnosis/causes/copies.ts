@@ -73,7 +73,7 @@ function copiedFrom({ lines }: Log, source: Log): Line[] {
 
 /**
  * A member that is rebuilt may keep its own log, so a start from a backup proves no copy. But the process before it
- * was the source if it has not ended, and either ran when the backup was taken, or led the term that the member follows.
+ * was the source if it has not ended, and either ran during the backup, or led the term that the member follows.
  */
 function wasSource(earlier: readonly Line[], later: readonly Line[], { past }: CauseTable): boolean {
   const run = earlier.slice(earlier.findLastIndex(({ kind }) => kind === 'ready') + 1)

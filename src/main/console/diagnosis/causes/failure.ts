@@ -239,7 +239,7 @@ function isOfNewProcess(line: Line, { downtime, lines }: Member): boolean {
   return severity === 'fatal' && isWhileDown && !hasLoggedBefore
 }
 
-/** True if the attempt that logged `phased[at]` has ended without success. A start that only complains may yet succeed. */
+/** True if the attempt that logged `phased[at]` has ended without success. One that only complains may succeed. */
 function hasGivenUp(phased: readonly PhasedLine[], at: number, { downtime, hostStates, table }: Member): boolean {
   const ready = phased.findIndex(({ kind }, index) => index > at && kind === 'ready')
   const rest = phased.slice(at, ready < 0 ? undefined : ready)

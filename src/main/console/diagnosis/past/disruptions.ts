@@ -4,7 +4,16 @@ import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
 import { isOfClient, type Line } from '../causes/lines'
 import { isCleanRestart, RESTART_MS_MAX, type Absence } from './absences'
-import { correctedMs, groupOf, isAbsent, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
+import {
+  correctedMs,
+  groupOf,
+  isAbsent,
+  lastBurstOf,
+  signsOf,
+  type Period,
+  type Vacancy,
+  type Witness,
+} from './evidence'
 import { polledLeader, promotionsIn, termsIn, type Promotion } from './leadership'
 import { provenUntilMs } from './proofs'
 import { fullRestartsOf } from './restarts'
@@ -13,15 +22,6 @@ import { isWipe } from './wipes'
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
 /** A leader that hands over while it shuts down has a successor within this time. */
 const HANDOVER_MS = 3_000
-
-/** A time without a leader. It began between its first two times, and ended between the other two. */
-export interface Vacancy {
-  readonly workedAtMs: number | null
-  readonly stoppedAtMs: number | null
-  readonly lastedUntilMs: number | null
-  /** Null if it lasts. */
-  readonly resumedAtMs: number | null
-}
 
 export interface Disruption {
   /** Null if nothing dates it. */
@@ -305,7 +305,10 @@ export function disruptionsOf(
       ? []
       : takeoverOf(each, all[at - 1]?.atMs ?? period.fromMs, group),
   )
-  const explained = [...restarts.flatMap(({ disruptions }) => disruptions), ...takeovers]
+  const restarted = restarts.flatMap(({ stops, vacancy }) =>
+    stops.map((absence) => ({ atMs: absence.downAtMs, member: absence.member, absence, vacancy, isFullRestart: true })),
+  )
+  const explained: Disruption[] = [...restarted, ...takeovers]
   const others = absences.filter((each) => explained.every(({ absence }) => absence !== each))
   return [...explained, ...others.flatMap((each) => failureOf(each, group)), ...lastingVacancy(group)]
 }

@@ -10,8 +10,17 @@ import { diagnose } from '../causes/diagnose'
 import { between } from '../causes/finding'
 import { absencesOf, type Absence } from './absences'
 import { captureOf } from './capture'
-import { disruptionsOf, type Disruption, type Vacancy } from './disruptions'
-import { groupOf, isAbsent, signsOf, witnessesOf, type PastEvidence, type Period, type Witness } from './evidence'
+import { disruptionsOf, type Disruption } from './disruptions'
+import {
+  groupOf,
+  isAbsent,
+  signsOf,
+  witnessesOf,
+  type PastEvidence,
+  type Period,
+  type Vacancy,
+  type Witness,
+} from './evidence'
 import { claimsOf, hasLaterTerm, wasPromotedBySentinel } from './leadership'
 
 const { slackMs, togetherMs, faultMs } = TIMING

@@ -30,6 +30,15 @@ export interface PastEvidence {
 
 export type Period = Pick<PastEvidence, 'fromMs' | 'toMs'>
 
+/** A time without a leader. It began between its first two times, and ended between the other two. */
+export interface Vacancy {
+  readonly workedAtMs: number | null
+  readonly stoppedAtMs: number | null
+  readonly lastedUntilMs: number | null
+  /** Null if it lasts. */
+  readonly resumedAtMs: number | null
+}
+
 /** A member whose lines have been recognised. */
 export type Witness = Member & PastMember
 

@@ -1,15 +1,15 @@
 /** Recognises a requested restart of a whole consensus group. Its elections are no failovers. Pure. */
 import { TIMING } from '../causes/capture'
 import type { Absence } from './absences'
-import type { Disruption } from './disruptions'
-import type { Witness } from './evidence'
+import type { Vacancy, Witness } from './evidence'
 import type { Promotion } from './leadership'
 
 /** Fewer logs may be those of a minority. */
 const MEMBERS_MIN = 3
 
 export interface FullRestart {
-  readonly disruptions: readonly Disruption[]
+  readonly stops: readonly Absence[]
+  readonly vacancy: Vacancy
   readonly promotions: readonly Promotion[]
 }
 
@@ -37,13 +37,8 @@ export function fullRestartsOf(
       resumedAtMs: Math.max(backAtMs, elected?.writableAtMs ?? 0),
     }
     return {
-      disruptions: all.map(({ absence, downAtMs }) => ({
-        atMs: downAtMs,
-        member: absence.member,
-        absence,
-        vacancy,
-        isFullRestart: true,
-      })),
+      stops: all.map(({ absence }) => absence),
+      vacancy,
       promotions: elected ? elections.slice(0, elections.indexOf(elected) + 1) : elections,
     }
   })
