@@ -6,13 +6,13 @@ import type { CauseTable } from '../../engines/cause-table'
 import { TIMING } from '../causes/capture'
 import { keyOf } from '../causes/excerpt'
 import { isError, isOfClient, recognise, type Line } from '../causes/lines'
-import { isOrderly, withPhases } from '../causes/phases'
+import { isOrderly, withPhases, type PhasedLine } from '../causes/phases'
 import type { Period } from '../past/evidence'
 import type { FileMember } from '.'
 
 export interface Burst extends Period {
   /** The first line of each of its messages, oldest first. */
-  readonly lines: readonly Line[]
+  readonly lines: readonly PhasedLine[]
 }
 
 /** The period of an episode. If no log shows its end, a fault that begins after `lateMs` is another one. */
@@ -20,7 +20,7 @@ export interface Explained extends Period {
   readonly lateMs: number
 }
 
-type CountedLine = Line & { readonly count: number }
+type CountedLine = PhasedLine & { readonly count: number }
 
 const WINDOW_MS = 60_000
 const FLOOD_COUNT_MIN = 10

@@ -1,10 +1,14 @@
 /** Prepares the entries of log files for the ordinary diagnosis. Pure. */
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
+import { speaksOfFailure } from '#core/evidence'
 import { causeByKind } from '#core/observe/causes'
 import { TIMING, type Capture, type CapturedMember } from '../causes/capture'
 import { addEntries, keyOf } from '../causes/excerpt'
 import { between } from '../causes/finding'
-import type { Line } from '../causes/lines'
+import { isOwn, type Line } from '../causes/lines'
+import { isStartupAdvice } from '../causes/links'
+import type { PhasedLine } from '../causes/phases'
+import { clientErrorOf } from '../client-errors/log-reading'
 import { witnessesOf, type PastEvidence } from '../past/evidence'
 import type { FileMember, LogFiles } from '.'
 import type { Burst } from './bursts'
@@ -17,9 +21,17 @@ function endsProcess({ kind, severity }: Line): boolean {
   return ending !== undefined || prevents === 'start' || (prevents === 'running' && severity === 'fatal')
 }
 
+/** True if a log ends with the complaint of a start, or with a fatal line that nothing ties to a session. */
+function isLastWord(line: PhasedLine, lines: readonly Line[]): boolean {
+  if (line.kind !== null || line.id !== lines.findLast(isOwn)?.id) return false
+  if (line.phase === 'down') return speaksOfFailure(line) && !isStartupAdvice(line)
+  return line.severity === 'fatal' && line.pid === null && clientErrorOf(line) !== 'login'
+}
+
 export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidence, { engine }: LogFiles): Capture {
   const members = witnessesOf(past).map(({ table, entries, ...witness }) => {
-    const downAtMs = lines.find((line) => line.nodeId === witness.nodeId && endsProcess(line))?.atMs
+    const own = lines.filter(({ nodeId }) => nodeId === witness.nodeId)
+    const downAtMs = own.find((line) => endsProcess(line) || isLastWord(line, witness.lines))?.atMs
     const downtime = downAtMs ? { upAtMs: fromMs, downAtMs, refusedAtMs: downAtMs, untilMs: toMs, isOver: false } : null
     const member = { ...witness, lines: [], downtime }
     return { ...member, ...addEntries(member, between(entries, 0, toMs + TIMING.slackMs), { table, sinceMs: fromMs }) }
