@@ -5,10 +5,9 @@ import { causeByKind } from '#core/observe/causes'
 import { TIMING, type Capture, type CapturedMember } from '../causes/capture'
 import { addEntries, keyOf } from '../causes/excerpt'
 import { between } from '../causes/finding'
-import { isOwn, type Line } from '../causes/lines'
+import { isOfClient, isOwn, type Line } from '../causes/lines'
 import { isStartupAdvice } from '../causes/links'
 import type { PhasedLine } from '../causes/phases'
-import { clientErrorOf } from '../client-errors/log-reading'
 import { witnessesOf, type PastEvidence } from '../past/evidence'
 import type { FileMember, LogFiles } from '.'
 import type { Burst } from './bursts'
@@ -25,7 +24,7 @@ function endsProcess({ kind, severity }: Line): boolean {
 function isLastWord(line: PhasedLine, lines: readonly Line[]): boolean {
   if (line.kind !== null || line.id !== lines.findLast(isOwn)?.id) return false
   if (line.phase === 'down') return speaksOfFailure(line) && !isStartupAdvice(line)
-  return line.severity === 'fatal' && line.pid === null && clientErrorOf(line) !== 'login'
+  return line.severity === 'fatal' && line.pid === null && !isOfClient(line)
 }
 
 export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidence, { engine }: LogFiles): Capture {
