@@ -5,8 +5,6 @@ import { LINK_MESSAGES } from '#core/observe/causes'
 export const CAUSE_MESSAGES = {
   ...LINK_MESSAGES,
   'diagnosis.unknown': t`Cause unknown.`,
-  'diagnosis.exited.abruptly': t`{names} ended abruptly; the log does not show why.`,
-  'diagnosis.exited.unseen': t`{names} started again; the log does not show how it stopped.`,
   'diagnosis.saved.running': t`The {name} process is running.`,
   'diagnosis.saved.stopped': t`The {name} process is suspended.`,
   'diagnosis.saved.absent': t`No {name} process was found.`,

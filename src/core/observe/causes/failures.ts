@@ -32,7 +32,15 @@ export const FAILURES = [
       signal: { text: t`{program} on {hosts} crashed ({signal}).` },
     },
   },
-  { kind: 'exited', ending: 'plain', text: t`{names} exited.` },
+  {
+    kind: 'exited',
+    ending: 'plain',
+    text: t`{names} exited.`,
+    variants: {
+      abruptly: { text: t`{names} ended abruptly; the log does not show why.` },
+      unseen: { text: t`{names} started again; the log does not show how it stopped.` },
+    },
+  },
   {
     kind: 'out-of-memory',
     ending: 'imposed',

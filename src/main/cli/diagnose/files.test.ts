@@ -95,7 +95,11 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
 
   it.each([
     ['PostgreSQL', ['FATAL:  data directory "/data" has invalid permissions'], 'Correct the owner and mode'],
-    ['PostgreSQL', ['  FATAL:  database files are incompatible with server'], /Cause .*files are incompatible/],
+    [
+      'PostgreSQL',
+      ['  FATAL:  database files are incompatible with server'],
+      /Cause +Unknown[^]*files are incompatible/,
+    ],
     ['Redis', ['*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***', ">>> 'requirepas hunter2'"], 'Correct the setting'],
     [
       'Patroni',

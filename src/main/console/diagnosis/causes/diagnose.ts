@@ -6,6 +6,7 @@ import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type Capture } from './capture'
 import { explainCluster } from './cluster'
+import { copiedIdsOf, spanAfter } from './copies'
 import { entryOfCounter } from './counters'
 import { explainFailure, failedStartOf } from './failure'
 import { shows } from './faults'
@@ -35,16 +36,26 @@ export type Tables = ReadonlyMap<string, CauseTable | undefined>
 const { slackMs, togetherMs, faultMs, restartMs } = TIMING
 const SHOWN = { linksMax: 12, linesMax: 4 } as const
 
-const membersOf = ({ members }: Capture, tables: Tables): Member[] =>
-  members.map((member) => {
+/** A member keeps only the lines that it wrote, and not those that came with a copy of a peer's data. */
+function membersOf({ members }: Capture, tables: Tables): Member[] {
+  const copiedIds = new Set(
+    [...Map.groupBy(members, ({ clusterId }) => clusterId).values()].flatMap((peers) => {
+      const logs = peers.map(({ lines }) => lines)
+      return [...copiedIdsOf(logs, tables.get(peers[0]?.engine ?? ''))]
+    }),
+  )
+  return members.map((member) => {
     const table = tables.get(member.engine)
+    const copies = member.lines.filter(({ id }) => copiedIds.has(id))
+    const logged = member.lines.flatMap((line) => (copiedIds.has(line.id) ? [] : recognise(line, table)))
     const counted = (member.counters ?? []).map((each) => ({
       ...entryOfCounter(member, each),
       kind: each.kind,
       isCounter: true as const,
     }))
-    return { ...member, table, lines: [...member.lines.map((line) => recognise(line, table)), ...counted].sort(byTime) }
+    return { ...member, table, logSpan: spanAfter(copies, member.logSpan), lines: [...logged, ...counted].sort(byTime) }
   })
+}
 
 const caseOf = (capture: Capture): Case => ({
   ...capture,

@@ -111,17 +111,14 @@ function isOfSession({ pid, atMs, source }: Line, { lines, hostStates }: Member)
   return pid !== null && pid !== (readyPid ?? hostPid ?? pid)
 }
 
-const ENDED_ABRUPTLY = 'exited.abruptly' as Finding['key']
-const ENDED_UNSEEN = 'exited.unseen' as Finding['key']
-
 /** True if nothing was logged about the end itself, so that its time is only a bound. */
-const isUnlogged = ({ key }: Finding): boolean => ['killed.silently', ENDED_ABRUPTLY, ENDED_UNSEEN].includes(key)
+const isUnlogged = ({ key }: Finding): boolean => ['killed.silently', 'exited.abruptly', 'exited.unseen'].includes(key)
 
 /** A log that may lack lines proves nothing by its silence, so only the next start can tell how the process ended. */
 function endByRestart({ member, downAtMs, lines }: Failure, restart: Line): Finding {
   const verdict = verdictOfStart(lines.slice(lines.indexOf(restart)))
   if (verdict?.followsCleanStop) return cause('stopped', member, downAtMs, verdict)
-  return noCause(cause(verdict ? ENDED_ABRUPTLY : ENDED_UNSEEN, member, downAtMs, verdict ?? restart))
+  return noCause(cause(verdict ? 'exited.abruptly' : 'exited.unseen', member, downAtMs, verdict ?? restart))
 }
 
 /** Without a line: from systemd's record of the exit, or because a log that would tell of a shutdown does not. */

@@ -181,7 +181,7 @@ function reasonsOnPeers(onPeers: readonly Quoted[], attempts: readonly Period[])
   return reason ? [reason, error] : [error]
 }
 
-/** A template masks users and tables, so its first line may be another client's. The commonest saved one stands for it. */
+/** A template masks users and tables, so its first line may be another client's. The commonest one stands for it. */
 function typical(quoted: Quoted): Quoted {
   const alike = withPhases(quoted.member.lines).filter((line) => keyOf(line) === quoted.key)
   const groups = [...Map.groupBy(alike, ({ message }) => withoutNumbers(message)).values()]

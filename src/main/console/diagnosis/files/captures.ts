@@ -5,7 +5,7 @@ import { causeByKind } from '#core/observe/causes'
 import { TIMING, type Capture, type CapturedMember } from '../causes/capture'
 import { addEntries, keyOf } from '../causes/excerpt'
 import { between } from '../causes/finding'
-import { isOfClient, isOwn, type Line } from '../causes/lines'
+import { isOwn, type Line } from '../causes/lines'
 import { isStartupAdvice } from '../causes/links'
 import type { PhasedLine } from '../causes/phases'
 import { witnessesOf, type PastEvidence } from '../past/evidence'
@@ -20,11 +20,10 @@ function endsProcess({ kind, severity }: Line): boolean {
   return ending !== undefined || prevents === 'start' || (prevents === 'running' && severity === 'fatal')
 }
 
-/** True if a log ends with the complaint of a start, or with a fatal line that nothing ties to a session. */
+/** True if a log ends with the complaint of a start. */
 function isLastWord(line: PhasedLine, lines: readonly Line[]): boolean {
-  if (line.kind !== null || line.id !== lines.findLast(isOwn)?.id) return false
-  if (line.phase === 'down') return speaksOfFailure(line) && !isStartupAdvice(line)
-  return line.severity === 'fatal' && line.pid === null && !isOfClient(line)
+  if (line.kind !== null || line.phase !== 'down' || line.id !== lines.findLast(isOwn)?.id) return false
+  return speaksOfFailure(line) && !isStartupAdvice(line)
 }
 
 export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidence, { engine }: LogFiles): Capture {

@@ -56,6 +56,8 @@ function partialCauseOf(chain: readonly CauseLink[]): CauseClaim {
   if (start) return causeOfLink(start)
   const link = chain.find(({ kind }) => kind === 'gone' || kind === 'exited' || kind === 'host-silent')
   if (link === undefined) return NO_CAUSE
+  // A variant already says how little the log shows.
+  if (link.sentence.key !== `diagnosis.${link.kind}`) return causeOfLink(link)
   const key = link.kind === 'host-silent' ? 'field.cause.host-silent' : 'field.cause.ended'
   return causeOfLink(link, judgementMessage(key, link.sentence.parameters))
 }
