@@ -127,7 +127,8 @@ function unloggedEnd(failure: Failure): Finding | undefined {
   const { downtime, hostStates, logSpan, table } = member
   const endedByMs = (downtime?.refusedAtMs ?? Infinity) <= downAtMs + togetherMs ? Infinity : downAtMs + togetherMs
   const gone = between(hostStates, downAtMs - slackMs, endedByMs).find(({ process }) => process === 'absent')
-  const restart = between(lines, upAtMs, endedByMs).find(({ kind }) => kind === 'starting' || kind === 'recovery')
+  // In a log with whole seconds, the last sign of life may have the time of that process's own start.
+  const restart = between(lines, upAtMs + 1, endedByMs).find(({ kind }) => kind === 'starting' || kind === 'recovery')
   const seen = gone ?? restart
   if (seen === undefined) return undefined
   // The code 1 means that it called exit.
