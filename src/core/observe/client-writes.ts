@@ -29,6 +29,7 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
   const { code } = first.failure
   const nodeIds = all.map(({ nodeId }) => nodeId)
   const earlier = total('earlierPerSecond')
+  const hasFallen = earlier > total('writesPerSecond')
   return {
     key: CLIENT_WRITES_FAILING,
     code: CLIENT_WRITES_FAILING,
@@ -37,12 +38,12 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
     nodeId: first.nodeId,
     nodeIds,
     by: nodeIds,
-    sentence: message(`issue.client-writes.${earlier > 0 ? 'fallen' : 'failing'}`, {
+    sentence: message(`issue.client-writes.${hasFallen ? 'fallen' : 'failing'}`, {
       name: formatNames(all),
       errorsKey: `client-errors.${code === undefined ? 'uncoded' : 'coded'}`,
       errors: total('errorsPerSecond'),
       writes: total('writesPerSecond'),
-      ...(earlier > 0 && { earlier }),
+      ...(hasFallen && { earlier }),
       ...(code !== undefined && { code }),
     }),
     cause: 'cause.client-writes',

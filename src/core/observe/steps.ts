@@ -231,7 +231,7 @@ export const STEPS = {
   },
   guardCopy: {
     code: 'guard-copy',
-    text: t`In the command of {name}’s container, replace the data only \`{command}\`, and recreate the container.`,
+    text: t`In the command of {name}’s container, put the data copy behind this test: {command}. Then recreate the container.`,
     opens: 'logs',
   },
   restoreMembers: {

@@ -224,7 +224,9 @@ export class ClientWatch {
     const trustsLog = this.#logHasAllErrors && this.#wasLogWhole
     const isConfirmed = this.#surges.logged.some(({ kind }) => kind === 'write')
     const failing = (trustsLog && !isConfirmed ? this.#surges.logged : all).filter((each) => failsWrites(each, all))
-    const surge = failing.find(({ earlierRate }) => earlierRate !== undefined) ?? failing[0]
+    const felling = failing.filter(({ earlierRate }) => earlierRate !== undefined)
+    // Other errors may only coincide with the fall of writes.
+    const surge = felling.find(({ kind }) => kind === 'write') ?? felling[0] ?? failing[0]
     const open = this.#failure?.surge
     if (surge === undefined) {
       if (trustsLog && open?.source === 'counted' && this.#surges.logged.length === 0) this.#failure = undefined

@@ -122,7 +122,7 @@ export const AVAILABILITY_RULES = [
       'advice.isolate-copy': t`Keep clients away from the copy, and save the data that they wrote to it. Then stop or rejoin the copy. Confirm it as the primary only if you accept losing the writes that it does not have.`,
       'cause.old-primary': t`Another member was promoted, and the old primary was not stopped or has started again.`,
       'cause.two-views': t`Part of the cluster was started as a separate cluster while the rest kept running.`,
-      'advice.stop-old-primary': t`Stop writes to the old primary immediately. Keep a copy of its data, then rewind or rebuild it to follow the new one.`,
+      'advice.stop-old-primary': t`Find out which primary your clients should use, and stop writes to the other immediately. Keep a copy of its data, then rewind or rebuild it.`,
       'advice.keep-named-primary': t`Stop writes to the member that the sentinels do not report as primary, and copy its data now. The sentinels will make it a replica, which will erase its diverged writes.`,
       'advice.keep-one-view': t`Stop writes to one side of the split immediately. Keep a copy of its data, then let its members join the other side with empty data directories.`,
     },

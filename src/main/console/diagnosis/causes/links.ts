@@ -120,16 +120,17 @@ const recurs = ({ count, member, lastAtMs }: Novel, { sinceMs }: Case): boolean 
 
 function failsClients<Each extends Novel>(all: readonly Each[], member: Member, incident: Case): Each | undefined {
   if (incident.isAboutMember) return undefined
-  const erring = all.filter((each) => recurs(each, incident) && each.line.kind !== 'peer-lost')
+  const erring = all
+    .filter((each) => recurs(each, incident) && each.line.phase === 'running' && each.line.kind !== 'peer-lost')
+    .sort((one, other) => other.count - one.count)
   const ofKind = (...kinds: string[]): Each | undefined =>
-    erring
-      .filter(({ line }) => kinds.includes(clientErrorOf(line) ?? ''))
-      .sort((one, other) => other.count - one.count)[0]
-  const login = member.clientsFail === 'logins' || shows(incident, 'connections') ? ofKind('login') : undefined
-  if (member.clientsFail === 'logins' || !shows(incident, 'writes')) return login
-  // A conflict or a failed read stops no writes, unless the polls have measured that clients fail.
-  const isMeasured = member.clientsFail !== undefined || incident.isFromFiles
-  return ofKind('write') ?? login ?? (isMeasured ? ofKind('conflict', 'other') : undefined)
+    erring.find(({ line }) => kinds.includes(clientErrorOf(line) ?? ''))
+  const write = shows(incident, 'writes') ? ofKind('write') : undefined
+  // Files measure nothing, so only a failed statement shows there that an application is affected.
+  if (incident.isFromFiles) return write ?? erring.find(({ line }) => isError(line) && isOfClient(line))
+  // A rejected login, a conflict or a failed read stops no writes, unless the polls have measured such a failure.
+  if (member.clientsFail === 'requests') return write ?? ofKind('conflict', 'other')
+  return write ?? (member.clientsFail === 'logins' || shows(incident, 'connections') ? ofKind('login') : undefined)
 }
 
 function failsReplication(novel: Novel, incident: Case): boolean {

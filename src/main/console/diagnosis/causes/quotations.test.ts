@@ -324,6 +324,16 @@ describe('a new line stands in for the cause only through a link to the symptom'
     },
   )
 
+  test('failing writes come before the rejected logins that the polls counted first', async () => {
+    const log = [...series(-6, 30, LOGIN('cron'), 0.5), ...series(0, 30, TIMEOUT)]
+    expect(causeQuotation(null, (await explain(log, LOCKED_OUT)).evidence)?.message).toContain('timeout')
+  })
+
+  test('in files, rejected logins are only a clue', async () => {
+    const setup = { isFromFiles: true, codes: ['writes-failing', 'connections-rejected'] } as const
+    expect(causeQuotation(null, (await explain(series(0, 30, LOGIN('cron')), setup)).evidence)).toBeUndefined()
+  })
+
   test("Quorate's own rejected logins are neither the cause nor a clue", async () => {
     expect((await explain(series(0, 30, LOGIN('quorate')), LOCKED_OUT)).quoted).toEqual([])
   })

@@ -63,7 +63,8 @@ test.each(['slack', 'webhook'] as const)('%s: the cause follows the page, in one
   await server.see(alerts, open)
   expect(network.attempts.splice(0)).not.toEqual([])
   for (const chain of [[], [link], [link, link]]) {
-    await server.see(alerts, { ...open, diagnosis: { chain, unread: [], savedLines: 0 } })
+    const judgement = { ...open.judgement, cause: chain[0] ?? null }
+    await server.see(alerts, { ...open, judgement, diagnosis: { chain, unread: [], savedLines: 0 } })
     await wait(5_000)
   }
   expect(sent().map(({ letter }) => letter.annotations['diagnosis'])).toEqual(['a crashed.'])

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { visibleJudgement } from '#contract/judgement-clusters'
 import { incidentFields } from '#contract/judgement-fields'
 import { judge } from '.'
-import { diagnosed, failedOver, headOf, recordOf, SINCE_MS, STOPPED, symptom } from './records.fixture'
+import { diagnosed, failedOver, headOf, member, recordOf, SINCE_MS, STOPPED, symptom } from './records.fixture'
 
 const keysOf = (proofs: readonly { sentence: { key: string } }[] = []) => proofs.map(({ sentence }) => sentence.key)
 const repairOf = (...given: Parameters<typeof recordOf>) =>
@@ -20,6 +20,23 @@ test('each claim of a failover has the observations or lines that prove it', () 
   expect(keysOf(proofs?.loss)).toContain('incident.found.transactions')
   expect(keysOf(proofs?.toRepair)).toEqual(['proof.member.gone'])
   expect(keysOf(proofs?.title)).toEqual(['incident.refused'])
+})
+
+test("a stop of some clients' writes rests on their errors, and not on a missing leader", () => {
+  const sentence = { key: 'issue.client-writes.failing', parameters: {} }
+  const { proofs } = judge(recordOf({ head: headOf('client-writes-failing', { sentence }) }, STOPPED)).whole
+  expect(keysOf(proofs?.writes)).toEqual([sentence.key])
+})
+
+test('of two faults, the title names the member of the cause', () => {
+  const record = recordOf(
+    { head: headOf('standby-astray', { nodeIds: ['id-pg3'] }), ...diagnosed('apply-failed') },
+    {
+      members: [member('pg2', 'not-replicating'), member('pg3', 'not-replicating')],
+      symptoms: [symptom('standby-astray')],
+    },
+  )
+  expect(JSON.stringify(judge(record).whole.title)).toContain('pg2')
 })
 
 test('downtime that no poll or log has dated is unknown', () => {

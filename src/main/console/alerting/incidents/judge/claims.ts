@@ -96,8 +96,10 @@ function proofsOfPolledWrites(record: BaseIncidentRecord, isUnaffected: boolean)
   const { firstSinceMs = cost.leaderlessSinceMs ?? refusal?.sinceMs ?? sinceMs, untilMs = null } = facts?.stop ?? {}
   const hasStopped = (facts?.stop ?? refusal ?? record.downtime ?? record.stoppedGroups) !== undefined
   if (!hasStopped && cost.leaderlessSinceMs === null && cost.leaderlessMs === 0) return []
+  const wasLeaderless = cost.leaderlessSinceMs !== null || cost.leaderlessMs > 0
+  const reason = refusal?.sentence ?? (wasLeaderless ? 'proof.writes.stopped' : undefined)
   return [
-    proof(record, firstSinceMs, refusal?.sentence ?? 'proof.writes.stopped'),
+    reason ? proof(record, firstSinceMs, reason) : proofOfHead(record),
     ...(untilMs === null ? [] : [proof(record, untilMs, 'proof.writes.accepted')]),
     ...(facts?.stop === undefined && outcome ? [proof(record, null, outcome)] : []),
   ]

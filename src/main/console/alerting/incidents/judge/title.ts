@@ -115,6 +115,11 @@ function faultOf({ head, facts, untilMs, diagnosis }: BaseIncidentRecord): Fault
     }
   const worse = moreTellingThan(head, facts.symptoms)
   if (worse) return { ...worse, cause: worse.code }
+  // Of several faults, the title names the one that the cause explains.
+  const isOfRoot = ({ nodeIds }: Pick<Fault, 'nodeIds'>): boolean => nodeIds.some((id) => root?.nodeIds.includes(id))
+  const explained = facts.symptoms.find((each) => !each.isEffect && isOfRoot(each))
+  const isBeside = head.nodeIds.length > 0 && !isOfRoot(head) && !stopping && head.family !== 'member'
+  if (explained && isBeside) return { ...explained, cause: explained.code }
   const isDisplaced = stopping && !head.stopsWrites && (head.family === 'other' || !stopping.isEffect)
   return isDisplaced && head.cause !== 'dependency-down' ? { ...stopping, cause: stopping.code } : head
 }
