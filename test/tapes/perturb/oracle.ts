@@ -43,7 +43,11 @@ function* ordinaryMarksOf({ replay, snapshots }: Outcome, { tape, truth, way, ro
   for (const error of replay.errors) yield ['wrong', `the console logged an error: ${error}`]
   // A busy host and a second cluster have incidents of their own.
   if (row === 'load') return
-  for (const mark of marksOf(replay, { ...tape, truth, mode: way })) if (mark !== UNREPORTED) yield mark
+  // A margin is a guarantee, so a smaller one stays true, unless it says that the next failure stops writes.
+  const { canLose = 0 } = replay.verdict.summary?.margin ?? {}
+  const isCautious = row === 'removal' && !!canLose && canLose < (truth.row?.canLose ?? 0)
+  const known = truth.row && isCautious ? { ...truth, row: { ...truth.row, canLose } } : truth
+  for (const mark of marksOf(replay, { ...tape, truth: known, mode: way })) if (mark !== UNREPORTED) yield mark
 }
 
 /** Returns the saved lines that the Cause field shows. */
