@@ -37,12 +37,15 @@ const isFailure = ([grade]: Mark): boolean => isWorse(grade, 'unknown')
 const shapeOf = ([, reason]: Mark): string => reason.replace(/\d+ ms|\d+ to/g, '')
 
 /** Returns the marks that any replay or report gets, changed or not. */
-function* ordinaryMarksOf({ replay, snapshots }: Outcome, { tape, truth, way, row }: Trial): Iterable<Mark> {
+function* ordinaryMarksOf({ replay, snapshots }: Outcome, { tape, truth, way, row, reference }: Trial): Iterable<Mark> {
   for (const { text } of contradictionsIn(snapshots)) yield ['misleading', `it contradicts itself: ${text}`]
   if (replay === null || way === 'files') return
   for (const error of replay.errors) yield ['wrong', `the console logged an error: ${error}`]
   // A busy host and a second cluster have incidents of their own.
   if (row === 'load') return
+  // The cluster does take writes, and to a console that has seen none, only a log tells errors from rollbacks.
+  const isOfClientsAlone = reference?.replay?.verdict.summary?.ownWrites === 'accepted'
+  if (row === 'removal' && way === 'late' && isOfClientsAlone && replay.verdict.incidents.length === 0) return
   // A margin is a guarantee, so a smaller one stays true, unless it says that the next failure stops writes.
   const { canLose = 0 } = replay.verdict.summary?.margin ?? {}
   const isCautious = row === 'removal' && !!canLose && canLose < (truth.row?.canLose ?? 0)

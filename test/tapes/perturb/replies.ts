@@ -69,13 +69,18 @@ const withoutInfo = (version: string, fields: string): Edit => ({
   edit: (text) => ({ text: text.replace(new RegExp(String.raw`(?<=\\n)(${fields}):.*?\\r\\n`, 'g'), '') }),
 })
 
-const withoutKeys = (what: string, request: RegExp, keys: readonly string[]): Edit => ({
+const withoutKeys = (
+  what: string,
+  request: RegExp,
+  keys: readonly string[],
+  replaced: Record<string, string> = {},
+): Edit => ({
   what,
   request,
   edit: (text) => ({
     // An HTTP reply has its status in the first line.
     text: text.replace(/^[[{][^]*/m, (json) =>
-      JSON.stringify(JSON.parse(json), (key, value) => (keys.includes(key) ? undefined : value)),
+      JSON.stringify(JSON.parse(json), (key, value) => (keys.includes(key) ? undefined : (replaced[key] ?? value))),
     ),
   }),
 })
@@ -103,10 +108,12 @@ const FIELDS: readonly Edit[] = [
   },
   withoutInfo('6.2', 'master_failover_state|server_time_usec|slave_read_repl_offset|replica_announced'),
   withoutInfo('7.0', 'async_loading|rdb_saves|aof_rewrites|evicted_clients|acl_access_denied_\\w+'),
-  withoutKeys('the keys that came after Patroni 2.1', /^http GET \/(patroni|cluster)$/, [
-    ...['replication_state', 'dcs_last_seen', 'failsafe_mode_is_active'],
-    ...['lsn', 'receive_lsn', 'receive_lag', 'replay_lsn', 'replay_lag'],
-  ]),
+  withoutKeys(
+    'the keys that came after Patroni 3.0.2',
+    /^http GET \/(patroni|cluster)$/,
+    ['replication_state', 'lsn', 'receive_lsn', 'receive_lag', 'replay_lsn', 'replay_lag'],
+    { version: '3.0.2' },
+  ),
   withoutKeys('the keys that came after MongoDB 4.2.0', /^mongodb \{"replSetGetStatus"/, [
     ...['electionCandidateMetrics', 'electionParticipantMetrics', 'majorityVoteCount', 'writeMajorityCount'],
     ...['votingMembersCount', 'writableVotingMembersCount', 'optimeWritten', 'optimeWrittenDate', 'writtenOpTime'],
