@@ -120,6 +120,79 @@ describe('diagnoseLogFiles', { timeout: 60_000 }, () => {
     expect(await reportOf({ a: postgres([...RAN, [600, CHECKPOINT]]), b: copy })).toMatchObject({ incidents: [] })
   })
 
+  test('a second start beside a running server is no outage', async () => {
+    const redis = (pid: number, time: string, text: string): string => `${pid}:M 02 May 2026 08:${time}.000 # ${text}`
+    const starting = 'oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo'
+    const both = [
+      redis(7, '00:00', starting),
+      redis(7, '00:01', 'Ready to accept connections'),
+      redis(8, '09:00', starting),
+    ]
+    const taken = await reportOf({ a: [...both, redis(8, '09:00', 'bind: Address already in use')] })
+    expect(chainsOf(taken)).toEqual([['diagnosis.port-in-use']])
+    const denied = redis(8, '09:00', "Can't open the append-only file: Permission denied")
+    const outlived = await reportOf({ a: [...both, denied, redis(7, '09:05', 'DB saved on disk')] })
+    for (const { incidents, unexplainedStarts } of [taken, outlived]) {
+      expect(incidents.map(({ incident }) => incident.judgement.title.key)).toEqual(['title.logged-errors'])
+      expect(unexplainedStarts).toEqual([])
+    }
+  })
+
+  test('a restored copy that never followed the primary has not replaced it', async () => {
+    const copy = postgres([[800, STARTING], [801, READY_TO_READ], ...TAKES_OVER.slice(2)])
+    expect(await reportOf({ a: postgres([...RAN, [1_200, CHECKPOINT]]), b: copy })).toMatchObject({ incidents: [] })
+  })
+
+  test.each([
+    ['Permission denied', undefined],
+    ['No space left on device', 'disk-full'],
+  ])('a statement that fails with "%s" gives the cause %s', async (error, kind) => {
+    const log: Log = [...RAN, [400, `ERROR:  could not open file "x": ${error}`], [400, 'STATEMENT:  select f()']]
+    const { incidents } = await reportOf({ a: postgres(log) })
+    expect(rootCauseOf(incidents[0]?.incident.diagnosis)?.kind).toBe(kind)
+  })
+
+  test('a first start has failed with its fatal line, and no proof speaks of polls', async () => {
+    const log: Log = [
+      [0, STARTING],
+      [0.1, 'WARNING:  could not read a hint'],
+      [0.2, 'FATAL:  wrong magic'],
+    ]
+    const [found] = (await reportOf({ a: postgres(log) })).incidents
+    const lineId = found?.evidence.members[0]?.lines.find(({ severity }) => severity === 'fatal')?.id
+    expect(found?.incident.diagnosis?.chain).toMatchObject([{ kind: 'start-failed', lineIds: [lineId] }])
+    expect(found?.evidence.quotations).toContainEqual(expect.objectContaining({ lineId, link: 'start' }))
+    expect(found?.incident.judgement.proofs).toMatchObject({
+      title: [{ lineIds: expect.arrayContaining([lineId]) }],
+      writes: [],
+    })
+  })
+
+  test('a shutdown is orderly although its request, or the start before it, is missing', async () => {
+    const stop: Log = [
+      [2_000.1, 'FATAL:  terminating connection due to administrator command'],
+      [2_000.2, 'shutting down'],
+      [2_000.3, 'database system is shut down'],
+      [2_002, STARTING],
+      [2_002.1, READY],
+    ]
+    const ranAgain: Log = [...STOPPED, [1_500, CHECKPOINT], [1_997, 'received fast shutdown request']]
+    for (const log of [ranAgain, RAN]) expect(titlesOf(await reportOf({ a: postgres([...log, ...stop]) }))).toEqual([])
+  })
+
+  test('a start that fails before it is announced shows that the server was down', async () => {
+    const start = postgres([
+      [903, 'FATAL:  wrong magic'],
+      [903, 'database system is shut down'],
+    ])
+    const a = [...postgres(RAN), ...start.map((line) => line.replace('[40]', '[77]'))]
+    const [found] = (await reportOf({ a, b: postgres(TAKES_OVER.slice(0, 2)) })).incidents
+    expect(found?.incident).toMatchObject({
+      sinceMs: at(899.4),
+      diagnosis: { chain: expect.arrayContaining([expect.objectContaining({ kind: 'start-failed' })]) },
+    })
+  })
+
   test('an assertion does not outrank the error with which a start failed', async () => {
     const line = (level: string, msg: string, attr: object): string =>
       JSON.stringify({

@@ -1,6 +1,7 @@
 /** Finds and judges the incidents in log files, with the functions that catch up on unobserved time. */
 import { rootCauseOf, type Diagnosis } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
+import { mapClaims } from '#contract/judgement'
 import { judgementMessage } from '#contract/judgement-messages'
 import { LOG_FILES_CLUSTER_ID, type LogFilesReport, type LogFilesRequest } from '#contract/log-files'
 import { isUndated, UNDATED_MS } from '#contract/logs'
@@ -10,14 +11,19 @@ import { diagnose } from '../diagnosis/causes/diagnose'
 import { evidenceOf } from '../diagnosis/causes/evidence'
 import { byTime } from '../diagnosis/causes/finding'
 import { periodOf, readLogFiles, type FileMember, type LogFiles } from '../diagnosis/files'
-import { findBursts } from '../diagnosis/files/bursts'
+import { findBursts, type Burst } from '../diagnosis/files/bursts'
 import { captureOfBurst, unfolding } from '../diagnosis/files/captures'
 import { findEpisodes, findUnexplainedStarts } from '../diagnosis/past/episodes'
 import { toIncidentCard } from './incidents/card'
 import { createDraftRecord, type IncidentRecord } from './incidents/incident-record'
+import { proof } from './incidents/judge/claims'
 import { UNCOUNTED } from './incidents/judge/effects'
 import { causeStep, open, published, step } from './incidents/judge/steps'
 import { incidentOfEpisode } from './incidents/reconstruction'
+
+const TITLE_LINES_MAX = 4
+/** The keys of the proofs that speak of polls. */
+const POLLED = /^proof\.(writes\.|member\.|store$|no-fault$|past\.changed$)/
 
 function recordOf({ clusterId, sinceMs, nodeIds }: Capture): IncidentRecord {
   return createDraftRecord(`${clusterId}-${sinceMs}`, clusterId, sinceMs, {
@@ -32,12 +38,15 @@ function recordOf({ clusterId, sinceMs, nodeIds }: Capture): IncidentRecord {
 }
 
 /** Errors alone tell neither whether writes stopped, nor whether any were lost. */
-function incidentOfBurst(capture: Capture, diagnosis: Diagnosis, untilMs: number): Incident {
+function incidentOfBurst(capture: Capture, diagnosis: Diagnosis, { toMs: untilMs, lines }: Burst): Incident {
   // The other members' errors may have nothing to do with a known fault.
   const nodeIds = rootCauseOf(diagnosis)?.nodeIds ?? capture.nodeIds
   const record = { ...recordOf({ ...capture, nodeIds }), diagnosis, untilMs }
   const card = toIncidentCard(record)
   const writes = { ...card.judgement.writes, state: 'unknown' } as const
+  const savedIds = new Set(capture.members.flatMap((member) => member.lines.map(({ id }) => id)))
+  const lineIds = lines.flatMap(({ id, nodeId }) => (savedIds.has(id) && nodeIds.includes(nodeId) ? id : []))
+  const title = [proof(record, record.sinceMs, record.head.sentence, lineIds.slice(0, TITLE_LINES_MAX))]
   return {
     ...card,
     what: [],
@@ -46,8 +55,21 @@ function incidentOfBurst(capture: Capture, diagnosis: Diagnosis, untilMs: number
       title: record.head.sentence,
       writes,
       lostWrites: { verdict: 'unknown', ...UNCOUNTED },
+      toRepair: [],
+      proofs: { title, cause: card.judgement.proofs?.cause ?? [], writes: [], loss: [], toRepair: [] },
     },
   }
+}
+
+/** No poll has seen what a file tells. A title without another proof rests on the time of its first line. */
+function withoutPolls(incident: Incident): Incident {
+  const { judgement, sinceMs } = incident
+  const proofs = mapClaims(
+    (claim) => judgement.proofs?.[claim].filter(({ sentence }) => !POLLED.test(sentence.key)) ?? [],
+  )
+  const title =
+    proofs.title.length > 0 ? proofs.title : [proof({ clusterId: LOG_FILES_CLUSTER_ID }, sinceMs, judgement.title)]
+  return { ...incident, judgement: { ...judgement, proofs: { ...proofs, title } } }
 }
 
 /** The judge gives no step for what is over. The end of a file is no end of the fault, so its remedy still holds. */
@@ -88,7 +110,7 @@ async function examine(members: readonly FileMember[], files: LogFiles, sinceMs:
     ...findBursts(members, table, explained).map((burst) => {
       const capture = unfold(captureOfBurst(burst, past, files))
       const diagnosis = diagnose(capture, new Map([[engine.id, table]]))
-      return { capture, diagnosis, incident: incidentOfBurst(capture, diagnosis, burst.toMs) }
+      return { capture, diagnosis, incident: incidentOfBurst(capture, diagnosis, burst) }
     }),
   ]
   const isReported = ({ name, atMs }: LogFilesReport['unexplainedStarts'][number]): boolean =>
@@ -115,7 +137,7 @@ export async function diagnoseLogFiles(
     .flatMap(({ found }) => found)
     .sort((one, other) => other.incident.sinceMs - one.incident.sinceMs)
     .map(async ({ incident, capture, diagnosis }) => ({
-      incident: withRemedy(incident, capture),
+      incident: withRemedy(withoutPolls(incident), capture),
       evidence: await evidenceOf(capture, diagnosis),
     }))
   const unexplainedStarts = results.flatMap(({ starts }) => starts).sort(byTime)

@@ -21,7 +21,7 @@ import { isAnothersLog, isServers, logsShutdowns, verdictOfStart } from './silen
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
 
-type Onset = Pick<Capture, 'sinceMs' | 'earliestMs'>
+type Onset = Pick<Capture, 'sinceMs' | 'earliestMs' | 'isFromFiles'>
 
 /** The member failed between these times. `lines` are those of the process that ran then, and all later ones. */
 interface Failure {
@@ -252,8 +252,18 @@ function hasGivenUp(phased: readonly PhasedLine[], at: number, { downtime, hostS
   return lastWords !== undefined && (isError(lastWords) || speaksOfFailure(lastWords))
 }
 
-/** Returns the line which shows that the member tried to start after its end, and stayed down. */
-function proofOfFailedStart({ member, lines }: Failure): Line | undefined {
+/** Returns the line with which an attempt gave up. Its first complaint, with which `later` begin, may be harmless. */
+function givingUpIn(later: readonly PhasedLine[], isOfStart: (line: PhasedLine) => boolean): Line | undefined {
+  const next = later.findIndex(({ kind, isRetry }) => kind === 'ready' || isRetry)
+  const attempt = later.slice(0, next < 0 ? undefined : next).filter(isOfStart)
+  return (
+    attempt.find(({ severity, kind }) => severity === 'fatal' || kind === 'exited' || kind === 'crashed') ??
+    attempt.findLast(isError)
+  )
+}
+
+/** Returns a finding if the member tried to start after its end, and stayed down. */
+function unexplainedStart({ member, lines }: Failure): Finding | undefined {
   const isGone = member.hostStates.at(-1)?.process !== 'running' || member.downtime?.isOver === true
   const phased = withPhases(lines)
   const attempt = phased.findIndex(({ kind, phase }) => kind === 'starting' || phase === 'stopping')
@@ -262,20 +272,20 @@ function proofOfFailedStart({ member, lines }: Failure): Line | undefined {
   const isDecisive = (line: PhasedLine): boolean =>
     line.severity === 'fatal' ||
     (isGone && (isError(line) || speaksOfFailure(line)) && hasGivenUp(phased, phased.indexOf(line), member))
-  const complaint = phased
+  const ofStart = phased
     .filter((line, at) => isOfAttempt(line, at) && [null, 'exited', 'crashed', ...FATAL_FAULTS].includes(line.kind))
     .filter((line) => isServers(line, member.table) && !isOfClient(line) && !isUsual(line, member))
-    .find(isDecisive)
+  const complaint = ofStart.find(isDecisive)
+  if (complaint) {
+    const proof = givingUpIn(phased.slice(phased.indexOf(complaint)), (line) => ofStart.includes(line))
+    return noCause(cause('start-failed', member, complaint.atMs, proof ?? complaint))
+  }
   // Whatever its last words were, a process that announced its start and is gone again has failed.
   const isAbsent = member.hostStates.at(-1)?.process === 'absent' && member.downtime?.isOver !== true
   const goneByMs = isAbsent ? (member.readAtMs ?? 0) - slackMs : 0
   const lastStart = phased.findLast(({ kind }) => kind === 'starting')
-  return complaint ?? (lastStart?.phase === 'down' && lastStart.atMs < goneByMs ? lastStart : undefined)
-}
-
-function unexplainedStart(failure: Failure): Finding | undefined {
-  const proof = proofOfFailedStart(failure)
-  return proof && noCause(cause('start-failed', failure.member, proof.atMs, proof))
+  const hasFailed = lastStart?.phase === 'down' && lastStart.atMs < goneByMs
+  return hasFailed ? noCause(cause('start-failed', member, lastStart.atMs, lastStart)) : undefined
 }
 
 export interface FailedStart {
@@ -360,7 +370,9 @@ export function explainFailure(member: Member, onset: Onset): Finding[] {
   const failure = failureOf(member, onset)
   const ofHost = hostFailure(failure)
   if (ofHost?.key === 'frozen') return [ofHost]
-  const seen = loggedEnd(failure) ?? unloggedEnd(failure)
+  const ended = loggedEnd(failure) ?? unloggedEnd(failure)
+  // Among mere errors in a file, a start does not show that an earlier process has run, or has ended.
+  const seen = onset.isFromFiles && ended?.key === 'exited.unseen' ? undefined : ended
   const end = ofHost ?? imposedEnd(failure, seen) ?? seen
   const start =
     failedStart(failure, end) ?? (end || member.downtime?.refusedAtMs ? unexplainedStart(failure) : undefined)

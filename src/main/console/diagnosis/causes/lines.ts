@@ -68,13 +68,20 @@ function matches({ message, code, fields }: LogEntry, [, match, { field } = {}]:
 /** A standard error says more than these kinds. */
 const VAGUE_KINDS: readonly (LineKind | undefined)[] = [undefined, 'crashed', 'exited', 'corrupt']
 
+/** A statement can name a file or a port that is denied, missing or taken, but these faults are the server's. */
+const UNPROVOKED_KINDS: readonly LineKind[] = ['disk-full', 'disk-error', 'no-memory', 'connection-limit']
+
 export function recognise(entry: LogEntry, table: CauseTable | undefined): Line {
   const rules = entry.isClientText ? [] : isOwn(entry) ? table?.lines : SYSTEM_LINES[entry.program]
   const rule = rules?.find((each) => matches(entry, each))
   const error = isOwn(entry) && VAGUE_KINDS.includes(rule?.[0]) ? systemErrorOf(entry) : undefined
-  if (error && !COMMON_ERRORS.includes(error)) return { ...entry, kind: error, isSystemError: true }
+  const isFault = error && (isOfClient(entry) ? UNPROVOKED_KINDS.includes(error) : !COMMON_ERRORS.includes(error))
+  if (isFault) return { ...entry, kind: error, isSystemError: true }
   return { ...entry, kind: rule?.[0] ?? null, ...rule?.[2] }
 }
+
+/** An empty line, or a rule under a heading. */
+export const isBlank = ({ message, detail }: LogEntry): boolean => !/[\p{L}\p{N}]/u.test(message + detail)
 
 /** Per member. */
 export const SAVED = { linesMax: 200, charactersMax: 128 * 1_024, repeatsMax: 3, detailMax: 1_000 } as const
@@ -93,7 +100,7 @@ export function excerptOf(
   const distinct = new Map<string, LogEntry>()
   // An estimated time is best at the first reading.
   for (const entry of entries)
-    if (!distinct.has(entry.id) && !entry.isUnrelated)
+    if (!distinct.has(entry.id) && !entry.isUnrelated && !isBlank(entry))
       distinct.set(entry.id, { ...entry, detail: entry.detail.slice(0, SAVED.detailMax) })
   const repeats = new Map<string, number>()
   const lines = [...distinct.values()].map((entry) => ({ entry, ...recognise(entry, table) }))

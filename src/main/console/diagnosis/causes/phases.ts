@@ -19,6 +19,8 @@ export function withPhases(lines: readonly Line[]): PhasedLine[] {
   // The indexes at which the pending stop and the pending start began.
   let stop: number | null = null
   let start: number | null = null
+  // A server that is asked to stop after its exit has run again, although the log lacks that start.
+  let hasExited = false
   // An engine may announce one start with several different lines.
   const announced = new Map<string, number>()
   // A manager goes on logging while its server stops or starts.
@@ -35,16 +37,18 @@ export function withPhases(lines: readonly Line[]): PhasedLine[] {
     if (kind === 'starting') announced.set(wording, line.atMs)
     if (kind === 'starting' || kind === 'crashed' || kind === 'killed') {
       phase = 'down'
+      hasExited = false
       stop = null
       if (isRetry || kind !== 'starting') start = null
       if (kind === 'starting') start ??= firstOfStart(lines, line, at)
     }
-    if (kind === 'stopped' && !line.isDetail && phase === 'running') stop ??= at
+    if (kind === 'stopped' && !line.isDetail && (phase === 'running' || (hasExited && isOwn(line)))) stop ??= at
     phased.push({ ...line, phase, ...(isRetry && { isRetry }) })
     if (isExit && stop !== null) complete(stop, line, 'stopping')
     if (kind === 'ready' && start !== null) complete(start, line, 'starting')
     if (isExit || kind === 'ready') {
       phase = isExit ? 'down' : 'running'
+      hasExited = isExit
       stop = null
       start = null
     }

@@ -5,7 +5,8 @@ import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING } from '../causes/capture'
 import { keyOf } from '../causes/excerpt'
-import { isError, isOfClient, recognise, type Line } from '../causes/lines'
+import { between } from '../causes/finding'
+import { isBlank, isError, isOfClient, recognise, type Line } from '../causes/lines'
 import { isOrderly, withPhases, type PhasedLine } from '../causes/phases'
 import type { Period } from '../past/evidence'
 import type { FileMember } from '.'
@@ -82,10 +83,14 @@ function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explai
       ({ fromMs, toMs, lateMs }) =>
         line.atMs >= fromMs && line.atMs <= toMs && !(isFault(line) && (beginnings.get(line.kind) ?? 0) > lateMs),
     )
+  // The request may have been cut off, but the later steps of a shutdown show that it was orderly.
+  const shutdowns = phased.filter(({ kind, isDetail, isLast }) => kind === 'stopped' && isDetail && !isLast)
+  const isInOrder = (line: PhasedLine): boolean =>
+    isOrderly(line) || between(shutdowns, line.atMs, line.atMs + TIMING.slackMs).some(({ atMs }) => !isUndated(atMs))
   const lines = phased
     .map((line, at) => ({ ...line, count: counted[at]?.count ?? 1 }))
-    .filter((line) => line.count > 0 && !isExplained(line))
-    .filter((line) => !line.isUnrelated && (isFault(line) || isEvent(line) || (complains(line) && !isOrderly(line))))
+    .filter((line) => line.count > 0 && !isBlank(line) && !isExplained(line))
+    .filter((line) => !line.isUnrelated && (isFault(line) || isEvent(line) || (complains(line) && !isInOrder(line))))
   return [...Map.groupBy(lines, keyOf).values()].flatMap((all) => {
     const isGrave = all.some((line) => isFault(line) || (isError(line) && line.kind === null && !isOfClient(line)))
     const isRemark = all.length < FLOOD_COUNT_MIN && all.every((line) => line.kind === 'routine' && !isError(line))

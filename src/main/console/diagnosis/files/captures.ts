@@ -26,11 +26,26 @@ function isLastWord(line: PhasedLine, lines: readonly Line[]): boolean {
   return speaksOfFailure(line) && !isStartupAdvice(line)
 }
 
+/** True for a fatal line after which a process that was starting logs no more. */
+function endsStart({ id, severity, phase, pid, atMs }: PhasedLine, lines: readonly Line[]): boolean {
+  if (severity !== 'fatal' || phase !== 'down') return false
+  const at = lines.findIndex((line) => line.id === id)
+  const start = lines.slice(0, at).findLast(({ kind }) => kind === 'starting' || kind === 'ready')
+  const nextMs = lines.slice(at).find(({ kind }) => kind === 'starting')?.atMs ?? Infinity
+  const later = between(lines, atMs + TIMING.slackMs, nextMs - TIMING.leadMs)
+  return start?.kind === 'starting' && start.pid === pid && !later.some(isOwn)
+}
+
 export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidence, { engine }: LogFiles): Capture {
   const members = witnessesOf(past).map(({ table, entries, ...witness }) => {
     const own = lines.filter(({ nodeId }) => nodeId === witness.nodeId)
-    const downAtMs = own.find((line) => endsProcess(line) || isLastWord(line, witness.lines))?.atMs
-    const downtime = downAtMs ? { upAtMs: fromMs, downAtMs, refusedAtMs: downAtMs, untilMs: toMs, isOver: false } : null
+    const downAtMs = own.find(
+      (line) => endsProcess(line) || isLastWord(line, witness.lines) || endsStart(line, witness.lines),
+    )?.atMs
+    // A slow start may have begun long before its first error.
+    const turn = between(witness.lines, 0, fromMs).findLast(({ kind }) => kind === 'starting' || kind === 'ready')
+    const upAtMs = turn?.kind === 'starting' && turn.atMs >= fromMs - TIMING.faultMs ? turn.atMs : fromMs
+    const downtime = downAtMs ? { upAtMs, downAtMs, refusedAtMs: downAtMs, untilMs: toMs, isOver: false } : null
     const member = { ...witness, lines: [], downtime }
     return { ...member, ...addEntries(member, between(entries, 0, toMs + TIMING.slackMs), { table, sinceMs: fromMs }) }
   })

@@ -9,6 +9,7 @@ import { withPhases, type PhasedLine } from '../causes/phases'
 import { isServers, statedTimeOf, verdictOfStart } from '../causes/silence'
 import { correctedMs, isAbsent, lastBurstOf, signsOf, type Period, type Witness } from './evidence'
 import { provenUntilMs, unannouncedReturnsOf } from './proofs'
+import { failsUnannounced, survivalOf } from './starts'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
 /** A process logs for this long before its `starting` line. */
@@ -104,14 +105,20 @@ function loggedAbsences(member: Witness, life: readonly number[]): Absence[] {
   const absences: Absence[] = []
   let open: Absence | undefined
   let isStarting = false
-  let readyAtMs: number | undefined
+  let ready: Line | undefined
+  // The lines before this one are those of a second start, beside a server that went on running.
+  let survival: Line | undefined
   for (const [at, line] of lines.entries()) {
     const { kind, atMs } = line
+    if (survival && survival !== line) continue
+    const mayBeSecond = kind === 'starting' && !open && !isStarting && member.after === undefined
+    survival = mayBeSecond ? survivalOf(lines.slice(at), ready, member) : undefined
+    if (survival) continue
     if (kind === 'ready' || returnIds.has(line.id)) {
       if (open) Object.assign(open, { backAtMs: atMs, isReturnUnseen: kind !== 'ready' })
       open = undefined
       isStarting = false
-      readyAtMs = atMs
+      ready = line
     } else if (open) {
       if (kind === 'stopped') open.stoppedAtMs = atMs
       open.hasFailedToStart ||= (line.isRetry && isStarting) || failsStart(line)
@@ -119,12 +126,16 @@ function loggedAbsences(member: Witness, life: readonly number[]): Absence[] {
     } else if (isEnding(line)) {
       open = { member, ending: isClean(line) ? 'clean' : 'abrupt', upAtMs: atMs, downAtMs: atMs, backAtMs: null }
       absences.push(open)
+    } else if (!isStarting && failsUnannounced(line, lines[at + 1], ready)) {
+      const upAtMs = lines.findLast((each) => each.atMs <= atMs && each.pid !== line.pid && isOwn(each))?.atMs ?? null
+      open = { ...absenceBeforeStart(member, [line], upAtMs), hasFailedToStart: true }
+      absences.push(open)
     } else if ((kind === 'starting' || kind === 'recovery') && !isStarting) {
       isStarting = true
-      const upAtMs = Math.max(life.findLast((each) => each < atMs - PREAMBLE_MS) ?? -Infinity, readyAtMs ?? -Infinity)
+      const upAtMs = Math.max(life.findLast((each) => each < atMs - PREAMBLE_MS) ?? -Infinity, ready?.atMs ?? -Infinity)
       const start = between(lines.slice(at), atMs, atMs + togetherMs)
       // Installers and copy tools write to the same log before a first start.
-      const hasRun = readyAtMs !== undefined || member.before !== undefined || (life[0] ?? atMs) < atMs - faultMs
+      const hasRun = ready !== undefined || member.before !== undefined || (life[0] ?? atMs) < atMs - faultMs
       if (!(hasRun || (verdictOfStart(start)?.kind === 'recovery' && upAtMs > -Infinity))) continue
       open = absenceBeforeStart(member, start, upAtMs > -Infinity ? upAtMs : null)
       absences.push(open)
@@ -200,6 +211,12 @@ export function absencesOf(member: Witness, peers: readonly Witness[], period: P
       : withProvenLength(datedByPeers(each, peers, period), peers),
   )
 }
+
+/** True if only a start suggests the absence, and it found the port taken: the server itself may hold it. */
+export const mayHaveRunOn = ({ member, isUnproven, downAtMs, backAtMs }: Absence): boolean =>
+  isUnproven === true &&
+  member.after === undefined &&
+  between(member.lines, downAtMs ?? Infinity, backAtMs ?? Infinity).some(({ kind }) => kind === 'port-in-use')
 
 export function isCleanRestart(absence: Absence): boolean {
   const { ending, downAtMs, backAtMs, lastedUntilMs, isReturnUnseen, hasFailedToStart } = absence

@@ -3,7 +3,7 @@ import { leaderAt, type Term } from '#core/leadership'
 import { TIMING } from '../causes/capture'
 import { between, byTime } from '../causes/finding'
 import { isOfClient, type Line } from '../causes/lines'
-import { isCleanRestart, RESTART_MS_MAX, type Absence } from './absences'
+import { isCleanRestart, mayHaveRunOn, RESTART_MS_MAX, type Absence } from './absences'
 import {
   correctedMs,
   groupOf,
@@ -159,6 +159,17 @@ function isFirstElection({ member, atMs, source }: Promotion): boolean {
   return after?.startedAtMs !== undefined && Math.abs(atMs - correctedMs(after, after.startedAtMs)) <= togetherMs
 }
 
+/** True if the log has the member's start, and shows no source since, like that of a copy restored from a backup. */
+function hasNeverFollowed({ member: { lines, table, before }, atMs, source }: Promotion): boolean {
+  const resumes = table?.past?.resumes
+  if (resumes === undefined || before !== undefined || source !== 'log') return false
+  const earlier = between(lines, 0, atMs)
+  return (
+    earlier.some(({ kind }) => kind === 'starting') &&
+    !earlier.some(({ kind, message }) => kind === 'peer-lost' || resumes.test(message))
+  )
+}
+
 const isUnexplainedStart = ({ member, ending, downAtMs, backAtMs }: Absence): boolean =>
   ending === 'unknown' &&
   between(member.lines, downAtMs ?? Infinity, backAtMs ?? 0).some(({ kind }) => kind === 'starting')
@@ -174,6 +185,7 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
   const member = suspect ?? members.find(({ nodeId }) => nodeId === stepDown?.nodeId)
   if (!absence && !stepDown && (member ? member === successor && source !== 'comparison' : isFirstElection(promotion)))
     return []
+  if (member && !absence && !stepDown && hasNeverFollowed(promotion)) return []
   const losses = linesOf(members, sinceMs, atMs).filter(({ kind }) => kind === 'peer-lost')
   const noticed = lastBurstOf(losses, togetherMs).find(() => (losses.at(-1)?.atMs ?? 0) >= atMs - faultMs)
   const isManual = groupOf(successor.after)?.failover === 'manual'
@@ -261,7 +273,7 @@ function failureOf(absence: Absence, group: Group): Disruption[] {
   const failure = { atMs: downAtMs, member, absence }
   if (isWipe(absence, members)) return [{ ...failure, vacancy, isWipe: true }]
   if (ending === 'observed' || isCleanRestart(absence) || (absence.isUnproven && !hasFailedToStart)) return []
-  if (ending === 'presumed' && !isLostLeader(absence, group)) return []
+  if (mayHaveRunOn(absence) || (ending === 'presumed' && !isLostLeader(absence, group))) return []
   const leader = ending === 'presumed' ? member : leaderBefore(downAtMs ?? toMs, group)
   const areOthersReplicas =
     !polledLeader(members, 'after') &&

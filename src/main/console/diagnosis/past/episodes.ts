@@ -250,8 +250,8 @@ export function findUnexplainedStarts(evidence: PastEvidence): { readonly name: 
   const witnesses = witnessesOf(evidence)
   return witnesses.flatMap((member) => {
     const peers = witnesses.filter((each) => each !== member)
-    return absencesOf(member, peers, evidence).flatMap(({ isUnproven, downAtMs }) =>
-      isUnproven && downAtMs !== null ? { name: member.name, atMs: downAtMs } : [],
+    return absencesOf(member, peers, evidence).flatMap(({ isUnproven, hasFailedToStart, downAtMs }) =>
+      isUnproven && !hasFailedToStart && downAtMs !== null ? { name: member.name, atMs: downAtMs } : [],
     )
   })
 }

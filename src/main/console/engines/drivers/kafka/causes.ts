@@ -14,7 +14,7 @@ export const CAUSES: CauseTable = {
     ['crashed', /# A fatal error has been detected by the Java Runtime/],
     ['bad-setting', thrown('(ConfigException|IllegalArgumentException: requirement failed)')],
     ['bad-setting', thrown(String.raw`RuntimeException: (Invalid cluster\.id|Stored node id|No readable meta)`)],
-    ['exited', /(Shutdown broker because|Exiting Kafka due to fatal exception|Encountered fatal fault)/],
+    ['exited', /(Shutdown broker because|Exiting Kafka(\.$| due to fatal exception)|Encountered fatal fault)/],
     ['connection-limit', /Rejected connection from \S+ address already has the configured maximum/],
     ['peer-lost', /Unable to send a heartbeat because the RPC got timed out/, { isTimeout: true }],
     ['peer-lost', /Disconnecting from node \d+ due to (request|socket connection setup) timeout/, { isTimeout: true }],
@@ -27,5 +27,6 @@ export const CAUSES: CauseTable = {
     ['starting', /Registered `?kafka:type=kafka\.Log4jController/],
     ['starting', /Registered signal handlers/],
     ['ready', /Kafka Server started/],
+    ['ready', /(\[KafkaServer id=\d+\] )?started$/, { field: /^logger=kafka\.server\.KafkaServer$/ }],
   ],
 }

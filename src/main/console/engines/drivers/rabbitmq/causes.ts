@@ -12,6 +12,8 @@ export const CAUSES: CauseTable = {
     ['stopped', /(RabbitMQ is asked to stop|SIGTERM received - shutting down)/],
     ['peer-lost', /node \S+ down: net_tick_timeout/, { isTimeout: true }],
     ['peer-lost', /node \S+ down: /],
+    ['exited', /\s*BOOT FAILED/],
+    ['starting', /\s*Starting RabbitMQ \d/],
     ['ready', /Server startup complete/],
   ],
 }
