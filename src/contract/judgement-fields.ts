@@ -209,12 +209,14 @@ export function proofRows(
   evidence?: Evidence | null,
 ): { readonly claim: (typeof CLAIMS)[number]; readonly label: LocalizedMessage; readonly proofs: readonly Proof[] }[] {
   const line = causeQuotation(cause, evidence)
-  const ofLine = line?.link && {
-    clusterId: line.clusterId,
-    atMs: line.atMs,
-    sentence: message('proof.linked', { linkKey: `field.cause.link.${line.link}`, name: line.member }),
-    lineIds: [line.id],
-  }
+  const isListed = proofs?.cause.some(({ lineIds }) => line && lineIds.includes(line.id))
+  const ofLine = line?.link &&
+    !isListed && {
+      clusterId: line.clusterId,
+      atMs: line.atMs,
+      sentence: message('proof.linked', { linkKey: `field.cause.link.${line.link}`, name: line.member }),
+      lineIds: [line.id],
+    }
   return CLAIMS.map((claim) => ({
     claim,
     label: message(CLAIM_LABELS[claim]),

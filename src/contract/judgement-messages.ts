@@ -214,6 +214,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.terminate': t`Terminate session {session} on {name}, which rolls back its transaction.`,
   'step.start': t`Start {name}.`,
   'step.start-primary': t`Start {name} before you resort to a failover, which may lose writes.`,
+  'step.fix-logged': t`Fix the error that {name} has logged before you restart anything.`,
   'step.start-again': t`Fix the startup error in {name}’s log, and start it again.`,
   'step.rejoin': t`Rejoin {name}, so that it follows the leader.`,
   'step.rejoin-former': t`Rejoin {name} through Quorate. Starting this former primary another way may make it a second primary, or erase writes that only it has.`,

@@ -1,4 +1,4 @@
-/** A member that went down with a new message and no known cause gets its log read first. */
+/** If only a quotation explains why a member is down, that error is dealt with first. */
 import type { NextStep } from '#contract/judgement'
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
 import { messageText } from '#core/observe'
@@ -13,7 +13,8 @@ export function afterReadingLog(chosen: NextStep, { record, facts }: Case): Next
     ({ nodeId, state, mayRun }) => state === 'down' && !mayRun && record.diagnosis?.quotedNodeIds?.includes(nodeId),
   )
   if (member === undefined) return chosen
-  const reading = step(record, 'read-log', open('logs'), { ...member, clusterId: record.clusterId })
+  const named = { ...member, clusterId: record.clusterId }
+  const reading = { ...step(record, 'fix-logged', open('logs'), named), code: 'read-log' }
   if (STARTS.includes(chosen.code) && chosen.member?.nodeId === member.nodeId) {
     const first = messageText(reading.sentence, JUDGEMENT_MESSAGES)
     const second = messageText(chosen.sentence, JUDGEMENT_MESSAGES)

@@ -21,4 +21,7 @@ p {
   padding: 2px var(--space-2);
   font-size: var(--text-s);
 }
+time {
+  margin-right: var(--space-2);
+}
 </style>
