@@ -12,8 +12,7 @@ test('a former primary is rejoined from its incident', { tag: '@variant' }, asyn
   await withLedger(quorate, 'p1', async (db) => {
     await killWithUnsentCommits(db)
     const incident = await openIncident(page, 'p1')
-    const repair = incident.getByRole('button', { name: 'Repair p1…' })
-    await expect(repair).toBeVisible({ timeout: 30_000 })
+    await expect(incident.getByRole('button', { name: 'Start p1…' })).toBeVisible({ timeout: 30_000 })
     await db.sql('p2', 'select pg_promote()')
     await expect(incident).toHaveAccessibleName(/3 transactions lost/, { timeout: 30_000 })
     await inBothThemes(page, 'rejoin-incident')
@@ -25,7 +24,7 @@ test('a former primary is rejoined from its incident', { tag: '@variant' }, asyn
     // No standby is left to witness a promotion by hand.
     await incident.getByRole('button', { name: 'Confirm p2 as primary…' }).press('Enter')
     await applyPlan(page)
-    await repair.press('Enter')
+    await incident.getByRole('button', { name: 'Repair p1…' }).press('Enter')
     const dialog = page.getByRole('dialog', { name: 'Rejoin · ledger' })
     await expect(dialog).toContainText('rewound in place')
     await expect(dialog).toContainText('The password for postgres will be sent to deploy@db1')

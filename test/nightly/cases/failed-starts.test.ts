@@ -46,6 +46,8 @@ test
     )
     expect(diagnosis?.chain.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['killed', 'start-failed']))
     expect(diagnosis?.quotedNodeIds).toHaveLength(1)
+    const linked = JSON.parse(await quotations()).find(({ link }: { link: unknown }) => link === 'start')
+    expect(linked, await quotations()).toMatchObject({ text: expect.stringContaining('Access denied for user') })
     expect(await writer.finish('n1')).toMatchObject({ lost: 0 })
   })
 
