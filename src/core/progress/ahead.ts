@@ -25,7 +25,7 @@ interface Primary {
   readonly atMs: number
   /** When its previous poll ended. */
   readonly afterMs: number
-  /** Its position has changed since then. */
+  /** The primary's position has changed since then. */
   readonly hasMoved: boolean
   /** A replica may already have a write that still waits for its commit. */
   readonly hasWaiting: boolean

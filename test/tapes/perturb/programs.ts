@@ -2,7 +2,7 @@
 import path from 'node:path'
 
 export interface Program {
-  /** It replies there while it runs. */
+  /** The program replies at this port while it runs. */
   readonly port: number
   /** Matches the first line that a new process logs, or one soon after it. */
   readonly start: RegExp

@@ -8,7 +8,7 @@ export type Phase = 'running' | 'stopping' | 'down' | 'starting'
 
 export interface PhasedLine extends Line {
   readonly phase: Phase
-  /** It announces a start, although the previous one has not succeeded. */
+  /** The line announces a start, although the previous one has not succeeded. */
   readonly isRetry?: true
 }
 

@@ -176,7 +176,7 @@ export const statusSchema = v.object({
   leader: hexId,
   raftIndex: u64,
   raftTerm: u64,
-  /** It came with 3.4. Without it, proto3 reads 0, which no serving member has applied. */
+  /** The field came with 3.4. Without it, proto3 reads 0, which no serving member has applied. */
   raftAppliedIndex: v.pipe(
     u64,
     v.transform((index) => (index === 0n ? null : index)),

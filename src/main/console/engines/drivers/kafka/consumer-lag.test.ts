@@ -45,6 +45,10 @@ describe('a consumer group', () => {
     for (const end of [5, 5, 6, 6, 900]) expect(sample([5, 5], [end, 70], { owned: 1 }).found).toBe('')
   })
 
+  it('has an unknown lag beyond the end of its log', () => {
+    expect(watch()([50], [10], { owned: 1 }).lag).toBeNull()
+  })
+
   it('has stopped only if it was seen active', () => {
     const [leftOver, crashed, tool, committing] = [watch(), watch(), watch('console-consumer-7'), watch()]
     const empty = { state: 'Empty' }
