@@ -142,6 +142,8 @@ export const TIMING = {
   savedMs: 120_000,
   /** How far back a log is read for its baseline. A quiet log reaches the last good start that way. */
   baselineMs: 7 * 86_400_000,
+  /** A process logs for this long before its `starting` line. */
+  preambleMs: 5_000,
   /** The start of a restart follows its shutdown within this time. */
   restartMs: 4_000,
 } as const

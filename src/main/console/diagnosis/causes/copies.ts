@@ -7,11 +7,9 @@ import { recognise, type Line } from './lines'
 import { isServers, statedTimeOf } from './silence'
 
 const { slackMs, togetherMs, faultMs } = TIMING
-/** A process logs for this long before its `starting` line. */
-const PREAMBLE_MS = 5_000
 /** The last lines before each of the last starts are compared. */
 const COMPARED = { startsMax: 20, linesMax: 50, offsetsMax: 20 }
-/** Members that do the same at once also log the same, but not at so many equal intervals, to the millisecond. */
+/** Members may log identical lines together, but not this many at intervals that match to the millisecond. */
 const STAMPS_MIN = 3
 /** The share of a copy that is found in its source. A long log is not read whole. */
 const SHARE_MIN = 0.9
@@ -45,14 +43,14 @@ function isCopy(last: readonly Line[], start: Line, source: Log, offsetMs: numbe
   const isShared = (line: Line): boolean => source.stampedTexts.has(stampedTextOf(line, offsetMs))
   const shared = last.filter(isShared)
   const compared = last.slice(0, last.findLastIndex(isShared) + 1)
-  if ((last[compared.length] ?? start).atMs < start.atMs - PREAMBLE_MS) return false
+  if ((last[compared.length] ?? start).atMs < start.atMs - TIMING.preambleMs) return false
   if (new Set(shared.map(({ atMs }) => atMs % 1_000)).size >= STAMPS_MIN)
     return shared.length >= SHARE_MIN * compared.length
   // Coarser times prove less, but a start names its process or its server.
   return shared.length === compared.length && Math.abs(offsetMs) <= slackMs && shared.some(isStart)
 }
 
-/** Shared lines belong to the member whose log goes on with their process. If both start anew, they are nobody's. */
+/** Shared lines belong to the member whose log continues with their process. If both restart, they are dropped. */
 function copiedFrom({ lines }: Log, source: Log): Line[] {
   const isRestored = (all: readonly Line[], atMs: number): boolean =>
     between(all, atMs, atMs + togetherMs).some(isFromBackup)
@@ -64,7 +62,7 @@ function copiedFrom({ lines }: Log, source: Log): Line[] {
     const copies = earlier.filter((line) => source.stampedTexts.has(stampedTextOf(line, offsetMs)))
     const endMs = (copies.at(-1)?.atMs ?? 0) - offsetMs
     const next = source.lines.find(({ atMs }) => atMs > endMs + 1)
-    // Of two members that both start anew, the clone is the one that starts from a backup.
+    // If both members restart, the clone is the one that starts from a backup.
     const isSource = next?.kind === 'starting' && isRestored(source.lines, next.atMs) && !isRestored(lines, start.atMs)
     return isSource ? [] : earlier.filter(({ atMs }) => atMs <= endMs + offsetMs)
   }

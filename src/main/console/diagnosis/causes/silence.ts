@@ -6,9 +6,6 @@ import { TIMING } from './capture'
 import { between, type Member } from './finding'
 import { isOwn, type Line } from './lines'
 
-/** A process logs for this long before its `starting` line. */
-const STARTING_MS = 5_000
-
 /** False for the lines of the system, and for those of the server's manager. */
 export const isServers = (entry: LogEntry, table: CauseTable | undefined): boolean =>
   isOwn(entry) && entry.program === (table?.translated ?? entry.program)
@@ -54,7 +51,7 @@ export function logsShutdowns(member: Member, endMs: number): boolean {
 export function isAnothersLog(member: Member, restartMs = Infinity): boolean {
   const { downtime } = member
   if (!downtime?.refusedAtMs) return false
-  const untilMs = Math.min(restartMs, downtime.untilMs) - STARTING_MS
+  const untilMs = Math.min(restartMs, downtime.untilMs) - TIMING.preambleMs
   return between(witnessesOf(member), downtime.refusedAtMs + TIMING.slackMs, untilMs).some(
     ({ pid, source }) => pid === null && source === 'file',
   )

@@ -12,8 +12,6 @@ import { provenUntilMs, unannouncedReturnsOf } from './proofs'
 import { failsUnannounced, survivalOf } from './starts'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
-/** A process logs for this long before its `starting` line. */
-const PREAMBLE_MS = 5_000
 /** A peer may learn of a closed connection only with its next message, but before replication times out. */
 const NOTICE_MS = 60_000
 /** A connection that closes this shortly before a promotion was closed by it. */
@@ -132,7 +130,10 @@ function loggedAbsences(member: Witness, life: readonly number[]): Absence[] {
       absences.push(open)
     } else if ((kind === 'starting' || kind === 'recovery') && !isStarting) {
       isStarting = true
-      const upAtMs = Math.max(life.findLast((each) => each < atMs - PREAMBLE_MS) ?? -Infinity, ready?.atMs ?? -Infinity)
+      const upAtMs = Math.max(
+        life.findLast((each) => each < atMs - TIMING.preambleMs) ?? -Infinity,
+        ready?.atMs ?? -Infinity,
+      )
       const start = between(lines.slice(at), atMs, atMs + togetherMs)
       // Installers and copy tools write to the same log before a first start.
       const hasRun = ready !== undefined || member.before !== undefined || (life[0] ?? atMs) < atMs - faultMs

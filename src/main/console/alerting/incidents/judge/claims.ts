@@ -11,6 +11,7 @@ const PROOFS_MAX = 6
 
 export class Claim<Value> {
   readonly value: Value
+  /** Private, so that no object literal passes for a claim. */
   readonly #proofs: readonly Proof[]
 
   /** Without a proof, the value is `unknown`. */
