@@ -2,11 +2,15 @@
 
 /**
  * `write`: a write has failed. `conflict`: a duplicate key or a deadlock, which healthy applications cause too.
- * `disconnect`: a session has broken off. `other`: the engine does not say what the client wanted.
+ * `disconnect`: a session has broken off. `rollback`: clients may have asked for it, so it proves nothing. `other`: the
+ * engine does not say what the client wanted.
  */
-export type ClientErrorKind = 'write' | 'login' | 'conflict' | 'disconnect' | 'other'
+export type ClientErrorKind = 'write' | 'login' | 'conflict' | 'disconnect' | 'rollback' | 'other'
 
-/** Reported by a member that takes writes. Only the rise of a counter matters, and one that falls was reset. */
+/**
+ * Only the rise of a counter matters, and one that falls was reset. A follower counts the writes that it rejects, and
+ * never those that it replays.
+ */
 export interface ClientCounters {
   /** Completed writes, in the engine's own unit: transactions, requests or documents. */
   readonly writes: number
@@ -16,8 +20,10 @@ export interface ClientCounters {
   readonly errors: Readonly<Record<string, number>>
   /** By error code. Default: `other`. */
   readonly kinds?: Readonly<Record<string, ClientErrorKind>>
-  /** The errors of any code that hit a write, where the codes do not show that. */
+  /** The errors of any code that provably hit a write, where the codes do not show that. */
   readonly failedWrites?: number
+  /** Errors that came beside write statements. A reader may have caused them, so they count only if commits fall. */
+  readonly suspectedWrites?: number
   /** Roughly how many writes the member has completed in its life. Default: `writes`. */
   readonly lifetimeWrites?: number
 }

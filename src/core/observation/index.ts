@@ -1,6 +1,7 @@
 export * from './observation'
 export * from './member-metrics'
 export * from './shards'
+export * from './activity'
 export * from './availability'
 export * from './client-limits'
 export type * from './client-writes'

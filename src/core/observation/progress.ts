@@ -3,6 +3,7 @@
  * its engine lacks, or that it could not read in this poll: an omitted fact is never good news.
  */
 import type { Localized, Text } from '../base'
+import type { ActivitySample } from './activity'
 import type { ClientLimit, LimitFacts } from './client-limits'
 import type { ClientCounters } from './client-writes'
 
@@ -137,6 +138,7 @@ export interface ProgressFacts extends GroupFacts {
   readonly rejectedConnections?: FailureCount & Pick<LimitFacts, 'stopsWriters'>
   readonly limits?: readonly LimitFacts[]
   readonly clients?: ClientCounters
+  readonly activity?: ActivitySample
   readonly requests?: readonly RequestOutcome[]
 }
 

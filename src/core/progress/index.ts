@@ -1,6 +1,4 @@
-export type { LoggedError, OwnRequests } from './client-periods'
-export { ClientWatch, type LogRange, type LogReading } from './client-watch'
-export { FAILED_WRITES } from './error-surges'
+export { takesWrites } from './annotate'
 export { factsOfLog } from './log-facts'
 export { PATIENCE_MS } from './sample'
 export { ProgressTracker } from './tracker'

@@ -4,8 +4,10 @@
  */
 import { isDown, type NodeObservation, type ProgressFacts } from '#core/observation'
 import { isStoppedByCluster, type ClusterDerivation } from '#core/observe'
-import { ClientWatch, type LogRange, type LogReading } from '#core/progress'
+import { ClientWatch, RecentActivity, type ActivityBucket, type LogRange, type LogReading } from '#core/activity'
+import { takesWrites } from '#core/progress'
 import { entryOf } from '#core/progress/sample'
+import { createTopic } from '#wire/topic'
 import type { EnginesModule } from '../../engines/module'
 import type { MemberHosts } from '../../hosts/member-hosts'
 import type { Logs } from '../logs'
@@ -33,7 +35,10 @@ interface Member {
 }
 
 export class ClientErrors {
+  /** Each bucket of activity, once it is complete. */
+  readonly buckets = createTopic<{ readonly clusterId: string; readonly bucket: ActivityBucket }>()
   readonly #ports: Ports
+  readonly #activity = new Map<string, RecentActivity>()
   /** By cluster, then by member. */
   readonly #members = new Map<string, Map<string, Member>>()
   readonly #closing = new AbortController()
@@ -43,13 +48,21 @@ export class ClientErrors {
   }
 
   /** Call it with the result of every poll. */
-  record(observation: NodeObservation, { clients, requests = [] }: ProgressFacts = {}): void {
+  record(observation: NodeObservation, { clients, activity, requests = [] }: ProgressFacts = {}): void {
     const { clusterId, nodeId, atMs, reachability } = observation
     const members = entryOf(this.#members, clusterId, () => new Map<string, Member>())
     const gapMs = atMs - (members.get(nodeId)?.countedAtMs ?? atMs)
     const gapMsMax = clients === undefined && reachability === 'ok' ? UNREAD_MS_MAX : GAP_MS_MAX
     if (isDown(reachability) || gapMs < 0 || gapMs > gapMsMax) members.delete(nodeId)
-    if (clients === undefined) return
+    const isWriter = observation.groups.some(takesWrites)
+    const recent = entryOf(
+      this.#activity,
+      clusterId,
+      () => new RecentActivity((bucket) => this.buckets.publish({ clusterId, bucket })),
+    )
+    const bucket = (clients ?? activity) && recent.add(nodeId, atMs, isWriter, activity ?? {})
+    if (bucket === undefined) recent.close(nodeId)
+    if (clients === undefined || (!isWriter && clients.writes === 0)) return
     const member = entryOf(members, nodeId, (): Member => ({
       watch: new ClientWatch(this.#ports.failures.take(observation)),
       chart: clients.chart,
@@ -62,6 +75,7 @@ export class ClientErrors {
     const { writes = 0, errors = 0 } = canary?.takeRequests(nodeId) ?? {}
     const failedPolls = requests.filter(({ error }) => error !== null).length
     if (!member.watch.record(clients, atMs, { writes, errors: errors + failedPolls })) return
+    bucket?.addWrites(3 * (member.watch.writesPerSecond ?? 0), 3_000)
     if (member.watch.hasCollapsed) canary?.reconnectSoon()
     const ranges = member.isReading ? [] : member.watch.takeLogRanges()
     if (ranges.length > 0) this.#ports.inBackground(() => this.#readLog(observation, member, ranges))
@@ -88,17 +102,24 @@ export class ClientErrors {
     }
   }
 
+  /** The buckets of the last minutes, also those that are not complete yet. */
+  recentActivity(clusterId: string): ActivityBucket[] {
+    return this.#activity.get(clusterId)?.all ?? []
+  }
+
   isInDoubt(clusterId: string): boolean {
     return [...(this.#members.get(clusterId)?.values() ?? [])].some(({ watch }) => watch.verdict?.isInDoubt)
   }
 
   forget(clusterId: string): void {
     this.#members.delete(clusterId)
+    this.#activity.delete(clusterId)
     this.#ports.failures.forget(clusterId)
   }
 
   close(): void {
     this.#closing.abort()
+    for (const each of this.#activity.values()) each.closeAll()
   }
 
   async #readLog({ clusterId, nodeId }: NodeObservation, member: Member, ranges: readonly LogRange[]): Promise<void> {

@@ -2,7 +2,7 @@
 import type { LogEntry, LogExcerpt } from '#contract/logs'
 import { errorFieldsOf, isCandidate, templateOf } from '#core/evidence'
 import type { ClientErrorKind } from '#core/observation'
-import { FAILED_WRITES, type LoggedError, type LogRange, type LogReading } from '#core/progress'
+import { FAILED_WRITES, type LoggedError, type LogRange, type LogReading } from '#core/activity'
 import type { EngineLogs } from '../../engines/log-format'
 
 const LOGIN = /authenticat|access denied for user|log ?in\b|pg_hba/i

@@ -1,7 +1,7 @@
 /** The canary writes of one cluster: to one member, one at a time. */
 import { errorText, localize, mapText, redactMessage, t, TextError } from '#core/base'
 import type { CanaryResult, NodeObservation } from '#core/observation'
-import type { OwnRequests } from '#core/progress'
+import type { OwnRequests } from '#core/activity'
 import type { CanaryConnection } from '..'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 

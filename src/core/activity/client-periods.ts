@@ -20,7 +20,8 @@ export interface LoggedError extends Omit<ErrorCount, 'count'> {
 
 function errorsBetween(before: ClientCounters, now: ClientCounters): Map<string, ErrorCount> {
   const errors = new Map<string, ErrorCount>()
-  const failedWrites = (now.failedWrites ?? NaN) - (before.failedWrites ?? NaN)
+  const rise = (name: 'failedWrites' | 'suspectedWrites'): number => (now[name] ?? NaN) - (before[name] ?? NaN) || 0
+  const failedWrites = Math.max(rise('failedWrites'), rise('suspectedWrites'))
   if (failedWrites > 0) errors.set(FAILED_WRITES, { kind: 'write', count: failedWrites })
   for (const [code, total] of Object.entries(now.errors)) {
     const count = total - (before.errors[code] ?? 0)

@@ -1,0 +1,97 @@
+/** What a cluster's clients did in a period, and what differed from the time before. */
+import type { Slowness } from '#core/activity'
+import type { ClientName, Stage, Wait, Work } from '#core/observation'
+import type { Span } from './availability'
+
+/** One value for each step. Null: not known. */
+type Points = readonly (number | null)[]
+
+export interface LagSeries {
+  readonly nodeId: string
+  /** Seconds wherever the engine tells. */
+  readonly unit: 'seconds' | 'bytes' | 'entries'
+  /** The peak of each step. */
+  readonly points: Points
+}
+
+export interface ActivitySeries extends Span {
+  readonly stepMs: number
+  readonly writesPerSecond: Points
+  readonly latencyMs: Points
+  readonly lag: readonly LagSeries[]
+  /** The mean number of active sessions. Null if no member's sessions are known. */
+  readonly active: Readonly<Record<Wait, Points>> | null
+}
+
+/** Null: not known. */
+export interface Compared {
+  readonly now: number | null
+  readonly before: number | null
+}
+
+/** The names of clients, and all `Work`, are only in the report for those who may read sessions. */
+export type ActivityFinding =
+  | ({ readonly kind: 'slow' } & Omit<Slowness, 'bucketsMs'> & Span)
+  | ({
+      /** A replica's peak of lag. */
+      readonly kind: 'lag'
+      readonly nodeId: string
+      readonly atMs: number
+      readonly value: number
+      readonly unit: LagSeries['unit']
+      /** The stage that most of the lag had yet to pass. Omitted if unknown. */
+      readonly stage?: Stage
+      /** Who wrote at the time, the busiest first. That is no proof of a cause. */
+      readonly writers?: readonly ClientName[]
+    } & Work)
+  | {
+      /** What became of a client that had written to the former leader. */
+      readonly kind: 'follow'
+      readonly client?: ClientName
+      readonly formerId: string
+      readonly leaderId: string
+      /** `stayed`: it still writes to the former leader. `connected`: no more is known than that it is still there. */
+      readonly outcome: 'followed' | 'stayed' | 'connected' | 'unseen'
+      /** From the change of leader to its first write on the new one. */
+      readonly afterMs?: number
+    }
+  | { readonly kind: 'began' | 'ended'; readonly client?: ClientName; readonly atMs: number }
+  | {
+      /** A recorded metric that differed from the time before. */
+      readonly kind: 'metric'
+      readonly metric: string
+      readonly nodeId: string
+      readonly now: number
+      readonly before: number
+    }
+
+export interface ClientRow extends ClientName {
+  readonly addresses: readonly string[]
+  readonly nodeId: string
+  /** The most at one time. */
+  readonly connections: number
+  /** The mean number of sessions. */
+  readonly active: Readonly<Partial<Record<Wait, number>>>
+  /** How many writes were caught waiting for its locks. */
+  readonly blocks: number
+  /** `rejected`: at a member that takes no writes. `unseen`: brief sessions are missed, so it may have written. */
+  readonly writing: 'yes' | 'slowly' | 'rejected' | 'unseen'
+  /** Omitted unless it wrote for only a part of the period. */
+  readonly wrote?: Span
+}
+
+export interface ActivityReport {
+  readonly period: Span
+  /** What the period is compared with. */
+  readonly before: Span
+  readonly writesPerSecond: Compared
+  readonly latencyMs: Compared & { readonly basis: Slowness['basis'] }
+  /** `usual` needs evidence of the writes' speed in both periods. */
+  readonly verdict: 'slow' | 'usual' | 'no-writes' | 'unknown'
+  /** The most telling first. */
+  readonly findings: readonly ActivityFinding[]
+  /** Null in a viewer's report, and where no sessions are known. */
+  readonly clients: readonly ClientRow[] | null
+  /** The optional grants and settings that would show more. */
+  readonly lacks: readonly string[]
+}

@@ -1,0 +1,181 @@
+/** Sums up a member's samples of activity in buckets of 10 s, which is how they are judged and stored. */
+import type { ActivitySample, ClientName, ClientSample, TimedWrites, Wait, Work, WriteInProgress } from '../observation'
+import { ACTIVITY_LIMITS, WAITS } from '../observation'
+import { boundedName, boundedText, boundedWork, clientKey } from './names'
+import { median, rounded } from './numbers'
+
+export const BUCKET_MS = 10_000
+/** Two estimates of when a write began are of the same write if they differ by less. */
+const SAME_START_MS = 100
+const REMAINDER: ClientName = { application: '', user: '' }
+
+/** What a write waits for: a standby, another client's lock, or only its own work and that of its own client. */
+export const HOLDUPS = ['standby', 'lock', 'own'] as const
+export type Holdup = (typeof HOLDUPS)[number]
+
+/** A client's writes that polls have caught in progress. The work is that of the oldest. */
+export interface CaughtWrites extends Work {
+  readonly polls: number
+  /** A write that several polls caught counts once. */
+  readonly count: number
+  /** The median. */
+  readonly ageMs: number
+}
+
+export interface ClientBucket extends ClientName {
+  readonly addresses: readonly string[]
+  /** The most at one time. */
+  readonly connections: number
+  /** The mean number of sessions. */
+  readonly active: Readonly<Partial<Record<Wait, number>>>
+  /** Omitted unless it was seen to write, or to try. `sessions` is the most at one time. */
+  readonly writing?: { readonly fromMs: number; readonly toMs: number; readonly sessions: number }
+  readonly caught?: Readonly<Partial<Record<Holdup, CaughtWrites>>>
+  readonly timed?: TimedWrites
+}
+
+export interface ActivityBucket extends Pick<ActivitySample, 'timed' | 'standbyIds' | 'applying' | 'lacks'> {
+  readonly nodeId: string
+  /** A multiple of `BUCKET_MS`. A member whose role changes within that time has two buckets. */
+  readonly fromMs: number
+  readonly takesWrites: boolean
+  /** Those that listed sessions. With 0, its clients are not known. */
+  readonly polls: number
+  /** Of clients. Omitted if the engine does not count them. */
+  readonly writesPerSecond?: number
+  /** A remainder has an empty name. */
+  readonly clients: readonly ClientBucket[]
+}
+
+interface Catches {
+  polls: number
+  count: number
+  lastPoll: number
+  startMs: number
+  readonly agesMs: number[]
+  work: Work
+}
+
+interface Tally extends ClientName {
+  readonly addresses: Set<string>
+  connections: number
+  readonly active: Partial<Record<Wait, number>>
+  writing?: NonNullable<ClientBucket['writing']>
+  catches?: Map<Holdup, Catches>
+  timed?: TimedWrites
+}
+
+export const sumOfTimed = (one: TimedWrites | undefined, other: TimedWrites): TimedWrites => ({
+  count: (one?.count ?? 0) + other.count,
+  totalMs: rounded((one?.totalMs ?? 0) + other.totalMs, 4),
+  ...((one?.standbyMs ?? other.standbyMs) !== undefined && {
+    standbyMs: rounded((one?.standbyMs ?? 0) + (other.standbyMs ?? 0), 4),
+  }),
+})
+
+function holdupOf({ wait, blocker, isTableLock }: WriteInProgress, client: ClientName): Holdup {
+  if (wait === 'standby') return 'standby'
+  const isOfAnother = isTableLock === true || (blocker && clientKey(boundedName(blocker)) !== clientKey(client))
+  return wait === 'lock' && isOfAnother ? 'lock' : 'own'
+}
+
+function bucketOfTally({ catches, addresses, active, ...client }: Tally, polls: number): ClientBucket {
+  const caught = [...(catches ?? [])].map(([holdup, { agesMs, work, ...counts }]): [Holdup, CaughtWrites] => [
+    holdup,
+    { polls: counts.polls, count: counts.count, ageMs: rounded(median(agesMs)), ...work },
+  ])
+  return {
+    ...client,
+    addresses: [...addresses],
+    active: Object.fromEntries(WAITS.flatMap((wait) => (active[wait] ? [[wait, rounded(active[wait] / polls)]] : []))),
+    ...(caught.length > 0 && { caught: Object.fromEntries(caught) }),
+  }
+}
+
+export class OpenBucket {
+  readonly #about: Pick<ActivityBucket, 'nodeId' | 'fromMs' | 'takesWrites'>
+  readonly #clients = new Map<string, Tally>()
+  readonly #ofMember: { -readonly [Part in 'timed' | 'standbyIds' | 'applying' | 'lacks']?: ActivityBucket[Part] } = {}
+  readonly #writes = { count: 0, ms: 0 }
+  #polls = 0
+
+  constructor(nodeId: string, atMs: number, takesWrites: boolean) {
+    this.#about = { nodeId, fromMs: BUCKET_MS * Math.floor(atMs / BUCKET_MS), takesWrites }
+  }
+
+  covers(atMs: number, takesWrites: boolean): boolean {
+    const { fromMs } = this.#about
+    return atMs >= fromMs && atMs < fromMs + BUCKET_MS && takesWrites === this.#about.takesWrites
+  }
+
+  addWrites(count: number, ms: number): void {
+    this.#writes.count += count
+    this.#writes.ms += ms
+  }
+
+  add({ clients, timed, standbyIds, applying, lacks }: ActivitySample, atMs: number): void {
+    const own = this.#ofMember
+    if (timed && timed.count > 0) own.timed = sumOfTimed(own.timed, timed)
+    if (standbyIds?.length) own.standbyIds = standbyIds
+    if (applying) own.applying = { ...own.applying, ...boundedWork(applying) }
+    if (lacks?.length) own.lacks = lacks
+    if (clients === undefined) return
+    this.#polls += 1
+    for (const client of clients) this.#addClient(client, Math.round(atMs))
+  }
+
+  /** The bucket so far. */
+  close(): ActivityBucket {
+    const { count, ms } = this.#writes
+    return {
+      ...this.#about,
+      ...(this.#ofMember as Partial<ActivityBucket>),
+      polls: this.#polls,
+      ...(ms > 0 && { writesPerSecond: rounded((1_000 * count) / ms, 3) }),
+      clients: [...this.#clients.values()].map((tally) => bucketOfTally(tally, this.#polls)),
+    }
+  }
+
+  /** Writers have more room, so that one that comes late in a crowded bucket still gets its name. */
+  #tallyOf(client: ClientSample): Tally {
+    const own = boundedName(client)
+    const room = ACTIVITY_LIMITS.clients * (client.writers > 0 ? 1.5 : 1)
+    const name = this.#clients.size < room || this.#clients.has(clientKey(own)) ? own : REMAINDER
+    const tally = this.#clients.get(clientKey(name)) ?? { ...name, addresses: new Set(), connections: 0, active: {} }
+    this.#clients.set(clientKey(name), tally)
+    return tally
+  }
+
+  #addClient(client: ClientSample, atMs: number): void {
+    const tally = this.#tallyOf(client)
+    const { addresses = [], connections, active, writers, writes = [], timed } = client
+    for (const address of addresses)
+      if (tally.addresses.size < ACTIVITY_LIMITS.addresses) tally.addresses.add(boundedText(address))
+    tally.connections = Math.max(tally.connections, connections)
+    for (const wait of WAITS) if (active?.[wait]) tally.active[wait] = (tally.active[wait] ?? 0) + active[wait]
+    if (timed && timed.count > 0) tally.timed = sumOfTimed(tally.timed, timed)
+    if (writers > 0) {
+      const { fromMs = atMs, sessions = 0 } = tally.writing ?? {}
+      tally.writing = { fromMs, toMs: atMs, sessions: Math.max(sessions, writers) }
+    }
+    for (const write of writes.slice(0, ACTIVITY_LIMITS.writes)) this.#catch(tally, write, atMs)
+  }
+
+  #catch(tally: Tally, write: WriteInProgress, atMs: number): void {
+    const holdup = holdupOf(write, tally)
+    const catches = (tally.catches ??= new Map<Holdup, Catches>())
+    const own = catches.get(holdup) ?? { polls: 0, count: 0, lastPoll: 0, startMs: -Infinity, agesMs: [], work: {} }
+    catches.set(holdup, own)
+    const { ageMs } = write
+    if (ageMs >= ACTIVITY_LIMITS.slowWriteMs)
+      own.work = own.agesMs.every((each) => each <= ageMs)
+        ? { ...own.work, ...boundedWork(write) }
+        : { ...boundedWork(write), ...own.work }
+    own.agesMs.push(Math.max(0, ageMs))
+    if (own.lastPoll !== this.#polls) own.polls += 1
+    own.lastPoll = this.#polls
+    if (atMs - ageMs - own.startMs < SAME_START_MS) return
+    own.count += 1
+    own.startMs = atMs - ageMs
+  }
+}

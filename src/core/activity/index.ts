@@ -1,0 +1,8 @@
+export { BUCKET_MS, HOLDUPS, OpenBucket, sumOfTimed } from './bucket'
+export type { ActivityBucket, CaughtWrites, ClientBucket, Holdup } from './bucket'
+export type { LoggedError, OwnRequests } from './client-periods'
+export { ClientWatch, type LogRange, type LogReading } from './client-watch'
+export { FAILED_WRITES } from './error-surges'
+export { clientKey } from './names'
+export { RecentActivity } from './recent'
+export { latencyIn, SLOW_MS, slownessIn, type Slowness } from './slowness'

@@ -1,0 +1,163 @@
+/** Whether writes were slower in one period than in the time before, and what they waited for. */
+import type { ClientName, TimedWrites, Work } from '../observation'
+import { HOLDUPS, type ActivityBucket, type CaughtWrites, type ClientBucket, type Holdup } from './bucket'
+import { clientKey } from './names'
+import { median, rounded, sumOf } from './numbers'
+
+/** No faster write counts as slow, unless the user lowers the limit of a rule. */
+export const SLOW_MS = 50
+/** How many times slower than usual writes must be. A known wait is a finding sooner than a mere slowdown. */
+const FACTOR: Readonly<Record<Holdup, number>> = { standby: 5, lock: 5, own: 10 }
+/** Of the polls. One lock catches writes for its whole length, so an occasional one reaches a tenth. */
+const SHARE_MIN: Readonly<Record<Holdup, number>> = { standby: 0.1, lock: 0.2, own: 0.1 }
+/** A wait is usual if this share of the earlier buckets with writes shows it. */
+const USUAL_SHARE = 0.2
+/** Fewer earlier buckets with writes do not show what is usual. */
+const BASELINE_MIN = 2
+/** Without a baseline, a shorter wait may be that for a distant standby. */
+const NEVER_USUAL_MS = 400
+/** One long statement is a job, and no slowdown. */
+const WRITES_MIN = 3
+
+export interface Slowness extends Work {
+  readonly holdup: Holdup
+  readonly nodeId: string
+  /** `sampled`: twice the median age of the writes that polls caught. `measured`: the engine's own mean. */
+  readonly basis: 'sampled' | 'measured'
+  readonly latencyMs: number
+  /** Omitted if unknown, as when earlier writes were too fast to be caught. */
+  readonly usualMs?: number
+  /** Omitted if the engine times only the member as a whole. */
+  readonly client?: ClientName
+  readonly standbyIds?: readonly string[]
+  /** The starts of the buckets that show it. */
+  readonly bucketsMs: readonly number[]
+}
+
+interface Seen<Value> {
+  readonly bucket: ActivityBucket
+  readonly value: Value
+}
+
+const seenIn = <Value>(
+  buckets: readonly ActivityBucket[],
+  find: (bucket: ActivityBucket) => Value | undefined,
+): Seen<Value>[] =>
+  buckets.flatMap((bucket) => {
+    const value = find(bucket)
+    return value === undefined ? [] : [{ bucket, value }]
+  })
+
+const hasWrites = ({ takesWrites, writesPerSecond = 0, clients }: ActivityBucket): boolean =>
+  takesWrites && (writesPerSecond > 0 || clients.some(({ writing }) => writing))
+
+const clientIn = ({ clients }: ActivityBucket, name: ClientName): ClientBucket | undefined =>
+  clients.find((each) => clientKey(each) === clientKey(name))
+
+/** A write is caught halfway through, on average. */
+const sampledMs = (caught: readonly CaughtWrites[]): number => rounded(2 * median(caught.map(({ ageMs }) => ageMs)))
+
+const meanMs = (timed: readonly TimedWrites[]): number =>
+  rounded(sumOf(timed, ({ totalMs }) => totalMs) / sumOf(timed, ({ count }) => count))
+
+/** The latency of all writes in these buckets. Null if none was timed or caught. */
+export function latencyIn(buckets: readonly ActivityBucket[]): Pick<Slowness, 'basis' | 'latencyMs'> | null {
+  const ofWriters = buckets.filter(({ takesWrites }) => takesWrites)
+  const timed = ofWriters.flatMap(({ timed: own }) => own ?? [])
+  if (timed.length > 0) return { basis: 'measured', latencyMs: meanMs(timed) }
+  const clients = ofWriters.flatMap((each) => each.clients)
+  const caught = clients.flatMap((each) => Object.values(each.caught ?? {}))
+  const weighted = caught.flatMap((each) => Array.from({ length: each.count }, () => each))
+  if (weighted.length > 0) return { basis: 'sampled', latencyMs: sampledMs(weighted) }
+  const ofClients = clients.flatMap(({ timed: own }) => own ?? [])
+  return ofClients.length > 0 ? { basis: 'measured', latencyMs: meanMs(ofClients) } : null
+}
+
+function slownessOf(seen: readonly Seen<unknown>[], holdup: Holdup) {
+  const { nodeId = '' } = seen.at(-1)?.bucket ?? {}
+  const standbyIds = holdup === 'standby' && seen.findLast(({ bucket }) => bucket.standbyIds)?.bucket.standbyIds
+  return { holdup, nodeId, ...(standbyIds && { standbyIds }), bucketsMs: seen.map(({ bucket }) => bucket.fromMs) }
+}
+
+/** A client that connects for each write is hardly seen until it is slow. It was there if nobody else wrote. */
+function wasWriting(name: ClientName, before: readonly ActivityBucket[]): boolean {
+  const writers = seenIn(before, ({ clients }) => clients.find(({ writing }) => writing))
+  const own = seenIn(before, (bucket) => clientIn(bucket, name)?.writing)
+  return own.length >= BASELINE_MIN || (before.length >= BASELINE_MIN && writers.length < before.length / 2)
+}
+
+function sampledSlowness(
+  period: readonly ActivityBucket[],
+  before: readonly ActivityBucket[],
+  name: ClientName,
+  holdup: Holdup,
+): Slowness | null {
+  const seen = seenIn(period, (bucket) => clientIn(bucket, name)?.caught?.[holdup])
+  const caught = seen.map(({ value }) => value)
+  if (sumOf(caught, ({ polls }) => polls) < SHARE_MIN[holdup] * sumOf(period, ({ polls }) => polls)) return null
+  if (holdup === 'own' && (sumOf(caught, ({ count }) => count) < WRITES_MIN || !wasWriting(name, before))) return null
+  // Every client's commits wait for the same standbys.
+  const waitsIn = (bucket: ActivityBucket): CaughtWrites | undefined =>
+    (holdup === 'standby' ? bucket.clients.find((each) => each.caught?.standby) : clientIn(bucket, name))?.caught?.[
+      holdup
+    ]
+  const earlier = seenIn(before, waitsIn).map(({ value }) => value)
+  const latencyMs = sampledMs(caught)
+  const usualMs = earlier.length > 0 && earlier.length >= USUAL_SHARE * before.length ? sampledMs(earlier) : undefined
+  if (latencyMs < (before.length < BASELINE_MIN ? NEVER_USUAL_MS : FACTOR[holdup] * (usualMs ?? 0))) return null
+  const oldest = caught.toSorted((one, other) => one.ageMs - other.ageMs)
+  const work = Object.assign({}, ...oldest) as CaughtWrites
+  const { polls: _polls, count: _count, ageMs: _ageMs, ...details } = work
+  return {
+    ...slownessOf(seen, holdup),
+    ...details,
+    client: { application: name.application, user: name.user },
+    basis: 'sampled',
+    latencyMs,
+    ...(usualMs !== undefined && usualMs < latencyMs / 2 && { usualMs }),
+  }
+}
+
+/** `name` is undefined for the member as a whole. */
+function measuredSlowness(
+  period: readonly ActivityBucket[],
+  before: readonly ActivityBucket[],
+  name: ClientName | undefined,
+): Slowness | null {
+  const timedIn = (bucket: ActivityBucket): TimedWrites | undefined => (name ? clientIn(bucket, name) : bucket)?.timed
+  const seen = seenIn(period, timedIn)
+  const timed = seen.map(({ value }) => value)
+  if (sumOf(timed, ({ count }) => count) < WRITES_MIN) return null
+  const isStandby = 2 * sumOf(timed, ({ standbyMs = 0 }) => standbyMs) > sumOf(timed, ({ totalMs }) => totalMs)
+  const holdup = isStandby ? 'standby' : 'own'
+  const earlier = seenIn(before, timedIn).map(({ value }) => meanMs([value]))
+  const usualMs = earlier.length >= BASELINE_MIN ? median(earlier) : undefined
+  const leastMs = usualMs === undefined ? (isStandby ? NEVER_USUAL_MS : Infinity) : FACTOR[holdup] * usualMs
+  const latencyMs = meanMs(timed)
+  if (latencyMs < leastMs) return null
+  const slow = seen.filter(({ value }) => meanMs([value]) >= leastMs / 2)
+  return {
+    ...slownessOf(slow, holdup),
+    ...(name && { client: { application: name.application, user: name.user } }),
+    basis: 'measured',
+    latencyMs,
+    ...(usualMs !== undefined && { usualMs }),
+  }
+}
+
+/** Waits for others come first, and the slowest of each kind. Both lists may hold the buckets of any members. */
+export function slownessIn(period: readonly ActivityBucket[], earlier: readonly ActivityBucket[]): Slowness[] {
+  const [now, before] = [period.filter(({ takesWrites }) => takesWrites), earlier.filter(hasWrites)]
+  const found = [...new Set(now.map(({ nodeId }) => nodeId))].flatMap((nodeId) => {
+    const own = now.filter((each) => each.nodeId === nodeId)
+    const busy = own.flatMap(({ clients }) => clients.filter(({ caught, timed }) => caught ?? timed))
+    const names = [...new Map(busy.map((each) => [clientKey(each), each])).values()]
+    const sampled = names.flatMap((name) =>
+      HOLDUPS.flatMap((holdup) => sampledSlowness(own, before, name, holdup) ?? []),
+    )
+    const measured = [undefined, ...names].flatMap((name) => measuredSlowness(own, before, name) ?? [])
+    return sampled.length > 0 ? [...sampled, ...measured.filter(({ holdup }) => holdup === 'standby')] : measured
+  })
+  const rank = ({ holdup }: Slowness): number => Number(holdup === 'own')
+  return found.sort((one, other) => rank(one) - rank(other) || other.latencyMs - one.latencyMs)
+}
