@@ -150,6 +150,8 @@ export interface Incident {
   readonly cause: string
   /** The affected members. */
   readonly nodeIds: readonly string[]
+  /** The members about whose lag it has had an alert. */
+  readonly laggingIds?: readonly string[]
   /** The ids of the Lab faults that caused it, by which they can be removed. Empty if it was not injected. */
   readonly faultIds: readonly string[]
   /** The alerts that fired as part of it, including those that `parts` omits. */
@@ -245,7 +247,7 @@ function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: S
  */
 export function visibleCard(whole: Incident, sees: Sees): Incident | undefined {
   const incident = whole.diagnosis ? { ...whole, diagnosis: visibleDiagnosis(whole.diagnosis, sees) } : whole
-  const { dependents = [], lostWrites, changedFirst, omittedChanges, uncompared, impact, ...own } = incident
+  const { dependents = [], lostWrites, changedFirst, omittedChanges, uncompared, impact, laggingIds, ...own } = incident
   // The incident that it was merged into takes its place, under the same id.
   if (own.partOf !== undefined && !sees(clusterOfIncidentId(own.partOf))) return undefined
   const visible = dependents.filter(({ clusterId }) => sees(clusterId))
@@ -268,6 +270,7 @@ export function visibleCard(whole: Incident, sees: Sees): Incident | undefined {
     return {
       ...shown,
       ...(impact && { impact }),
+      ...(laggingIds && { laggingIds }),
       ...(lostWrites && { lostWrites }),
       ...(changedFirst && { changedFirst }),
       ...(omittedChanges && { omittedChanges }),
