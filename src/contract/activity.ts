@@ -1,7 +1,12 @@
 /** What a cluster's clients did in a period, and what differed from the time before. */
+import * as v from 'valibot'
 import type { Slowness } from '#core/activity'
+import type { Translations } from '#core/base'
 import type { ClientName, Stage, Wait, Work } from '#core/observation'
 import type { Span } from './availability'
+import { call, READS_USER_DATA } from './define'
+import type { EngineMetric } from './engines'
+import { clusterId, nodeId, timeMs } from './fields'
 
 /** One value for each step. Null: not known. */
 type Points = readonly (number | null)[]
@@ -14,6 +19,7 @@ export interface LagSeries {
   readonly points: Points
 }
 
+/** Point `n` is for the step that starts at `fromMs + n * stepMs`. */
 export interface ActivitySeries extends Span {
   readonly stepMs: number
   readonly writesPerSecond: Points
@@ -60,6 +66,9 @@ export type ActivityFinding =
       /** A recorded metric that differed from the time before. */
       readonly kind: 'metric'
       readonly metric: string
+      readonly title: Translations
+      readonly unit: EngineMetric['unit']
+      /** For a metric of a host, a member that runs there. */
       readonly nodeId: string
       readonly now: number
       readonly before: number
@@ -84,9 +93,12 @@ export interface ActivityReport {
   readonly period: Span
   /** What the period is compared with. */
   readonly before: Span
+  /** For how much of the period anything is known of its writes. */
+  readonly observedMs: number
+  readonly members: readonly { readonly id: string; readonly name: string }[]
   readonly writesPerSecond: Compared
   readonly latencyMs: Compared & { readonly basis: Slowness['basis'] }
-  /** `usual` needs evidence of the writes' speed in both periods. */
+  /** `usual` needs evidence of the writes' speed: the engine's own times, or polls of the sessions while writes flowed. */
   readonly verdict: 'slow' | 'usual' | 'no-writes' | 'unknown'
   /** The most telling first. */
   readonly findings: readonly ActivityFinding[]
@@ -94,4 +106,25 @@ export interface ActivityReport {
   readonly clients: readonly ClientRow[] | null
   /** The optional grants and settings that would show more. */
   readonly lacks: readonly string[]
+  /** Only if it was asked for. */
+  readonly series?: ActivitySeries
 }
+
+const span = { fromMs: timeMs, toMs: timeMs }
+
+const querySchema = v.object({
+  clusterId,
+  ...span,
+  /** Of the series. Default: the period and the time before. */
+  range: v.exactOptional(v.object(span)),
+  /** Only this member's clients, lag and metrics. */
+  nodeId: v.exactOptional(nodeId),
+  series: v.exactOptional(v.boolean()),
+})
+export type ActivityQuery = v.InferOutput<typeof querySchema>
+
+export const activityContract = {
+  /** Without the names of clients, their tables and their statements. */
+  'activity.read': call<ActivityReport>('read')(querySchema, ['unavailable']),
+  'activity.readNamed': call<ActivityReport>('operate', READS_USER_DATA)(querySchema, ['unavailable']),
+} as const

@@ -1,5 +1,6 @@
 /** All calls and streams that the console service offers to a window. */
 import { accessContract } from './access'
+import { activityContract } from './activity'
 import { approvalsContract } from './approvals'
 import { attachingContract } from './attaching'
 import { auditContract } from './audit'
@@ -63,6 +64,7 @@ export const consoleContract = {
   ...managedContract,
   ...sandboxContract,
   ...sessionsContract,
+  ...activityContract,
   ...shardsContract,
   ...transactionsContract,
   ...loadContract,

@@ -6,6 +6,7 @@ import type { HostsModule } from '../hosts/module'
 import type { Module } from '../module'
 import { runInBackground } from '../platform/background'
 import type { PlatformModule } from '../platform/module'
+import { activityHandlers, activityReader, type ReadActivity } from './activity/handlers'
 import type { Causes } from './causes'
 import { openCauses } from './causes/open'
 import { ClientErrors } from './client-errors'
@@ -30,6 +31,8 @@ export class DiagnosisModule implements Module {
   readonly logs: Logs
   readonly causes: Causes
   readonly clientErrors: ClientErrors
+  /** With the names of clients, which nothing may store or send on. */
+  readonly readActivity: ReadActivity
   readonly past: Past
   readonly changes: Changes
   readonly #modules: Needs
@@ -46,12 +49,23 @@ export class DiagnosisModule implements Module {
       inBackground: (work) => runInBackground(modules.platform.options.log, 'the errors of clients', work),
     })
     modules.engines.polls.subscribe(({ observation, facts }) => this.clientErrors.record(observation, facts))
+    this.readActivity = activityReader({
+      read: modules.clusters.recorder.read,
+      exists: (clusterId) => modules.clusters.describe(clusterId) !== undefined,
+      recent: (clusterId) => this.clientErrors.recentActivity(clusterId),
+      metrics: modules.engines.engineMetrics,
+      hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
+    })
     this.changes = openChanges(modules)
     this.causes = openCauses(modules, this.logs)
   }
 
   handlers() {
-    return { ...logHandlers(this.#modules, this.logs), ...sessionsHandlers(this.#modules) }
+    return {
+      ...logHandlers(this.#modules, this.logs),
+      ...sessionsHandlers(this.#modules),
+      ...activityHandlers(this.readActivity),
+    }
   }
 
   resume(): void {

@@ -1,0 +1,212 @@
+/** Words a report of activity for the window and the terminal. A cause is named only with a blocker or a standby. */
+import { asTranslations, compose, listed, t, type Text, type Translations } from '#core/base'
+import type { ClientName, Stage, Wait } from '#core/observation'
+import { formatBytes, formatCount, formatDuration, formatTimeOfDay } from '#core/observe/messages'
+import type { ActivityFinding, ActivityReport, ClientRow, LagSeries } from './activity'
+import type { EngineMetric } from './engines'
+
+type Finding<Kind> = Extract<ActivityFinding, { readonly kind: Kind }>
+type Context = Pick<ActivityReport, 'members' | 'clients' | 'period'>
+type Clock = (atMs: number) => string
+
+export interface WordedFinding {
+  readonly kind: ActivityFinding['kind']
+  /** A sentence. */
+  readonly text: Translations
+  /** Shown below it, as code. */
+  readonly statement?: string
+}
+
+export interface ActivityFields {
+  /** Without a full stop. */
+  readonly title: Translations
+  /** What the slowest writes waited for. Null unless writes were slow. */
+  readonly lead: WordedFinding | null
+  /** The other findings, under `ALSO_IN_PERIOD`. */
+  readonly also: readonly WordedFinding[]
+  /** What is not known, and what would show more. */
+  readonly notes: readonly Translations[]
+}
+
+export const ALSO_IN_PERIOD = t`Also in this period`
+
+export const WAIT_LABELS: Readonly<Record<Wait, Translations>> = {
+  cpu: t.context('wait')`Running`,
+  disk: t.context('wait')`Disk`,
+  standby: t.context('wait')`Standby`,
+  lock: t.context('wait')`Lock`,
+  client: t.context('wait')`Client`,
+  other: t.context('wait')`Other`,
+}
+
+const STAGE_PHRASES: Readonly<Record<Stage, Translations>> = {
+  sent: t`in sending`,
+  written: t`in receiving`,
+  flushed: t`in flushing`,
+  applied: t`in applying`,
+}
+
+const short = (value: number): string => formatCount(value < 10 ? Number(value.toPrecision(2)) : Math.round(value))
+const duration = (ms: number): Translations => compose([], (_words, language) => formatDuration(ms, language))
+
+/** Keeps the fractions that a duration drops: "0.4 ms", "2.2 s". */
+const preciseDuration = (ms: number): Translations =>
+  ms < 1_000 ? t`${short(ms)} ms` : ms < 10_000 ? t`${short(ms / 1_000)} s` : duration(ms)
+
+export const latencyText = (ms: number, basis: ActivityReport['latencyMs']['basis']): Translations =>
+  basis === 'sampled' ? t`about ${preciseDuration(ms)}` : preciseDuration(ms)
+
+export const rateText = (perSecond: number): string => `${short(perSecond)}/s`
+
+export function lagText(value: number, unit: LagSeries['unit']): Text {
+  if (unit === 'seconds') return preciseDuration(1_000 * value)
+  return unit === 'bytes' ? formatBytes(value) : value === 1 ? t`1 entry` : t`${short(value)} entries`
+}
+
+const METRIC_FORMATS: Readonly<Record<EngineMetric['unit'], (value: number) => Text>> = {
+  count: short,
+  rate: rateText,
+  bytes: formatBytes,
+  'bytes-per-second': (value) => `${formatBytes(value)}/s`,
+  ms: preciseDuration,
+  share: (value) => `${Math.round(100 * value)} %`,
+}
+
+/** A client without an application is named by its user and address. */
+export function clientText(client: ClientName | undefined, rows: Context['clients']): Text {
+  if (client === undefined) return t`A client`
+  const { application, user } = client
+  if (application !== '') return application
+  if (user === '') return t`An unnamed client`
+  const [address] = rows?.find((each) => each.application === '' && each.user === user)?.addresses ?? []
+  return address === undefined ? user : `${user}@${address}`
+}
+
+export function writingText({ writing, wrote }: ClientRow, clock: Clock = formatTimeOfDay): Translations {
+  if (writing === 'unseen') return t`No write seen`
+  if (writing === 'rejected') return t`Rejected: not the leader`
+  if (writing === 'slowly') return t`Yes, slowly`
+  return wrote ? t`From ${clock(wrote.fromMs)} to ${clock(wrote.toMs)}` : t.context('writing')`Yes`
+}
+
+const memberName = (nodeId: string, { members }: Context): string =>
+  members.find(({ id }) => id === nodeId)?.name ?? nodeId
+
+function holdupText({ holdup, blocker, standbyIds = [], table }: Finding<'slow'>, context: Context): Text | null {
+  if (holdup === 'standby')
+    return standbyIds.length === 0
+      ? t`waiting for a standby`
+      : t`waiting for ${listed(standbyIds.map((id) => memberName(id, context)))} to confirm`
+  if (holdup === 'own') return null
+  if (blocker?.application || blocker?.user)
+    return t`waiting for locks that ${clientText(blocker, context.clients)} held`
+  return table ? t`waiting for a lock on ${table}` : t`waiting for another client’s locks`
+}
+
+function slowText(finding: Finding<'slow'>, context: Context, clock: Clock): Translations {
+  const { client, nodeId, latencyMs, usualMs, basis, fromMs, toMs, table, plan, holdup } = finding
+  const [member, latency] = [memberName(nodeId, context), latencyText(latencyMs, basis)]
+  const took =
+    client?.application || client?.user
+      ? t`Writes of ${clientText(client, context.clients)} on ${member} took ${latency}`
+      : t`Writes on ${member} took ${latency}`
+  const work = holdup === 'own' ? [table, plan].filter(Boolean).join(', ') : ''
+  const phrases = [
+    usualMs === undefined ? took : t`${took} instead of ${preciseDuration(usualMs)}`,
+    holdupText(finding, context),
+  ]
+  const text = listed(
+    [...phrases.filter((each) => each !== null), t`from ${clock(fromMs)} to ${clock(toMs)}`],
+    'phrases',
+  )
+  return work === '' ? t`${text}.` : t`${text} (${work}).`
+}
+
+function behindText(finding: Finding<'lag'>, context: Context, clock: Clock): Translations {
+  const { nodeId, value, unit, atMs, stage, table, plan, writers = [] } = finding
+  const work = [table, plan].filter(Boolean).join(', ')
+  const phrases = [
+    t`${memberName(nodeId, context)} was ${lagText(value, unit)} behind at ${clock(atMs)}`,
+    ...(stage ? [STAGE_PHRASES[stage]] : []),
+    ...(work ? [t`working on ${work}`] : []),
+  ]
+  const names = listed(writers.map((each) => clientText(each, context.clients)))
+  const coincidence = writers.length === 1 ? t`${names} was writing then` : t`${names} were writing then`
+  return t`${listed([listed(phrases, 'phrases'), ...(writers.length > 0 ? [coincidence] : [])], 'clauses')}.`
+}
+
+function followText(
+  { client, outcome, formerId, leaderId, afterMs }: Finding<'follow'>,
+  context: Context,
+): Translations {
+  const who = clientText(client, context.clients)
+  const [former, leader] = [memberName(formerId, context), memberName(leaderId, context)]
+  if (outcome === 'stayed') return t`${who} still writes to the former leader ${former}.`
+  if (outcome === 'connected') return t`${who} is still connected to the former leader ${former}.`
+  if (outcome === 'unseen') return t`${who} has not been seen to write to ${leader} yet.`
+  return afterMs === undefined
+    ? t`${who} followed to ${leader}.`
+    : t`${who} followed to ${leader} within ${preciseDuration(afterMs)}.`
+}
+
+function metricText({ title, unit, nodeId, now, before }: Finding<'metric'>, context: Context): Translations {
+  const [member, from, to] = [memberName(nodeId, context), METRIC_FORMATS[unit](before), METRIC_FORMATS[unit](now)]
+  return now > before
+    ? t`${title} on ${member} rose from ${from} to ${to}.`
+    : t`${title} on ${member} fell from ${from} to ${to}.`
+}
+
+function findingText(finding: ActivityFinding, context: Context, clock: Clock): Translations {
+  if (finding.kind === 'slow') return slowText(finding, context, clock)
+  if (finding.kind === 'lag') return behindText(finding, context, clock)
+  if (finding.kind === 'follow') return followText(finding, context)
+  if (finding.kind === 'metric') return metricText(finding, context)
+  const who = clientText(finding.client, context.clients)
+  return finding.kind === 'began'
+    ? t`${who} began to write at ${clock(finding.atMs)}.`
+    : t`${who} was last seen to write at ${clock(finding.atMs)}.`
+}
+
+export function wordFinding(finding: ActivityFinding, context: Context, clock: Clock = formatTimeOfDay): WordedFinding {
+  const work = finding.kind === 'slow' || finding.kind === 'lag' ? finding : undefined
+  const statement = work?.blocker?.statement ?? work?.statement
+  return { kind: finding.kind, text: findingText(finding, context, clock), ...(statement && { statement }) }
+}
+
+function slowTitle({ latencyMs, usualMs, basis }: Finding<'slow'>): Translations {
+  if (!usualMs) return t`Writes were slow: ${latencyText(latencyMs, basis)}`
+  return t`Writes were about ${formatCount(Math.round(Number((latencyMs / usualMs).toPrecision(2))))} times slower`
+}
+
+/** Estimates below this are noise. */
+const ESTIMATE_MS_MIN = 20
+
+function usualTitle({ latencyMs: { now, before, basis }, writesPerSecond }: ActivityReport): Translations {
+  const isExact = now !== null && (basis === 'measured' || now >= ESTIMATE_MS_MIN)
+  if (isExact && before !== null && now > 2 * before)
+    return t`Writes took ${latencyText(now, basis)}, against ${preciseDuration(before)} before`
+  if (isExact && before === null) return t`Writes took ${latencyText(now, basis)}`
+  return before !== null || writesPerSecond.before ? t`Writes were as fast as before` : t`No slow writes were seen`
+}
+
+export function verdictText(report: ActivityReport): Translations {
+  const slow = report.findings.find((each) => each.kind === 'slow')
+  if (slow) return slowTitle(slow)
+  if (report.verdict === 'usual') return usualTitle(report)
+  if (report.verdict === 'no-writes') return t`No writes were counted`
+  return report.observedMs === 0 ? t`No activity was recorded in this period` : t`How fast writes were is not known`
+}
+
+function notesOf({ period, observedMs, lacks }: ActivityReport): Translations[] {
+  const isPartial = observedMs > 0 && observedMs < 0.8 * (period.toMs - period.fromMs)
+  return [
+    ...(isPartial ? [t`Activity was recorded for only ${duration(observedMs)} of this period.`] : []),
+    ...(lacks.length > 0 ? [t`With ${listed(lacks.map(asTranslations))}, Quorate could show more.`] : []),
+  ]
+}
+
+export function activityFields(report: ActivityReport, clock: Clock = formatTimeOfDay): ActivityFields {
+  const worded = report.findings.map((each) => wordFinding(each, report, clock))
+  const lead = worded.find(({ kind }) => kind === 'slow') ?? null
+  return { title: verdictText(report), lead, also: worded.filter((each) => each !== lead), notes: notesOf(report) }
+}

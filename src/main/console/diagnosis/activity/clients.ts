@@ -1,0 +1,84 @@
+/** The table of a period's clients, and the writers that came and went. */
+import type { ActivityFinding, ClientRow } from '#contract/activity'
+import { BUCKET_MS, clientKey, mergedBucket, sumOf, weightOf, type MergedBucket } from '#core/activity'
+import type { ClientName } from '#core/observation'
+import { groupedBy, lengthOf, type Period, type SlowFinding } from './period'
+
+/** A writer that is not seen for this long at either end of a period has not written throughout. */
+const ABSENCE_MS_MIN = 3 * BUCKET_MS
+const CHANGES_MAX = 3
+
+const isSame = (one: ClientName | undefined, other: ClientName): boolean =>
+  one !== undefined && clientKey(one) === clientKey(other)
+
+const endOf = (bucket: MergedBucket): number => bucket.fromMs + BUCKET_MS * weightOf(bucket)
+
+/** By the key of the client that held the lock. */
+function blockedWrites(buckets: readonly MergedBucket[]): Map<string, number> {
+  const counts = new Map<string, number>()
+  for (const { caught } of buckets.flatMap(({ clients }) => clients)) {
+    const { blocker, count = 0 } = caught?.lock ?? {}
+    if (blocker) counts.set(clientKey(blocker), (counts.get(clientKey(blocker)) ?? 0) + count)
+  }
+  return counts
+}
+
+/** The buckets are those of one member in one role. */
+function rowsOf(buckets: readonly MergedBucket[], slow: readonly SlowFinding[]): ClientRow[] {
+  const { nodeId, takesWrites, fromMs, clients } = mergedBucket(buckets)
+  const toMs = buckets.reduce((latest, each) => Math.max(latest, endOf(each)), 0)
+  const blocked = blockedWrites(buckets)
+  return clients.map((client) => {
+    const { application, user, addresses, connections, active, writing } = client
+    const isSlow = slow.some((each) => each.nodeId === nodeId && isSame(each.client, client))
+    const isPartial = writing && Math.max(writing.fromMs - fromMs, toMs - writing.toMs) > ABSENCE_MS_MIN
+    return {
+      application,
+      user,
+      addresses,
+      nodeId,
+      connections,
+      active,
+      blocks: blocked.get(clientKey(client)) ?? 0,
+      writing: writing === undefined ? 'unseen' : !takesWrites ? 'rejected' : isSlow ? 'slowly' : 'yes',
+      ...(isPartial && { wrote: { fromMs: writing.fromMs, toMs: writing.toMs } }),
+    }
+  })
+}
+
+/** The busiest first. A client has a row for each member, and for each role that the member had. */
+export function clientRows({ buckets }: Period, slow: readonly SlowFinding[]): ClientRow[] | null {
+  const listed = buckets.filter(({ polls }) => polls > 0)
+  if (listed.length === 0) return null
+  const loadOf = ({ active }: ClientRow): number => sumOf(Object.values(active), (sessions) => sessions)
+  return [...groupedBy(listed, ({ nodeId, takesWrites }) => `${takesWrites} ${nodeId}`).values()]
+    .flatMap((each) => rowsOf(each, slow))
+    .sort((one, other) => loadOf(other) - loadOf(one))
+}
+
+/** Only a client that polls kept seeing counts, since one with brief sessions is missed most of the time. */
+export function clientChanges(now: Period, before: Period, slow: readonly SlowFinding[]): ActivityFinding[] {
+  const listed = [...before.buckets, ...now.buckets].filter(({ takesWrites, polls }) => takesWrites && polls > 0)
+  const sightings = listed.flatMap((bucket) =>
+    bucket.clients.flatMap(({ application, user, writing }) =>
+      writing && (application || user) ? { client: { application, user }, bucket, ...writing } : [],
+    ),
+  )
+  const observedMs = (isWithin: (bucket: MergedBucket) => boolean): number =>
+    BUCKET_MS * lengthOf(listed.filter(isWithin))
+  const changes: ActivityFinding[] = []
+  const writers = [...groupedBy(sightings, ({ client }) => clientKey(client)).values()]
+  for (const own of writers.sort((one, other) => other.length - one.length).slice(0, 10 * CHANGES_MAX)) {
+    const [first, last] = [own[0], own.at(-1)]
+    if (first === undefined || last === undefined || first === last) continue
+    const { client } = first
+    const isSteady = 2 * BUCKET_MS * sumOf(own, ({ bucket }) => weightOf(bucket)) >= last.toMs - first.fromMs
+    // Slowness alone makes a client with brief sessions visible.
+    if (!isSteady || slow.some((each) => isSame(each.client, client))) continue
+    if (first.fromMs >= now.fromMs && observedMs((each) => each.fromMs < first.bucket.fromMs) >= ABSENCE_MS_MIN)
+      changes.push({ kind: 'began', client, atMs: first.fromMs })
+    if (last.toMs >= now.fromMs && observedMs((each) => each.fromMs > last.bucket.fromMs) >= ABSENCE_MS_MIN)
+      changes.push({ kind: 'ended', client, atMs: last.toMs })
+  }
+  return changes.slice(0, CHANGES_MAX)
+}

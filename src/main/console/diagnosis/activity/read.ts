@@ -1,0 +1,71 @@
+/** Gathers from the history what a report needs. It runs on the history's worker. */
+import type { ActivityQuery, ActivityReport } from '#contract/activity'
+import type { Span } from '#contract/availability'
+import { HOSTS_HISTORY_ID } from '#contract/hosts'
+import { BUCKET_MS, slowdownsIn, type ActivityBucket } from '#core/activity'
+import { ok, UNIT_MS } from '#core/base'
+import { expectedAt } from '../../clusters/history/observation-reader'
+import type { Past, PastRead } from '../../clusters/history/reading/past'
+import { clientChanges } from './clients'
+import { changedMetrics, type ComparedMetric, type MemberHost } from './metrics'
+import type { Period } from './period'
+import { commitBuckets, commitSlowdowns, lagSeries, type ReadSamples } from './recorded'
+import { slowFindings, summaryOf } from './report'
+import { gridOf, seriesOf } from './series'
+
+/** The time before is as long as the period, within these bounds. */
+const BEFORE_MS = { min: 10 * UNIT_MS.min, max: UNIT_MS.d } as const
+
+interface ActivityOrder extends ActivityQuery {
+  readonly recent: readonly ActivityBucket[]
+  readonly metrics: readonly ComparedMetric[]
+  readonly hosts: readonly MemberHost[]
+}
+
+/** The last bucket counts however little of it has passed, since it holds the present. */
+function inWholeBuckets({ fromMs, toMs }: Span): Span {
+  const startMs = BUCKET_MS * Math.min(Math.round(fromMs / BUCKET_MS), Math.ceil(toMs / BUCKET_MS) - 1)
+  return { fromMs: startMs, toMs: Math.max(startMs + BUCKET_MS, BUCKET_MS * Math.ceil(toMs / BUCKET_MS)) }
+}
+
+function reportOf(past: Past, order: ActivityOrder): ActivityReport {
+  const { clusterId, fromMs, toMs, nodeId } = order
+  const isWanted = (each: { readonly nodeId: string }): boolean => each.nodeId === (nodeId ?? each.nodeId)
+  const samples: ReadSamples = (query) => past.samples.query({ clusterId, nodeIds: null, ...query })
+  const read = (span: Span): Period => ({
+    ...span,
+    buckets: order.recent.filter((each) => each.fromMs >= span.fromMs && each.fromMs < span.toMs).filter(isWanted),
+    commits: commitBuckets(samples, gridOf(span)).filter(isWanted),
+  })
+  const beforeMs = Math.min(BEFORE_MS.max, Math.max(BEFORE_MS.min, toMs - fromMs))
+  const now = read(inWholeBuckets(order))
+  const before = read({ fromMs: Math.max(0, now.fromMs - beforeMs), toMs: now.fromMs })
+  const expected = [fromMs, toMs].flatMap((atMs) => expectedAt(past.observations, clusterId, atMs))
+  const hosts = [...order.hosts, ...expected.map(({ id, host }) => ({ name: host ?? '', nodeIds: [id] }))]
+
+  const slow = slowFindings(
+    [...slowdownsIn(now.buckets, before.buckets), ...commitSlowdowns(samples, now)].filter(isWanted),
+  )
+  const findings = [
+    ...slow,
+    // The findings `follow` and `lag` go here.
+    ...clientChanges(now, before, slow),
+    ...changedMetrics(samples, { metrics: order.metrics, hosts, nodeId }, slow[0] ?? now, before),
+  ]
+
+  const grid = gridOf(order.range ?? { fromMs: before.fromMs, toMs })
+  return {
+    period: { fromMs, toMs },
+    before: { fromMs: Math.max(0, fromMs - beforeMs), toMs: fromMs },
+    members: [...new Map(expected.map(({ id, name }) => [id, { id, name }])).values()],
+    ...summaryOf(now, before, slow),
+    findings,
+    ...(order.series && { series: seriesOf(grid, read(grid), lagSeries(samples, grid).filter(isWanted)) }),
+  }
+}
+
+export const PAST_ACTIVITY: PastRead<ActivityOrder, ActivityReport> = {
+  name: 'activity',
+  clusterIds: ({ clusterId }) => [clusterId, HOSTS_HISTORY_ID],
+  run: (past, order) => ok(reportOf(past, order)),
+}
