@@ -2,13 +2,25 @@ import pg from 'pg'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
 import { isQueryError, type PgConnection } from '#console/engines/drivers/postgres/connection'
 import { DEFAULTS } from '#console/engines/drivers/postgres/constants'
-import { CLOCK_QUERY, SERVER_INFO_QUERY } from '#console/engines/drivers/postgres/queries'
+import {
+  CLOCK_QUERY,
+  partQuery,
+  PARTS,
+  SERVER_INFO_QUERY,
+  type StatusPart,
+} from '#console/engines/drivers/postgres/queries'
 import type { Deck, Playback } from '../deck'
 import { Session } from './session'
 
 /** Stands for the session's own process. Any other ID in its place shows a pooler. */
 const OWN_PID = 0
 const PREPARED = '(prepared) '
+/** Older tapes lack these parts of the status, so they do not count towards the identity of a request. */
+const OPTIONAL_PARTS: readonly StatusPart[] = ['pg_stat_get_activity']
+const OPTIONAL_TEXTS = OPTIONAL_PARTS.map((part) => ({ within: `,\n${PARTS[part]}`, alone: partQuery(part) }))
+
+const withoutOptionalParts = (text: string): string =>
+  OPTIONAL_TEXTS.reduce((rest, { within }) => rest.replace(within, ''), text)
 
 function decodeRows(request: string, text: string, { retime, latest }: Playback): unknown[] {
   const rows = JSON.parse(text)
@@ -44,7 +56,8 @@ export async function postgres(
   return {
     pid,
     query: (text) => {
-      const request = requestOf(text)
+      if (!deck.isLive && OPTIONAL_TEXTS.some(({ alone }) => text.endsWith(alone))) return Promise.resolve([['{}']])
+      const request = requestOf(withoutOptionalParts(text))
       const isInfo = text.endsWith(SERVER_INFO_QUERY)
       return session.request((wire) => wire.query(text), {
         request,

@@ -12,7 +12,8 @@ import {
   type Locks,
 } from './lock-queues'
 import { cachedFor, queryJson } from './monitoring-connection'
-import { json, name, number, type Status } from './queries'
+import { json, name, number } from './columns'
+import type { Status } from './queries'
 import { RelationNames } from './relation-names'
 
 const INTERVAL_MS = { sessions: 2_000, disk: 10_000 } as const

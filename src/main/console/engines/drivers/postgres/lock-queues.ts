@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { listed, t, type Text } from '#core/base'
 import type { Blocker, WaitingWrites } from '#core/observation'
-import { json, ms, name, number, rows, rowsAsJson, text } from './queries'
+import { json, ms, name, number, rows, rowsAsJson, text } from './columns'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so it is called for this many waiters only. */
 const QUEUES_MAX = 32

@@ -39,11 +39,32 @@ function messageOf(text: string): string {
   return lead && !lead.endsWith('AUDIT: ') ? lead + redactStatement(text.slice(lead.length)) : withoutValues(text)
 }
 
+const USER_AT_DATABASE = /(?<=^|[\s:,[(])([\p{L}_][^\s:,=[(]*|\[unknown\])@(?:[\p{L}\d_$.-]+|\[unknown\])/u
+/** What else a prefix may have beside them: an address, a number, an SQLSTATE or a command. */
+const NO_APPLICATION = /^(?:\P{L}|[\p{Lu}\d ]+$|local(?:host)?\b|idle\b|authentication$|startup$)|[=:]|\(\d+\)/u
+
+const known = (name: string | undefined): string | undefined =>
+  !name || /^\[?unknown\]?$/.test(name) ? undefined : name
+
+/** Reads a labelled `%u` and `%a`, `%u@%d`, and a `%a` beside that. `client` is what follows the process ID. */
+function namesIn(prefix: string, client = ''): { user: string | undefined; application: string | undefined } {
+  const labelled = (label: string): string | undefined =>
+    new RegExp(String.raw`\b(?:${label})=(.*?)(?=,|\s\w+=|\s\[|(?<!unknown)\]|[\s:]*$)`).exec(prefix)?.[1]
+  const beside = USER_AT_DATABASE.test(client) ? client.replace(USER_AT_DATABASE, '') : ''
+  const bare = beside.replace(/^[\s/:,[\]]+|[\s/:,[\]]+$/g, '')
+  return {
+    user: known(labelled('user|usr|u') ?? USER_AT_DATABASE.exec(prefix)?.[1]),
+    application: known(
+      labelled('app|appname|application|application_name|a') ?? (NO_APPLICATION.test(bare) ? '' : bare),
+    ),
+  }
+}
+
 const plain: LogParser = (text) => {
   const found = TAG.exec(text.split('\n', 1)[0]?.slice(0, 400) ?? '')
   if (found === null || text.startsWith('{"')) return null
   const [prefix, tag, rest] = [text.slice(0, found.index), found[1] ?? '', text.slice(found.index + found[0].length)]
-  const [severity, pid] = [levelOf(tag), /\[(\d+)(?:-\d+)?\]/.exec(prefix)?.[1]]
+  const [severity, pid] = [levelOf(tag), (/\bpid=(\d+)/.exec(prefix) ?? /\[(\d+)(?:-\d+)?\]/.exec(prefix))?.[1]]
   if (severity === null)
     return {
       program,
@@ -58,7 +79,8 @@ const plain: LogParser = (text) => {
   const client = /\]:? (.*\p{L}.*) $/u.exec(prefix)?.[1]
   // A second tag means that the first may be a user's name in the prefix, unless a peer's error is quoted.
   const isClientText = STATEMENT.test(message) || /(?<!:) (?:FATAL|ERROR|LOG): {2}/.test(message)
-  return { program, severity, pid, code, message: messageOf(message), fields: { client }, isClientText }
+  const fields = { client, ...namesIn(prefix, client) }
+  return { program, severity, pid, code, message: messageOf(message), fields, isClientText }
 }
 
 function ofRecord(record: Readonly<Record<string, unknown>>): ParsedEntry {

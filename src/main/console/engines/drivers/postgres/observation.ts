@@ -13,6 +13,7 @@ import { detectedManager } from '../../managers/known'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation, startedAt } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
+import { activityOf } from './activity'
 import { isOnSameHost, trustedUpstreams } from './candidate-members'
 import {
   clusterNameOf,
@@ -217,6 +218,7 @@ export function buildMemberResponse(
     ? { ...history.work, rollbacks: undefined }
     : history.work
   const isPausedOnPurpose = status.standby?.isPaused && pauseReading(status, upstream).rule === 'postgres.replay-paused'
+  const activity = activityOf(work, diagnosis, downstreams)
   return {
     clusterId: status.systemId,
     replayAgeMs: status.standby?.replayedCommitAtMs ? status.nowMs - status.standby.replayedCommitAtMs : undefined,
@@ -224,7 +226,10 @@ export function buildMemberResponse(
     members: [self],
     hints: trustedUpstreams(poll, upstreams),
     ...(clusterName && { clusterName }),
-    progress: progressOf(work, diagnosis, canCommit(requiredAcksOf(status, downstreams))),
+    progress: {
+      ...progressOf(work, diagnosis, canCommit(requiredAcksOf(status, downstreams))),
+      ...(activity && { activity }),
+    },
     strangers: unknownSenders,
     hasNeighbour:
       unknownSenders.some((sender) => isOnSameHost(poll, sender)) ||

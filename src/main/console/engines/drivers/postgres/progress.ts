@@ -117,13 +117,13 @@ function isFlushed(status: Status, { written, flushed }: NonNullable<Status['pri
 /** `hasStandbys`: enough synchronous standbys are connected and reply. */
 export function progressOf(work: WorkHistory, diagnosis: Diagnosis, hasStandbys: boolean): ProgressFacts {
   const { status } = work
-  if (status.primary === null) return { replicas: [replicaOf(status, diagnosis)], limits: limitsOf(status) }
+  const ofAnyRole = { limits: limitsOf(status), ...(work.clients && { clients: work.clients }) }
+  if (status.primary === null) return { replicas: [replicaOf(status, diagnosis)], ...ofAnyRole }
   const waiting = waitingOf(work, diagnosis, hasStandbys)
   return {
     logEnd: status.primary.flushed,
-    limits: limitsOf(status),
+    ...ofAnyRole,
     ...(waiting && { waiting, isPassable: isFlushed(status, status.primary) }),
-    ...(work.clients && { clients: work.clients }),
     ...(status.transactions && {
       commits: work.committedByClient,
       failedWrites: {

@@ -1,51 +1,8 @@
-/**
- * The queries sent to a server, and the schemas of their results. Each query returns one JSON text, in which 64-bit
- * numbers are strings.
- */
+/** The queries of every poll, and the schemas of their results. */
 import * as v from 'valibot'
+import { ACTIVITY, activitySchema } from './activity-query'
+import { hex, int64, json, lsn, ms, name, number, port, rowAsJson, rows, rowsAsJson, settingMs, text } from './columns'
 import { MANAGER, MANAGER_NAMES } from './managers'
-
-/** Limit on the WAL senders, and on the slots, read from one server. */
-const ROWS_MAX = 256
-const TEXT_CHARACTERS_MAX = 1_024
-
-export const text = v.pipe(
-  v.string(),
-  v.transform((raw) => raw.slice(0, TEXT_CHARACTERS_MAX)),
-)
-/** Names have at most 63 bytes, unless the server was built otherwise. */
-export const name = v.pipe(
-  v.string(),
-  v.transform((raw) => raw.slice(0, 63)),
-)
-export const number = v.pipe(v.number(), v.finite())
-const int64 = v.pipe(
-  v.string(),
-  v.regex(/^-?\d{1,20}$/),
-  v.transform((raw) => BigInt(raw)),
-)
-export const lsn = v.pipe(
-  v.string(),
-  v.regex(/^[0-9A-F]{1,8}\/[0-9A-F]{1,8}$/),
-  v.transform((raw) =>
-    BigInt(
-      `0x${raw
-        .split('/')
-        .map((half) => half.padStart(8, '0'))
-        .join('')}`,
-    ),
-  ),
-)
-const port = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535))
-export const rows = <Row extends v.GenericSchema>(row: Row) =>
-  v.nullish(v.pipe(v.array(row), v.maxLength(ROWS_MAX)), [])
-
-export const ms = (time: string): string => `round(extract(epoch from ${time}) * 1000)`
-const hex = (value: string): string => `lpad(upper(to_hex(${value})), 8, '0')`
-const settingMs = (setting: string): string => ms(`current_setting('${setting}')::interval`)
-export const json = (select: string): string => `select to_json(answer)::text from (${select}) answer`
-const rowAsJson = (select: string): string => `(select to_json(one) from (${select}) one)`
-export const rowsAsJson = (select: string): string => `(select json_agg(each) from (${select} limit ${ROWS_MAX}) each)`
 
 /** Works for every user, in every version that has JSON. */
 export const SERVER_INFO_QUERY =
@@ -215,7 +172,7 @@ const ESSENTIALS = `(select system_identifier::text from pg_control_system()) as
 const UNLESS_STREAMING = `pg_is_in_recovery() and not exists(select from pg_stat_wal_receiver where status = 'streaming' and received_tli > 0)`
 
 /** The columns that may fail on their own, by their source. */
-const PARTS = {
+export const PARTS = {
   pg_settings: `(select setting from pg_settings where name = 'data_directory') as "dataDirectory",
     ${rowsAsJson(`select name, setting as value, source from pg_settings where name in ${OVERRIDABLE_LIST}`)} as settings`,
   pg_db_role_setting: `${rowsAsJson(OVERRIDES)} as overrides, ${rowsAsJson(DATABASES)} as databases`,
@@ -241,6 +198,7 @@ const PARTS = {
     and (current_setting('archive_mode') = 'always' or (current_setting('archive_mode') = 'on' and not pg_is_in_recovery()))) as "notArchived"`,
   pg_stat_subscription: `${rowsAsJson(STUCK_SUBSCRIPTIONS)} as "stuckSubscriptions"`,
   txid_status: `${rowAsJson(TRANSACTIONS)} as transactions`,
+  pg_stat_get_activity: `${rowAsJson(ACTIVITY)} as activity`,
 } as const
 
 export type StatusPart = keyof typeof PARTS
@@ -409,6 +367,7 @@ export const statusSchema = v.pipe(
         killed: v.nullish(number),
       }),
     ),
+    activity: v.optional(activitySchema),
     stuckSubscriptions: rows(v.object({ name, worker: name })),
     notArchived: v.nullish(name, null),
   }),

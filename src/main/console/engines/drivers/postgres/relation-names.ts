@@ -5,7 +5,7 @@ import { MemberConnection } from '../../connection/member-connection'
 import { openPgConnection } from './connection'
 import type { Locks } from './lock-queues'
 import { queryJson } from './monitoring-connection'
-import { text } from './queries'
+import { text } from './columns'
 
 const TIMEOUT_MS = { poll: 300, lookup: 3_000 } as const
 /** Each refused login is a line in the server's log, so a failure is retained as long as a name. */

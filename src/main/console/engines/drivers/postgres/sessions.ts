@@ -11,7 +11,7 @@ import {
 } from '../../sessions/driver'
 import { quoted } from './connection'
 import type { PostgresControl } from './operations/control'
-import { json, ms, number } from './queries'
+import { json, ms, number } from './columns'
 import { relationNamesQuery, relationNamesSchema } from './relation-names'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so it is called once for each queue. */

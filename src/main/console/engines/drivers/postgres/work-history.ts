@@ -2,6 +2,7 @@
 import type { ClientCounters } from '#core/observation'
 import { countClients } from './client-counters'
 import type { Diagnosis } from './diagnosis'
+import { doReadersRollBack, updateKnownClients, type KnownClients } from './known-clients'
 import type { Status } from './queries'
 import { extendRun, type Run } from './rollbacks'
 import { walEndOf } from './wal-positions'
@@ -23,6 +24,7 @@ export interface WorkHistory {
   readonly workedAtMs: number
   /** Transactions that have aborted while the disk was full. */
   readonly failed: number
+  readonly known: KnownClients
   readonly clients: ClientCounters | undefined
   readonly commits: Run | undefined
   readonly rollbacks: Run | undefined
@@ -47,6 +49,11 @@ export function updateWorkHistory(
   const isWorking = isWritingWal || ((sessions?.workingWrites ?? 0) > 0 && !/:wal/i.test(sessions?.diskEvents ?? ''))
   const isSameDiskWait = !isWorking && sessions?.diskWaitsSinceMs === before.sessions?.diskWaitsSinceMs
   const aborted = transactions?.aborted ?? before.transactions?.aborted ?? 0n
+  const known = updateKnownClients(last?.known, status)
+  const areRollbacksOfReaders = doReadersRollBack(known, status.nowMs)
+  const haveRolledBack = areRollbacksOfReaders
+    ? aborted > (before.transactions?.aborted ?? 0n)
+    : (counters?.rollbacks ?? 0) > (before.counters?.rollbacks ?? Infinity)
   return {
     status,
     firstAtMs: last?.firstAtMs ?? status.nowMs,
@@ -57,13 +64,10 @@ export function updateWorkHistory(
       sessions?.waitsSinceMs === before.sessions?.waitsSinceMs ? (last?.syncWaitAfterMs ?? 0) : status.nowMs,
     diskWaitAfterMs: isSameDiskWait ? (last?.diskWaitAfterMs ?? 0) : status.nowMs,
     workedAtMs: isWorking ? status.nowMs : (last?.workedAtMs ?? 0),
-    clients: countClients(last?.clients, before, status),
+    known,
+    clients: countClients(last?.clients, before, status, areRollbacksOfReaders),
     commits: extendRun(last?.commits, last !== undefined && isByClient === true, status.nowMs),
-    rollbacks: extendRun(
-      last?.rollbacks,
-      (counters?.rollbacks ?? 0) > (before.counters?.rollbacks ?? Infinity),
-      status.nowMs,
-    ),
+    rollbacks: extendRun(last?.rollbacks, haveRolledBack, status.nowMs),
     failed: (last?.failed ?? 0) + (isDiskFull ? Number(aborted - (before.transactions?.aborted ?? aborted)) : 0),
   }
 }

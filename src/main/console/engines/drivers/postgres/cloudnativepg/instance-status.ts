@@ -1,6 +1,7 @@
 /** An instance's `/pg/status`, in the form of the status that SQL yields. Pure. */
 import * as v from 'valibot'
-import { lsn, name, number, STATUS_PARTS, type Status, type StatusPart, type WalSender } from '../queries'
+import { lsn, name, number } from '../columns'
+import { STATUS_PARTS, type Status, type StatusPart, type WalSender } from '../queries'
 import { MANAGER, PORT } from './address'
 import type { ClusterView, Instance } from './cluster'
 import type { MetricsSample } from './instance-metrics'

@@ -1,7 +1,7 @@
 /** The fields of the operator's resources that Quorate keeps. Pure. */
 import * as v from 'valibot'
 import { MEMBERS_MAX } from '#console/engines/limits'
-import { number, text as boundedText } from '../queries'
+import { number, text as boundedText } from '../columns'
 import { CLUSTERS } from './address'
 
 export const API_GROUP = CLUSTERS.group

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { t, type Translations } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
-import { json, rowsAsJson } from '../queries'
+import { json, rowsAsJson } from '../columns'
 import type { PostgresControl } from './control'
 
 /** Databases that have not been read by then count as unchecked. */

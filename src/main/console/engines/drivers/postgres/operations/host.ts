@@ -4,7 +4,7 @@ import type { ControlledService } from '#contract/operation-settings'
 import { shellQuote } from '#main/ssh/shell'
 import { commandFailure } from '#console/operations/command-failure'
 import { OperationError, type ShellResult } from '#console/operations/verb'
-import { lsn } from '../queries'
+import { lsn } from '../columns'
 import type { Named, PgContext } from './server'
 
 export interface Host extends Named {

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { remedy, t } from '#core/base'
 import type { Condition } from '#console/operations/verb'
 import { quoted } from '../connection'
-import { json } from '../queries'
+import { json } from '../columns'
 import type { PostgresControl } from './control'
 import { asking, type Named, type SettingName } from './server'
 

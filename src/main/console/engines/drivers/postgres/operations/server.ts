@@ -6,16 +6,15 @@ import { memberName, OperationError, type ClusterSnapshot, type Context } from '
 import { waitUntil } from '#console/platform/time/wait'
 import { parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../conninfo'
 import { DEFAULT_APPLICATION_NAME } from '../identity'
+import { json, lsn, rowsAsJson } from '../columns'
 import {
   CAPACITY_SETTINGS,
-  json,
-  lsn,
-  rowsAsJson,
   servesStandby,
   STATUS_PARTS,
   statusQuery,
   statusSchema,
   type Status,
+  type StatusPart,
 } from '../queries'
 import { timelineOf, walEndOf } from '../wal-positions'
 import type { PostgresControl } from './control'
@@ -97,9 +96,8 @@ export interface Member extends Named {
   readonly server: Server
 }
 
-const STATUS_QUERY = statusQuery(
-  STATUS_PARTS.filter((part) => part !== 'txid_status' && part !== 'pg_stat_subscription'),
-)
+const OF_POLLS_ONLY: readonly StatusPart[] = ['txid_status', 'pg_stat_subscription', 'pg_stat_get_activity']
+const STATUS_QUERY = statusQuery(STATUS_PARTS.filter((part) => !OF_POLLS_ONLY.includes(part)))
 
 export const readStatus = (control: PostgresControl): Promise<Status> => control.read(STATUS_QUERY, statusSchema)
 

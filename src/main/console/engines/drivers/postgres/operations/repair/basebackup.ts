@@ -4,7 +4,7 @@ import type { Effect } from '#console/operations/effects'
 import type { Target } from '#console/operations/repair/hook'
 import type { CopySize } from '#console/operations/repair/replace-data'
 import { takesSpace } from '#console/operations/repair/steps'
-import { json } from '../../queries'
+import { json } from '../../columns'
 import type { PostgresControl } from '../control'
 import type { OwnFiles } from './own-files'
 

@@ -1,6 +1,6 @@
 /** Where the histories of two servers part. Positions are decimal, since plans store them. Pure. */
 import * as v from 'valibot'
-import { lsn } from '../../queries'
+import { lsn } from '../../columns'
 
 export interface Switch {
   readonly timeline: number
