@@ -103,9 +103,12 @@ export class OpenBucket {
     this.#about = { nodeId, fromMs: BUCKET_MS * Math.floor(atMs / BUCKET_MS), takesWrites }
   }
 
+  isOver(atMs: number): boolean {
+    return atMs < this.#about.fromMs || atMs >= this.#about.fromMs + BUCKET_MS
+  }
+
   covers(atMs: number, takesWrites: boolean): boolean {
-    const { fromMs } = this.#about
-    return atMs >= fromMs && atMs < fromMs + BUCKET_MS && takesWrites === this.#about.takesWrites
+    return !this.isOver(atMs) && takesWrites === this.#about.takesWrites
   }
 
   addWrites(count: number, ms: number): void {

@@ -1,6 +1,6 @@
 /** Divides a member's counters and logged errors into periods, without the console's own requests. */
 import type { ClientCounters } from '../observation'
-import { FAILED_WRITES, type ErrorCount, type Period } from './error-surges'
+import { FAILED_WRITES, SUSPECTED_WRITES, type ErrorCount, type Period } from './error-surges'
 
 /** The first periods are shorter, so that a fault that is older than the console shows soon. */
 const PERIOD = { ms: 2_800, firstMs: 1_400, firstCount: 6 } as const
@@ -16,13 +16,16 @@ export interface OwnRequests {
 export interface LoggedError extends Omit<ErrorCount, 'count'> {
   readonly atMs: number
   readonly key: string
+  /** A pooler gave it, so the request reached no member. */
+  readonly isAtPooler?: boolean
 }
 
 function errorsBetween(before: ClientCounters, now: ClientCounters): Map<string, ErrorCount> {
   const errors = new Map<string, ErrorCount>()
   const rise = (name: 'failedWrites' | 'suspectedWrites'): number => (now[name] ?? NaN) - (before[name] ?? NaN) || 0
-  const failedWrites = Math.max(rise('failedWrites'), rise('suspectedWrites'))
-  if (failedWrites > 0) errors.set(FAILED_WRITES, { kind: 'write', count: failedWrites })
+  const [failed, suspected] = [rise('failedWrites'), rise('suspectedWrites')]
+  if (failed > 0) errors.set(FAILED_WRITES, { kind: 'write', count: failed })
+  if (suspected > 0) errors.set(SUSPECTED_WRITES, { kind: 'write', count: suspected })
   for (const [code, total] of Object.entries(now.errors)) {
     const count = total - (before.errors[code] ?? 0)
     if (count > 0 && errors.size < KEYS_MAX) errors.set(code, { kind: now.kinds?.[code] ?? 'other', code, count })
@@ -65,7 +68,8 @@ export function loggedIn(
 ): Map<string, ErrorCount> {
   const weight = (toMs - fromMs) / (toMs - Math.max(fromMs, readFromMs))
   const counts = new Map<string, ErrorCount>()
-  for (const { atMs, key, kind, code } of errors)
-    if (atMs > fromMs && atMs <= toMs) counts.set(key, { kind, code, count: (counts.get(key)?.count ?? 0) + weight })
+  for (const { atMs, key, kind, code, client } of errors)
+    if (atMs > fromMs && atMs <= toMs)
+      counts.set(key, { kind, code, client, count: (counts.get(key)?.count ?? 0) + weight })
   return new Map([...counts].sort(([, one], [, other]) => other.count - one.count).slice(0, KEYS_MAX))
 }

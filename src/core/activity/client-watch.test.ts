@@ -3,14 +3,16 @@ import { ClientWatch, type LoggedError } from '.'
 import type { ClientWrites } from '../observation'
 
 /** Rates per second. `failed` are known to be writes, and `logged` are failed writes that only the log shows. */
-type Rates = Partial<Record<'writes' | 'failed' | 'other' | 'login' | 'conflict' | 'canary' | 'own' | 'logged', number>>
+type Rates = Partial<
+  Record<'writes' | 'failed' | 'other' | 'rollback' | 'login' | 'conflict' | 'canary' | 'own' | 'logged', number>
+>
 type Phase = readonly [seconds: number, rates: Rates & { isStopped?: true }]
 
-const KINDS = { login: 'login', conflict: 'conflict' } as const
+const KINDS = { login: 'login', conflict: 'conflict', rollback: 'rollback' } as const
 
 /** Polls twice a second from `attachAt` on. Without `logLinesMax`, the log is unreadable. */
 function play(phases: readonly Phase[], { logLinesMax = 0, attachAt = 0, inherited = undefined } = {}) {
-  const watch = new ClientWatch(inherited)
+  const watch = new ClientWatch({ inherited })
   const totals: Rates = {}
   const log: LoggedError[] = []
   const verdicts: (ClientWrites | undefined)[] = []
@@ -24,7 +26,12 @@ function play(phases: readonly Phase[], { logLinesMax = 0, attachAt = 0, inherit
       for (const [name, rate] of Object.entries(rates)) totals[name] = (totals[name] ?? 0) + rate / 2
       while (log.length < total('logged')) log.push({ atMs, key: 'timeout', kind: 'write' })
       if (atMs < 1_000 * attachAt) continue
-      const errors = { other: total('other') + total('own'), login: total('login'), conflict: total('conflict') }
+      const errors = {
+        other: total('other') + total('own'),
+        login: total('login'),
+        conflict: total('conflict'),
+        rollback: total('rollback'),
+      }
       const counters = {
         writes: total('writes') + total('canary'),
         failedWrites: total('failed'),
@@ -37,20 +44,14 @@ function play(phases: readonly Phase[], { logLinesMax = 0, attachAt = 0, inherit
       const readings = ranges.map(({ sinceMs, untilMs }) => {
         const lines = log.filter((each) => each.atMs > sinceMs && each.atMs <= untilMs).slice(-logLinesMax)
         const isTruncated = logLinesMax > 0 && lines.length === logLinesMax
-        return {
-          sinceMs: isTruncated ? lines[0]!.atMs - 500 : sinceMs,
-          untilMs,
-          errors: lines,
-          isTruncated,
-          hasAllErrors: true,
-        }
+        return { sinceMs: isTruncated ? lines[0]!.atMs - 500 : sinceMs, untilMs, errors: lines }
       })
       if (ranges.length > 0) watch.addLog(logLinesMax > 0 ? readings : [])
       reads += ranges.length
       verdicts.push(watch.verdict)
     }
   const failures = verdicts.filter((each, at) => each?.failure && !verdicts[at - 1]?.failure).length
-  return { ...watch.verdict, failures, reads, chart: watch.writesPerSecond }
+  return { ...watch.verdict, failures, reads }
 }
 
 const BUSY: Phase = [60, { writes: 50 }]
@@ -80,6 +81,7 @@ describe.each<[string, Phase[], Rates, object?]>([
   ['a deployment paused the clients first', [BUSY, [90, {}]], { failed: 50 }],
   ['the same fault has just ended', [BUSY, [60, { failed: 50 }], [20, { writes: 50 }]], { failed: 50 }],
   ['only the log has the errors', [BUSY], { logged: 4 }, WITH_LOG],
+  ['the log shows none of the counted errors', [BUSY], { failed: 50 }, WITH_LOG],
   ['the errors flood the log', [BUSY], { logged: 60 }, { logLinesMax: 30 }],
 ])('%s', (_, before, fault, options) => {
   test('the failure is found within 35 s', () => {
@@ -129,7 +131,7 @@ test.each<[string, Phase[], object?]>([
   ],
   ['redeployed clients drop their connections', [BUSY, [4, { other: 100, failed: 20 }], [60, {}]]],
   ['queries are mistyped during a pause', [BUSY, [90, { other: 0.5 }]]],
-  ['readers roll back after a batch job', [BUSY, [400, { other: 50 }]], WITH_LOG],
+  ['readers roll back after a batch job', [BUSY, [400, { rollback: 50 }]]],
   ['an import ignores its duplicates', [BUSY, [90, { conflict: 50 }]]],
   ['the errors are those of the console', [BUSY, [90, { own: 4 }]]],
   ['another console is denied a few requests after a batch job', [[60, { writes: 4 }], ...bursts({}, { other: 16 })]],
@@ -142,14 +144,14 @@ test.each<[string, Phase[], object?]>([
 })
 
 test('a collapse without errors is dated, with the earlier rate and without the canary', () => {
-  const { silence, chart } = play([BUSY, [900, { canary: 0.2 }]])
-  expect([Math.round(silence!.sinceMs / 10_000), silence?.earlierPerSecond, chart]).toEqual([6, 50, 0])
+  const { silence } = play([BUSY, [900, { canary: 0.2 }]])
+  expect([Math.round(silence!.sinceMs / 10_000), silence?.earlierPerSecond]).toEqual([6, 50])
 })
 
 test('the log is read after a collapse, and not while writes go on or stay away', () => {
   expect(play([[600, { writes: 50, failed: 2 }]], WITH_LOG).reads).toBe(0)
   expect(play([BUSY, [15, {}]], WITH_LOG).reads).toBeGreaterThan(0)
-  expect(play([BUSY, [900, {}]], WITH_LOG).reads).toBeLessThan(6)
+  expect(play([BUSY, [900, {}]], WITH_LOG).reads).toBe(play([BUSY, [180, {}]], WITH_LOG).reads)
 })
 
 describe('a console that attaches during the fault', () => {

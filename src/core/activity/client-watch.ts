@@ -1,5 +1,6 @@
-/** Follows the clients of one member: whether errors have replaced their writes, and when its log has to be read. */
+/** Follows the clients of one member: whether errors have replaced their writes. */
 import type { ClientCounters, ClientFailure, ClientWrites } from '../observation'
+import type { ActivityBucket } from './bucket'
 import { loggedIn, PeriodCutter, type LoggedError, type OwnRequests } from './client-periods'
 import {
   areDisplaced,
@@ -10,26 +11,30 @@ import {
   PERIODS,
   rateOf,
   steadyRateOf,
-  sumOf,
   surgesIn,
+  SUSPECTED_WRITES,
   writesIn,
   type ErrorSource,
   type Period,
   type Surge,
 } from './error-surges'
+import { LogReads, type LogRange } from './log-reads'
+import { rounded, sumOf } from './numbers'
+import { failsOneWriter, proofOf, type Evidence, type Proof } from './proof'
+import { WriteLevels } from './write-levels'
+import { isNamedBy, writersBefore } from './writers'
 
-const RETAINED_PERIODS = 100
+/** Beyond `max`, the oldest `dropped` leave only their level of writes. */
+const RETAINED_PERIODS = { max: 110, dropped: 20 } as const
 /** In periods: how long writes must be back, or else the errors gone, since clients that fail often back off. */
 const ENDS_AFTER = { writes: 2, noErrors: 10 } as const
 /** Errors are back to normal below this multiple of their usual rate. */
 const USUAL_FACTOR = 1.5
 const COLLAPSE = { periods: 3, share: 0.4, writesMin: 5 } as const
-/** A suspicion gets `quickCount` reads of the log at the quick interval, and then the slow one. Both are in periods. */
-const LOG_READS = { quick: 2, quickCount: 10, slow: 40, firstLookBackMs: 3_600_000 } as const
 /** A longer pause separates two runs of the same logged error. */
 const RUN_GAP_MS = 30_000
 /** A failed write casts doubt for this long, during the first periods of a watch. */
-const DOUBT = { forMs: 10_000, periods: 12 } as const
+const DOUBT = { forMs: 12_000, periods: 12 } as const
 /** Some engines update their counters of errors only after seconds. */
 const EARLY_PERIODS = 3
 const LIFETIME_WRITES_MIN = 100
@@ -37,31 +42,41 @@ const TOLERATED_MAX = 128
 /** After this long, an idle member is no news, and a time of day is ambiguous. */
 const SILENCE_MS_MAX = 12 * 3_600_000
 
-export interface LogRange {
-  readonly sinceMs: number
-  readonly untilMs: number
-}
-
 /** The range is what the read has covered, which may be less than was asked for. */
 export interface LogReading extends LogRange {
   /** Oldest first. */
   readonly errors: readonly LoggedError[]
-  readonly isTruncated: boolean
-  /** The engine logs every failed statement here. Undefined if the range does not tell. */
-  readonly hasAllErrors: boolean | undefined
 }
 
-interface OpenFailure {
+export interface WatchOptions {
+  /** The member takes no writes, so those that it rejects were sent to the wrong one. */
+  readonly isFollower?: boolean
+  /** The watch of the member that took these writes before. Its healthy past becomes this one's. */
+  readonly predecessor?: ClientWatch | undefined
+  /** What an earlier console last found. It stands until writes are back or the errors are gone. */
+  readonly inherited?: ClientFailure | undefined
+  /** The latest activity of the whole cluster. */
+  readonly activity?: () => readonly ActivityBucket[]
+}
+
+interface Finding {
   readonly surge: Surge
+  /** Undefined if no earlier writes are known. */
+  readonly proof: Proof | undefined
+}
+
+interface OpenFailure extends Finding {
   readonly code: string | undefined
   /** The periods before it. Those of a failure never become the norm. */
   readonly healthy: Period[]
 }
 
-const rounded = (rate: number): number => Number(rate.toPrecision(2))
+const isProven = (finding: Finding | undefined): boolean => finding?.proof === 'writer' || finding?.proof === 'fall'
 
 function failedWritesIn({ counted, ownErrors }: Period): number {
-  const counts = [...counted.values()].map(({ kind, count }) => (kind === 'write' ? count - ownErrors : 0))
+  const counts = [...counted].map(([key, { kind, count }]) =>
+    kind === 'write' && key !== SUSPECTED_WRITES ? count - ownErrors : 0,
+  )
   return Math.max(0, ...counts)
 }
 
@@ -79,50 +94,59 @@ function onsetsIn({ errors, sinceMs }: LogReading): Map<string, number> {
 export class ClientWatch {
   /** Undefined while there is nothing to say. */
   verdict: ClientWrites | undefined
-  writesPerSecond: number | undefined
+  readonly isFollower: boolean
+  readonly #activity: () => readonly ActivityBucket[]
+  readonly #levels: WriteLevels
+  readonly #reads = new LogReads()
   readonly #cutter = new PeriodCutter()
   /** By key: the rate at which an error was seen beside writes. It outlives the periods, as through an idle night. */
   readonly #tolerated = new Map<string, number>()
   readonly #surges: Record<ErrorSource, readonly Surge[]> = { counted: [], logged: [] }
-  #periods: Period[] = []
+  /** New failed writes beside which other writes go on. */
+  readonly #minorSurges: Record<ErrorSource, readonly Surge[]> = { counted: [], logged: [] }
+  #periods: Period[]
   #failure: OpenFailure | undefined
   #isSuspended = false
   #hadCommits: boolean | undefined
-  #reads = { count: 0, periodsAgo: Infinity }
+  #hasSeenWrites = false
   #periodCount = 0
   /** When the log last showed a failed write, which may be before the first poll. */
   #loggedFailureAtMs = -Infinity
   /** From the first reading of the log. */
   #onsets: ReadonlyMap<string, number> | undefined
-  #logHasAllErrors = false
-  #wasLogWhole = false
   #inherited: ClientFailure | undefined
 
-  /** `inherited` is what an earlier watch last found. It stands until writes are back or the errors are gone. */
-  constructor(inherited?: ClientFailure) {
+  constructor({ isFollower = false, predecessor, inherited, activity = () => [] }: WatchOptions = {}) {
+    const past = predecessor ? predecessor.#healthyPeriods : []
+    this.isFollower = isFollower
+    this.#activity = activity
+    this.#periods = past.slice(0, past.findLastIndex(writesIn) + 1).map((each) => ({ ...each }))
+    this.#levels = new WriteLevels(predecessor && predecessor.#levels)
     this.#inherited = inherited
     this.verdict = inherited && { failure: inherited }
   }
 
-  /** Call it with each poll. Returns true if a period has ended. */
-  record(counters: ClientCounters, atMs: number, own: OwnRequests): boolean {
+  /** Call it with each poll. Returns the period that ends with it, if any. */
+  record(counters: ClientCounters, atMs: number, own: OwnRequests): Period | null {
     this.#hadCommits ??= (counters.lifetimeWrites ?? counters.writes) >= LIFETIME_WRITES_MIN
     const period = this.#cutter.add(counters, atMs, own)
-    if (period === null) return false
+    if (period === null) return null
     this.#periodCount += 1
-    this.writesPerSecond = rounded(rateOf([period], writesIn))
-    if (this.#isSuspended) return false
-    if (this.#periods.push(period) > RETAINED_PERIODS) this.#periods.shift()
-    this.#reads.periodsAgo += 1
+    if (this.#isSuspended) return period
+    this.#hasSeenWrites ||= period.writes > 0
+    if (this.#periods.push(period) > RETAINED_PERIODS.max) {
+      const dropped = this.#periods.splice(0, RETAINED_PERIODS.dropped)
+      if (this.#failure === undefined) this.#levels.remember(dropped)
+    }
+    this.#reads.tick()
     this.#judge('counted')
-    return true
+    return period
   }
 
   /** While the cluster itself stops writes, the errors of clients say nothing new, and must not outlast that stop. */
   suspend(isSuspended: boolean): void {
     if (isSuspended && !this.#isSuspended) {
-      const sinceMs = Math.min(...this.#allSurges.map((each) => each.sinceMs))
-      this.#returnTo(this.#failure?.healthy ?? this.#periods.filter(({ toMs }) => toMs <= sinceMs))
+      this.#returnTo(this.#healthyPeriods)
       this.verdict = this.#inherited = undefined
     }
     this.#isSuspended = isSuspended
@@ -130,7 +154,7 @@ export class ClientWatch {
 
   /** True until the first write, or until failing writes would have shown. */
   get isTooEarly(): boolean {
-    return this.#periodCount < EARLY_PERIODS && !this.#periods.some(writesIn)
+    return !this.isFollower && this.#periodCount < EARLY_PERIODS && !this.#hasSeenWrites
   }
 
   /** True for some seconds after writes have fallen steeply. */
@@ -142,39 +166,36 @@ export class ClientWatch {
     )
   }
 
+  /** True if the member takes writes, and they have fallen steeply or none is seen. */
+  get isMissingWrites(): boolean {
+    return !this.isFollower && (this.hasCollapsed || !this.#periods.slice(-COLLAPSE.periods).some(writesIn))
+  }
+
   /** Returns the ranges of the log to read now, oldest first. The caller passes the result to `addLog`. */
   takeLogRanges(): LogRange[] {
     const periods = this.#periods
-    const { hasCollapsed } = this
-    const isSuspect = this.#allSurges.length > 0 || this.#failure !== undefined || this.verdict?.isInDoubt
-    const isIdleFromStart = this.#onsets === undefined && periods.length <= PERIODS.earlier && !periods.some(writesIn)
-    if (hasCollapsed || !isSuspect) this.#reads.count = 0
-    const isQuick = this.#reads.count < LOG_READS.quickCount || this.#failure?.surge.source === 'logged'
-    const isDue = this.#reads.periodsAgo >= (isQuick ? LOG_READS.quick : LOG_READS.slow)
-    if (!isDue || !(hasCollapsed || isSuspect || isIdleFromStart)) return []
-    this.#reads = { count: this.#reads.count + 1, periodsAgo: 0 }
-    const unread = periods.slice(periods.findLastIndex(({ logged }) => logged) + 1).slice(-LOG_READS.slow)
-    const lookBackMs = this.#onsets === undefined ? LOG_READS.firstLookBackMs : 0
-    // A read keeps the newest lines, so a flood would crowd out the time before it.
-    return [unread.slice(0, -PERIODS.recent), unread.slice(-PERIODS.recent)]
-      .filter((part) => part.length > 0)
-      .map((part, at) => ({
-        sinceMs: (part[0]?.fromMs ?? 0) - (at === 0 ? lookBackMs : 0),
-        untilMs: part.at(-1)?.toMs ?? 0,
-      }))
+    const isFirst = this.#onsets === undefined
+    const silentPeriods = this.verdict?.silence ? periods.length - 1 - periods.findLastIndex(writesIn) : 0
+    const reasons = {
+      hasCollapsed: this.hasCollapsed,
+      isSuspect: this.#isSuspect(silentPeriods),
+      needsLog: this.#failure?.surge.source === 'logged',
+      isIdleFromStart: isFirst && !this.isFollower && periods.length <= PERIODS.earlier && !periods.some(writesIn),
+      silentPeriods,
+    }
+    return this.#reads.take(periods, reasons, isFirst)
   }
 
   /** `readings` is empty if the log could not be read. */
   addLog(readings: readonly LogReading[]): void {
-    for (const reading of readings) {
+    for (const { errors, ...range } of readings) {
+      const reading = { ...range, errors: this.isFollower ? errors.filter(({ isAtPooler }) => !isAtPooler) : errors }
       this.#onsets ??= onsetsIn(reading)
       this.#loggedFailureAtMs = reading.errors.findLast(({ kind }) => kind === 'write')?.atMs ?? this.#loggedFailureAtMs
-      this.#logHasAllErrors = reading.hasAllErrors ?? this.#logHasAllErrors
       for (const period of this.#periods)
         if (period.toMs > reading.sinceMs && period.toMs <= reading.untilMs)
           period.logged = loggedIn(period, reading.errors, reading.sinceMs)
     }
-    this.#wasLogWhole = readings.at(-1)?.isTruncated === false
     if (!this.#isSuspended) this.#judge('logged')
   }
 
@@ -182,16 +203,35 @@ export class ClientWatch {
     return [...this.#surges.logged, ...this.#surges.counted]
   }
 
+  get #healthyPeriods(): Period[] {
+    const sinceMs = Math.min(...this.#allSurges.map((each) => each.sinceMs))
+    return this.#failure?.healthy ?? this.#periods.filter(({ toMs }) => toMs <= sinceMs)
+  }
+
+  #isSuspect(silentPeriods: number): boolean {
+    const sinceMs = (this.#periods.at(-1)?.toMs ?? 0) - RUN_GAP_MS
+    return (
+      this.#allSurges.length > 0 ||
+      this.#failure !== undefined ||
+      this.verdict?.isInDoubt === true ||
+      (silentPeriods > 0 && this.#loggedFailureAtMs > sinceMs) ||
+      this.#minorSurges.counted.some((each) => each.isSustained && each.lacksCommits)
+    )
+  }
+
   #judge(source: ErrorSource): void {
     if (this.#failure && this.#hasEnded(this.#failure.surge)) this.#returnTo(this.#failure.healthy)
     else {
-      this.#surges[source] = surgesIn(this.#periods, source).filter((each) => !this.#tolerates(each))
-      if (this.#failure?.surge.earlierRate === undefined) this.#findFailure()
+      const surges = surgesIn(this.#periods, source)
+      this.#surges[source] = surges.filter((each) => !this.#tolerates(each))
+      this.#minorSurges[source] = surges.filter((each) => each.isTolerated && !each.isUsual && each.kind === 'write')
+      if (!isProven(this.#failure)) this.#findFailure()
     }
     if (this.#inherited && this.#hasOutlived(this.#inherited)) this.#inherited = undefined
     const own = this.#failure && this.#describe(this.#failure)
-    const failure = this.#inherited ? { ...this.#inherited, ...own, sinceMs: this.#inherited.sinceMs } : own
-    if (failure) this.verdict = { failure }
+    const inherited = this.#inherited
+    if (inherited) this.verdict = { failure: { ...inherited, ...own, sinceMs: inherited.sinceMs } }
+    else if (own) this.verdict = this.#failure?.proof === 'coincidence' ? { coincidence: own } : { failure: own }
     else this.verdict = this.#isInDoubt() ? { isInDoubt: true } : this.#describeIdleness()
   }
 
@@ -203,7 +243,7 @@ export class ClientWatch {
   /** A watch that begins during a fault must not vouch for writes while it waits for a surge to be sustained. */
   #isInDoubt(): boolean {
     const periods = this.#periods
-    if (this.#periodCount > DOUBT.periods || periods.length < this.#periodCount) return false
+    if (this.#periodCount > DOUBT.periods || periods.length !== this.#periodCount) return false
     const sinceMs = (periods.at(-1)?.toMs ?? 0) - DOUBT.forMs
     const hasFailed =
       this.#loggedFailureAtMs > sinceMs || periods.some((each) => each.toMs > sinceMs && failedWritesIn(each) > 0)
@@ -218,29 +258,49 @@ export class ClientWatch {
     return true
   }
 
+  #evidenceFor({ sinceMs }: Surge, surges: readonly Surge[]): Evidence {
+    const before = this.#periods.filter(({ toMs }) => toMs <= sinceMs)
+    return { ...this.#levels.lowest(before), surges, writers: writersBefore(this.#activity(), sinceMs) }
+  }
+
+  /** A follower rejects every write, so only the question remains whether the client was writing before. */
+  #misdirected(surge: Surge): Finding[] {
+    if (surge.kind !== 'write' || surge.key === SUSPECTED_WRITES) return []
+    const buckets = this.#activity()
+    const trying = buckets.flatMap(({ takesWrites, clients }) => (takesWrites ? [] : clients))
+    const named = surge.client
+      ? [surge.client]
+      : trying.filter(({ writing }) => writing && writing.toMs > surge.sinceMs)
+    const wasWriting = writersBefore(buckets, surge.sinceMs).some((each) => named.some((name) => isNamedBy(each, name)))
+    return [{ surge, proof: surge.earlierRate !== undefined || wasWriting ? 'writer' : undefined }]
+  }
+
+  #findingsOf(surge: Surge): Finding[] {
+    if (this.isFollower) return this.#misdirected(surge)
+    if (surge.earlierRate === undefined) return [{ surge, proof: undefined }]
+    const proof = proofOf(surge, surge.earlierRate, this.#evidenceFor(surge, this.#allSurges))
+    return proof === null ? [] : [{ surge, proof }]
+  }
+
   #findFailure(): void {
     const all = this.#allSurges
-    // A counter may include the rollbacks that clients ask for. A log that has every error knows better.
-    const trustsLog = this.#logHasAllErrors && this.#wasLogWhole
-    const isConfirmed = this.#surges.logged.some(({ kind }) => kind === 'write')
-    const failing = (trustsLog && !isConfirmed ? this.#surges.logged : all).filter((each) => failsWrites(each, all))
-    const felling = failing.filter(({ earlierRate }) => earlierRate !== undefined)
+    const minor = this.#minorSurges.logged
+    const findings = [
+      ...all.filter((each) => failsWrites(each, all)).flatMap((each) => this.#findingsOf(each)),
+      ...minor
+        .filter((each) => each.lacksCommits && failsOneWriter(each, this.#evidenceFor(each, minor)))
+        .map((surge): Finding => ({ surge, proof: 'writer' })),
+    ]
+    const proven = findings.filter(isProven)
     // Other errors may only coincide with the fall of writes.
-    const surge = felling.find(({ kind }) => kind === 'write') ?? felling[0] ?? failing[0]
-    const open = this.#failure?.surge
-    if (surge === undefined) {
-      if (trustsLog && open?.source === 'counted' && this.#surges.logged.length === 0) this.#failure = undefined
-    } else if (
-      open === undefined ||
-      surge.earlierRate !== undefined ||
-      (surge.source === 'logged' && open.source === 'counted')
-    ) {
-      const code = mostTelling(
-        all.filter((each) => each.code),
-        surge,
-      )?.code
-      this.#failure = { surge, code, healthy: this.#periods.filter(({ toMs }) => toMs <= surge.sinceMs) }
-    }
+    const found = proven.find(({ surge }) => surge.kind === 'write') ?? proven[0] ?? findings[0]
+    const open = this.#failure
+    if (found === undefined) return
+    const { surge } = found
+    if (open && !isProven(found) && !(surge.source === 'logged' && open.surge.source === 'counted')) return
+    const coded = [...all, ...minor].filter((each) => each.code)
+    const healthy = this.#periods.filter(({ toMs }) => toMs <= surge.sinceMs)
+    this.#failure = { ...found, code: mostTelling(coded, surge)?.code, healthy }
   }
 
   #areWritesBack(failingRate: number, errorRate: number, earlierRate: number | undefined): boolean {
@@ -253,7 +313,7 @@ export class ClientWatch {
 
   #hasEnded(surge: Surge): boolean {
     return (
-      this.#areWritesBack(surge.writeRate, surge.rate, surge.earlierRate) ||
+      (!surge.isTolerated && this.#areWritesBack(surge.writeRate, surge.rate, surge.earlierRate)) ||
       this.#errorRate(surge, ENDS_AFTER.noErrors) <= USUAL_FACTOR * surge.usualRate
     )
   }
@@ -267,9 +327,10 @@ export class ClientWatch {
     this.#periods = healthy
     this.#failure = undefined
     this.#surges.counted = this.#surges.logged = []
+    this.#minorSurges.counted = this.#minorSurges.logged = []
   }
 
-  #describe({ surge, code }: OpenFailure): ClientFailure {
+  #describe({ surge, code, proof }: OpenFailure): ClientFailure {
     const { key, kind, source, sinceMs, earlierRate, isFromStart } = surge
     const onsetMs = isFromStart && source === 'logged' ? this.#onsets?.get(key) : undefined
     // The latest periods may hold the recovery, which must not lower the severity just before the end.
@@ -281,6 +342,8 @@ export class ClientWatch {
       writesPerSecond: rounded(rateOf(settled, writesIn)),
       ...(earlierRate !== undefined && { earlierPerSecond: rounded(earlierRate) }),
       ...(kind === 'login' && { isOfLogins: true }),
+      ...(proof === 'writer' && { isOfWriter: true }),
+      ...(this.isFollower && { isMisdirected: true }),
       // Conflicts may have been there beside the commits.
       ...(onsetMs !== undefined && key !== FAILED_WRITES && this.#hadCommits && { hadCommits: true }),
     }
@@ -288,7 +351,7 @@ export class ClientWatch {
 
   #describeIdleness(): ClientWrites | undefined {
     const periods = this.#periods
-    if (periods.slice(-PERIODS.recent).some(writesIn)) return undefined
+    if (this.isFollower || periods.slice(-PERIODS.recent).some(writesIn)) return undefined
     const logins = this.#allSurges.filter(({ kind, isSustained }) => kind === 'login' && isSustained)
     const login = logins.find(({ code }) => code) ?? logins[0]
     const failingLogins = login && { errorsPerSecond: rounded(login.rate), ...(login.code && { code: login.code }) }

@@ -1,9 +1,13 @@
 /** Compares a member's errors and writes with their recent rates, whatever its engine. */
 import type { ClientErrorKind } from '../observation'
+import { median, sumOf } from './numbers'
+import type { NamedClient } from './writers'
 
 export interface ErrorCount {
   readonly kind: ClientErrorKind
   readonly code?: string | undefined
+  /** Who got the error, if the log tells. */
+  readonly client?: NamedClient | undefined
   readonly count: number
 }
 
@@ -35,6 +39,10 @@ export interface Surge extends Omit<ErrorCount, 'count'> {
   readonly earlierRate: number | undefined
   /** Writes went on beside these errors, so the errors do not explain a later pause. */
   readonly isTolerated: boolean
+  /** The error was as frequent before. */
+  readonly isUsual: boolean
+  /** Commits have fallen by about as many as fail, and by more than they usually vary. */
+  readonly lacksCommits: boolean
   /** It has outlasted a burst, such as the one that a restarted client causes. */
   readonly isSustained: boolean
   /** Most periods have it, unlike the denied requests of a monitor, which asks now and then. */
@@ -43,8 +51,11 @@ export interface Surge extends Omit<ErrorCount, 'count'> {
   readonly isFromStart: boolean
 }
 
-/** The key of the failed writes that no error code stands for. */
+/** The keys of the failed writes that no error code stands for, and of the errors that may be such writes. */
 export const FAILED_WRITES = ''
+export const SUSPECTED_WRITES = '?'
+
+export const isUncoded = ({ key }: Pick<Surge, 'key'>): boolean => key === FAILED_WRITES || key === SUSPECTED_WRITES
 
 /** In periods: what counts as now, as the time before a surge, and as the same moment. */
 export const PERIODS = { recent: 5, earlier: 20, coincident: 3 } as const
@@ -53,6 +64,8 @@ const SUSTAINED = { errorsMin: 10, periodsMin: 3, forMs: 16_000 } as const
 /** Errors that were there at the first poll have already lasted for an unknown time. */
 const SUSTAINED_FROM_START = { errorsMin: 5, periodsMin: 3, forMs: 4_000 } as const
 const ERRORS_MIN = 3
+/** A fall of commits counts from this many standard errors on, since it is tested again with each period. */
+const STANDARD_ERRORS = 4
 /** Of the periods since the onset. */
 const STEADY_SHARE = 2 / 3
 /** A lesser rise suffices if it makes up for a share of the missing writes, as beside steady duplicate keys. */
@@ -60,14 +73,11 @@ const RISE = { factor: 10, lesserFactor: 2.5, shareOfMissing: 0.25 } as const
 /** A surge reaches back as far as its errors exceed this share of their present rate. No period weighs above `max`. */
 const ONSET = { share: 0.6, max: 3 } as const
 /** Without an earlier rate, only writes below both limits are taken for those of a background job. */
-const BACKGROUND = { rateMax: 2, shareOfErrors: 0.25 } as const
+export const BACKGROUND = { rateMax: 2, shareOfErrors: 0.25 } as const
 /** Errors that may be mistyped queries count from this share of the earlier writes on, within these rates. */
 const UNSPECIFIC = { share: 0.125, rateMin: 0.5, rateMax: 2 } as const
 
 const secondsOf = ({ fromMs, toMs }: Period): number => (toMs - fromMs) / 1_000
-
-export const sumOf = (periods: readonly Period[], count: (period: Period) => number): number =>
-  periods.reduce((sum, each) => sum + count(each), 0)
 
 export const rateOf = (periods: readonly Period[], count: (period: Period) => number): number =>
   sumOf(periods, count) / (sumOf(periods, secondsOf) || 1)
@@ -84,8 +94,7 @@ export function steadyRateOf(periods: readonly Period[]): number | undefined {
   const latest = periods.slice(0, periods.findLastIndex(writesIn) + 1).slice(-PERIODS.earlier)
   const rates = latest.filter(writesIn).map((each) => each.writes / secondsOf(each))
   if (rates.length < STEADY.periodsMin || sumOf(latest, writesIn) < STEADY.writesMin) return undefined
-  const median = rates.sort((one, other) => one - other)[Math.floor(rates.length / 2)] ?? 0
-  return (median * rates.length) / (latest.length - latest.findIndex(writesIn))
+  return (median(rates) * rates.length) / (latest.length - latest.findIndex(writesIn))
 }
 
 /** True if writes have halved and at least a third of all attempts fail, or if hardly any succeeds. */
@@ -111,11 +120,20 @@ function onsetOf(periods: readonly Period[], errors: (period: Period) => number)
   return lowest.index
 }
 
+/** Returns by how much writes have fallen per second, or 0 if chance explains that. */
+function fallBetween(before: readonly Period[], after: readonly Period[]): number {
+  if (Math.min(before.length, after.length) < PERIODS.recent) return 0
+  const squaredError = (periods: readonly Period[]): number =>
+    sumOf(periods, (each) => (rateOf([each], writesIn) - rateOf(periods, writesIn)) ** 2) / periods.length ** 2
+  const fall = rateOf(before, writesIn) - rateOf(after, writesIn)
+  return fall > STANDARD_ERRORS * Math.sqrt(squaredError(before) + squaredError(after)) ? fall : 0
+}
+
 function surgeOf(
   periods: readonly Period[],
   source: ErrorSource,
   key: string,
-  { kind, code }: ErrorCount,
+  { kind, code, client }: ErrorCount,
 ): Surge | null {
   const errors = errorsIn({ source, key })
   const known = periods.filter((each) => each[source])
@@ -135,8 +153,10 @@ function surgeOf(
   const isUsual = rate < usualRate * (makesUp ? RISE.lesserFactor : RISE.factor)
   if (isUsual && steadyRate === 0) return null
 
+  // A write that waits is logged only at its timeout, so such errors are few, and come long after the last commit.
+  const mayBeTimeouts = source === 'logged' && kind === 'write' && key !== FAILED_WRITES && writeRate === 0
   const isCoincident = before
-    .slice(-PERIODS.coincident)
+    .slice(-(mayBeTimeouts ? PERIODS.earlier : PERIODS.coincident))
     .some((each) => rateOf([each], writesIn) > Math.max(2 * writeRate, Math.min(1, steadyRate / 4)))
   const wentOn = settled.map((each) => !areDisplaced(rateOf([each], writesIn), rate, steadyRate))
   const failing = run.filter(errors)
@@ -149,18 +169,21 @@ function surgeOf(
     key,
     kind,
     code,
+    client,
     sinceMs,
     rate,
     usualRate,
     writeRate,
     isFromStart,
+    isUsual,
+    lacksCommits: 2 * fallBetween(before.slice(-PERIODS.earlier), settled) >= rate,
     isSteady: failing.length >= STEADY_SHARE * run.length,
     // After a pause, as for a deployment, only failed writes of a like volume show that the same clients are back.
     earlierRate: hasFallen && (isCoincident || (kind === 'write' && makesUp)) ? steadyRate : undefined,
     isTolerated:
       isUsual || !areDisplaced(writeRate, rate, steadyRate) || wentOn.some((each, at) => each && wentOn[at + 1]),
     isSustained:
-      sumOf(run, errors) >= sustained.errorsMin &&
+      sumOf(run, errors) >= (mayBeTimeouts && lastedMs >= SUSTAINED.forMs ? ERRORS_MIN : sustained.errorsMin) &&
       failing.length >= sustained.periodsMin &&
       lastedMs >= sustained.forMs,
   }
@@ -170,24 +193,32 @@ function surgeOf(
 export function surgesIn(periods: readonly Period[], source: ErrorSource): Surge[] {
   // A slow read of the log trails the counters.
   const known = periods.slice(-2 * PERIODS.recent).filter((each) => each[source])
-  const recent = new Map(known.slice(-PERIODS.coincident).flatMap((each) => [...(each[source] ?? [])]))
+  const recent = new Map(
+    known
+      .slice(-(source === 'logged' ? PERIODS.recent : PERIODS.coincident))
+      .flatMap((each) => [...(each[source] ?? [])]),
+  )
   return [...recent].flatMap(([key, error]) => surgeOf(periods, source, key, error) ?? [])
 }
 
-/** Of the surges that account for about as many errors, returns the one that says most. */
-export function mostTelling(surges: readonly Surge[], main: Surge): Surge | undefined {
-  const alike = surges
-    .filter((each) => each.key !== FAILED_WRITES && each.rate - each.usualRate >= (main.rate - main.usualRate) / 3)
+/** Returns the surges with a code or a message that account for about as many errors as `main`. */
+export const alikeAmong = (surges: readonly Surge[], main: Surge): Surge[] =>
+  surges
+    .filter((each) => !isUncoded(each) && each.rate - each.usualRate >= (main.rate - main.usualRate) / 3)
     // Many clients drop their connection after any error.
     .filter((each) => each.kind !== 'disconnect' || each === main)
-  return alike.find(({ kind }) => kind !== 'other') ?? alike[0]
+
+/** Of the surges that are alike, returns the one that says most. */
+export function mostTelling(surges: readonly Surge[], main: Surge): Surge | undefined {
+  const alike = alikeAmong(surges, main)
+  return alike.find(({ kind }) => kind !== 'other' && kind !== 'rollback') ?? alike[0]
 }
 
-/** True if the surge shows that clients cannot write. `all` are the member's surges. */
+/** True if the surge may be of clients that cannot write. `all` are the member's surges. */
 export function failsWrites(surge: Surge, all: readonly Surge[]): boolean {
   const { kind, key, rate, writeRate, earlierRate, isSustained } = surge
   // MySQL also counts the conflicts that a statement ignores, so conflicts count only among the failed writes.
-  if (!isSustained || kind === 'conflict') return false
+  if (!isSustained || kind === 'conflict' || kind === 'rollback') return false
   // Each process of Quorate provokes a few errors when it looks at a member, and does so just when writes have slowed.
   const isOfClients = surge.isSteady || (kind === 'write' && (surge.source === 'logged' || writeRate === 0))
   if (!isOfClients) return false
@@ -198,5 +229,5 @@ export function failsWrites(surge: Surge, all: readonly Surge[]): boolean {
       rate >= Math.min(UNSPECIFIC.rateMax, Math.max(UNSPECIFIC.rateMin, UNSPECIFIC.share * earlierRate))
     )
   const isDeduplicating = writeRate > 0 && key === FAILED_WRITES && mostTelling(all, surge)?.kind === 'conflict'
-  return kind === 'write' && !isDeduplicating && areDisplaced(writeRate, rate)
+  return kind === 'write' && key !== SUSPECTED_WRITES && !isDeduplicating && areDisplaced(writeRate, rate)
 }

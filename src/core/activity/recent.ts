@@ -25,22 +25,27 @@ export class RecentActivity {
 
   /** Returns the member's open bucket. */
   add(nodeId: string, atMs: number, takesWrites: boolean, sample: ActivitySample): OpenBucket {
-    if (this.#open.get(nodeId)?.covers(atMs, takesWrites) === false) this.close(nodeId)
+    if (this.#open.get(nodeId)?.covers(atMs, takesWrites) === false) this.#close(nodeId)
     const open = this.#open.get(nodeId) ?? new OpenBucket(nodeId, atMs, takesWrites)
     this.#open.set(nodeId, open)
     open.add(sample, atMs)
     return open
   }
 
-  close(nodeId: string): void {
+  /** For a poll that brought nothing. */
+  closeIfOver(nodeId: string, atMs: number): void {
+    if (this.#open.get(nodeId)?.isOver(atMs)) this.#close(nodeId)
+  }
+
+  closeAll(): void {
+    for (const nodeId of this.#open.keys()) this.#close(nodeId)
+  }
+
+  #close(nodeId: string): void {
     const bucket = this.#open.get(nodeId)?.close()
     if (bucket === undefined) return
     this.#open.delete(nodeId)
     this.#closed = [...this.#closed.filter(({ fromMs }) => Math.abs(bucket.fromMs - fromMs) < KEPT_MS), bucket]
     this.#onClosed(bucket)
-  }
-
-  closeAll(): void {
-    for (const nodeId of this.#open.keys()) this.close(nodeId)
   }
 }

@@ -14,6 +14,8 @@ export type ClientErrorKind = 'write' | 'login' | 'conflict' | 'disconnect' | 'r
 export interface ClientCounters {
   /** Completed writes, in the engine's own unit: transactions, requests or documents. */
   readonly writes: number
+  /** It passes writes on to the leader, so it takes them in any role. */
+  readonly forwardsWrites?: true
   /** The engine's metric under which the console charts their rate. */
   readonly chart?: `${string}.${string}`
   /** By error code or counter name. Viewers and receivers see these, so none may be a text that a client chose. */
@@ -41,10 +43,30 @@ export interface ClientFailure {
   readonly hadCommits?: true
   /** The errors are rejected logins. */
   readonly isOfLogins?: true
+  /** The errors are those of a client that was writing. */
+  readonly isOfWriter?: true
+  /** The member is a follower, which rejects every write. */
+  readonly isMisdirected?: true
+}
+
+/** Writes keep taking longer than they did. It names no client, since viewers see it. */
+export interface SlowWrites {
+  /** What they wait for: a standby, another client's lock, or nothing but their own work. */
+  readonly holdup: 'standby' | 'lock' | 'own'
+  readonly sinceMs: number
+  /** An estimate. */
+  readonly latencyMs: number
+  readonly usualMs?: number
+  readonly standbyIds?: readonly string[]
 }
 
 export interface ClientWrites {
   readonly failure?: ClientFailure
+  /** Errors rose as writes fell, and nothing shows that the clients which were writing get them. */
+  readonly coincidence?: ClientFailure
+  readonly slow?: SlowWrites
+  /** The last poll caught a write that was unusually old, so the next ones should come soon. */
+  readonly hasOldWrite?: true
   /** Writes have failed since the first poll and hardly any has succeeded, but it is too early for a `failure`. */
   readonly isInDoubt?: true
   /** The watch has just begun, and has too few samples to tell an idle member from one whose writes all fail. */

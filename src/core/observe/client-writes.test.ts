@@ -32,11 +32,27 @@ test.each([
   ['the threshold is higher', FALLEN, { writeDropShare: 0.95 }, 'warning'],
   ['nothing shows earlier commits', { failure: FAILURE }, {}, 'warning'],
   ['log and counters show earlier commits', { failure: { ...FAILURE, hadCommits: true } }, {}, 'critical'],
+  ['one of several writers fails', { failure: { ...FAILURE, isOfWriter: true } }, {}, 'critical'],
   ['the rule is off', FALLEN, { rulesOff: ['client-writes-failing'] }, undefined],
 ] as const)('the severity if %s', (_, clientWrites, thresholds, severity) => {
   expect(seen(clientWrites, thresholds).issues.find(({ code }) => code === 'client-writes-failing')?.severity).toBe(
     severity,
   )
+})
+
+const SLOW = { sinceMs: NOW - 30_000, latencyMs: 300 }
+
+test.each([
+  [{ coincidence: FALLEN.failure }, {}, [['client-errors-rose', 'warning']], 'watch'],
+  [{ coincidence: FALLEN.failure }, { rulesOff: ['high-latency', 'client-writes-failing'] }, [], 'well'],
+  [{ slow: { ...SLOW, holdup: 'standby', standbyIds: ['n1'] } }, {}, [['writes-slow', 'warning']], 'watch'],
+  [{ slow: { ...SLOW, holdup: 'lock' } }, { slowWaitMs: 500 }, [], 'well'],
+  [{ slow: { ...SLOW, holdup: 'own', usualMs: 5 } }, {}, [['writes-slower', 'info']], 'well'],
+] as const)('%j under %j leaves writes accepted', (clientWrites, thresholds, issues, need) => {
+  const derivation = seen(clientWrites, thresholds)
+  expect(derivation).toMatchObject({ writes: 'accepted', need })
+  expect(derivation.issues.slice(seen({}).issues.length).map(({ code, severity }) => [code, severity])).toEqual(issues)
+  expect(renderMessage(derivation.sentence)).not.toMatch(/[{}]/)
 })
 
 test('a collapse without errors only adds a remark', () => {

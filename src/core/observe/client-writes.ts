@@ -4,9 +4,13 @@
  */
 import type { ClientFailure, ClusterMoment, NodeObservation, Writes } from '../observation'
 import { formatNames, message } from './message-builders'
+import { DEFAULT_LIMITS } from './rules'
+import { slowIssuesOf } from './slow-writes'
+import { joinMessages } from './summary'
 import type { ClusterDerivation, HealthIssue, LocalizedMessage, Thresholds } from './types'
 
 export const CLIENT_WRITES_FAILING = 'client-writes-failing'
+const ERRORS_ROSE = 'client-errors-rose'
 
 type WriteStatus = Pick<ClusterDerivation, 'writes' | 'ownWrites'>
 type Failing = NodeObservation & { readonly failure: ClientFailure }
@@ -17,37 +21,63 @@ export const ownWritesOf = ({ writes, ownWrites }: WriteStatus): Writes => ownWr
 /** True if another fault stops writes, and so explains the errors of clients. */
 export const isStoppedByCluster = (status: WriteStatus): boolean => ['refused', 'partial'].includes(ownWritesOf(status))
 
-const haveAllButStopped = (
-  { writesPerSecond, earlierPerSecond, hadCommits }: ClientFailure,
-  dropShare: number,
-): boolean =>
-  earlierPerSecond === undefined ? hadCommits === true : writesPerSecond <= (1 - dropShare) * earlierPerSecond
+function isCritical({ writesPerSecond, earlierPerSecond, ...failure }: ClientFailure, dropShare: number): boolean {
+  // With no known fall of the total, the client is one of several, or writes to a follower.
+  if (earlierPerSecond === undefined) return (failure.isOfWriter ?? failure.hadCommits) === true
+  return (
+    writesPerSecond <= (1 - dropShare) * earlierPerSecond ||
+    (failure.isOfWriter === true && dropShare <= DEFAULT_LIMITS.writeDropShare)
+  )
+}
+
+const errorsOf = (code: string | undefined, errors: number): LocalizedMessage['parameters'] => ({
+  errorsKey: `client-errors.${code === undefined ? 'uncoded' : 'coded'}`,
+  errors: Number(errors.toPrecision(2)),
+  ...(code !== undefined && { code }),
+})
+
+function coincidenceOf({ clusterId, nodeId, name, clientWrites }: NodeObservation): HealthIssue[] {
+  if (clientWrites?.coincidence === undefined) return []
+  const { code, errorsPerSecond, writesPerSecond: writes, earlierPerSecond: earlier = 0 } = clientWrites.coincidence
+  return [
+    {
+      key: `${ERRORS_ROSE}:${nodeId}`,
+      code: ERRORS_ROSE,
+      severity: 'warning',
+      clusterId,
+      nodeId,
+      by: [nodeId],
+      sentence: message('issue.client-errors-rose', { name, ...errorsOf(code, errorsPerSecond), writes, earlier }),
+      cause: 'cause.client-errors-rose',
+      advice: 'advice.client-errors-rose',
+    },
+  ]
+}
 
 function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Thresholds): HealthIssue {
   const total = (name: keyof ClientFailure & `${string}PerSecond`): number =>
     Number(all.reduce((sum, { failure }) => sum + (failure[name] ?? 0), 0).toPrecision(2))
-  const { code } = first.failure
+  const { code, isMisdirected } = first.failure
   const nodeIds = all.map(({ nodeId }) => nodeId)
   const earlier = total('earlierPerSecond')
-  const hasFallen = earlier > total('writesPerSecond')
+  const hasFallen = !isMisdirected && earlier > total('writesPerSecond')
+  const variant = isMisdirected ? '.misdirected' : ''
   return {
     key: CLIENT_WRITES_FAILING,
     code: CLIENT_WRITES_FAILING,
-    severity: all.some(({ failure }) => haveAllButStopped(failure, writeDropShare)) ? 'critical' : 'warning',
+    severity: all.some(({ failure }) => isCritical(failure, writeDropShare)) ? 'critical' : 'warning',
     clusterId: first.clusterId,
     nodeId: first.nodeId,
     nodeIds,
     by: nodeIds,
-    sentence: message(`issue.client-writes.${hasFallen ? 'fallen' : 'failing'}`, {
+    sentence: message(`issue.client-writes.${isMisdirected ? 'misdirected' : hasFallen ? 'fallen' : 'failing'}`, {
       name: formatNames(all),
-      errorsKey: `client-errors.${code === undefined ? 'uncoded' : 'coded'}`,
-      errors: total('errorsPerSecond'),
+      ...errorsOf(code, total('errorsPerSecond')),
       writes: total('writesPerSecond'),
       ...(hasFallen && { earlier }),
-      ...(code !== undefined && { code }),
     }),
-    cause: 'cause.client-writes',
-    advice: 'advice.client-writes',
+    cause: `cause.client-writes${variant}`,
+    advice: `advice.client-writes${variant}`,
     clientsFailSinceMs: Math.min(...all.map(({ failure }) => failure.sinceMs)),
   }
 }
@@ -58,15 +88,8 @@ function loginNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
     clientWrites?.failingLogins ? { name, ...clientWrites.failingLogins } : [],
   )
   if (rejecting[0] === undefined) return []
-  const { code } = rejecting[0]
-  return [
-    message('clients.logins-failing', {
-      names: formatNames(rejecting),
-      errorsKey: `client-errors.${code === undefined ? 'uncoded' : 'coded'}`,
-      errors: Number(rejecting.reduce((sum, each) => sum + each.errorsPerSecond, 0).toPrecision(2)),
-      ...(code !== undefined && { code }),
-    }),
-  ]
+  const errors = rejecting.reduce((sum, each) => sum + each.errorsPerSecond, 0)
+  return [message('clients.logins-failing', { names: formatNames(rejecting), ...errorsOf(rejecting[0].code, errors) })]
 }
 
 function idleNotes(members: readonly NodeObservation[]): LocalizedMessage[] {
@@ -95,37 +118,71 @@ function withDoubt(derived: ClusterDerivation, members: readonly NodeObservation
   }
 }
 
-export function withClientWrites(
+function withFailure(
   derived: ClusterDerivation,
-  { observations }: ClusterMoment,
+  first: Failing,
+  all: readonly Failing[],
   thresholds: Thresholds,
 ): ClusterDerivation {
-  const { state, topology, writes, need } = derived
-  const members = observations.filter(
-    ({ nodeId, clientWrites }) => clientWrites && topology.nodes.some(({ id, stale }) => id === nodeId && !stale),
-  )
-  if (members.length === 0 || isStoppedByCluster(derived) || (state !== 'quorate' && state !== 'at-risk'))
-    return derived
   const { rest = [], ...headline } = derived.sentence
-  const failing = members.flatMap((each) =>
-    each.clientWrites?.failure ? { ...each, failure: each.clientWrites.failure } : [],
-  )
-  const doubted = members.filter(({ clientWrites }) => clientWrites?.isInDoubt)
-  const isOff = thresholds.rulesOff?.includes(CLIENT_WRITES_FAILING)
-  if (failing.length === 0 && doubted.length > 0 && !isOff) return withDoubt(derived, doubted)
-  if (failing[0] === undefined || isOff)
-    return { ...derived, sentence: { ...headline, rest: [...rest, ...idleNotes(members)] } }
-  const issue = issueOf(failing[0], failing, thresholds)
+  const alike = all.filter(({ failure }) => failure.isMisdirected === first.failure.isMisdirected)
+  const issue = issueOf(first, alike, thresholds)
   const others = rest.filter(({ key }) => key !== 'writes.confirmed')
   return {
     ...derived,
     writes: 'partial',
-    ownWrites: writes,
-    need: issue.severity === 'critical' || need === 'needs-you' ? 'needs-you' : 'watch',
+    ownWrites: derived.writes,
+    need: issue.severity === 'critical' || derived.need === 'needs-you' ? 'needs-you' : 'watch',
     issues: issue.severity === 'critical' ? [issue, ...derived.issues] : [...derived.issues, issue],
     sentence:
       headline.key === 'writes.split'
         ? { ...headline, rest: [...others, issue.sentence] }
         : { ...message('writes.clients-failing'), rest: [issue.sentence, ...others] },
   }
+}
+
+/** Adds issues that leave the state of writes as it is. */
+function withSideIssues(
+  derived: ClusterDerivation,
+  issues: readonly HealthIssue[],
+  { rulesOff }: Thresholds,
+): ClusterDerivation {
+  const active = issues.filter(({ code }) => !rulesOff?.includes(code))
+  const warnings = active.filter(({ severity }) => severity !== 'info')
+  if (active.length === 0) return derived
+  return {
+    ...derived,
+    need: derived.need === 'well' && warnings.length > 0 ? 'watch' : derived.need,
+    issues: [...derived.issues, ...active],
+    sentence: joinMessages(derived.sentence, ...active.map(({ sentence }) => sentence)),
+  }
+}
+
+export function withClientWrites(
+  derived: ClusterDerivation,
+  { observations }: ClusterMoment,
+  thresholds: Thresholds,
+): ClusterDerivation {
+  const { state, topology } = derived
+  const members = observations.filter(
+    ({ nodeId, clientWrites }) => clientWrites && topology.nodes.some(({ id, stale }) => id === nodeId && !stale),
+  )
+  if (members.length === 0 || isStoppedByCluster(derived) || (state !== 'quorate' && state !== 'at-risk'))
+    return derived
+  const watched = thresholds.rulesOff?.includes(CLIENT_WRITES_FAILING) ? [] : members
+  const failing = watched.flatMap((each) =>
+    each.clientWrites?.failure ? { ...each, failure: each.clientWrites.failure } : [],
+  )
+  const first = failing.find(({ failure }) => isCritical(failure, thresholds.writeDropShare)) ?? failing[0]
+  const sideIssues = [
+    ...members.flatMap((each) => slowIssuesOf(each, derived, thresholds)),
+    ...watched.flatMap(coincidenceOf),
+  ]
+  if (first) return withFailure(withSideIssues(derived, sideIssues, thresholds), first, failing, thresholds)
+  const doubted = watched.filter(({ clientWrites }) => clientWrites?.isInDoubt)
+  const judged =
+    doubted.length > 0
+      ? withDoubt(derived, doubted)
+      : { ...derived, sentence: joinMessages(derived.sentence, ...idleNotes(members)) }
+  return withSideIssues(judged, sideIssues, thresholds)
 }

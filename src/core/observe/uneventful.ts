@@ -42,7 +42,7 @@ const MEASUREMENTS = {
   isUntimed: ignored,
   latencyLimitMs: gauge,
   canary: { atMs: gauge, latencyMs: gauge },
-  // A failure makes the observation suspect.
+  // A finding makes the observation suspect.
   clientWrites: ignored,
   progress: { committedAtMs: gauge, limits: { usage: { used: gauge } } },
   persistence: { unsavedChanges: gauge, logBytes: gauge, keys: gauge },
@@ -91,6 +91,7 @@ function isTolerated(before: unknown, after: unknown, tolerance: Tolerance | und
 const isSuspect = ({ reachability, progress, clientWrites, peerStatus = {}, groups }: NodeObservation): boolean =>
   reachability !== 'ok' ||
   (progress?.hasObstacle ?? progress?.findings ?? clientWrites?.failure) !== undefined ||
+  (clientWrites?.coincidence ?? clientWrites?.slow ?? clientWrites?.hasOldWrite) !== undefined ||
   Object.values(peerStatus).includes('down') ||
   groups.some(({ shard }) => shard !== undefined)
 

@@ -17,7 +17,7 @@ async function read(...texts: string[]) {
     { ...SOURCE, program: 'postgres', format: LOGS },
     { ...SOURCE, ...RANGE, grep: '', limit: 9 },
   )
-  return logReadingOf({ entries, sources: [SOURCE] }, RANGE, LOGS)
+  return logReadingOf({ entries, sources: [SOURCE] }, RANGE, () => undefined)
 }
 
 test.each([
@@ -30,9 +30,11 @@ test.each([
   expect((await read(...lines))?.errors.map(({ kind, code }) => [kind, code])).toEqual(expected)
 })
 
-test('a log that continues in another file refutes no counter', async () => {
-  expect((await read('LOG:  checkpoint complete'))?.hasAllErrors).toBe(true)
-  expect((await read('LOG:  redirecting log output to logging collector process'))?.hasAllErrors).toBe(false)
+test.each([
+  ['FATAL:  password authentication failed for user "cron"', { user: 'cron' }],
+  ['ERROR:  division by zero', undefined],
+])('the client of %j', async (line, client) => {
+  expect((await read(line))?.errors.map((each) => each.client)).toEqual([client])
 })
 
 test('the errors of clients are no downtime of the cluster', () => {

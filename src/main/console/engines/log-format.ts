@@ -1,5 +1,5 @@
 /** What a driver says about its engine's log, and the parsers that engines share. Times are the reader's concern. */
-import type { LogEntry, LogSeverity } from '#contract/logs'
+import type { LogSeverity } from '#contract/logs'
 import type { Quoting } from '#core/base'
 import type { LogLine } from '../hosts/places/log-source'
 
@@ -33,8 +33,6 @@ export interface EngineLogs<Control = unknown> {
   redactField?(name: string, value: string, fields: Readonly<Record<string, string>>, code: string | null): string
   /** The text ends within a client's text, so the next line continues it, whatever that looks like. */
   isUnfinished?(text: string): boolean
-  /** Whether the log with these entries gets every error that a client is given. Undefined if they do not tell. */
-  hasAllErrors?(entries: readonly LogEntry[]): boolean | undefined
   /** Reads the log that a running member serves, oldest first. The range is on its clock. */
   serve?(
     control: Control,

@@ -1,10 +1,10 @@
 /**
- * Watches the clients of each member that takes writes, and reads its log when their writes collapse. The verdict is
- * added to the observations, so that history replays it.
+ * Watches the clients of each cluster, and reads its logs when their writes collapse. The verdicts are added to the
+ * observations, so that history replays them.
  */
+import { ClusterClients, type ActivityBucket, type LogRange, type LogReading, type WatchedMember } from '#core/activity'
 import { isDown, type NodeObservation, type ProgressFacts } from '#core/observation'
 import { isStoppedByCluster, type ClusterDerivation } from '#core/observe'
-import { ClientWatch, RecentActivity, type ActivityBucket, type LogRange, type LogReading } from '#core/activity'
 import { takesWrites } from '#core/progress'
 import { entryOf } from '#core/progress/sample'
 import { createTopic } from '#wire/topic'
@@ -14,11 +14,6 @@ import type { Logs } from '../logs'
 import { logReadingOf } from './log-reading'
 import type { OpenFailures } from './open-failures'
 
-/** A verdict stands this long while a responding member reports no counters. */
-const UNREAD_MS_MAX = 10_000
-/** After a longer gap between two polls, earlier rates say nothing of the present. */
-const GAP_MS_MAX = 300_000
-
 interface Ports {
   readonly logs: Pick<Logs, 'read'>
   readonly hosts: Pick<MemberHosts, 'placesOf'>
@@ -27,20 +22,20 @@ interface Ports {
   readonly inBackground: (work: () => Promise<void>) => unknown
 }
 
-interface Member {
-  readonly watch: ClientWatch
-  readonly chart: string | undefined
-  countedAtMs: number
-  isReading: boolean
+/** Where every member takes writes, each has a baseline of its own. */
+function seatOf({ nodeId, groups }: NodeObservation, { clients }: ProgressFacts): string | null {
+  if (clients?.forwardsWrites) return nodeId
+  const led = groups.find(takesWrites)
+  if (led === undefined) return null
+  return led.leaderId === nodeId && led.rule !== 'last-view' ? led.groupId : nodeId
 }
 
 export class ClientErrors {
   /** Each bucket of activity, once it is complete. */
   readonly buckets = createTopic<{ readonly clusterId: string; readonly bucket: ActivityBucket }>()
   readonly #ports: Ports
-  readonly #activity = new Map<string, RecentActivity>()
-  /** By cluster, then by member. */
-  readonly #members = new Map<string, Map<string, Member>>()
+  readonly #clusters = new Map<string, ClusterClients>()
+  readonly #reading = new Set<WatchedMember>()
   readonly #closing = new AbortController()
 
   constructor(ports: Ports) {
@@ -48,96 +43,108 @@ export class ClientErrors {
   }
 
   /** Call it with the result of every poll. */
-  record(observation: NodeObservation, { clients, activity, requests = [] }: ProgressFacts = {}): void {
+  record(observation: NodeObservation, facts: ProgressFacts = {}): void {
     const { clusterId, nodeId, atMs, reachability } = observation
-    const members = entryOf(this.#members, clusterId, () => new Map<string, Member>())
-    const gapMs = atMs - (members.get(nodeId)?.countedAtMs ?? atMs)
-    const gapMsMax = clients === undefined && reachability === 'ok' ? UNREAD_MS_MAX : GAP_MS_MAX
-    if (isDown(reachability) || gapMs < 0 || gapMs > gapMsMax) members.delete(nodeId)
-    const isWriter = observation.groups.some(takesWrites)
-    const recent = entryOf(
-      this.#activity,
-      clusterId,
-      () => new RecentActivity((bucket) => this.buckets.publish({ clusterId, bucket })),
-    )
-    const bucket = (clients ?? activity) && recent.add(nodeId, atMs, isWriter, activity ?? {})
-    if (bucket === undefined) recent.close(nodeId)
-    if (clients === undefined || (!isWriter && clients.writes === 0)) return
-    const member = entryOf(members, nodeId, (): Member => ({
-      watch: new ClientWatch(this.#ports.failures.take(observation)),
-      chart: clients.chart,
-      countedAtMs: atMs,
-      isReading: false,
-    }))
-    member.countedAtMs = atMs
-    this.#ports.failures.note(observation, member.watch.verdict?.failure)
+    const cluster = this.#clientsOf(clusterId)
     const canary = this.#ports.engines.canaries.writerOf(clusterId)
-    const { writes = 0, errors = 0 } = canary?.takeRequests(nodeId) ?? {}
-    const failedPolls = requests.filter(({ error }) => error !== null).length
-    if (!member.watch.record(clients, atMs, { writes, errors: errors + failedPolls })) return
-    bucket?.addWrites(3 * (member.watch.writesPerSecond ?? 0), 3_000)
-    if (member.watch.hasCollapsed) canary?.reconnectSoon()
-    const ranges = member.isReading ? [] : member.watch.takeLogRanges()
-    if (ranges.length > 0) this.#ports.inBackground(() => this.#readLog(observation, member, ranges))
+    const { writes = 0, errors = 0 } = (facts.clients && canary?.takeRequests(nodeId)) ?? {}
+    const ended = cluster.record({
+      nodeId,
+      atMs,
+      state: reachability === 'ok' ? 'responding' : isDown(reachability) ? 'down' : 'silent',
+      seat: seatOf(observation, facts),
+      counters: facts.clients,
+      activity: facts.activity,
+      own: { writes, errors: errors + (facts.requests ?? []).filter(({ error }) => error !== null).length },
+    })
+    if (facts.clients) this.#ports.failures.note(observation, cluster.members.get(nodeId)?.watch.verdict?.failure)
+    if (ended === undefined) return
+    if (ended.watch.hasCollapsed && !ended.watch.isFollower) canary?.reconnectSoon()
+    const ranges = this.#reading.has(ended) ? [] : ended.watch.takeLogRanges()
+    if (ranges.length > 0) this.#ports.inBackground(() => this.#readLogs(clusterId, ended, ranges))
   }
 
   observe(derivation: ClusterDerivation): void {
-    const members = this.#members.get(derivation.clusterId)
-    for (const [nodeId, { watch, countedAtMs }] of members ?? []) {
-      watch.suspend(isStoppedByCluster(derivation))
-      if (derivation.atMs - countedAtMs > GAP_MS_MAX) members?.delete(nodeId)
-    }
+    const cluster = this.#clusters.get(derivation.clusterId)
+    for (const { watch } of cluster?.members.values() ?? []) watch.suspend(isStoppedByCluster(derivation))
+    cluster?.expire(derivation.atMs)
   }
 
   annotate(observation: NodeObservation): NodeObservation {
-    const member = this.#members.get(observation.clusterId)?.get(observation.nodeId)
-    if (member === undefined || observation.reachability !== 'ok') return observation
-    const { verdict, writesPerSecond, isTooEarly } = member.watch
-    return {
-      ...observation,
-      ...(member.chart &&
-        writesPerSecond !== undefined && { metrics: { ...observation.metrics, [member.chart]: writesPerSecond } }),
-      ...(isTooEarly && { clientWrites: { isTooEarly } }),
-      ...(verdict && { clientWrites: verdict }),
-    }
+    const cluster = this.#clusters.get(observation.clusterId)
+    if (cluster === undefined || observation.reachability !== 'ok') return observation
+    const { chart, writesPerSecond } = cluster.members.get(observation.nodeId) ?? {}
+    const clientWrites = cluster.verdictOn(observation.nodeId)
+    const metrics = chart && writesPerSecond !== undefined && { ...observation.metrics, [chart]: writesPerSecond }
+    if (!metrics && !clientWrites) return observation
+    return { ...observation, ...(metrics && { metrics }), ...(clientWrites && { clientWrites }) }
   }
 
   /** The buckets of the last minutes, also those that are not complete yet. */
   recentActivity(clusterId: string): ActivityBucket[] {
-    return this.#activity.get(clusterId)?.all ?? []
+    return this.#clusters.get(clusterId)?.activity.all ?? []
   }
 
   isInDoubt(clusterId: string): boolean {
-    return [...(this.#members.get(clusterId)?.values() ?? [])].some(({ watch }) => watch.verdict?.isInDoubt)
+    return this.#clusters.get(clusterId)?.isInDoubt ?? false
   }
 
   forget(clusterId: string): void {
-    this.#members.delete(clusterId)
-    this.#activity.delete(clusterId)
+    this.#clusters.delete(clusterId)
     this.#ports.failures.forget(clusterId)
   }
 
   close(): void {
     this.#closing.abort()
-    for (const each of this.#activity.values()) each.closeAll()
+    for (const { activity } of this.#clusters.values()) activity.closeAll()
   }
 
-  async #readLog({ clusterId, nodeId }: NodeObservation, member: Member, ranges: readonly LogRange[]): Promise<void> {
-    const { logs, hosts, engines } = this.#ports
-    member.isReading = true
+  #clientsOf(clusterId: string): ClusterClients {
+    return entryOf(
+      this.#clusters,
+      clusterId,
+      () =>
+        new ClusterClients({
+          onBucket: (bucket) => this.buckets.publish({ clusterId, bucket }),
+          inheritedFailure: (poll) => this.#ports.failures.take({ ...poll, clusterId }),
+        }),
+    )
+  }
+
+  /** The writes that a leader misses may fail at a follower, or at a pooler on any member's host. */
+  async #readLogs(clusterId: string, member: WatchedMember, ranges: readonly LogRange[]): Promise<void> {
+    const members = [...(this.#clusters.get(clusterId)?.members.values() ?? [])]
+    const followers = member.watch.isMissingWrites ? members.filter(({ watch }) => watch.isFollower) : []
+    this.#reading.add(member)
     try {
-      const format = (await engines.engineOf(clusterId)?.loadLogs?.())?.LOGS
-      if (format?.serve === undefined && hosts.placesOf(clusterId, nodeId).length === 0) return member.watch.addLog([])
-      const readings: LogReading[] = []
-      for (const range of ranges) {
-        const excerpt = await logs.read({ clusterId, nodeId, ...range, skipsKernel: true }, this.#closing.signal)
-        const reading = logReadingOf(excerpt, range, format)
-        if (reading === null) break
-        readings.push(reading)
-      }
-      member.watch.addLog(readings.length === ranges.length ? readings : [])
+      const read = ({ nodeId }: WatchedMember): Promise<LogReading[]> => this.#readLog(clusterId, nodeId, ranges)
+      const [own, ofFollowers] = await Promise.all([read(member), Promise.all(followers.map(read))])
+      for (const [at, { watch }] of followers.entries()) watch.addLog(ofFollowers[at] ?? [])
+      const atPoolers = (at: number): LogReading['errors'] =>
+        ofFollowers.flatMap((readings) => readings[at]?.errors.filter(({ isAtPooler }) => isAtPooler) ?? [])
+      member.watch.addLog(
+        own.map((each, at) => ({
+          ...each,
+          errors: [...each.errors, ...atPoolers(at)].sort((one, other) => one.atMs - other.atMs),
+        })),
+      )
     } finally {
-      member.isReading = false
+      this.#reading.delete(member)
     }
+  }
+
+  /** Returns a reading for each range, or none. */
+  async #readLog(clusterId: string, nodeId: string, ranges: readonly LogRange[]): Promise<LogReading[]> {
+    const { logs, hosts, engines } = this.#ports
+    const format = (await engines.engineOf(clusterId)?.loadLogs?.())?.LOGS
+    if (format?.serve === undefined && hosts.placesOf(clusterId, nodeId).length === 0) return []
+    const readings: LogReading[] = []
+    for (const range of ranges) {
+      const excerpt = await logs.read({ clusterId, nodeId, ...range, skipsKernel: true }, this.#closing.signal)
+      const reading = logReadingOf(excerpt, range, (pid) => this.#clusters.get(clusterId)?.clientOf(nodeId, pid))
+      if (reading === null) return []
+      readings.push(reading)
+    }
+    return readings
   }
 }

@@ -18,6 +18,8 @@ const storedSchema = v.object({
     earlierPerSecond: v.exactOptional(v.number()),
     hadCommits: v.exactOptional(v.literal(true)),
     isOfLogins: v.exactOptional(v.literal(true)),
+    isOfWriter: v.exactOptional(v.literal(true)),
+    isMisdirected: v.exactOptional(v.literal(true)),
   }),
 })
 

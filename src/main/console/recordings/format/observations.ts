@@ -187,13 +187,17 @@ const progress = fields(
   },
 )
 
+const clientFailure = fields(
+  { sinceMs: time, ...all(number, 'errorsPerSecond', 'writesPerSecond') },
+  { code: term, earlierPerSecond: number, ...all(flag, 'hadCommits', 'isOfLogins', 'isOfWriter', 'isMisdirected') },
+)
+
 const clientWrites = fields(
   {},
   {
-    failure: fields(
-      { sinceMs: time, ...all(number, 'errorsPerSecond', 'writesPerSecond') },
-      { code: term, earlierPerSecond: number, hadCommits: flag, isOfLogins: flag },
-    ),
+    ...all(clientFailure, 'failure', 'coincidence'),
+    slow: fields({ holdup: code, sinceMs: time, latencyMs: number }, { usualMs: number, standbyIds: v.array(id) }),
+    hasOldWrite: flag,
     silence: fields({ sinceMs: time, earlierPerSecond: number }),
     failingLogins: fields({ errorsPerSecond: number }, { code: term }),
     isInDoubt: flag,

@@ -11,6 +11,7 @@ function kindOf(code: string): ClientErrorKind {
 export const clientCountersOf = ({ confirmed = 0, errors }: Metrics): ClientCounters => ({
   chart: 'etcd.writes',
   writes: confirmed,
+  forwardsWrites: true,
   errors,
   kinds: Object.fromEntries(Object.keys(errors).map((code) => [code, kindOf(code)])),
 })

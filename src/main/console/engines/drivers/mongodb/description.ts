@@ -44,6 +44,7 @@ export const MONGODB: EngineSpec = {
   canaryTarget: `${CANARY.database}.${CANARY.collection}`,
   sharedRules: [
     'client-writes-failing',
+    'writes-slow',
     'quorum-lost',
     'no-leader',
     'members-disagree',

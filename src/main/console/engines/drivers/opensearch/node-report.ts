@@ -234,7 +234,11 @@ export class NodeReporter {
         ...(fetched && { ageMs: performance.now() - fetched.requestedAtMs }),
         ...(counters.indexed + counters.rejected >= 0 && {
           commits: counters.indexed,
-          clients: { writes: counters.indexed, errors: { index_failed: stats.indices?.indexing?.index_failed ?? NaN } },
+          clients: {
+            writes: counters.indexed,
+            forwardsWrites: true,
+            errors: { index_failed: stats.indices?.indexing?.index_failed ?? NaN },
+          },
           failedWrites: {
             total: counters.rejected,
             isCauseGone: stats.thread_pool?.write?.queue === 0,

@@ -121,9 +121,5 @@ const csv: LogParser = (text) => {
 
 export const LOGS: EngineLogs = {
   parsers: [json, csv, plain],
-  hasAllErrors(entries) {
-    const last = entries.findLast((each) => each.program === program && each.severity !== null)
-    return last && !/^(redirecting|ending) log output/.test(last.message)
-  },
   isUnfinished: (text) => CSV.test(text) && text.split('"').length % 2 === 0,
 }

@@ -40,6 +40,7 @@ export const REDIS: EngineSpec = {
   canaryTarget: CANARY.key,
   sharedRules: [
     'client-writes-failing',
+    'writes-slow',
     'quorum-lost',
     'no-leader',
     'members-disagree',

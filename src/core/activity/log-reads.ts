@@ -1,0 +1,51 @@
+/** When a member's log is worth reading for the errors of its clients, and which part. */
+import { PERIODS, type Period } from './error-surges'
+
+/** A suspicion gets `quickCount` reads at the quick interval, and then the slow one. Intervals are in periods. */
+const READS = { quick: 2, quickCount: 10, slow: 40, firstLookBackMs: 3_600_000 } as const
+/** A client that waits is logged only at its timeout, so silence gets reads at these periods after the last write. */
+const IN_SILENCE = [12, 24, 48]
+
+export interface LogRange {
+  readonly sinceMs: number
+  readonly untilMs: number
+}
+
+export interface Reasons {
+  readonly hasCollapsed: boolean
+  readonly isSuspect: boolean
+  /** Only the log shows when the open failure ends. */
+  readonly needsLog: boolean
+  /** No write has been seen, and the log has not been read yet. */
+  readonly isIdleFromStart: boolean
+  /** Since steady writes have ended; 0 if they have not. */
+  readonly silentPeriods: number
+}
+
+export class LogReads {
+  #count = 0
+  #periodsAgo = Infinity
+
+  /** Call it at the end of each period. */
+  tick(): void {
+    this.#periodsAgo += 1
+  }
+
+  /** Returns the ranges to read now, oldest first. `isFirst` adds the hour before. */
+  take(periods: readonly Period[], reasons: Reasons, isFirst: boolean): LogRange[] {
+    const { hasCollapsed, isSuspect, needsLog, isIdleFromStart, silentPeriods } = reasons
+    if (hasCollapsed || !isSuspect) this.#count = 0
+    const isDue = this.#periodsAgo >= (this.#count < READS.quickCount || needsLog ? READS.quick : READS.slow)
+    if (!isDue || !(hasCollapsed || isSuspect || isIdleFromStart || IN_SILENCE.includes(silentPeriods))) return []
+    this.#count += 1
+    this.#periodsAgo = 0
+    const unread = periods.slice(periods.findLastIndex(({ logged }) => logged) + 1).slice(-READS.slow)
+    // A read keeps the newest lines, so a flood would crowd out the time before it.
+    return [unread.slice(0, -PERIODS.recent), unread.slice(-PERIODS.recent)]
+      .filter((part) => part.length > 0)
+      .map((part, at) => ({
+        sinceMs: (part[0]?.fromMs ?? 0) - (at === 0 && isFirst ? READS.firstLookBackMs : 0),
+        untilMs: part.at(-1)?.toMs ?? 0,
+      }))
+  }
+}

@@ -1,0 +1,39 @@
+/** The issue of writes that keep being slow. They succeed, so it is never critical. */
+import type { NodeObservation } from '../observation'
+import { formatNames, message } from './message-builders'
+import type { ClusterDerivation, HealthIssue, Thresholds } from './types'
+
+export function slowIssuesOf(
+  { clusterId, nodeId, name, clientWrites, progress }: NodeObservation,
+  { topology }: ClusterDerivation,
+  { slowWaitMs, slowWriteMs }: Thresholds,
+): HealthIssue[] {
+  // Writes that wait for long have an issue of their own.
+  if (clientWrites?.slow === undefined || progress?.findings?.some(({ count, stops }) => count ?? stops)) return []
+  const { holdup, latencyMs, usualMs, standbyIds = [] } = clientWrites.slow
+  const limit = holdup === 'own' ? slowWriteMs : slowWaitMs
+  if (latencyMs < limit) return []
+  const code = holdup === 'own' ? 'writes-slower' : 'writes-slow'
+  const topic = holdup === 'own' ? code : `${code}.${holdup}`
+  const standbys = standbyIds.flatMap((standbyId) => topology.nodes.find(({ id }) => id === standbyId) ?? [])
+  return [
+    {
+      key: `${code}:${nodeId}`,
+      code,
+      severity: holdup === 'own' ? 'info' : 'warning',
+      clusterId,
+      nodeId,
+      by: [nodeId],
+      sentence: message(holdup === 'standby' && standbys.length === 0 ? `issue.${code}.unnamed` : `issue.${topic}`, {
+        name,
+        speedKey: `write-speed.${usualMs === undefined ? 'plain' : 'compared'}`,
+        latencyMs,
+        ...(usualMs !== undefined && { usualMs }),
+        ...(standbys.length > 0 && { standbys: formatNames(standbys) }),
+      }),
+      cause: `cause.${topic}`,
+      advice: `advice.${topic}`,
+      measure: { value: latencyMs, limit, unit: 'ms' },
+    },
+  ]
+}
