@@ -156,6 +156,8 @@ function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPr
 
 /** These causes say that a process ended or gave errors, but not why. */
 const UNEXPLAINED_KINDS = ['gone', 'exited', 'start-failed', 'client-writes-failing']
+/** By the kind of a cause: the links of the quotations that add to it. */
+const DETAILING_LINKS: Readonly<Record<string, readonly string[]>> = { crashed: ['start', 'end'], lag: ['replicas'] }
 const QUOTED_CHARACTERS_MAX = 240
 
 /** Returns the quotation that stands in for an unknown cause. Only one with a link to the symptom does. */
@@ -175,9 +177,9 @@ function causeContent(cause: JudgedCause | null, evidence: Evidence | null | und
   const line = causeQuotation(cause, evidence)
   if (line?.link)
     return { value: quoted(line), detail: message(`field.cause.link.${line.link}`, { name: line.member }) }
-  const lastWords =
-    cause?.kind === 'crashed' && newMessages(evidence).find(({ link }) => link === 'start' || link === 'end')
-  return { value: cause?.sentence ?? message('field.unknown'), ...(lastWords && { detail: quoted(lastWords) }) }
+  const links = DETAILING_LINKS[cause?.kind ?? '']
+  const detail = links && newMessages(evidence).find(({ link }) => link && links.includes(link))
+  return { value: cause?.sentence ?? message('field.unknown'), ...(detail && { detail: quoted(detail) }) }
 }
 
 /** Always the same four, in the order in which they are shown. With `evidence`, the cause may quote a log. */

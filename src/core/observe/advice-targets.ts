@@ -20,7 +20,7 @@ export const ADVICE_TARGETS = {
   ],
   'cluster-settings': ['advice.attach-source', 'advice.canary.failed', 'advice.unsupported'],
   health: ['advice.anomaly', 'advice.check-load', 'advice.steady-leader'],
-  replication: ['advice.check-follower', 'advice.compare-standbys', 'advice.ineligible.lag'],
+  replication: ['advice.check-follower', 'advice.compare-standbys', 'advice.ineligible.lag', 'advice.lag'],
   consumers: [],
   consensus: ['advice.compare-matrix'],
   readiness: ['advice.runs-out', 'advice.backup-overdue', 'advice.not-ready'],

@@ -21,6 +21,7 @@ import {
 import type { DerivationState } from './derivation-state'
 import { duplicatesOf, withoutDuplicates } from './duplicates'
 import { withoutSupersededIssues } from './engine-issues'
+import { withLagStages } from './lag-stage'
 import { multiGroupSummary } from './multi-group-summary'
 import { groupMomentOf, type GroupRanking, type GroupRow, type Placement, type GroupVerdict } from './group-table'
 import { controlsIsr, GROUP_KINDS, WRITABLE_GROUPS_SUFFIX, isWritableKind, withoutGroups } from './groups'
@@ -339,7 +340,7 @@ export function deriveMultiGroup(
   const verdicts = [...ranking.cohorts].flatMap(([each, [first]]) =>
     writers === 0 || (first !== undefined && isWritableKind(first.kind)) ? [each] : [],
   )
-  const issues = withRefusals(found, verdicts)
+  const issues = withRefusals(withLagStages(found, moment.observations, thresholds), verdicts)
   const state = stateOfAll(ranking, groupState)
   const criticalDomains =
     (worst.group.margin.canLose ?? -1) < 0 ? [] : criticalDomainsOfAll(ranking, derivedOf, groupState)

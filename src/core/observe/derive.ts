@@ -18,6 +18,7 @@ import {
 } from './derive-group'
 import { stateOfOnlyGroup, type DerivationState } from './derivation-state'
 import { withoutSupersededIssues } from './engine-issues'
+import { withLagStages } from './lag-stage'
 import { evidenceOf } from './evidence'
 import { withoutExplainedIssues } from './progress-issues'
 import { onlyGroupId } from './groups'
@@ -93,7 +94,9 @@ function asCluster(group: DerivedGroup): ClusterDerivation {
   )
   const [derived, issues] = [
     withWrites(group, found),
-    withRefusals(found, [{ state: group.group.state, refusal: refusingRule(groupState) }]),
+    withRefusals(withLagStages(found, groupState.moment.observations, groupState.thresholds), [
+      { state: group.group.state, refusal: refusingRule(groupState) },
+    ]),
   ]
   const input = summaryInputOf(derived, issues)
   const summary = withNotes(groupSummary(derived, issues), input, groupState)

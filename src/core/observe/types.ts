@@ -245,6 +245,8 @@ export interface HealthIssue {
   readonly clientLimit?: LimitName
   /** For a lock queue. What the engine does not reveal is omitted. */
   readonly lock?: Blocker & { readonly table?: string }
+  /** For an issue about a replica's lag. What the engine does not reveal is omitted. */
+  readonly lag?: { readonly stage?: Stage; readonly share?: number; readonly size?: number }
   /** The key of the engine's issue whose cause and advice it shows. */
   readonly explainedBy?: string
   /** The minimum pending time of its alert, regardless of the rule. */
@@ -289,6 +291,8 @@ export interface EngineLimit {
   readonly appendsDetail?: true
   /** It reports an absent consumer. It is expected if `subject` names a member that is stopped or in maintenance. */
   readonly namesConsumer?: true
+  /** It reports a replica's lag: at this stage, or at any. */
+  readonly measuresLag?: Stage | 'any'
   /** It reports fewer copies than intended, which is expected while a member is stopped on purpose. */
   readonly concernsRedundancy?: true
 }

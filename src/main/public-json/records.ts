@@ -140,6 +140,7 @@ export const publicIncident = (
     escalationIds: _ids,
     noticedAtMs: _noticed,
     isOutOfSight: _isOutOfSight,
+    laggingIds: _laggingIds,
     ...incident
   }: Incident,
   nameOf: NameOf,

@@ -1,7 +1,13 @@
 /** A thin margin, faulty links, alarms, latency, lag and frequent elections. */
 import { t } from '../../base'
-import { STEPS } from '../steps'
+import { reworded, STEPS } from '../steps'
 import { CAUSE_NOT_SHOWN, pendingTimes, type SharedRule } from './rule'
+
+const RELIEVE_LINK = reworded(
+  STEPS.relieveReplica,
+  t`Check the bandwidth of the link to {name}, and that its receiver is not frozen or overloaded.`,
+)
+const LINK_ADVICE = t`Check the bandwidth and the packet loss between the replica and its source. If the link is fine, check the replica’s receiving process and its disk.`
 
 export const DEGRADATION_RULES = [
   {
@@ -159,12 +165,29 @@ export const DEGRADATION_RULES = [
     family: 'effect',
     isTransient: true,
     shows: ['replication'],
+    steps: {
+      'advice.lag.sent': RELIEVE_LINK,
+      'advice.lag.written': RELIEVE_LINK,
+      'advice.lag.flushed': STEPS.relieveDisk,
+      'advice.lag.applied': reworded(
+        STEPS.relieveReplica,
+        t`Find what is slowing {name} in applying changes: a large write, a lock or its disk.`,
+      ),
+    },
     title: t`Replication lag`,
     description: t`A follower is lagging too far behind.`,
     messages: {
       'issue.replication-lag': t`{name} is {entries} entries behind; the limit is {limit}.`,
       'cause.slow-follower': CAUSE_NOT_SHOWN,
       'advice.check-follower': t`Check the follower’s disk and network, and whether the lag is shrinking.`,
+      'cause.lag.sent': t`The lag arises in sending. Either the link is slow, or the replica is slow to read from it.`,
+      'cause.lag.written': t`The lag arises between sending and writing. Either the link is slow, or the replica is slow to write what arrives.`,
+      'cause.lag.flushed': t`The lag arises in flushing: the replica has the changes, and is waiting for its disk.`,
+      'cause.lag.applied': t`The lag arises in applying: the replica has the changes, and has yet to apply them.`,
+      'advice.lag.sent': LINK_ADVICE,
+      'advice.lag.written': LINK_ADVICE,
+      'advice.lag.flushed': t`Check the latency of the disk that holds the replica’s log, and what else is using that disk.`,
+      'advice.lag.applied': t`Check what the replica is applying, and whether a query, a lock or its disk is holding that up. The link is not the bottleneck.`,
     },
   },
   {

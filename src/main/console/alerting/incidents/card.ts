@@ -253,6 +253,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     ...(escalationIds.length > 0 && { escalationIds }),
     need: judgement.severity === 'critical' || all.some(({ needsYou }) => needsYou) ? 'needs-you' : 'watch',
     ...causeOf(record),
+    ...(record.facts?.lags && { laggingIds: record.facts.lags.map(({ nodeId }) => nodeId) }),
     faultIds: [...faultIds],
     alertIds: all.flatMap(({ alertIds }) => alertIds),
     what: what.filter((each) => each !== null),

@@ -51,6 +51,7 @@ export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
   readonly alert?: AlertState
   readonly faultId?: string
   readonly measure?: HealthIssue['measure']
+  readonly lag?: HealthIssue['lag']
   readonly stopsSomeWrites?: boolean
   /** No member responds, and the state of the cluster is unknown. */
   readonly isWhollyUnobserved?: boolean
@@ -280,6 +281,7 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     isConfirmed: alert.phase === 'firing',
     isPresent: issue !== undefined,
     measure: issue?.measure,
+    lag: issue?.lag,
     isWhollyUnobserved:
       snapshot.derivation.state !== 'no-quorum' &&
       snapshot.moment.observations.every(({ reachability }) => reachability !== 'ok'),

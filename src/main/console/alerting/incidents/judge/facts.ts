@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { REPAIR_STATES } from '#contract/judgement'
 import { SEVERITIES } from '#contract/receivers'
 import { translationsSchema } from '#contract/texts'
+import { STAGES } from '#core/observation'
 
 const optionalText = v.optional(v.string())
 const lock = v.object({ table: optionalText, sessionId: optionalText, application: optionalText })
@@ -70,6 +71,18 @@ const symptom = v.object({
 })
 export type SymptomFact = v.InferOutput<typeof symptom>
 
+/** A member's lag at its peak. `LagStage` documents the fields. */
+const lag = v.object({
+  nodeId: v.string(),
+  /** Of the alerts that have reported it. */
+  codes: v.array(v.string()),
+  atMs: v.number(),
+  stage: v.exactOptional(v.picklist(STAGES)),
+  share: v.exactOptional(v.number()),
+  size: v.exactOptional(v.number()),
+})
+export type LagFact = v.InferOutput<typeof lag>
+
 export const factsSchema = v.object({
   /** The members that the incident has involved. Controllers come first, then the latest leader. */
   members: v.array(member),
@@ -81,6 +94,7 @@ export const factsSchema = v.object({
   severity: v.picklist(SEVERITIES),
   /** A rule has found that data is gone. */
   hasLostData: v.boolean(),
+  lags: v.exactOptional(v.array(lag)),
   /** The last lock queue. */
   lock: v.optional(lock),
   writes: v.picklist(['accepted', 'refused', 'partial', 'unknown']),

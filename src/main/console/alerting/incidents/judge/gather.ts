@@ -12,6 +12,7 @@ import type { TrackedIncident } from '../correlation'
 import { INCIDENT_LIMITS } from '../limits'
 import { isCause, type IncidentSnapshot, type Symptom } from '../symptoms'
 import type { Facts, MemberFact, SymptomFact } from './facts'
+import { lagsOf } from './lag'
 import { lostMajorityOf } from './lost-majority'
 import { blockingRun, positionsIn, refusalsIn, takeoverIn, withVerdicts } from './vetting'
 
@@ -227,6 +228,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
   const { situation, isReadOnly, latestRun = null } = context
   const offer = offerOf(context, last)
   const downEngine = downEngineOf(last, snapshot, context)
+  const lags = lagsOf(incident.symptoms, last?.lags ?? [], derivation.atMs).slice(0, LIMITS.membersMax)
   const isAiling = ({ nodeId, state, isUnobserved }: MemberFact): boolean =>
     state !== null || isUnobserved === true || symptoms.some(({ nodeIds }) => nodeIds.includes(nodeId))
   return {
@@ -242,6 +244,7 @@ export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapsho
     severity: SEVERITIES.findLast((each) => each === last?.severity || severities.includes(each)) ?? 'info',
     ...(severities.length > 0 && { isFiring: true }),
     hasLostData: last?.hasLostData === true || incident.symptoms.some(provesLoss),
+    ...(lags.length > 0 && { lags }),
     lock: symptoms.find(({ lock }) => lock)?.lock ?? last?.lock,
     writes: derivation.writes,
     wasInDoubt: last?.wasInDoubt === true || (derivation.writes === 'unknown' && symptoms.some(castsDoubt)),

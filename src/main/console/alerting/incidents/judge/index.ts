@@ -9,6 +9,7 @@ import { causeByKind } from '#core/observe/causes'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
 import { Claim, proofOfHead, proofsOfLink, proofsOfTitle } from './claims'
 import { claimEffects, isFaultPresent, remainingSymptom, type Effects } from './effects'
+import { lagCauseOf } from './lag'
 import { nextStepOf } from './next-step'
 import { severityOf } from './severity'
 import { rejectsLoginAlone } from './steps'
@@ -93,7 +94,7 @@ function leadingCauseOf(record: BaseIncidentRecord, effects: Effects, chain: rea
   const root = fault ?? (first && keptDownBy(record, chain, first)) ?? first
   if (root) return causeOfLink(root)
   const measured = measuredCauseOf(record)
-  return measured ? new Claim(measured, [proofOfHead(record)], null) : partialCauseOf(chain)
+  return measured ? new Claim(measured, [proofOfHead(record)], null) : (lagCauseOf(record) ?? partialCauseOf(chain))
 }
 
 function judgeCluster(record: BaseIncidentRecord, chain: readonly CauseLink[]): Judgement {
