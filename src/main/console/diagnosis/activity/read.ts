@@ -10,6 +10,7 @@ import { clientChanges } from './clients'
 import { changedMetrics, type ComparedMetric, type MemberHost } from './metrics'
 import type { Period } from './period'
 import { commitBuckets, commitSlowdowns, lagSeries, type ReadSamples } from './recorded'
+import { followFindings, lagFindings } from './replication'
 import { slowFindings, summaryOf } from './report'
 import { gridOf, seriesOf } from './series'
 
@@ -48,7 +49,8 @@ function reportOf(past: Past, order: ActivityOrder): ActivityReport {
   )
   const findings = [
     ...slow,
-    // The findings `follow` and `lag` go here.
+    ...followFindings(past, order, (span) => read(span).buckets),
+    ...lagFindings(past, order, before, (span) => read(span).buckets),
     ...clientChanges(now, before, slow),
     ...changedMetrics(samples, { metrics: order.metrics, hosts, nodeId }, slow[0] ?? now, before),
   ]

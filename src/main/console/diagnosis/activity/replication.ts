@@ -1,0 +1,76 @@
+/** The findings about replication: the peaks of lag, and the clients of a former leader. */
+import type { ActivityFinding, ActivityQuery } from '#contract/activity'
+import type { Span } from '#contract/availability'
+import type { Metric } from '#contract/history'
+import { followingIn, lagPeaksIn, workAtPeak, type ActivityBucket, type LagPeak, type LagSamples } from '#core/activity'
+import { UNIT_MS } from '#core/base'
+import { lagStageOf } from '#core/observe'
+import { fullMomentAt, type Past } from '../../clusters/history/reading/past'
+import { groupedBy } from './period'
+
+type ReadBuckets = (span: Span) => readonly ActivityBucket[]
+
+const LAG_UNITS = ['seconds', 'bytes', 'entries'] as const
+const POINTS_MAX = 1_000
+const PEAKS_MAX = 3
+const FOLLOWERS_MAX = 10
+const ELECTIONS_MAX = 20
+/** Buckets are read for at most this long around a peak or a change of leader. */
+const AROUND_MS = 10 * UNIT_MS.min
+
+/** One series for each replica and unit, whichever member reported it. */
+function lagSamples(past: Past, clusterId: string, { fromMs, toMs }: Span): LagSamples[] {
+  return LAG_UNITS.flatMap((unit) => {
+    const metrics: Metric[] = [`lag-${unit}`]
+    const all = past.samples.query({ clusterId, metrics, nodeIds: null, fromMs, toMs, pointsMax: POINTS_MAX })
+    return [...groupedBy(all, ({ key }) => key.peerId ?? key.nodeId)].map(([nodeId, reported]) => {
+      const points = reported.flatMap(({ atMs, maximum }) =>
+        atMs.map((at, i) => ({ atMs: at, value: maximum[i] ?? 0 })),
+      )
+      return { nodeId, unit, points: points.sort((one, other) => one.atMs - other.atMs) }
+    })
+  })
+}
+
+/** A point stands for a step of time, and the stage must be read at the very poll that had the peak. */
+function exactTimeOf(past: Past, clusterId: string, peak: LagPeak, stepMs: number): number {
+  const { points = [] } =
+    lagSamples(past, clusterId, { fromMs: peak.atMs, toMs: peak.atMs + stepMs }).find(
+      ({ nodeId, unit }) => nodeId === peak.nodeId && unit === peak.unit,
+    ) ?? {}
+  return points.find(({ value }) => value >= peak.value)?.atMs ?? peak.atMs
+}
+
+export function lagFindings(past: Past, query: ActivityQuery, before: Span, buckets: ReadBuckets): ActivityFinding[] {
+  const { clusterId, fromMs, toMs, nodeId: wantedId } = query
+  const stepMs = Math.ceil((2 * (toMs - before.fromMs)) / POINTS_MAX)
+  return lagPeaksIn(lagSamples(past, clusterId, { fromMs: before.fromMs, toMs }), fromMs)
+    .filter(({ nodeId }) => nodeId === (wantedId ?? nodeId))
+    .slice(0, PEAKS_MAX)
+    .map((peak) => {
+      const { nodeId, unit, value, onsetMs } = peak
+      const atMs = exactTimeOf(past, clusterId, peak, stepMs)
+      const { observations } = fullMomentAt(past, clusterId, atMs + Math.ceil((2 * stepMs) / POINTS_MAX))
+      const { stage } = lagStageOf(observations, nodeId) ?? {}
+      const around = buckets({ fromMs: onsetMs - UNIT_MS.min, toMs: Math.min(atMs + 1, onsetMs + AROUND_MS) })
+      const work = workAtPeak({ ...peak, atMs }, around)
+      return { kind: 'lag', nodeId, atMs, value, unit, ...(stage && { stage }), ...work }
+    })
+}
+
+/** A long period is searched around its last change of leader, or else at its end. */
+export function followFindings(past: Past, query: ActivityQuery, buckets: ReadBuckets): ActivityFinding[] {
+  const { clusterId, nodeId } = query
+  // The buckets of one member do not show where its clients went.
+  if (nodeId !== undefined) return []
+  const filter = { clusterId, nodeIds: [], kinds: ['leader-elected'], severities: [], text: '' }
+  const { events } = past.events.list({ ...filter, fromMs: query.fromMs, toMs: query.toMs }, null, ELECTIONS_MAX)
+  const toMs = Math.min(query.toMs, (events[0]?.atMs ?? Infinity) + 2 * AROUND_MS)
+  const fromMs = Math.max(query.fromMs, toMs - 3 * AROUND_MS)
+  const elections = events
+    .flatMap(({ atMs, nodeId: leaderId }) => (leaderId !== null && atMs >= fromMs ? { atMs, leaderId } : []))
+    .reverse()
+  return followingIn(buckets({ fromMs: fromMs - AROUND_MS, toMs }), fromMs, elections)
+    .slice(0, FOLLOWERS_MAX)
+    .map((each) => ({ kind: 'follow', ...each }))
+}
