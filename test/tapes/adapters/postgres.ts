@@ -7,6 +7,7 @@ import {
   partQuery,
   PARTS,
   SERVER_INFO_QUERY,
+  SHARED_SESSIONS,
   type StatusPart,
 } from '#console/engines/drivers/postgres/queries'
 import type { Deck, Playback } from '../deck'
@@ -19,8 +20,18 @@ const PREPARED = '(prepared) '
 const OPTIONAL_PARTS: readonly StatusPart[] = ['pg_stat_get_activity']
 const OPTIONAL_TEXTS = OPTIONAL_PARTS.map((part) => ({ within: `,\n${PARTS[part]}`, alone: partQuery(part) }))
 
-const withoutOptionalParts = (text: string): string =>
-  OPTIONAL_TEXTS.reduce((rest, { within }) => rest.replace(within, ''), text)
+/** Today's wording of a statement, and the one under which tapes have it. */
+const REWORDINGS: readonly (readonly [string, string])[] = [
+  [SHARED_SESSIONS, ''],
+  ...OPTIONAL_TEXTS.map(({ within }) => [within, ''] as const),
+  [`wait_event_type <> 'Client' and `, ''],
+  [
+    `lower(left(query, 6) collate "C") in ('insert', 'update', 'delete')`,
+    `left(query, 32) ~* '^[[:space:]]*(insert|update|delete|merge)'`,
+  ],
+]
+
+const asRecorded = (text: string): string => REWORDINGS.reduce((rest, [now, then]) => rest.replaceAll(now, then), text)
 
 function decodeRows(request: string, text: string, { retime, latest }: Playback): unknown[] {
   const rows = JSON.parse(text)
@@ -57,7 +68,7 @@ export async function postgres(
     pid,
     query: (text) => {
       if (!deck.isLive && OPTIONAL_TEXTS.some(({ alone }) => text.endsWith(alone))) return Promise.resolve([['{}']])
-      const request = requestOf(withoutOptionalParts(text))
+      const request = requestOf(asRecorded(text))
       const isInfo = text.endsWith(SERVER_INFO_QUERY)
       return session.request((wire) => wire.query(text), {
         request,

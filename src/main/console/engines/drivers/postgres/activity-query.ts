@@ -11,11 +11,17 @@ const MAX = { details: 8, queueDepth: 4, readers: 8, writes: 64 } as const
 const PREAMBLE = String.raw`^(\s|/\*([^*]|\*+[^*/])*\*+/|--[^\n]*\n|(begin|start|set|savepoint)\M[^;]*;)*`
 const WRITE = String.raw`((insert|update|delete|merge)\M|copy\s+[^\s(]+\s*(\([^)]*\)\s*)?from\M|with\M.*[()]\s*(insert\s+into|update|delete\s+from|merge\s+into)\s)`
 
+/** Many frameworks put one comment before each statement. */
+const FIRST_LETTERS = String.raw`lower(left(case when query like '/*%' or query like ' %' or query like E'\n%'
+  then ltrim(left(substr(query, case when query like '/*%' then strpos(query collate "C", '*/') + 2 else 1 end), 32), E' \t\r\n')
+  else query end, 6) collate "C")`
+const MAY_WRITE = `lower(query collate "C") like any (array['%insert%into%', '%update%set%', '%delete%from%', '%merge%into%', '%copy%from%'])`
+
 /** What a session's latest statement was. Regular expressions are slow, so the usual beginnings come first. */
-const VERB = `case lower(left(query, 6) collate "C") when 'select' then null
+const VERB = `case ${FIRST_LETTERS} when 'select' then null
   when 'insert' then 'write' when 'update' then 'write' when 'delete' then 'write'
   when 'commit' then 'commit' when 'end' then 'commit' when 'end;' then 'commit' when 'rollba' then 'rollback'
-  else case when left(query, 1024) collate "C" ~* $$${PREAMBLE}${WRITE}$$ then 'write' end end`
+  else case when ${MAY_WRITE} and left(query, 1024) collate "C" ~* $$${PREAMBLE}${WRITE}$$ then 'write' end end`
 
 const WAIT = `case when state like 'idle in%' then 'client' when state in ('idle', 'disabled') then null
   when wait_event is null then 'cpu' when wait_event = 'SyncRep' then 'standby'
@@ -33,24 +39,33 @@ const IS_WRITING = `case when wait is null then false when wait = 'standby' then
   when backend_xid is null then verb = 'write' and state = 'active'
   else verb in ('write', 'commit') or wait_event = 'relation' or state = 'active' and ${IS_CALL} end`
 
-const SESSIONS = `select *, ${IS_WRITING} as writing from (
-  select pid, application_name, usesysid, client_addr, state, wait_event, backend_xid, xact_start, query_start, query, ${WAIT} as wait,
-    case when state in ('active', 'idle in transaction') or state_change > now() - interval '3 s' then ${VERB} end as verb
-  from pg_stat_get_activity(null) where backend_type = 'client backend' and state is not null
-    and application_name <> 'quorate' and application_name not like 'Patroni%' offset 0) classified`
+const SESSIONS = `select pid, application_name, usesysid, client_addr, wait_event, xact_start, query_start, wait, verb,
+    ${IS_WRITING} as writing
+  from (select pid, application_name collate "C", usesysid, client_addr, state, wait_event, backend_xid, xact_start, query_start, query,
+      ${WAIT} as wait,
+      case when state in ('active', 'idle in transaction') or state_change > (select now() - interval '3 s') then ${VERB} end as verb
+    from pg_stat_activity where backend_type = 'client backend' and state is not null
+      and application_name <> 'quorate' and application_name not like 'Patroni%' offset 0) classified`
 
-const WRITES_OR_TRIES = `filter (where writing or verb = 'write')`
+/** Each aggregate takes time for each row, so equal sessions become one row first. */
+const ALIKE = `select application_name, usesysid, client_addr, wait, verb, (writing or verb = 'write') is true as writes,
+    count(*)::int as sessions, max(query_start) as latest, array_agg(pid) as pids
+  from sessions group by 1, 2, 3, 4, 5, 6`
+
+const countOf = (condition: string): string => `coalesce(sum(sessions) filter (where ${condition}), 0)`
+const PIDS = `[1:${ACTIVITY_LIMITS.sessionIds}]`
 
 /** The first row is the sum of all. */
 const CLIENTS = `select application_name as application, pg_get_userbyid(usesysid) as user, connections, writers, commits, rollbacks, active,
-    array[host(writer), host(lowest), host(highest)] as addresses, pids[1:${ACTIVITY_LIMITS.sessionIds}], date_part('epoch', wrote) * 1000 as "wroteAtMs"
-  from (select application_name, usesysid, count(*) as connections, count(*) ${WRITES_OR_TRIES} as writers,
-      count(*) filter (where verb = 'commit' and writing is not true) as commits, count(*) filter (where verb = 'rollback') as rollbacks,
-      array[${WAITS.map((wait) => `count(*) filter (where wait = '${wait}')`).join(', ')}] as active,
-      min(client_addr) ${WRITES_OR_TRIES} as writer, min(client_addr) as lowest, max(client_addr) as highest,
-      array_agg(pid) ${WRITES_OR_TRIES} as pids, max(query_start) filter (where verb = 'write') as wrote
-    from sessions group by rollup ((application_name, usesysid))
-    order by usesysid is null desc, writers desc, count(wait) desc, count(verb) desc, connections desc, 1, 2
+    array[host(writer), host(lowest), host(highest)] as addresses, (string_to_array(pids, ',')::int[])${PIDS} as pids,
+    date_part('epoch', wrote) * 1000 as "wroteAtMs"
+  from (select application_name, usesysid, ${countOf('true')} as connections, ${countOf('writes')} as writers,
+      ${countOf(`verb = 'commit' and not writes`)} as commits, ${countOf(`verb = 'rollback'`)} as rollbacks,
+      array[${WAITS.map((wait) => countOf(`wait = '${wait}'`)).join(', ')}] as active,
+      min(client_addr) filter (where writes) as writer, min(client_addr) as lowest, max(client_addr) as highest,
+      string_agg(array_to_string(pids${PIDS}, ','), ',') filter (where writes) as pids, max(latest) filter (where verb = 'write') as wrote
+    from (${ALIKE}) alike group by rollup ((application_name, usesysid))
+    order by usesysid is null desc, writers desc, ${countOf('wait is not null')} desc, count(verb) desc, connections desc, 1, 2
     limit ${ACTIVITY_LIMITS.clients + 1}) busiest`
 
 const HOLDER = `pid, coalesce(nullif(application_name, ''), nullif(backend_type, 'client backend'), '') as application,
@@ -68,19 +83,21 @@ const HEAD = `with recursive chain(pid, depth) as (select waiter.pid, 0
  * write of each client and wait stands for the others.
  */
 const WRITES = `select application_name as application, pg_get_userbyid(usesysid) as user, wait, age as "ageMs",
-    wait_event = 'relation' as "isTableLock", case when detailed then left(query, 1024) end as statement,
+    wait_event = 'relation' as "isTableLock", case when detailed then (select left(query, 1024) from pg_stat_get_activity(waiter.pid)) end as statement,
     case when detailed and wait = 'lock' then ${rowAsJson(HEAD)} end as blocker
   from (select *, place = 1 and age >= ${ACTIVITY_LIMITS.slowWriteMs} and row_number() over (order by place, wait <> 'lock', age desc) <= ${MAX.details} as detailed
-    from (select *, row_number() over (partition by application_name, usesysid, wait order by age desc) as place
-      from (select pid, application_name, usesysid, wait, wait_event, query, 1000 * date_part('epoch', now()
-        - case when wait in ('lock', 'standby') then query_start else coalesce(xact_start, query_start) end) as age
-        from sessions where writing) aged) placed
-    where place <= ${ACTIVITY_LIMITS.writes} order by place limit ${MAX.writes}) waiter`
+    from (select *, 1000 * date_part('epoch', now() - since) as age
+      from (select *, row_number() over (partition by usesysid, application_name, wait collate "C" order by since) as place
+        from (select pid, application_name, usesysid, wait, wait_event,
+          case when wait in ('lock', 'standby') then query_start else coalesce(xact_start, query_start) end as since
+          from sessions where writing) dated) placed
+      where place <= ${ACTIVITY_LIMITS.writes}) oldest
+    order by place limit ${MAX.writes}) waiter`
 
 /** While replay waits for queries: the transactions that may hold it, oldest snapshot first. */
-const READERS = `select * from (select ${HOLDER} from pg_stat_get_activity(null)
+const READERS = `select * from (select ${HOLDER} from pg_stat_activity
   where pg_is_in_recovery() and backend_type = 'client backend' and xact_start is not null and pid <> pg_backend_pid()
-    and exists(select from pg_stat_get_activity(null) where backend_type = 'startup'
+    and exists(select from pg_stat_activity where backend_type = 'startup'
       and (wait_event_type = 'Lock' or wait_event = 'RecoveryConflictSnapshot'))
   order by age(backend_xmin) desc nulls last, xact_start limit ${MAX.readers}) oldest`
 

@@ -87,10 +87,10 @@ const IS_APPLICATION = `(backend_type = 'client backend' or backend_type like 'l
   and application_name <> 'quorate' and application_name not like 'Patroni%'`
 /** Waits for the disk, or for a process that uses it. Their spelling differs between versions. */
 const WAITS_FOR_DISK = `backend_type = 'client backend' and backend_xid is not null and (wait_event_type = 'LWLock'
-  or wait_event ~* '^(wal|extend|datafile(extend|write))')`
+  or wait_event_type <> 'Client' and wait_event ~* '^(wal|extend|datafile(extend|write))')`
 
-/** The session's last statement was a write, whatever its outcome. Its text does not leave the server. */
-const HAS_JUST_WRITTEN = `query_start > now() - interval '3 s' and left(query, 32) ~* '^[[:space:]]*(insert|update|delete|merge)'`
+/** The last statement was plainly a write, whatever its outcome. It stands in while the activity cannot be read. */
+const HAS_JUST_WRITTEN = `query_start > now() - interval '3 s' and lower(left(query, 6) collate "C") in ('insert', 'update', 'delete')`
 
 const SESSIONS = `select count(*) filter (where backend_type = 'client backend') as open,
   current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
@@ -204,8 +204,15 @@ export const PARTS = {
 export type StatusPart = keyof typeof PARTS
 export const STATUS_PARTS = Object.keys(PARTS) as StatusPart[]
 export const partQuery = (part: StatusPart): string => json(`select ${PARTS[part]}`)
-export const statusQuery = (parts: readonly StatusPart[]): string =>
-  json(`select ${[ESSENTIALS, ...parts.map((part) => PARTS[part])].join(',\n')}`)
+/** Listing the sessions takes most of the time, so the parts share one copy, which hides the view. */
+export const SHARED_SESSIONS = `with pg_stat_activity as materialized (select pid, datid, usesysid, application_name, client_addr,
+  backend_type, backend_start, xact_start, query_start, state_change, state, wait_event_type, wait_event, backend_xid, backend_xmin, query
+  from pg_catalog.pg_stat_activity) `
+
+export function statusQuery(parts: readonly StatusPart[]): string {
+  const columns = [ESSENTIALS, ...parts.map((part) => PARTS[part])]
+  return json(`${parts.includes('pg_stat_get_activity') ? SHARED_SESSIONS : ''}select ${columns.join(',\n')}`)
+}
 export const STATUS_QUERY = statusQuery(STATUS_PARTS)
 
 const timeline = v.pipe(
