@@ -1,7 +1,7 @@
 /** What a cluster's clients did in a period, and what differed from the time before. */
 import * as v from 'valibot'
 import type { Slowness } from '#core/activity'
-import type { Translations } from '#core/base'
+import { UNIT_MS, type Translations } from '#core/base'
 import type { ClientName, Stage, Wait, Work } from '#core/observation'
 import type { Span } from './availability'
 import { call, READS_USER_DATA } from './define'
@@ -109,6 +109,9 @@ export interface ActivityReport {
   /** Only if it was asked for. */
   readonly series?: ActivitySeries
 }
+
+/** The longest period. Of a longer range, the series cover only this much at its end. */
+export const PERIOD_MS_MAX = 31 * UNIT_MS.d
 
 const span = { fromMs: timeMs, toMs: timeMs }
 

@@ -15,7 +15,7 @@ export interface Slowdown extends Omit<Slowness, 'bucketsMs'> {
   readonly toMs: number
 }
 
-const mayBeSlow = ({ timed, clients }: ActivityBucket): boolean =>
+export const mayBeSlow = ({ timed, clients }: ActivityBucket): boolean =>
   [timed, ...clients.map((each) => each.timed)].some((each) => each && each.totalMs >= SLOW_MS * each.count) ||
   clients.some(({ caught = {} }) => Object.values(caught).some(({ ageMs }) => 2 * ageMs >= SLOW_MS))
 

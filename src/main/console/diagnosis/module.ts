@@ -49,6 +49,9 @@ export class DiagnosisModule implements Module {
       inBackground: (work) => runInBackground(modules.platform.options.log, 'the errors of clients', work),
     })
     modules.engines.polls.subscribe(({ observation, facts }) => this.clientErrors.record(observation, facts))
+    this.clientErrors.buckets.subscribe(({ clusterId, bucket }) =>
+      modules.clusters.activeRecorder?.history?.recordActivity(clusterId, bucket),
+    )
     this.readActivity = activityReader({
       read: modules.clusters.recorder.read,
       exists: (clusterId) => modules.clusters.describe(clusterId) !== undefined,

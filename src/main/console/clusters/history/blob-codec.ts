@@ -27,9 +27,9 @@ const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 /** With default settings zlib clears 256 KiB per call, which takes longer than compressing a short record. */
 const SHORT = { bytesMax: 2_048, options: { level: 1, windowBits: 11, memLevel: 4, chunkSize: 1_024 } } as const
 
-/** Compresses at the fastest level. zlib's checksum protects the result. */
-export const compress = (bytes: Uint8Array | string): Buffer =>
-  zlib.deflateSync(bytes, bytes.length <= SHORT.bytesMax ? SHORT.options : { level: 1 })
+/** By default, it compresses at the fastest level. zlib's checksum protects the result. */
+export const compress = (bytes: Uint8Array | string, level = 1): Buffer =>
+  zlib.deflateSync(bytes, bytes.length <= SHORT.bytesMax ? SHORT.options : { level })
 
 /** Returns null if the data is corrupt. */
 export function decompress(compressed: Uint8Array): Buffer | null {

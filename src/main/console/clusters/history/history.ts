@@ -7,6 +7,7 @@ import { statSync } from 'node:fs'
 import { dailyAvailability, type Span, type WriteState } from '#contract/availability'
 import type { AlertState } from '#contract/health'
 import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '#contract/history'
+import type { ActivityBucket } from '#core/activity'
 import { diff, ok, UNIT_MS, type Result } from '#core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '#core/observation'
 import { renderMessage, samplesOf, type Sample, type LocalizedMessage } from '#core/observe'
@@ -228,6 +229,11 @@ export class History {
     if (samples.length > 0) this.append(clusterId, null, samples)
   }
 
+  recordActivity(clusterId: string, bucket: ActivityBucket): void {
+    this.writer.read(({ activity }) => activity.append(clusterId, bucket))
+    this.scheduler.schedule(clusterId, false)
+  }
+
   /** Records the expected members of a cluster from now on. Cheap if they are unchanged. */
   recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
     if (diff(this.expected.get(clusterId), expected) === undefined) return
@@ -416,8 +422,8 @@ export class History {
     input: Input,
   ): Result<Output, Code | 'unavailable'> {
     const { cache } = this
-    const result = this.writer.read(({ observations, samples, events }) =>
-      run({ observations, samples, events, cache }, input),
+    const result = this.writer.read(({ observations, samples, events, activity }) =>
+      run({ observations, samples, events, activity, cache }, input),
     )
     return result.ok ? result.value : result
   }

@@ -2,11 +2,11 @@
 import { existsSync, rmSync, statSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { HISTORY_LIMITS } from './limits'
-import { APPLICATION_ID, DOWNSAMPLED_VERSION } from './schema'
+import { APPLICATION_ID, CREATE_ACTIVITY, DOWNSAMPLED_VERSION } from './schema'
 import { volumeOf } from './volume'
 
 const RECORDS = ['document', 'incident', 'alert', 'alert_transition', 'event', 'expected']
-const METRICS = ['stream', 'series', 'segment', 'times', 'chunk', 'observation_head', 'sample_head']
+const METRICS = ['stream', 'series', 'segment', 'times', 'chunk', 'observation_head', 'sample_head', 'activity']
 /** The tables without a rowid, each with the first column of its key. */
 const KEYS: Readonly<Record<string, string>> = { document: 'scope', alert: 'id', expected: 'cluster_id' }
 const SKIPS_MAX = 1_000
@@ -66,6 +66,7 @@ export function salvage(file: string, to: Database.Database, nativeBinding: stri
     const roomBytes = (volumeOf(file)?.freeBytes ?? Infinity) / 3
     if (statSync(file).size > Math.min(HISTORY_LIMITS.quickCheckBytesMax, roomBytes)) return
     to.transaction(() => {
+      to.exec(CREATE_ACTIVITY)
       const damaged = METRICS.filter((table) => !copyTable(from, to, table))
       if (from.pragma('user_version', { simple: true }) === DOWNSAMPLED_VERSION)
         to.pragma(`user_version = ${DOWNSAMPLED_VERSION}`)

@@ -1,3 +1,5 @@
+import type Database from 'better-sqlite3'
+
 /** "QRTE": distinguishes Quorate's files from other SQLite databases. */
 export const APPLICATION_ID = 0x51525445
 
@@ -54,6 +56,21 @@ export const MIGRATIONS: readonly string[] = [
  * Until then they can open it.
  */
 export const DOWNSAMPLED_VERSION = 3
+
+/**
+ * No migration: earlier releases ignore this table, so the file keeps its version. It is created with its first row,
+ * since a file on a full disk must still open.
+ */
+export const CREATE_ACTIVITY = `
+  CREATE TABLE IF NOT EXISTS activity (
+    id INTEGER PRIMARY KEY, cluster_id TEXT NOT NULL, from_ms INTEGER NOT NULL, is_sealed INTEGER NOT NULL, digest BLOB,
+    data BLOB NOT NULL
+  );
+  CREATE INDEX IF NOT EXISTS activity_by_cluster ON activity (cluster_id, from_ms, is_sealed);
+  CREATE INDEX IF NOT EXISTS activity_by_age ON activity (is_sealed, from_ms)`
+
+export const hasActivity = (db: Database.Database): boolean =>
+  db.prepare(`SELECT 1 FROM sqlite_schema WHERE name = 'activity'`).get() !== undefined
 
 /** Tables with a `cluster_id` column. */
 export const CLUSTER_TABLES = ['sample_head', 'expected', 'event', 'alert', 'incident', 'series', 'stream'] as const

@@ -1,4 +1,5 @@
 /** The stores of one open database, and the operations that span all of them. */
+import { ActivityStore } from './activity-store'
 import { AlertStore } from './alert-store'
 import type { Sqlite } from './database'
 import { FINGERPRINTS, readDocument, saveDocument } from './documents'
@@ -22,6 +23,7 @@ export class Stores {
   readonly alerts: AlertStore
   readonly incidents: IncidentStore
   readonly writes: WriteStore
+  readonly activity: ActivityStore
   private readonly pageBytes: number
   private walBytes: number = HISTORY_LIMITS.walBytesMax
 
@@ -34,17 +36,20 @@ export class Stores {
     this.alerts = new AlertStore(db)
     this.incidents = new IncidentStore(db)
     this.writes = new WriteStore(db)
+    this.activity = new ActivityStore(db)
   }
 
   /**
-   * Writes the samples and observations of the clusters in `due`, and removes those from it that it reaches in time.
-   * They then survive a crash of the console, but not necessarily of the machine.
+   * Writes what is buffered for the clusters in `due`, and removes those from it that it reaches in time. The records
+   * then survive a crash of the console, but not necessarily of the machine.
    */
   flush(due: Set<string>, hasTime: () => boolean): void {
     const committed: (() => void)[] = []
     this.db.transaction(() => {
       for (const id of due) {
-        committed.push(this.samples.flush(id), this.observations.flush(id), this.writes.flush(id), () => due.delete(id))
+        for (const store of [this.samples, this.observations, this.writes, this.activity])
+          committed.push(store.flush(id))
+        committed.push(() => due.delete(id))
         if (!hasTime()) break
       }
     })()
@@ -55,6 +60,7 @@ export class Stores {
   *seal(nowMs: number): Generator<void> {
     yield* this.observations.seal(nowMs)
     yield* this.samples.seal(nowMs)
+    yield* this.activity.seal(nowMs)
   }
 
   /** Runs the writes in one transaction, which is on disk when this returns. */
@@ -79,12 +85,14 @@ export class Stores {
     )
   }
 
-  /** Returns the first end of a segment or chunk. */
+  /** Returns the first end of a segment, a chunk or a block of activity. */
   oldestMetricMs(): number | null {
-    return this.number(
+    const ofMetrics = this.number(
       `SELECT min(at) FROM (SELECT min(to_ms) AS at FROM times
        UNION ALL SELECT (SELECT to_ms FROM segment WHERE stream_id = stream.id ORDER BY from_ms LIMIT 1) FROM stream)`,
     )
+    const ends = [ofMetrics, this.activity.oldestMs()].filter((each) => each !== null)
+    return ends.length === 0 ? null : Math.min(...ends)
   }
 
   downsampledUntilMs(clusterId: string): number {
@@ -113,6 +121,7 @@ export class Stores {
         while (store.dropBefore(clusterId, cutoffMs, deletedRowsMax)) yield
       yield
     }
+    while (this.activity.dropBefore(cutoffMs, deletedRowsMax)) yield
     while (this.samples.dropTimesBefore(cutoffMs, deletedRowsMax)) yield
   }
 
@@ -158,6 +167,7 @@ export class Stores {
     this.samples.forget(clusterId)
     this.observations.forget(clusterId)
     this.writes.forget(clusterId)
+    this.activity.forget(clusterId)
     this.alerts.forget(clusterId)
     saveDocument(this.db, DOWNSAMPLED, clusterId, null)
     saveDocument(this.db, FINGERPRINTS, clusterId, null)

@@ -72,6 +72,7 @@ export class HistoryWriter {
     if (this.diskError !== null && this.appendsSinceFlush > HISTORY_LIMITS.pendingObservationsMax) {
       this.stores.observations.discardPending()
       this.stores.samples.discardPending()
+      this.stores.activity.discardPending()
       this.appendsSinceFlush = 0
     }
     const isUrgent = observation !== null && this.stores.observations.append(observation)

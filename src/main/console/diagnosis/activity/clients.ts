@@ -2,7 +2,8 @@
 import type { ActivityFinding, ClientRow } from '#contract/activity'
 import { BUCKET_MS, clientKey, mergedBucket, sumOf, weightOf, type MergedBucket } from '#core/activity'
 import type { ClientName } from '#core/observation'
-import { groupedBy, lengthOf, type Period, type SlowFinding } from './period'
+import { byRole } from '../../clusters/history/activity-digest'
+import { lengthOf, type Period, type SlowFinding } from './period'
 
 /** A writer that is not seen for this long at either end of a period has not written throughout. */
 const ABSENCE_MS_MIN = 3 * BUCKET_MS
@@ -51,7 +52,7 @@ export function clientRows({ buckets }: Period, slow: readonly SlowFinding[]): C
   const listed = buckets.filter(({ polls }) => polls > 0)
   if (listed.length === 0) return null
   const loadOf = ({ active }: ClientRow): number => sumOf(Object.values(active), (sessions) => sessions)
-  return [...groupedBy(listed, ({ nodeId, takesWrites }) => `${takesWrites} ${nodeId}`).values()]
+  return byRole(listed)
     .flatMap((each) => rowsOf(each, slow))
     .sort((one, other) => loadOf(other) - loadOf(one))
 }
@@ -67,7 +68,7 @@ export function clientChanges(now: Period, before: Period, slow: readonly SlowFi
   const observedMs = (isWithin: (bucket: MergedBucket) => boolean): number =>
     BUCKET_MS * lengthOf(listed.filter(isWithin))
   const changes: ActivityFinding[] = []
-  const writers = [...groupedBy(sightings, ({ client }) => clientKey(client)).values()]
+  const writers = [...Map.groupBy(sightings, ({ client }) => clientKey(client)).values()]
   for (const own of writers.sort((one, other) => other.length - one.length).slice(0, 10 * CHANGES_MAX)) {
     const [first, last] = [own[0], own.at(-1)]
     if (first === undefined || last === undefined || first === last) continue
@@ -75,9 +76,10 @@ export function clientChanges(now: Period, before: Period, slow: readonly SlowFi
     const isSteady = 2 * BUCKET_MS * sumOf(own, ({ bucket }) => weightOf(bucket)) >= last.toMs - first.fromMs
     // Slowness alone makes a client with brief sessions visible.
     if (!isSteady || slow.some((each) => isSame(each.client, client))) continue
-    if (first.fromMs >= now.fromMs && observedMs((each) => each.fromMs < first.bucket.fromMs) >= ABSENCE_MS_MIN)
+    const absenceMs = ABSENCE_MS_MIN * Math.max(weightOf(first.bucket), weightOf(last.bucket))
+    if (first.fromMs >= now.fromMs && observedMs((each) => each.fromMs < first.bucket.fromMs) >= absenceMs)
       changes.push({ kind: 'began', client, atMs: first.fromMs })
-    if (last.toMs >= now.fromMs && observedMs((each) => each.fromMs > last.bucket.fromMs) >= ABSENCE_MS_MIN)
+    if (last.toMs >= now.fromMs && observedMs((each) => each.fromMs > last.bucket.fromMs) >= absenceMs)
       changes.push({ kind: 'ended', client, atMs: last.toMs })
   }
   return changes.slice(0, CHANGES_MAX)

@@ -1,5 +1,5 @@
 /** Handlers of contract/activity.ts. */
-import type { activityContract, ActivityQuery, ActivityReport } from '#contract/activity'
+import { PERIOD_MS_MAX, type activityContract, type ActivityQuery, type ActivityReport } from '#contract/activity'
 import type { ActivityBucket } from '#core/activity'
 import { fail, ok, t, type Result } from '#core/base'
 import type { Handlers } from '#wire/handlers'
@@ -29,6 +29,8 @@ export const activityReader =
     if (!sources.exists(clusterId)) return fail('not-found', t`There is no such cluster.`)
     if (query.toMs <= query.fromMs || range.toMs <= range.fromMs)
       return fail('invalid-input', t`The period must end after it begins.`)
+    if (query.toMs - query.fromMs > PERIOD_MS_MAX)
+      return fail('invalid-input', t`The period may be at most 31 days long.`)
     const metrics = sources.metrics(clusterId).map(({ name, title, unit }) => ({ name, title, unit }))
     const hosts = sources.hosts(clusterId).map(({ name, nodeIds = [] }) => ({ name, nodeIds }))
     return sources.read(PAST_ACTIVITY, { ...query, recent: sources.recent(clusterId), metrics, hosts }, signal)

@@ -1,7 +1,9 @@
 /** What is known of a span of time, and its means. */
 import type { ActivityFinding } from '#contract/activity'
 import type { Span } from '#contract/availability'
-import { latencyIn, rounded, sumOf, weightOf, type MergedBucket } from '#core/activity'
+import { BUCKET_MS, latencyIn, rounded, sumOf, weightOf, type ClientBucket, type MergedBucket } from '#core/activity'
+
+const CATCHES_MAX = 100_000
 
 export interface Period extends Span {
   /** Oldest first. */
@@ -12,19 +14,17 @@ export interface Period extends Span {
 
 export type SlowFinding = Extract<ActivityFinding, { readonly kind: 'slow' }>
 
-export function groupedBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>()
-  for (const item of items) {
-    const group = groups.get(keyOf(item)) ?? []
-    groups.set(keyOf(item), group)
-    group.push(item)
+/** The time in which any of these members was observed, in buckets. */
+export function lengthOf(buckets: readonly MergedBucket[]): number {
+  let [length, counted] = [0, -Infinity]
+  for (const bucket of buckets.toSorted((one, other) => one.fromMs - other.fromMs)) {
+    const start = bucket.fromMs / BUCKET_MS
+    const end = Math.max(counted, start + weightOf(bucket))
+    length += end - Math.max(counted, start)
+    counted = end
   }
-  return groups
+  return length
 }
-
-/** For how many buckets' time any of these members was observed. */
-export const lengthOf = (buckets: readonly MergedBucket[]): number =>
-  sumOf([...groupedBy(buckets, ({ fromMs }) => fromMs).values()], (each) => Math.max(...each.map(weightOf)))
 
 /** The mean over the observed time of a sum over the members. Null if no bucket has the value. */
 export function meanOf(
@@ -39,5 +39,18 @@ export function meanOf(
 export const writesPerSecondIn = (buckets: readonly MergedBucket[]): number | null =>
   meanOf(buckets, ({ takesWrites, writesPerSecond }) => (takesWrites ? writesPerSecond : undefined))
 
+/** `latencyIn` lists every caught write, so a long period passes it a proportional part of them. */
+function withFewerCatches(buckets: readonly MergedBucket[]): readonly MergedBucket[] {
+  const catches = buckets.flatMap(({ clients }) => clients.flatMap(({ caught = {} }) => Object.values(caught)))
+  const share = CATCHES_MAX / sumOf(catches, ({ count }) => count)
+  if (share >= 1) return buckets
+  const thinned = (client: ClientBucket): ClientBucket => {
+    const caught = Object.entries(client.caught ?? {})
+    const fewer = caught.map(([holdup, each]) => [holdup, { ...each, count: Math.ceil(share * each.count) }] as const)
+    return { ...client, caught: Object.fromEntries(fewer) }
+  }
+  return buckets.map((bucket) => ({ ...bucket, clients: bucket.clients.map(thinned) }))
+}
+
 export const latencyOf = ({ buckets, commits }: Pick<Period, 'buckets' | 'commits'>): ReturnType<typeof latencyIn> =>
-  latencyIn(buckets) ?? latencyIn(commits)
+  latencyIn(withFewerCatches(buckets)) ?? latencyIn(commits)

@@ -1,9 +1,10 @@
 /** Gathers from the history what a report needs. It runs on the history's worker. */
-import type { ActivityQuery, ActivityReport } from '#contract/activity'
+import { PERIOD_MS_MAX, type ActivityQuery, type ActivityReport } from '#contract/activity'
 import type { Span } from '#contract/availability'
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
-import { BUCKET_MS, slowdownsIn, type ActivityBucket } from '#core/activity'
+import { BUCKET_MS, type ActivityBucket } from '#core/activity'
 import { ok, UNIT_MS } from '#core/base'
+import { BLOCK_MS } from '../../clusters/history/activity-store'
 import { expectedAt } from '../../clusters/history/observation-reader'
 import type { Past, PastRead } from '../../clusters/history/reading/past'
 import { clientChanges } from './clients'
@@ -12,7 +13,8 @@ import type { Period } from './period'
 import { commitBuckets, commitSlowdowns, lagSeries, type ReadSamples } from './recorded'
 import { followFindings, lagFindings } from './replication'
 import { slowFindings, summaryOf } from './report'
-import { gridOf, seriesOf } from './series'
+import { gridOf, seriesOf, type Grid } from './series'
+import { isDetailed, StoredActivity } from './stored'
 
 /** The time before is as long as the period, within these bounds. */
 const BEFORE_MS = { min: 10 * UNIT_MS.min, max: UNIT_MS.d } as const
@@ -29,13 +31,20 @@ function inWholeBuckets({ fromMs, toMs }: Span): Span {
   return { fromMs: startMs, toMs: Math.max(startMs + BUCKET_MS, BUCKET_MS * Math.ceil(toMs / BUCKET_MS)) }
 }
 
+/** A step of a long range consists of whole blocks, since those are read as their digests. */
+function chartGrid({ fromMs, toMs }: Span): Grid {
+  const grid = gridOf({ fromMs, toMs })
+  return isDetailed(grid) ? grid : gridOf({ fromMs: Math.max(fromMs, toMs - PERIOD_MS_MAX), toMs }, BLOCK_MS)
+}
+
 function reportOf(past: Past, order: ActivityOrder): ActivityReport {
   const { clusterId, fromMs, toMs, nodeId } = order
   const isWanted = (each: { readonly nodeId: string }): boolean => each.nodeId === (nodeId ?? each.nodeId)
   const samples: ReadSamples = (query) => past.samples.query({ clusterId, nodeIds: null, ...query })
+  const stored = new StoredActivity(past.activity, clusterId, order.recent)
   const read = (span: Span): Period => ({
     ...span,
-    buckets: order.recent.filter((each) => each.fromMs >= span.fromMs && each.fromMs < span.toMs).filter(isWanted),
+    buckets: stored.buckets(span).filter(isWanted),
     commits: commitBuckets(samples, gridOf(span)).filter(isWanted),
   })
   const beforeMs = Math.min(BEFORE_MS.max, Math.max(BEFORE_MS.min, toMs - fromMs))
@@ -44,9 +53,7 @@ function reportOf(past: Past, order: ActivityOrder): ActivityReport {
   const expected = [fromMs, toMs].flatMap((atMs) => expectedAt(past.observations, clusterId, atMs))
   const hosts = [...order.hosts, ...expected.map(({ id, host }) => ({ name: host ?? '', nodeIds: [id] }))]
 
-  const slow = slowFindings(
-    [...slowdownsIn(now.buckets, before.buckets), ...commitSlowdowns(samples, now)].filter(isWanted),
-  )
+  const slow = slowFindings([...stored.slowdowns(now, before), ...commitSlowdowns(samples, now)].filter(isWanted))
   const findings = [
     ...slow,
     ...followFindings(past, order, (span) => read(span).buckets),
@@ -55,7 +62,7 @@ function reportOf(past: Past, order: ActivityOrder): ActivityReport {
     ...changedMetrics(samples, { metrics: order.metrics, hosts, nodeId }, slow[0] ?? now, before),
   ]
 
-  const grid = gridOf(order.range ?? { fromMs: before.fromMs, toMs })
+  const grid = chartGrid(order.range ?? { fromMs: before.fromMs, toMs })
   return {
     period: { fromMs, toMs },
     before: { fromMs: Math.max(0, fromMs - beforeMs), toMs: fromMs },

@@ -4,7 +4,6 @@ import type { Span } from '#contract/availability'
 import type { Metric, SeriesPoints } from '#contract/history'
 import { BUCKET_MS, slowdownsIn, type MergedBucket, type Slowdown } from '#core/activity'
 import { UNIT_MS } from '#core/base'
-import { groupedBy } from './period'
 import { gridOf, stepsOf, type Grid } from './series'
 
 /** The preferred first. */
@@ -31,7 +30,7 @@ const onGrid = (samples: ReadSamples, metrics: readonly Metric[], grid: Grid): r
 export function lagSeries(samples: ReadSamples, grid: Grid): LagSeries[] {
   const all = onGrid(samples, LAG_METRICS, grid)
   const replicasIn = (unit: LagSeries['unit']) =>
-    groupedBy(
+    Map.groupBy(
       all.filter(({ key }) => key.metric === `lag-${unit}`),
       ({ key }) => key.peerId ?? key.nodeId,
     )
@@ -49,17 +48,12 @@ export function commitBuckets(samples: ReadSamples, grid: Grid, value: 'last' | 
   const commits = onGrid(samples, ['commit-p50-ms'], grid)
   if (commits.length === 0) return []
   const reports = onGrid(samples, LAG_METRICS, grid).flatMap(({ key, atMs }) => atMs.map((at) => ({ at, ...key })))
-  const leadersAt = groupedBy(reports, ({ at }) => at)
-  const about = { takesWrites: true, weight: grid.stepMs / BUCKET_MS, polls: 0, clients: [] }
+  const leadersAt = Map.groupBy(reports, ({ at }) => at)
+  // The rate says only that there were writes.
+  const about = { takesWrites: true, writesPerSecond: 1, weight: grid.stepMs / BUCKET_MS, polls: 0, clients: [] }
   return commits
     .flatMap(({ key: { nodeId }, atMs, [value]: values }) =>
-      atMs.map((fromMs, at) => ({
-        ...about,
-        nodeId,
-        fromMs,
-        writesPerSecond: 1,
-        timed: { count: 1, totalMs: values[at] ?? 0 },
-      })),
+      atMs.map((fromMs, at) => ({ ...about, nodeId, fromMs, timed: { count: 1, totalMs: values[at] ?? 0 } })),
     )
     .filter(
       ({ nodeId, fromMs }) =>

@@ -6,7 +6,6 @@ import { followingIn, lagPeaksIn, workAtPeak, type ActivityBucket, type LagPeak,
 import { UNIT_MS } from '#core/base'
 import { lagStageOf } from '#core/observe'
 import { fullMomentAt, type Past } from '../../clusters/history/reading/past'
-import { groupedBy } from './period'
 
 type ReadBuckets = (span: Span) => readonly ActivityBucket[]
 
@@ -23,7 +22,7 @@ function lagSamples(past: Past, clusterId: string, { fromMs, toMs }: Span): LagS
   return LAG_UNITS.flatMap((unit) => {
     const metrics: Metric[] = [`lag-${unit}`]
     const all = past.samples.query({ clusterId, metrics, nodeIds: null, fromMs, toMs, pointsMax: POINTS_MAX })
-    return [...groupedBy(all, ({ key }) => key.peerId ?? key.nodeId)].map(([nodeId, reported]) => {
+    return [...Map.groupBy(all, ({ key }) => key.peerId ?? key.nodeId)].map(([nodeId, reported]) => {
       const points = reported.flatMap(({ atMs, maximum }) =>
         atMs.map((at, i) => ({ atMs: at, value: maximum[i] ?? 0 })),
       )

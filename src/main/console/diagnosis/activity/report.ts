@@ -2,7 +2,7 @@
 import type { ActivityReport } from '#contract/activity'
 import { BUCKET_MS, SLOW_MS, type MergedBucket, type Slowdown } from '#core/activity'
 import { clientRows } from './clients'
-import { groupedBy, latencyOf, lengthOf, writesPerSecondIn, type Period, type SlowFinding } from './period'
+import { latencyOf, lengthOf, writesPerSecondIn, type Period, type SlowFinding } from './period'
 
 const SLOW_FINDINGS_MAX = 5
 
@@ -36,7 +36,7 @@ export function summaryOf(
   slow: readonly SlowFinding[],
 ): Pick<ActivityReport, 'observedMs' | 'writesPerSecond' | 'latencyMs' | 'verdict' | 'clients' | 'lacks'> {
   const [latency, earlier] = [latencyOf(now), latencyOf(before)]
-  const latest = [...groupedBy(now.buckets, ({ nodeId }) => nodeId).values()].flatMap((each) => each.slice(-3))
+  const latest = [...Map.groupBy(now.buckets, ({ nodeId }) => nodeId).values()].flatMap((each) => each.slice(-3))
   return {
     observedMs: Math.min(now.toMs - now.fromMs, BUCKET_MS * Math.max(lengthOf(now.buckets), lengthOf(now.commits))),
     writesPerSecond: { now: writesPerSecondIn(now.buckets), before: writesPerSecondIn(before.buckets) },

@@ -3,7 +3,7 @@ import type { ActivitySeries, LagSeries } from '#contract/activity'
 import type { Span } from '#contract/availability'
 import { BUCKET_MS, sumOf, type MergedBucket } from '#core/activity'
 import { WAITS, type Wait } from '#core/observation'
-import { groupedBy, latencyOf, meanOf, writesPerSecondIn, type Period } from './period'
+import { latencyOf, meanOf, writesPerSecondIn, type Period } from './period'
 
 const STEPS_MAX = 360
 
@@ -25,7 +25,7 @@ const sessionsIn = ({ polls, clients }: MergedBucket, wait: Wait): number | unde
 
 export function seriesOf(grid: Grid, { buckets, commits }: Period, lag: readonly LagSeries[]): ActivitySeries {
   const stepOf = ({ fromMs }: MergedBucket): number => fromMs - (fromMs % grid.stepMs)
-  const [bucketsAt, commitsAt] = [groupedBy(buckets, stepOf), groupedBy(commits, stepOf)]
+  const [bucketsAt, commitsAt] = [Map.groupBy(buckets, stepOf), Map.groupBy(commits, stepOf)]
   const steps = stepsOf(grid).map((atMs) => ({
     buckets: bucketsAt.get(atMs) ?? [],
     commits: commitsAt.get(atMs) ?? [],

@@ -10,7 +10,7 @@ import type { Stores } from '../stores'
 /** A group whose members are all unreachable is taken from the moment this long before. */
 const LOOKBACK_MS = 10 * UNIT_MS.min
 
-export interface Past extends Pick<Stores, 'observations' | 'samples' | 'events'> {
+export interface Past extends Pick<Stores, 'observations' | 'samples' | 'events' | 'activity'> {
   /** Outlives the read. A page requests one moment repeatedly: for its list, its drawer and its summary. */
   readonly cache: { last?: DerivationInput }
 }

@@ -2,6 +2,7 @@
 import { parentPort } from 'node:worker_threads'
 import Database from 'better-sqlite3'
 import { present, type Result } from '#core/base'
+import { ActivityStore } from '../activity-store'
 import { classifyDiskError } from '../database'
 import { EventStore } from '../event-store'
 import { HISTORY_LIMITS } from '../limits'
@@ -31,7 +32,8 @@ function run(read: AnyRead, { file, nativeBinding, clusterIds, input }: ReadRequ
   try {
     db.exec('PRAGMA cell_size_check = ON; PRAGMA trusted_schema = OFF; BEGIN')
     const [observations, samples] = [new ObservationStore(db, clusterIds), new SampleStore(db, clusterIds)]
-    return read.run({ observations, samples, events: new EventStore(db), cache }, input as never)
+    const [events, activity] = [new EventStore(db), new ActivityStore(db)]
+    return read.run({ observations, samples, events, activity, cache }, input as never)
   } finally {
     db.close()
   }

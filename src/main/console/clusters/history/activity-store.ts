@@ -1,0 +1,121 @@
+/**
+ * Stores the buckets of activity in blocks of ten minutes. A block has a row for each flush, until it is sealed into one
+ * row with a digest. Memory holds only the buckets that await a flush.
+ */
+import type { Span } from '#contract/availability'
+import type { ActivityBucket } from '#core/activity'
+import { UNIT_MS } from '#core/base'
+import { decodeBuckets, decodeDigest, encodeHead, encodeSealed } from './activity-codec'
+import { digestOf, distinctBuckets, type Digest } from './activity-digest'
+import type { Sqlite } from './database'
+import { CREATE_ACTIVITY, hasActivity } from './schema'
+import { prepared } from './statements'
+
+export const BLOCK_MS = 10 * UNIT_MS.min
+/** By then, its last buckets have closed. One that comes later has the block sealed again. */
+const SEAL_AFTER_MS = BLOCK_MS + UNIT_MS.min
+
+const blockOf = (atMs: number): number => BLOCK_MS * Math.floor(atMs / BLOCK_MS)
+
+const INSERT = 'INSERT INTO activity (cluster_id, from_ms, is_sealed, digest, data) VALUES (?, ?, ?, ?, ?)'
+
+interface BlockKey {
+  readonly cluster_id: string
+  readonly from_ms: number
+}
+
+export class ActivityStore {
+  private readonly db: Sqlite
+  private readonly pending = new Map<string, ActivityBucket[]>()
+  private hasTable: boolean
+
+  constructor(db: Sqlite) {
+    this.db = db
+    this.hasTable = hasActivity(db)
+  }
+
+  append(clusterId: string, bucket: ActivityBucket): void {
+    const pending = this.pending.get(clusterId) ?? []
+    this.pending.set(clusterId, pending)
+    pending.push(bucket)
+  }
+
+  discardPending(): void {
+    this.pending.clear()
+  }
+
+  /** Call inside a transaction, and call the returned function after the commit. */
+  flush(clusterId: string): () => void {
+    const pending = this.pending.get(clusterId)
+    if (pending === undefined) return () => undefined
+    if (!this.hasTable) this.db.exec(CREATE_ACTIVITY)
+    for (const [fromMs, buckets] of Map.groupBy(pending, (each) => blockOf(each.fromMs)))
+      prepared(this.db, INSERT).run(clusterId, fromMs, 0, null, encodeHead(buckets))
+    return () => {
+      this.hasTable = true
+      this.pending.delete(clusterId)
+    }
+  }
+
+  /** Seals the blocks that are over, one in each step. */
+  *seal(nowMs: number): Generator<void> {
+    const sql = 'SELECT cluster_id, from_ms FROM activity WHERE is_sealed = 0 AND from_ms <= ? ORDER BY from_ms LIMIT 1'
+    while (this.hasTable) {
+      const due = prepared(this.db, sql).get(nowMs - SEAL_AFTER_MS) as BlockKey | undefined
+      if (due === undefined) return
+      this.db.transaction(() => this.sealBlock(due))()
+      yield
+    }
+  }
+
+  /** Those that start within the span, oldest first. */
+  buckets(clusterId: string, { fromMs, toMs }: Span): ActivityBucket[] {
+    const sql = 'SELECT data FROM activity WHERE cluster_id = ? AND from_ms >= ? AND from_ms < ? ORDER BY id'
+    const rows = this.hasTable ? prepared(this.db, sql).pluck().all(clusterId, blockOf(fromMs), toMs) : []
+    const all = [...rows.flatMap(decodeBuckets), ...(this.pending.get(clusterId) ?? [])]
+    return distinctBuckets(all.filter((each) => each.fromMs >= fromMs && each.fromMs < toMs))
+  }
+
+  /** Of the sealed blocks that lie wholly within the span, oldest first. */
+  digests(clusterId: string, { fromMs, toMs }: Span): (Digest & Span)[] {
+    // The plus keeps SQLite from the index by age, which holds the blocks of all clusters.
+    const sql = `SELECT from_ms, digest FROM activity
+      WHERE cluster_id = ? AND from_ms BETWEEN ? AND ? AND +is_sealed = 1 ORDER BY from_ms`
+    const rows = this.hasTable
+      ? prepared(this.db, sql)
+          .raw()
+          .all(clusterId, fromMs, toMs - BLOCK_MS)
+      : []
+    return (rows as [number, unknown][]).map(([startMs, digest]) => ({
+      fromMs: startMs,
+      toMs: startMs + BLOCK_MS,
+      ...decodeDigest(digest),
+    }))
+  }
+
+  /** Returns the first end of a sealed block. */
+  oldestMs(): number | null {
+    const sql = `SELECT min(from_ms) + ${BLOCK_MS} FROM activity WHERE is_sealed = 1`
+    return this.hasTable ? (prepared(this.db, sql).pluck().get() as number | null) : null
+  }
+
+  /** Deletes the blocks of all clusters that ended before the cutoff. Returns true if there may be more. */
+  dropBefore(cutoffMs: number, rowsMax: number): boolean {
+    const sql =
+      'DELETE FROM activity WHERE id IN (SELECT id FROM activity WHERE is_sealed IN (0, 1) AND from_ms < ? LIMIT ?)'
+    return this.hasTable && prepared(this.db, sql).run(cutoffMs - BLOCK_MS, rowsMax).changes === rowsMax
+  }
+
+  forget(clusterId: string): void {
+    this.pending.delete(clusterId)
+    if (this.hasTable) prepared(this.db, 'DELETE FROM activity WHERE cluster_id = ?').run(clusterId)
+  }
+
+  private sealBlock({ cluster_id: clusterId, from_ms: fromMs }: BlockKey): void {
+    const read = (startMs: number) => this.buckets(clusterId, { fromMs: startMs, toMs: startMs + BLOCK_MS })
+    const buckets = read(fromMs)
+    const digest = digestOf(buckets, () => read(fromMs - BLOCK_MS))
+    prepared(this.db, 'DELETE FROM activity WHERE cluster_id = ? AND from_ms = ?').run(clusterId, fromMs)
+    prepared(this.db, INSERT).run(clusterId, fromMs, 1, encodeSealed(digest), encodeSealed(buckets))
+  }
+}

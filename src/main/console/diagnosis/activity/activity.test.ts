@@ -1,0 +1,150 @@
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import type { ActivityQuery, ActivityReport } from '#contract/activity'
+import { activityFields } from '#contract/activity-fields'
+import { HOSTS_HISTORY_ID } from '#contract/hosts'
+import type { ActivityBucket } from '#core/activity'
+import { t, toJson, UNIT_MS } from '#core/base'
+import type { Sample } from '#core/observe'
+import type { History } from '../../clusters/history'
+import { BLOCK_START as START, blocked, BLOCKER, bucketsFrom, calm } from '../../clusters/history/activity.fixture'
+import { createTempHistory, type TempHistory } from '../../clusters/history/recorded.fixture'
+import { activityReader } from './handlers'
+import { withoutNames } from './without-names'
+
+const { min: MIN, h: HOUR } = UNIT_MS
+const FROM = START + 10 * MIN
+const PERIOD = { fromMs: FROM, toMs: FROM + 5 * MIN }
+
+let temp: TempHistory
+let history: History
+beforeEach(() => {
+  temp = createTempHistory()
+  history = temp.open()
+})
+afterEach(() => temp.dispose())
+
+function record(...buckets: ActivityBucket[][]): void {
+  for (const bucket of buckets.flat()) history.recordActivity('c1', bucket)
+  temp.clock.nowMs = buckets.flat().at(-1).fromMs
+  history.tick()
+}
+
+/** One sample every 5 s. */
+function sample(key: Omit<Sample, 'atMs' | 'value'>, forMs: number, valueAt: (atMs: number) => number, id = 'c1') {
+  const times = Array.from({ length: forMs / 5_000 }, (_, at) => START + 5_000 * at)
+  history.recordSamples(
+    id,
+    times.map((atMs) => ({ ...key, atMs, value: valueAt(atMs) })),
+  )
+}
+
+const read = (query: Partial<ActivityQuery>, recent: ActivityBucket[] = []) =>
+  activityReader({
+    read: history.read,
+    exists: () => true,
+    recent: () => recent,
+    metrics: () => [{ name: 'postgres.wal-rate', unit: 'bytes-per-second', title: t`Requests` }],
+    hosts: () => [{ name: 'db1', nodeIds: ['n1'] }],
+  })({ clusterId: 'c1', ...PERIOD, ...query })
+
+async function report(query: Partial<ActivityQuery> = {}, recent: ActivityBucket[] = []): Promise<ActivityReport> {
+  const result = await read(query, recent)
+  return result.ok ? result.value : null
+}
+
+test('a period of blocked writes names the blocker, and what else differed', async () => {
+  record(bucketsFrom(START, 10 * MIN), bucketsFrom(FROM, 4 * MIN, blocked))
+  sample({ nodeId: 'n1', metric: 'postgres.wal-rate' }, 15 * MIN, (atMs) => (atMs < FROM ? 400_000 : 31_000_000))
+  sample({ nodeId: 'n1', metric: 'rtt-ms' }, 15 * MIN, (atMs) => (atMs < FROM ? 1 : 3))
+  sample({ nodeId: 'db1', metric: 'host-cpu-share' }, 15 * MIN, (atMs) => (atMs < FROM ? 0.1 : 0.9), HOSTS_HISTORY_ID)
+  sample({ nodeId: 'db9', metric: 'host-io-ms' }, 15 * MIN, (atMs) => (atMs < FROM ? 1 : 900), HOSTS_HISTORY_ID)
+  const named = await report({ series: true }, bucketsFrom(FROM + 3 * MIN, 2 * MIN, blocked))
+
+  expect(named).toMatchObject({
+    verdict: 'slow',
+    observedMs: 5 * MIN,
+    writesPerSecond: { now: 100, before: 400 },
+    latencyMs: { now: 240, before: 4, basis: 'sampled' },
+    findings: [
+      { kind: 'slow', holdup: 'lock', blocker: BLOCKER, latencyMs: 240, ...PERIOD },
+      { kind: 'began', client: { application: 'nightly-import' }, atMs: FROM },
+      { kind: 'metric', metric: 'postgres.wal-rate', before: 400_000, now: 31_000_000 },
+      { kind: 'metric', metric: 'host-cpu-share', nodeId: 'n1' },
+    ],
+    clients: [
+      { application: 'shop-api', active: { lock: 4 }, writing: 'slowly', blocks: 0 },
+      { application: 'nightly-import', writing: 'yes', blocks: 900 },
+    ],
+  })
+  expect(named.series.active.lock).toEqual([...Array(60).fill(0), ...Array(30).fill(4)])
+  expect(activityFields(named).lead).toMatchObject({
+    text: { en: expect.stringMatching(/about 240 ms.*nightly-import/) },
+    statement: BLOCKER.statement,
+  })
+
+  const forViewer = withoutNames(named)
+  expect(toJson([forViewer, activityFields(forViewer)])).not.toMatch(/shop|nightly|etl|orders|10\.0\.4/)
+  expect([forViewer.findings.length, forViewer.series]).toEqual([4, named.series])
+})
+
+test.each([
+  ['two hours', 2 * HOUR],
+  ['two days', 48 * HOUR],
+])('a period of %s shows a slowdown of 40 s and a peak of lag', async (_name, forMs) => {
+  const slowAtMs = START + forMs / 2 + 9.5 * MIN
+  const isSlow = (atMs: number): boolean => atMs >= slowAtMs && atMs < slowAtMs + 40_000
+  record(bucketsFrom(START, forMs, (atMs) => (isSlow(atMs) ? blocked(atMs) : calm(atMs))))
+  sample({ nodeId: 'n1', peerId: 'n2', metric: 'lag-seconds' }, forMs, (atMs) => (atMs === slowAtMs ? 38 : 0))
+  const { findings, series, writesPerSecond, observedMs } = await report({ toMs: START + forMs, series: true })
+
+  expect(findings.filter(({ kind }) => kind === 'slow')).toMatchObject([{ fromMs: slowAtMs, toMs: slowAtMs + 40_000 }])
+  expect([Math.round(writesPerSecond.now / 10), observedMs]).toEqual([40, forMs - 10 * MIN])
+  expect(Math.max(...series.lag[0].points)).toBe(38)
+})
+
+test('a slowdown that began before the period is not what is usual', async () => {
+  record(bucketsFrom(START, 2 * MIN), bucketsFrom(START + 2 * MIN, 13 * MIN, blocked))
+  expect((await report()).verdict).toBe('slow')
+})
+
+test.each([
+  ['usual', {}],
+  ['usual', { clients: [] }],
+  ['unknown', { clients: [], polls: 0 }],
+  ['unknown', { takesWrites: false }],
+  ['no-writes', { clients: [], writesPerSecond: 0 }],
+])('the verdict is %s with buckets of %j', async (verdict, more) => {
+  record(bucketsFrom(START, 15 * MIN, (atMs) => calm(atMs, more)))
+  expect(await report()).toMatchObject({ verdict, findings: [] })
+})
+
+test('without data, nothing is known', async () => {
+  expect(await report({ series: true })).toMatchObject({
+    verdict: 'unknown',
+    observedMs: 0,
+    writesPerSecond: { now: null, before: null },
+    clients: null,
+    series: { active: null, latencyMs: Array(90).fill(null) },
+  })
+})
+
+test('an engine’s own commit latency counts, but not that of a follower', async () => {
+  const isLate = (atMs: number): boolean => atMs >= START + 20 * HOUR && atMs < START + 20 * HOUR + MIN
+  sample({ nodeId: 'n1', metric: 'commit-p50-ms' }, 24 * HOUR, (atMs) => (isLate(atMs) ? 300 : 2))
+  sample({ nodeId: 'n2', metric: 'commit-p50-ms' }, 24 * HOUR, (atMs) => (atMs < FROM ? 2 : 900))
+  sample({ nodeId: 'n1', peerId: 'n2', metric: 'lag-entries' }, 24 * HOUR, () => 0)
+  expect(await report()).toMatchObject({ verdict: 'usual', latencyMs: { now: 2, before: 2, basis: 'measured' } })
+  expect((await report({ toMs: START + 24 * HOUR })).findings[0]).toMatchObject({ nodeId: 'n1', latencyMs: 300 })
+})
+
+test('a member filter leaves out the others', async () => {
+  const ofFollower = (atMs: number) => calm(atMs, { nodeId: 'n2', takesWrites: false })
+  record(bucketsFrom(START, 10 * MIN), bucketsFrom(FROM, 5 * MIN, blocked), bucketsFrom(FROM, 5 * MIN, ofFollower))
+  const { findings, clients } = await report({ nodeId: 'n2' })
+  expect([findings.filter(({ kind }) => kind === 'slow'), clients]).toMatchObject([[], [{ writing: 'rejected' }]])
+})
+
+test.each([{ toMs: FROM }, { toMs: FROM + 32 * UNIT_MS.d }, { range: { fromMs: FROM, toMs: START } }])(
+  '%j is refused',
+  async (query) => expect(await read(query)).toMatchObject({ error: { code: 'invalid-input' } }),
+)
