@@ -131,7 +131,7 @@ test.each<[string, Phase[], object?]>([
   ],
   ['redeployed clients drop their connections', [BUSY, [4, { other: 100, failed: 20 }], [60, {}]]],
   ['queries are mistyped during a pause', [BUSY, [90, { other: 0.5 }]]],
-  ['readers roll back after a batch job', [BUSY, [400, { rollback: 50 }]]],
+  ['readers roll back after a batch job', [[30, { writes: 4 }], BUSY, [400, { writes: 4, rollback: 50 }]]],
   ['an import ignores its duplicates', [BUSY, [90, { conflict: 50 }]]],
   ['the errors are those of the console', [BUSY, [90, { own: 4 }]]],
   ['another console is denied a few requests after a batch job', [[60, { writes: 4 }], ...bursts({}, { other: 16 })]],

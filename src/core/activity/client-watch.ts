@@ -34,7 +34,7 @@ const COLLAPSE = { periods: 3, share: 0.4, writesMin: 5 } as const
 /** A longer pause separates two runs of the same logged error. */
 const RUN_GAP_MS = 30_000
 /** A failed write casts doubt for this long, during the first periods of a watch. */
-const DOUBT = { forMs: 12_000, periods: 12 } as const
+const DOUBT = { forMs: 10_000, periods: 12 } as const
 /** Some engines update their counters of errors only after seconds. */
 const EARLY_PERIODS = 3
 const LIFETIME_WRITES_MIN = 100
@@ -91,6 +91,14 @@ function onsetsIn({ errors, sinceMs }: LogReading): Map<string, number> {
   return onsets
 }
 
+/** Writes that fail only at a timeout come at long intervals, so a run of them casts doubt for longer. */
+function failingUntilMs({ errors }: LogReading): number {
+  const failed = errors.filter(({ kind }) => kind === 'write')
+  const [lastMs = -Infinity, firstMs = -Infinity] = [failed.at(-1)?.atMs, failed.at(-3)?.atMs]
+  const runMs = lastMs - firstMs
+  return lastMs + (runMs <= 2 * RUN_GAP_MS ? Math.max(DOUBT.forMs, runMs) : DOUBT.forMs)
+}
+
 export class ClientWatch {
   /** Undefined while there is nothing to say. */
   verdict: ClientWrites | undefined
@@ -110,8 +118,8 @@ export class ClientWatch {
   #hadCommits: boolean | undefined
   #hasSeenWrites = false
   #periodCount = 0
-  /** When the log last showed a failed write, which may be before the first poll. */
-  #loggedFailureAtMs = -Infinity
+  /** Until when the log's failed writes suggest more. They may be from before the first poll. */
+  #failingUntilMs = -Infinity
   /** From the first reading of the log. */
   #onsets: ReadonlyMap<string, number> | undefined
   #inherited: ClientFailure | undefined
@@ -191,7 +199,7 @@ export class ClientWatch {
     for (const { errors, ...range } of readings) {
       const reading = { ...range, errors: this.isFollower ? errors.filter(({ isAtPooler }) => !isAtPooler) : errors }
       this.#onsets ??= onsetsIn(reading)
-      this.#loggedFailureAtMs = reading.errors.findLast(({ kind }) => kind === 'write')?.atMs ?? this.#loggedFailureAtMs
+      this.#failingUntilMs = Math.max(this.#failingUntilMs, failingUntilMs(reading))
       for (const period of this.#periods)
         if (period.toMs > reading.sinceMs && period.toMs <= reading.untilMs)
           period.logged = loggedIn(period, reading.errors, reading.sinceMs)
@@ -214,7 +222,7 @@ export class ClientWatch {
       this.#allSurges.length > 0 ||
       this.#failure !== undefined ||
       this.verdict?.isInDoubt === true ||
-      (silentPeriods > 0 && this.#loggedFailureAtMs > sinceMs) ||
+      (silentPeriods > 0 && this.#failingUntilMs > sinceMs) ||
       this.#minorSurges.counted.some((each) => each.isSustained && each.lacksCommits)
     )
   }
@@ -244,9 +252,10 @@ export class ClientWatch {
   #isInDoubt(): boolean {
     const periods = this.#periods
     if (this.#periodCount > DOUBT.periods || periods.length !== this.#periodCount) return false
-    const sinceMs = (periods.at(-1)?.toMs ?? 0) - DOUBT.forMs
+    const nowMs = periods.at(-1)?.toMs ?? 0
     const hasFailed =
-      this.#loggedFailureAtMs > sinceMs || periods.some((each) => each.toMs > sinceMs && failedWritesIn(each) > 0)
+      this.#failingUntilMs > nowMs ||
+      periods.some((each) => each.toMs + DOUBT.forMs > nowMs && failedWritesIn(each) > 0)
     return hasFailed && areDisplaced(rateOf(periods, writesIn), rateOf(periods, failedWritesIn))
   }
 

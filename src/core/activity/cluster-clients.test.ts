@@ -97,7 +97,7 @@ const NOISES: [string, Record<string, Client>][] = [
   ['duplicate keys', { batch: { errors: 8, kind: 'conflict' } }],
   ['a wrong password', { cron: { errors: 3, kind: 'login' } }],
   ['a wrong password of the same user', { cron: { errors: 3, kind: 'login', user: 'shop' } }],
-  ['rollbacks', { reader: { errors: 30, kind: 'rollback' } }],
+  ['rollbacks', { reader: { errors: 5, kind: 'rollback' } }],
 ]
 
 describe.each([false, true])('with a log: %s', (hasLog) => {
@@ -121,7 +121,7 @@ describe.each([false, true])('with a log: %s', (hasLog) => {
     },
   )
 
-  test.each(['write', 'suspected', 'login'] as const)(
+  test.each(['write', 'suspected', 'rollback', 'login'] as const)(
     'errors of the kind %s replace all writes after a batch',
     (kind) => {
       const { failure } = play([STEADY, BATCH, [35, { shop: { errors: 4, kind } }]], { hasLog }).n1

@@ -218,7 +218,7 @@ export function mostTelling(surges: readonly Surge[], main: Surge): Surge | unde
 export function failsWrites(surge: Surge, all: readonly Surge[]): boolean {
   const { kind, key, rate, writeRate, earlierRate, isSustained } = surge
   // MySQL also counts the conflicts that a statement ignores, so conflicts count only among the failed writes.
-  if (!isSustained || kind === 'conflict' || kind === 'rollback') return false
+  if (!isSustained || kind === 'conflict') return false
   // Each process of Quorate provokes a few errors when it looks at a member, and does so just when writes have slowed.
   const isOfClients = surge.isSteady || (kind === 'write' && (surge.source === 'logged' || writeRate === 0))
   if (!isOfClients) return false

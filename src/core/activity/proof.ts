@@ -58,6 +58,7 @@ export function proofOf(surge: Surge, earlierRate: number, evidence: Evidence): 
   const mayBeBatch = wasIdle || (hasWriterLeft && writers.some(({ isTrying }) => isTrying))
   if (kind === 'conflict') return mayBeBatch || surge.writeRate > BACKGROUND.rateMax ? 'coincidence' : 'fall'
   if (surge.key === SUSPECTED_WRITES && hasWriterLeft) return 'coincidence'
-  const isOfWriters = kind !== 'other' && (replaces || isWriteError(surge, evidence))
+  const mayBeWrites = kind === 'rollback' ? surge.writeRate === 0 : kind !== 'other'
+  const isOfWriters = mayBeWrites && (replaces || isWriteError(surge, evidence))
   return mayBeBatch && !isOfWriters ? 'coincidence' : 'fall'
 }

@@ -2,8 +2,8 @@
 
 /**
  * `write`: a write has failed. `conflict`: a duplicate key or a deadlock, which healthy applications cause too.
- * `disconnect`: a session has broken off. `rollback`: clients may have asked for it, so it proves nothing. `other`: the
- * engine does not say what the client wanted.
+ * `disconnect`: a session has broken off. `rollback`: the client may have asked for it. `other`: the engine does not
+ * say what the client wanted.
  */
 export type ClientErrorKind = 'write' | 'login' | 'conflict' | 'disconnect' | 'rollback' | 'other'
 

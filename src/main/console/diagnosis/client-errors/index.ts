@@ -11,7 +11,7 @@ import { createTopic } from '#wire/topic'
 import type { EnginesModule } from '../../engines/module'
 import type { MemberHosts } from '../../hosts/member-hosts'
 import type { Logs } from '../logs'
-import { logReadingOf } from './log-reading'
+import { atPooler, logReadingOf, merged } from './log-reading'
 import type { OpenFailures } from './open-failures'
 
 interface Ports {
@@ -61,7 +61,7 @@ export class ClientErrors {
     if (ended === undefined) return
     if (ended.watch.hasCollapsed && !ended.watch.isFollower) canary?.reconnectSoon()
     const ranges = this.#reading.has(ended) ? [] : ended.watch.takeLogRanges()
-    if (ranges.length > 0) this.#ports.inBackground(() => this.#readLogs(clusterId, ended, ranges))
+    if (ranges.length > 0) this.#readLogs(clusterId, ended, ranges)
   }
 
   observe(derivation: ClusterDerivation): void {
@@ -112,25 +112,21 @@ export class ClientErrors {
   }
 
   /** The writes that a leader misses may fail at a follower, or at a pooler on any member's host. */
-  async #readLogs(clusterId: string, member: WatchedMember, ranges: readonly LogRange[]): Promise<void> {
-    const members = [...(this.#clusters.get(clusterId)?.members.values() ?? [])]
-    const followers = member.watch.isMissingWrites ? members.filter(({ watch }) => watch.isFollower) : []
-    this.#reading.add(member)
-    try {
-      const read = ({ nodeId }: WatchedMember): Promise<LogReading[]> => this.#readLog(clusterId, nodeId, ranges)
-      const [own, ofFollowers] = await Promise.all([read(member), Promise.all(followers.map(read))])
-      for (const [at, { watch }] of followers.entries()) watch.addLog(ofFollowers[at] ?? [])
-      const atPoolers = (at: number): LogReading['errors'] =>
-        ofFollowers.flatMap((readings) => readings[at]?.errors.filter(({ isAtPooler }) => isAtPooler) ?? [])
-      member.watch.addLog(
-        own.map((each, at) => ({
-          ...each,
-          errors: [...each.errors, ...atPoolers(at)].sort((one, other) => one.atMs - other.atMs),
-        })),
-      )
-    } finally {
-      this.#reading.delete(member)
-    }
+  #readLogs(clusterId: string, member: WatchedMember, ranges: readonly LogRange[]): void {
+    const all = [...(this.#clusters.get(clusterId)?.members.values() ?? [])]
+    const followers = member.watch.isMissingWrites ? all.filter(({ watch }) => watch.isFollower) : []
+    const read: LogReading[][] = []
+    // A host that hangs must not hold up the others.
+    for (const each of [member, ...followers].filter((one) => !this.#reading.has(one)))
+      this.#ports.inBackground(async () => {
+        this.#reading.add(each)
+        const readings = await this.#readLog(clusterId, each.nodeId, ranges).finally(() => this.#reading.delete(each))
+        const shared = each === member ? readings : readings.map(atPooler)
+        if (each !== member) each.watch.addLog(readings)
+        if (each !== member && shared.every(({ errors }) => errors.length === 0)) return
+        read.push(shared)
+        member.watch.addLog(merged(read))
+      })
   }
 
   /** Returns a reading for each range, or none. */

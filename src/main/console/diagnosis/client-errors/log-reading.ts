@@ -61,3 +61,17 @@ export function logReadingOf({ entries, sources }: LogExcerpt, range: LogRange, 
     errors: entries.flatMap((entry) => errorsOf(entry, clientOf)),
   }
 }
+
+export const atPooler = (reading: LogReading): LogReading => ({
+  ...reading,
+  errors: reading.errors.filter(({ isAtPooler }) => isAtPooler),
+})
+
+/** Joins the readings of several logs, range by range. */
+export function merged(logs: readonly (readonly LogReading[])[]): LogReading[] {
+  const read = logs.filter((readings) => readings.length > 0)
+  return (read[0] ?? []).map((first, at) => ({
+    ...first,
+    errors: read.flatMap((readings) => readings[at]?.errors ?? []).sort((one, other) => one.atMs - other.atMs),
+  }))
+}
