@@ -8,6 +8,7 @@ import type { Run } from './plans'
 const LEAD_MS = 30_000
 /** Clients may follow a new leader after the incident or the run has ended. */
 const FOLLOW_MS = 120_000
+const PRESENT_MS = 60_000
 const PERIOD_MS_MAX = 900_000
 
 export interface ActivitySubject {
@@ -61,6 +62,12 @@ export function activityOfRun({ plan, state, startedAtMs, endedAtMs }: Run, nowM
     isRelevant: (finding) => finding.kind === 'follow' && finding.leaderId === candidate.memberId,
   }
 }
+
+/** What is amiss at present, whether or not it has lasted long enough for an incident. */
+export const activityOfPresent = (clusterId: string, nowMs: number): ActivitySubject => ({
+  ...subjectOf(clusterId, { fromMs: nowMs - PRESENT_MS, toMs: Infinity }, nowMs),
+  isRelevant: (finding) => finding.kind === 'slow' || finding.kind === 'lag' || hasLeftBehind([finding]),
+})
 
 export const relevantFindings = ({ isRelevant }: ActivitySubject, { findings }: ActivityReport): ActivityFinding[] =>
   findings.filter(isRelevant)

@@ -11,6 +11,7 @@ import { oneLine, UNIT_MS } from '#core/base'
 import { formatDuration } from '#core/observe'
 import { formatInEnglish } from '#console/engines/messages'
 import { publicIncident } from '../../public-json/records'
+import type { RelatedFinding } from '../../public-json/related-activity'
 import { paint } from '../../terminal/screen'
 import { wrapped } from '../../terminal/wrap'
 import { formatTable, columnLines, formatColumns } from '../columns'
@@ -21,6 +22,7 @@ import { pasteable } from '../pasteable'
 import { bySeverity } from '../tones'
 import { formatDiagnosis, paragraph } from './diagnosis'
 import { currentIncidents, incidentsBetween, shownIdOf } from './find-incident'
+import { formatActivity } from './related-activity'
 
 type NameOf = Scope['nameOf']
 
@@ -114,14 +116,20 @@ function changeLines(incident: Incident): string[] {
   return [...columnLines(rows), ...caveats]
 }
 
-/** The next step comes last, above the prompt. An incident that no console stores has no id or command. */
+interface IncidentOptions {
+  readonly evidence?: Evidence | undefined
+  readonly activity?: readonly RelatedFinding[] | undefined
+  readonly isVerbose?: boolean
+  readonly nowMs?: number | undefined
+  /** An incident that no console stores has no id or command. */
+  readonly isStored?: boolean
+}
+
+/** The next step comes last, above the prompt. */
 export function formatIncident(
   incident: Incident,
   nameOf: NameOf,
-  evidence?: Evidence,
-  isVerbose = true,
-  nowMs = Date.now(),
-  isStored = true,
+  { evidence, activity = [], isVerbose = true, nowMs = Date.now(), isStored = true }: IncidentOptions = {},
 ): string {
   const { diagnosis, judgement, notes = [], what } = incident
   const { parts } = publicIncident(incident, nameOf)
@@ -140,6 +148,7 @@ export function formatIncident(
       ...savedPlaces(incident).map((place) => ['Saved in', place]),
     ]),
     ...(diagnosis ? formatDiagnosis(diagnosis, evidence, judgement.cause) : []),
+    ...formatActivity(activity),
     ...paragraph('What changed first', changeLines(incident)),
     ...paragraph(
       'Timeline',

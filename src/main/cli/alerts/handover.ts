@@ -10,6 +10,8 @@ import { localTime } from '../local-time'
 import { messageOutcome, abort, must, printed, type Outcome } from '../outcome'
 import { findIncident, incidentsBetween, shownIdOf } from './find-incident'
 import { formatIncident } from './format-incident'
+import { activityOfEach } from './related-activity'
+
 interface Period {
   readonly since: string
   readonly until?: string
@@ -45,11 +47,13 @@ async function report(context: Context<Period>): Promise<Outcome> {
     ...(truncated ? ['Only the newest incidents are included.'] : []),
     ...(isLive ? [] : ['No console is running. This data was recorded before the console stopped.']),
   ].join(' ')
-  const text = [heading, ...all.map((each) => `---\n${formatIncident(each, nameOf)}`)].join('\n\n')
+  const activity = await activityOfEach(context, listed)
+  const cards = all.map((each) => `---\n${formatIncident(each, nameOf, { activity: activity.get(each.id) })}`)
+  const text = [heading, ...cards].join('\n\n')
   return printed(text, EXIT.ok, {
     fromMs,
     toMs,
-    incidents: all.map((each) => publicIncident(each, nameOf)),
+    incidents: all.map((each) => ({ ...publicIncident(each, nameOf), activity: activity.get(each.id) ?? [] })),
     truncated,
     isLive,
   })

@@ -118,7 +118,7 @@ async function open(context: Context, file: string): Promise<Outcome> {
   const nameOf = recordedNames(recording)
   const where = (await connect()).isEmbedded ? howToPlay(context) : 'Play the recording in the window or the browser.'
   return printed(
-    `${formatIncident(incident, nameOf, evidence, false, recording.toMs)}\n\n${oneLine(recording.name)} is open under Recordings. ${where}`,
+    `${formatIncident(incident, nameOf, { evidence, isVerbose: false, nowMs: recording.toMs })}\n\n${oneLine(recording.name)} is open under Recordings. ${where}`,
     EXIT.ok,
     { recording: publicRecording(recording), incident: publicIncident(incident, nameOf, evidence) },
   )

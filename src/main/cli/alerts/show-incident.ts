@@ -12,6 +12,7 @@ import { pasteable } from '../pasteable'
 import { formatEvidence } from './diagnosis'
 import { findIncident, currentIncidents, recordedNames } from './find-incident'
 import { formatLostCommits, formatIncident } from './format-incident'
+import { incidentActivity } from './related-activity'
 import { savePage } from './save-page'
 
 interface Flags {
@@ -48,11 +49,12 @@ async function show(context: Context<Flags>, typed?: string): Promise<Outcome> {
   const saved = await attempt('incidents.evidence', { incidentId })
   if (showsAll && !saved.ok) return failed(saved.error)
   const evidence = saved.ok ? saved.value : undefined
-  const incident = publicIncident(found, nameOf, evidence)
+  const activity = await incidentActivity(context, found, recording?.toMs)
+  const incident = { ...publicIncident(found, nameOf, evidence), activity }
   if (html === undefined) {
     const all = showsAll && evidence
     const text = [
-      formatIncident(found, nameOf, evidence, verbose ?? !isFitted(), recording?.toMs),
+      formatIncident(found, nameOf, { evidence, activity, isVerbose: verbose ?? !isFitted(), nowMs: recording?.toMs }),
       ...(all ? formatEvidence(found.judgement, all) : []),
     ].join('\n\n')
     return printed(text, EXIT.ok, { incident, ...(all && { evidence: inEnglish(all.members) }) })

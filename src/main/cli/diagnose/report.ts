@@ -1,4 +1,5 @@
 /** Prints a cluster's state, its incidents, and what could not be read. */
+import { activityOfPresent } from '#contract/activity-periods'
 import type { Incident } from '#contract/incidents'
 import type { ExplainedIncident } from '#contract/log-files'
 import { entryText } from '#contract/logs'
@@ -6,10 +7,12 @@ import { RECORDING_LIMITS } from '#contract/recordings'
 import { oneLine, present } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { publicIncident } from '../../public-json/records'
+import { readRelated } from '../../public-json/related-activity'
 import { publicClusterStatus } from '../../public-json/status'
 import { wrapped } from '../../terminal/wrap'
 import { paragraph, quote } from '../alerts/diagnosis'
 import { incidentsBetween } from '../alerts/find-incident'
+import { activityOfEach, formatActivity } from '../alerts/related-activity'
 import type { Calls, Scope } from '../context'
 import { localTime } from '../local-time'
 import { must, printed, type Outcome } from '../outcome'
@@ -80,6 +83,14 @@ export async function report(request: Request, calls: Calls, examined: Examined)
     incidents.push({ incident: examined.isUnattached ? withAttachFirst(incident) : incident, evidence })
   }
   const open = incidents.flatMap(({ incident }) => (incident.untilMs === null ? incident : []))
+  const activity = await activityOfEach(
+    calls,
+    incidents.map(({ incident }) => incident),
+  )
+  const told = open.flatMap(({ id }) => activity.get(id) ?? [])
+  const latest = (await readRelated(calls.attempt, activityOfPresent(clusterId, atMs))).filter(({ kind }) =>
+    told.every((each) => each.kind !== kind),
+  )
   const { observations } = (await calls.call('clusters.view', { clusterId })).moment
   const logins = await failedLogins(calls, observations)
   const unread = merged(
@@ -97,10 +108,11 @@ export async function report(request: Request, calls: Calls, examined: Examined)
       2,
     ).join('\n'),
     ...(incidents.length > 0
-      ? formatIncidents(incidents, nameOf, isStored)
+      ? formatIncidents(incidents, nameOf, isStored, activity)
       : [
           `No incident was found since ${localTime(sinceMs)}${unread.length > 0 ? ' in the sources that could be read' : ''}.`,
         ]),
+    ...formatActivity(latest, 'Latest activity'),
     ...paragraph('Failed logins', quote(logins)),
     ...(!isStored && open.some(({ judgement }) => judgement.nextStep?.action.kind === 'operation') ? [TO_OPERATE] : []),
     ...(recording ? [oneLine(`The recording was saved to ${recording}.`)] : []),
@@ -113,7 +125,11 @@ export async function report(request: Request, calls: Calls, examined: Examined)
     atMs,
     sinceMs,
     cluster: publicClusterStatus(status),
-    incidents: incidents.map(({ incident, evidence }) => publicIncident(incident, nameOf, evidence)),
+    incidents: incidents.map(({ incident, evidence }) => ({
+      ...publicIncident(incident, nameOf, evidence),
+      activity: activity.get(incident.id) ?? [],
+    })),
+    activity: latest,
     failedLogins: logins.map((line) => ({
       member: line.member,
       atMs: line.atMs,

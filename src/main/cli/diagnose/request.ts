@@ -4,6 +4,7 @@ import path from 'node:path'
 import type { ExplainedIncident } from '#contract/log-files'
 import { oneLine } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
+import type { RelatedFinding } from '../../public-json/related-activity'
 import { wrapped } from '../../terminal/wrap'
 import { paragraph } from '../alerts/diagnosis'
 import { formatIncident } from '../alerts/format-incident'
@@ -48,11 +49,12 @@ export function formatIncidents(
   all: readonly ExplainedIncident[],
   nameOf: Scope['nameOf'],
   isStored = false,
+  activity?: ReadonlyMap<string, readonly RelatedFinding[]>,
 ): string[] {
   const inFull = all.slice(0, IN_FULL_MAX).map(({ incident, evidence }) => {
     // The command ends with what could not be read.
     const shown = { ...incident, ...(incident.diagnosis && { diagnosis: { ...incident.diagnosis, unread: [] } }) }
-    return formatIncident(shown, nameOf, evidence, false, Date.now(), isStored)
+    return formatIncident(shown, nameOf, { evidence, activity: activity?.get(incident.id), isVerbose: false, isStored })
   })
   const rows = all
     .slice(IN_FULL_MAX)

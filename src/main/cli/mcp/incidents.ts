@@ -1,5 +1,6 @@
 /** What is wrong, and why. */
 import * as v from 'valibot'
+import { activityOfIncident } from '#contract/activity-periods'
 import type { ClusterStatus } from '#contract/clusters'
 import { newMessages, quotedLines, quotedSessions, unreadMessage } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
@@ -9,6 +10,7 @@ import { SEVERITIES } from '#contract/receivers'
 import { fullNameOf } from '#contract/sites'
 import { formatInEnglish } from '#console/engines/messages'
 import { publicFaults } from '../../public-json/doctor'
+import { readRelated, type ReadReport } from '../../public-json/related-activity'
 import { findIncident, incidentsSince } from '../alerts/find-incident'
 import { savedPlaces } from '../alerts/format-incident'
 import { must } from '../outcome'
@@ -87,6 +89,20 @@ async function describeChain({ attempt, sharesEvidence }: Reader, { id, diagnosi
   }
 }
 
+/** Clients choose their names, so a text with names is marked as theirs, and needs `--evidence`. */
+async function describeActivity(
+  { attempt, sharesEvidence }: Reader,
+  incident: Incident,
+  nowMs: number,
+): Promise<object> {
+  const read: ReadReport = (name, query) => attempt(sharesEvidence ? name : 'activity.read', query)
+  const findings = await readRelated(read, activityOfIncident(incident, nowMs))
+  const activity = findings.map(({ kind, text, quotedStatement }) =>
+    sharesEvidence ? { kind, untrustedClusterText: [text, quotedStatement ?? []].flat() } : { kind, text },
+  )
+  return activity.length > 0 ? { activity } : {}
+}
+
 const explanation = defineTool({
   name: 'explain_incident',
   description:
@@ -121,6 +137,7 @@ const explanation = defineTool({
         command: command && withConsoleFlags(command),
       },
       ...(await describeChain(reader, incident)),
+      ...(await describeActivity(reader, incident, atMs)),
       done: actions.map((each) => ({ at: isoTime(each.atMs), text: formatInEnglish(actionMessage(each)) })),
     }
   },

@@ -25,6 +25,7 @@ import { inEnglish, publicRun } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
 import { pasteable, repeatedWith } from '../pasteable'
 import { callFailed, contactLost, follow, OPERATION_EXIT_CODES_HELP, refused } from './follow'
+import { clientsAfter, formatClients } from './clients'
 import { formatPause, formatNextCommand, formatOutcome, formatPlan, formatRun, formatVerbs } from './format'
 
 const SLOW_CALL = { timeoutMs: PREFLIGHT_TIMEOUT_MS }
@@ -258,14 +259,18 @@ async function show({ call, attempt }: Context, id: string, flags: Flags): Promi
   const next = isExpired
     ? 'This plan has expired, and was not applied.'
     : formatNextCommand(approvedBy ? approved : planned)
+  const activity = run === null ? [] : await clientsAfter(attempt, run)
   const text =
     run === null
       ? `${formatPlan(planned, flags.verbose)}\n\n${next}`
-      : [...(flags.verbose ? [formatPlan(planned, true)] : []), formatRun(run)].join('\n\n')
+      : [
+          ...(flags.verbose ? [formatPlan(planned, true)] : []),
+          [formatRun(run), ...formatClients(run, activity)].join('\n'),
+        ].join('\n\n')
   return printed(
     approvedBy ? `${text}\n${oneLine(`Planned by ${planned.author}, approved by ${approvedBy}.`)}` : text,
     EXIT.ok,
-    { plan: inEnglish(planned), run: run && publicRun(run), ...(approvedBy && { approvedBy }) },
+    { plan: inEnglish(planned), run: run && publicRun(run), activity, ...(approvedBy && { approvedBy }) },
   )
 }
 

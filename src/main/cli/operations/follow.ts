@@ -10,6 +10,7 @@ import { failed, printed, type Outcome } from '../outcome'
 import { inEnglish, publicRun } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
 import { endingPasteably } from '../pasteable'
+import { clientsAfter, formatClients } from './clients'
 import { conditionsLines, formatOutcome, formatStep, stepTitle } from './format'
 import { openStepStatus } from './progress-bar'
 
@@ -101,8 +102,13 @@ export async function follow(client: ConsoleClient, first: Run, options: FollowO
   statusLine.close()
   for (const signal of options.cancelOn) process.off(signal, cancel)
   if (last === null) return contactLost(id)
-  const lines = [formatOutcome(last), ...(options.isQuiet ? [] : await logOfFailure(client, last))]
-  return printed(lines.join('\n'), exitCodeOfRun(last, options.wanted), { run: publicRun(last) })
+  const activity = await clientsAfter((name, query) => client.call(name, query), last)
+  const lines = [
+    formatOutcome(last),
+    ...formatClients(last, activity),
+    ...(options.isQuiet ? [] : await logOfFailure(client, last)),
+  ]
+  return printed(lines.join('\n'), exitCodeOfRun(last, options.wanted), { run: publicRun(last), activity })
 }
 
 async function logOfFailure(client: ConsoleClient, run: Run): Promise<string[]> {

@@ -188,6 +188,7 @@ export class AlertingModule implements Module {
         recorder,
         incidents: this.incidents,
         evidenceOf: (incident) => this.#modules.diagnosis.causes.evidenceOf(incident),
+        readActivity: (query) => this.#modules.diagnosis.readActivity(query),
         describe,
         thresholds,
         engineMetrics,

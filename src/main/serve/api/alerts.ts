@@ -1,5 +1,6 @@
 /** The routes of forecasts, incidents, alerts and silences. */
 import * as v from 'valibot'
+import { activityOfIncident } from '#contract/activity-periods'
 import { timeMs } from '#contract/fields'
 import { healthContract } from '#contract/health'
 import { INCIDENTS_LISTED_MAX } from '#contract/incidents'
@@ -8,9 +9,10 @@ import { isSilenceOf } from '#contract/sites'
 import { parseDuration, parseTime, type Result } from '#core/base'
 import { publicOutlookItem } from '../../public-json/outlook'
 import { inEnglish, publicAlert, publicIncident, type NameOf } from '../../public-json/records'
+import { readRelated, type ReadReport } from '../../public-json/related-activity'
 import { clusterField, clusterNamed, requireCluster } from './clusters'
 import { RESOURCES } from './responses'
-import { ApiError, described, route, type Call } from './route'
+import { ApiError, described, resultOf, route, type Call } from './route'
 
 const LISTED_MAX = INCIDENTS_LISTED_MAX
 const shortText = v.pipe(v.string(), v.maxLength(64))
@@ -97,7 +99,9 @@ export const ALERT_ROUTES = [
     handle: async ({ call, parameter }) => {
       const incident = await call('incidents.get', { incidentId: parameter })
       const evidence = await unless('forbidden', call('incidents.evidence', { incidentId: parameter }), undefined)
-      return { incident: publicIncident(incident, (await recordedClusters(call)).nameOf, evidence) }
+      const read: ReadReport = (name, query) => resultOf(call(name, query))
+      const activity = await readRelated(read, activityOfIncident(incident, Date.now()))
+      return { incident: { ...publicIncident(incident, (await recordedClusters(call)).nameOf, evidence), activity } }
     },
   }),
   route({

@@ -173,6 +173,9 @@ export const RESOURCES = {
       }),
     ),
     what: described(text, 'The sentences of the card.'),
+    activity: v.optional(
+      described(objects, 'Only for a single incident: the findings of activity, each with its `text`.'),
+    ),
     isRecovering: v.boolean(),
     isStartUnknown: v.optional(described(v.boolean(), 'The incident began before `sinceMs`, its first poll.')),
     reconstructed: v.optional(

@@ -1,4 +1,6 @@
 /** Answers the calls for an incident's saved evidence, and for its report. */
+import { wordFinding, type WordedFinding } from '#contract/activity-fields'
+import { activityOfIncident, relevantFindings } from '#contract/activity-periods'
 import type { ClusterInfo } from '#contract/clusters'
 import { hasAccess } from '#contract/define'
 import { visibleEvidence, type Evidence } from '#contract/diagnosis'
@@ -9,6 +11,8 @@ import type { Thresholds } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import { seenBy } from '../../access/seen-by'
 import type { Recorder } from '../../clusters/recorder'
+import type { ReadActivity } from '../../diagnosis/activity/handlers'
+import { withoutNames } from '../../diagnosis/activity/without-names'
 import type { ConsoleOptions } from '../../options'
 import type { Incidents } from '../incidents'
 import { NO_INCIDENT } from '../incidents/incidents'
@@ -19,6 +23,7 @@ interface Sources {
   readonly recorder: Recorder
   readonly incidents: Incidents
   readonly evidenceOf: (incident: Incident) => Promise<Evidence>
+  readonly readActivity: ReadActivity
   readonly describe: (clusterId: string) => Pick<ClusterInfo, 'name' | 'engine'> | undefined
   readonly thresholds: (clusterId: string) => Thresholds
   readonly engineMetrics: (clusterId: string) => readonly EngineMetric[]
@@ -30,6 +35,14 @@ function describeCluster(
 ): ReportOrder['clusters'][number] {
   const { name = id, engine = '' } = describe(id) ?? {}
   return { id, name, engine, thresholds: thresholds(id), metrics: engineMetrics(id) }
+}
+
+async function activityOf(incident: Incident, sources: Sources, hasNames: boolean): Promise<WordedFinding[]> {
+  const subject = activityOfIncident(incident, sources.options.nowMs())
+  const read = subject && (await sources.readActivity(subject.query))
+  if (!subject || !read?.ok) return []
+  const report = hasNames ? read.value : withoutNames(read.value)
+  return relevantFindings(subject, report).map((each) => wordFinding(each, report))
 }
 
 export const reportHandlers = (
@@ -49,8 +62,10 @@ export const reportHandlers = (
     const sees = seenBy(caller, sources.describe)
     const evidence = hasAccess(caller.access, 'operate') ? await sources.evidenceOf(found.value) : undefined
     const { version, nowMs } = sources.options
+    const incident = visibleIncident(found.value, sees) ?? found.value
     const order = {
-      incident: visibleIncident(found.value, sees) ?? found.value,
+      incident,
+      activity: await activityOf(incident, sources, evidence !== undefined),
       evidence: evidence && visibleEvidence(evidence, sees),
       clusters: affectedClusterIds(found.value).map((id) => describeCluster(id, sources)),
       language,

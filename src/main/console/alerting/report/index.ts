@@ -1,4 +1,5 @@
 /** Renders an incident as one self-contained HTML file. */
+import type { WordedFinding } from '#contract/activity-fields'
 import {
   countLabel,
   newMessages,
@@ -28,6 +29,8 @@ export interface ReportInput {
   readonly incident: Incident
   /** Only for an operator. */
   readonly evidence?: Evidence | undefined
+  /** With names only for an operator. */
+  readonly activity?: readonly WordedFinding[]
   /** The incident's own cluster first, then those that depend on it. */
   readonly clusters: readonly RecordedCluster[]
   readonly language: ReportLanguage
@@ -127,6 +130,14 @@ function renderDiagnosis({
     ${quotations.length > 0 && html`<h3>${words.newMessages}</h3>${quotations}`}${unread.length > 0 && html`<h3>${words.unread}</h3>${unread}`}`
 }
 
+function renderActivity({ activity = [], language }: ReportInput): Markup | null {
+  const items = activity.map(
+    ({ text, statement }) =>
+      html`<li>${inLanguage(text, language)}${statement !== undefined && html`<p class="note"><code>${statement}</code></p>`}</li>`,
+  )
+  return items.length === 0 ? null : html`<h2>${reportWords(language).activity}</h2><ul>${items}</ul>`
+}
+
 function renderNotes({ incident: { notes = [] }, language }: ReportInput): Markup | null {
   const rows = notes.map(
     ({ atMs, by, text }) => html`<tr><td>${formatTimeOfDay(atMs)}</td><td>${by}: ${text}</td></tr>`,
@@ -197,7 +208,7 @@ export function renderIncidentReport(input: ReportInput): string {
 <html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
-<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1>${renderFacts(input)}<p class="summary">${formatMessages(incident.what)}</p>${renderDiagnosis(input)}${renderNotes(input)}
+<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1>${renderFacts(input)}<p class="summary">${formatMessages(incident.what)}</p>${renderDiagnosis(input)}${renderActivity(input)}${renderNotes(input)}
 <h2>${words.changedFirst}</h2>${renderChanges(input)}
 <h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
 <h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}

@@ -10,6 +10,7 @@ const WORDS = {
   newMessages: t`New in the logs`,
   unread: t`Could not be read`,
   nextStep: t`Next step`,
+  activity: t`Activity`,
   notes: t`Notes`,
   changedFirst: t`What changed first`,
   unchanged: t`No change or anomaly was found.`,
