@@ -18,6 +18,9 @@ interface Command {
 /** These need the member's host, unit and data directory. Other steps on a member take the engine's own client. */
 const ON_HOST = ['save-writes', 'resume-process']
 
+/** The Health page opens with what these steps need. */
+const IN_ACTIVITY = ['writes-slow', 'client-errors-rose', 'client-writes-failing']
+
 function commandFor(
   { code, action, member }: NextStep,
   { clusterName, incidentId }: CommandContext,
@@ -39,7 +42,7 @@ function commandFor(
     topology: ofCluster('observe'),
     replication: ofCluster('observe'),
     consensus: ofCluster('observe'),
-    health: ofCluster('alerts'),
+    health: ofCluster(IN_ACTIVITY.includes(code) ? 'activity' : 'alerts'),
     sessions: ofMember('sessions'),
     logs: ofMember('logs'),
     'host-access': { ...ofMember('cluster service'), options: { detect: true } },

@@ -139,7 +139,8 @@ function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPr
   if (first === undefined && isUnobserved) return { value: message('field.unknown') }
   // A stop may lie with a member that nobody reports, and a wiped cluster may need a restore.
   const isWiped = lostWrites?.verdict === 'lost' && lostWrites.member === null && lostWrites.count === null
-  if (first === undefined && (writes.state === 'stopped' || isWiped))
+  const isUnplacedStop = writes.state === 'stopped' && cause?.kind !== 'misdirected'
+  if (first === undefined && (isUnplacedStop || isWiped))
     return { value: message('field.unknown'), tone: 'none' }
   if (first === undefined) {
     const isProven = proofs?.toRepair.length !== 0

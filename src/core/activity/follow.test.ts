@@ -28,7 +28,8 @@ describe('the clients of a former leader', () => {
       if (ms < 0) return [...['web', 'shop', 'idle', 'cron'].map(writer), reader('report')]
       return [writer('shop'), ms < 3_000 ? writer('idle') : reader('idle'), reader('report')]
     })
-    expect(outcomes(buckets, 60_000, ELECTION)).toEqual([
+    const announcedTwice = [...ELECTION, { atMs: CHANGE_MS + 500, leaderId: 'p2' }]
+    expect(outcomes(buckets, 60_000, announcedTwice)).toEqual([
       ['shop', 'stayed', undefined],
       ['idle', 'connected', undefined],
       ['web', 'followed', 2_000],

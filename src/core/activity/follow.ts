@@ -123,13 +123,19 @@ export function followingIn(
   const sorted = buckets.toSorted((one, other) => one.fromMs - other.fromMs)
   const since = (all: readonly ActivityBucket[], ms: number): ActivityBucket[] =>
     all.filter((each) => each.fromMs + BUCKET_MS > ms)
-  const changes = elections.flatMap((election, index) => {
+  const announced = elections.flatMap((election, index) => {
     const { atMs, leaderId } = election
     const formerId = formerOf(election, sorted)
     // Once the former leader has returned, its clients are right to write to it.
     const untilMs = elections.slice(index + 1).find((each) => each.leaderId === formerId)?.atMs ?? Infinity
     return formerId === undefined ? [] : { formerId, leaderId, atMs, untilMs }
   })
+  // One change may be announced twice, as when the new leader's epoch shows only later.
+  const changes = announced.filter(({ formerId, leaderId, atMs }, index) =>
+    announced
+      .slice(0, index)
+      .every((each) => each.formerId !== formerId || each.leaderId !== leaderId || each.untilMs <= atMs),
+  )
   const seen = changes.flatMap((change) => {
     const { formerId, atMs, untilMs } = change
     const isOver = ({ nodeId, takesWrites, fromMs: startMs }: ActivityBucket): boolean =>

@@ -37,7 +37,9 @@ function peakOf({ nodeId, unit, points }: LagSamples, fromMs: number): LagPeak |
   if (peak === undefined || peak.value < Math.max(PEAK_MIN[unit], USUAL.factor * usual)) return undefined
   const low = Math.max(usual, ONSET_SHARE * peak.value)
   const onset = points.findLast(({ atMs, value }) => atMs < peak.atMs && value <= low) ?? points[0] ?? peak
-  return { nodeId, unit, ...peak, onsetMs: onset.atMs }
+  // A time lag itself tells when the oldest of the missing writes was made.
+  const madeAtMs = unit === 'seconds' ? peak.atMs - 1_000 * (peak.value - usual) : Infinity
+  return { nodeId, unit, ...peak, onsetMs: Math.min(onset.atMs, madeAtMs) }
 }
 
 /** At most one for each replica. The samples cover the period from `fromMs` on, and the time before it. */

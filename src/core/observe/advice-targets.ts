@@ -19,7 +19,7 @@ export const ADVICE_TARGETS = {
     'advice.map-address',
   ],
   'cluster-settings': ['advice.attach-source', 'advice.canary.failed', 'advice.unsupported'],
-  health: ['advice.anomaly', 'advice.check-load', 'advice.steady-leader'],
+  health: ['advice.anomaly', 'advice.check-load', 'advice.steady-leader', 'advice.writes-slow', 'advice.client-errors-rose', 'advice.client-writes.misdirected'],
   replication: ['advice.check-follower', 'advice.compare-standbys', 'advice.ineligible.lag', 'advice.lag'],
   consumers: [],
   consensus: ['advice.compare-matrix'],

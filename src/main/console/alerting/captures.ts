@@ -1,6 +1,7 @@
 /** Has `diagnosis` capture the evidence of each incident, and stores the diagnosis that results. */
 import { affectedClusterIds } from '#contract/incidents'
 import type { IncidentPorts } from '../diagnosis/causes'
+import { isMisdirected } from '../diagnosis/causes/symptoms'
 import type { DiagnosisModule } from '../diagnosis/module'
 import type { Health } from './health'
 import type { Incidents } from './incidents'
@@ -31,7 +32,7 @@ export function captureEvidence(
     alertsOf: (incident) =>
       affectedClusterIds(incident)
         .flatMap((clusterId) => health.open(clusterId))
-        .filter(({ id }) => incident.alertIds.includes(id)),
+        .filter((alert) => incident.alertIds.includes(alert.id) && !isMisdirected(alert)),
     earlierOf: earlierIncidentsIn(incidents),
     publish: (incidentId, diagnosis) => incidents.setDiagnosis(incidentId, diagnosis),
   }

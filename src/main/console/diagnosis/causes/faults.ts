@@ -92,7 +92,8 @@ export function findLock(member: Member, incident: Case): Finding | undefined {
   if (sessions === null) return polledLock(member, incident)
   const [root, ...waiters] =
     queuesOf(sessions).find((rows) =>
-      rows.some(({ kind }) => kind === 'replay')
+      // Replay that merely holds a lock is not held up by the readers that wait for it.
+      rows.some(({ kind, depth, state }) => kind === 'replay' && (depth > 0 || state === 'waiting'))
         ? shows(incident, 'replication', 'writes')
         : shows(incident, 'writes', 'connections'),
     ) ?? []

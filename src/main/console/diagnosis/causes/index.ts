@@ -14,7 +14,7 @@ import { diagnose, type Tables } from './diagnose'
 import { evidenceOf, tablesFor } from './evidence'
 import { readMember, type OpenMember, type Readers } from './read-member'
 import { Sightings } from './sightings'
-import { explainsItself } from './symptoms'
+import { explainsItself, isMisdirected } from './symptoms'
 
 export { tablesFor }
 
@@ -149,6 +149,7 @@ export class Causes {
     const { id, partOf, untilMs, cause, clusterId } = incident
     if (partOf !== undefined) return this.#end(id)
     const [job, nowMs] = [this.#jobs.get(id), performance.now()]
+    const needsEvidence = !explainsItself(cause) && !isMisdirected(incident)
     const hasRecurred =
       job?.incident.untilMs !== null || incident.judgement.occurrences > job.incident.judgement.occurrences
     // After the poll that reopened it has reached `observe`.
@@ -156,7 +157,7 @@ export class Causes {
     if (job !== undefined) {
       if (newsOf(job.incident) !== newsOf(incident)) noteNews(job)
       job.incident = incident
-    } else if ((untilMs === null || !incident.diagnosis) && !explainsItself(cause) && this.#ports.cluster(clusterId)) {
+    } else if ((untilMs === null || !incident.diagnosis) && needsEvidence && this.#ports.cluster(clusterId)) {
       const idle = { capture: null, isRunning: false, reading: new Set<OpenMember>(), overdue: new Set<OpenMember>() }
       this.#jobs.set(id, { ...idle, incident, owner, newsAtMs: nowMs, dueAtMs: nowMs, stop: new AbortController() })
       this.#timer ??= setInterval(() => this.#tick(), LIMITS.tickMs).unref()

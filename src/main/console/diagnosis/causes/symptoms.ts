@@ -5,5 +5,9 @@ import { traitsOf } from '#console/engines/rule-records'
 /** Such an alert states its own cause, and no log adds to it. */
 export const explainsItself = (code: string): boolean => traitsOf(code)?.needsNoEvidence === true
 
+/** Clients write to a follower, which rightly rejects that. Its log would only suggest a fault of its own. */
+export const isMisdirected = ({ advice }: { readonly advice: string }): boolean =>
+  advice === 'advice.client-writes.misdirected'
+
 export const symptomsOf = (codes: readonly string[]): SymptomClass[] =>
   codes.flatMap((code) => traitsOf(code)?.shows ?? [])

@@ -5,7 +5,8 @@ import { SEVERITIES } from '#contract/receivers'
 import { repairStateOf } from '#contract/repair-choice'
 import { dataGroupOf, recordOf, type LeadershipHistory } from '#core/leadership'
 import { knownOr } from '#core/observation'
-import { ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
+import { CLIENT_WRITES_FAILING, ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
+import { isMisdirected } from '#console/diagnosis/causes/symptoms'
 import type { Situation } from '#console/operations/gate/situation'
 import { incumbentOver } from '#core/observe/rivals'
 import type { TrackedIncident } from '../correlation'
@@ -212,7 +213,16 @@ function downEngineOf(last: Facts | undefined, { derivation, lab }: IncidentSnap
   return isEveryMemberDown ? (context.situation?.cluster.info.kind ?? last?.downEngine) : undefined
 }
 
-export function gatherFacts(incident: TrackedIncident, snapshot: IncidentSnapshot, context: ClusterContext): Facts {
+/** Clients that were left behind stop writes only in an incident of their own. They do not prolong a failover. */
+function withOwnWrites(snapshot: IncidentSnapshot, { record }: TrackedIncident): IncidentSnapshot {
+  const { derivation } = snapshot
+  if (record.head.cause === CLIENT_WRITES_FAILING || !derivation.issues.some(isMisdirected)) return snapshot
+  const issues = derivation.issues.filter((each) => !isMisdirected(each))
+  return { ...snapshot, derivation: { ...derivation, writes: ownWritesOf(derivation), issues } }
+}
+
+export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, context: ClusterContext): Facts {
+  const snapshot = withOwnWrites(whole, incident)
   const [{ facts: last }, { derivation, moment }] = [incident.record, snapshot]
   const symptoms = incident.symptoms
     .filter(({ isPresent, alert }) => isPresent && alert?.code !== 'node-failed')

@@ -4,6 +4,7 @@ import { mapClaims, type JudgedCause, type Judgement } from '#contract/judgement
 import { combineJudgements } from '#contract/judgement-clusters'
 import { judgementMessage } from '#contract/judgement-messages'
 import { CLIENT_WRITES_FAILING, isEngineRule, type LocalizedMessage } from '#core/observe'
+import { isMisdirected } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import { causeByKind } from '#core/observe/causes'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
@@ -36,6 +37,8 @@ function measuredCauseOf({ clusterId, head, faultIds, facts }: BaseIncidentRecor
   const session = family === 'member' ? undefined : facts?.lock?.sessionId
   if (session !== undefined)
     return { kind: 'lock', clusterId, sentence: judgementMessage('field.cause.lock', { session }) }
+  if (isMisdirected(head))
+    return { kind: 'misdirected', clusterId, sentence: judgementMessage('field.cause.misdirected', sentence.parameters) }
   // Most engines log no error of a client, and its code is then all that they say.
   if (kind === CLIENT_WRITES_FAILING && 'code' in sentence.parameters)
     return { kind, clusterId, sentence: judgementMessage('field.cause.client-errors', sentence.parameters) }

@@ -12,6 +12,7 @@ import {
   messageText,
   type LocalizedMessage,
 } from '#core/observe'
+import { isMisdirected } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
@@ -59,8 +60,8 @@ function namingsOf(record: BaseIncidentRecord, nodeIds: readonly string[]): Text
   ]
 }
 
-function measureOf({ parameters: { valueMs, rttMs, value, share, entries } }: LocalizedMessage): LocalizedMessage[] {
-  const forMs = valueMs ?? rttMs
+function measureOf({ parameters: { valueMs, rttMs, latencyMs, value, share, entries } }: LocalizedMessage): LocalizedMessage[] {
+  const forMs = valueMs ?? rttMs ?? latencyMs
   if (forMs !== undefined) return [message('field.duration', { forMs })]
   if (entries !== undefined) return [message('title.entries', { count: entries })]
   // A bare count would not say of what.
@@ -266,13 +267,12 @@ function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessag
   const remaining = lostWrites?.verdict === 'lost' ? undefined : remainingSymptom(record, effects)
   if (remaining) return wordingsOf(record, { ...remaining, cause: remaining.code })
   const fault = faultOf(record)
-  if (fault.cause === CLIENT_WRITES_FAILING && writes.downtime === null)
+  if (fault.cause === CLIENT_WRITES_FAILING && writes.downtime === null) {
+    const key = record.untilMs === null && writes.state !== 'resumed' ? 'title.clients-failing' : 'title.clients-failed'
     return namingsOf(record, fault.nodeIds).map((names) =>
-      message(
-        record.untilMs === null && writes.state !== 'resumed' ? 'title.clients-failing' : 'title.clients-failed',
-        { names },
-      ),
+      message(isMisdirected(fault) ? `${key}.misdirected` : key, { names }),
     )
+  }
   const faults = wordingsOf(record, fault)
   const impact = !isStopped && lostWrites?.verdict === 'lost' ? lossPhrase(lostWrites) : stopPhrase(effects, duration)
   if (impact === null || head.cause === 'data-lost') return faults
