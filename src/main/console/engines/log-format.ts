@@ -23,7 +23,20 @@ export interface ParsedEntry {
 /** Gets a line with its indented continuation lines. Returns null for another format. */
 export type LogParser = (text: string) => ParsedEntry | null
 
+/** A pooler that may run on a member's host. Its complaints are read with the member's log. */
+export interface PoolerLogs {
+  /** The name of its process. */
+  readonly program: string
+  readonly parse: LogParser
+  /** Besides the member's own. Any user can give a process that name. */
+  readonly users: readonly string[]
+  readonly usualFiles: readonly string[]
+  /** In lower case. Each complaint has one of them. */
+  readonly phrases: readonly string[]
+}
+
 export interface EngineLogs<Control = unknown> {
+  readonly pooler?: PoolerLogs
   /** A second server that may run beside the member, and whose log has the same format. */
   readonly companion?: { readonly name: string; readonly lines: RegExp }
   /** The first that accepts a line counts. */

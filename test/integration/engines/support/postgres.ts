@@ -109,9 +109,9 @@ export class PostgresCluster {
 
   /**
    * Starts PgBouncer in transaction mode, as the process `pooler`. It reaches p1 by its UNIX socket. Returns its
-   * endpoint.
+   * endpoint. `more` are further lines of its settings.
    */
-  async startPooler(): Promise<string> {
+  async startPooler(more: readonly string[] = []): Promise<string> {
     const [port = 0] = await freePorts(1)
     const settings = this.servers.file(
       'pgbouncer.ini',
@@ -125,6 +125,7 @@ export class PostgresCluster {
         'pool_mode = transaction',
         'auth_type = scram-sha-256',
         `auth_file = ${this.servers.file('users.txt', `"${MONITOR.user}" "${MONITOR.password}"\n`)}`,
+        ...more,
         '',
       ].join('\n'),
     )

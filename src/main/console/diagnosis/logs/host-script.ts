@@ -5,6 +5,7 @@
 import path from 'node:path'
 import type { Service } from '#contract/operation-settings'
 import { shellQuote } from '#main/ssh/shell'
+import type { PoolerLogs } from '../../engines/log-format'
 import { BLOCK_BYTES, SEEK, SELECT, SKEW } from './awk'
 import { LINE_BYTES_MAX, type Selection } from '../../hosts/places/log-source'
 
@@ -13,6 +14,9 @@ const MIB = 1024 * 1024
 const SCANNED = { plain: { bytes: 24 * MIB, lines: 10_000 }, search: { bytes: 96 * MIB, lines: 200_000 } }
 const PROGRAM_SECONDS_MAX = 6
 const ROTATIONS_MAX = 32
+const POOLER_BYTES_MAX = 128 * 1024
+/** The kind of source in the output that stands for a pooler's file. */
+export const POOLER = 'pooler'
 
 /** Matches the names that a log has before and after rotation. Other numbers, such as a port, tell logs apart. */
 export function rotationPattern(name: string): string {
@@ -125,7 +129,36 @@ read_container() {
   bounded $limit $as docker logs -t --since $((since / 1000)) $range "$1" 2>&1 | framed
 }`
 
-export function hostScript({ logFiles = [], unit, container }: Service, selection: Selection): string {
+/**
+ * Reads the first log that exists: the one that a running pooler's configuration names, one beside the member's, or a
+ * running pooler's usual one. Its routine lines would crowd out the member's, so they stay on the host.
+ */
+function poolerScript({ logFiles = [], runAs }: Service, { program, users, usualFiles, phrases }: PoolerLogs): string {
+  const beside = logFiles.map((file) => path.posix.join(path.posix.dirname(file), `${program}.log`))
+  const quoted = (words: readonly string[]): string => words.map(shellQuote).join(' ')
+  const [start, end] = rotationPattern('NAME').split('NAME').map(shellQuote)
+  return String.raw`(
+shared="$shared; "${shellQuote(`phrases=${shellQuote(phrases.join('|'))} left=${POOLER_BYTES_MAX}`)}
+pids=$(for user in ${quoted([...new Set([...users, runAs ?? 'root', 'root'])])}; do pgrep -xu "$user" ${program}; done)
+absolute() { case $1 in /*) printf '%s\n' "$1" ;; ?*) cwd=$(readlink "/proc/$pid/cwd") && printf '%s\n' "$cwd/$1" ;; esac; }
+{
+  for pid in $pids; do
+    ini=$(absolute "$(tr '\000' '\n' <"/proc/$pid/cmdline" | grep '\.ini$' | tail -n 1)")
+    [ -z "$ini" ] || absolute "$(as_reader "$ini" sed -n 's/^ *logfile *= *\([^ ;#]*\).*/\1/p' "$ini" | tail -n 1)"
+  done
+  printf '%s\n' ${quoted(beside)}
+  [ -z "$pids" ] || printf '%s\n' ${quoted(usualFiles)}
+} | grep -E '^/[A-Za-z0-9_./ @'\''-]+$' | while IFS= read -r log; do
+  for own in ${quoted(logFiles)}; do [ "$log" != "$own" ] || exit; done
+  [ -f "$log" ] || { [ -n "$pids" ] && [ ! -x "${'$'}{log%/*}" ] && as_reader "$log" test -f "$log"; } </dev/null || continue
+  read_files ${POOLER} "${'$'}{log%/*}" "${'$'}{log##*/}" ${start}"${'$'}{log##*/}"${end}
+  exit
+done
+) 2>/dev/null`
+}
+
+export function hostScript(service: Service, selection: Selection, pooler: PoolerLogs | undefined): string {
+  const { logFiles = [], unit, container } = service
   const { sinceMs, untilMs, words, anyOf = [], bytesMax } = selection
   const { bytes, lines } = words.length + anyOf.length > 0 ? SCANNED.search : SCANNED.plain
   const variables = Object.entries({
@@ -149,6 +182,7 @@ export function hostScript({ logFiles = [], unit, container }: Service, selectio
     ...files,
     ...(unit === undefined ? [] : [`read_unit ${shellQuote(unit)}`]),
     ...(container === undefined ? [] : [`read_container ${shellQuote(container)}`]),
+    ...(pooler && anyOf.length === 0 ? [poolerScript(service, pooler)] : []),
     ...(selection.skipsKernel ? [] : ['read_kernel']),
   ].join('\n')
 }

@@ -4,9 +4,9 @@ import type { Service } from '#contract/operation-settings'
 import { fail, localize, ok, t, type Failure, type Result } from '#core/base'
 import { missingPermission } from '#main/ssh/shell'
 import { intercept } from '../../platform/seam'
-import type { LogLine } from '../../engines/log-format'
+import type { LogLine, PoolerLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
-import { hostScript } from './host-script'
+import { hostScript, POOLER } from './host-script'
 import {
   LINE_BYTES_MAX,
   shifted,
@@ -56,7 +56,7 @@ function problemOf(name: string, marks: ReadonlyMap<string, string>, errors: str
 function parseSection(section: string, offsetMs: number): RawLog {
   const [heading = '', ...rows] = section.split('\n')
   const [word, ...words] = heading.split(' ')
-  const [kind, name] = [word as LogSourceKind, words.join(' ')]
+  const [kind, name] = [word === POOLER ? 'file' : (word as LogSourceKind), words.join(' ')]
   const [lines, errors, marks] = [[] as LogLine[], [] as string[], new Map<string, string>()]
   let cutAtMs = -Infinity
   for (const row of rows) {
@@ -81,6 +81,7 @@ function parseSection(section: string, offsetMs: number): RawLog {
     name,
     lines,
     offsetMs,
+    ...(word === POOLER && { isOfPooler: true }),
     problem: problemOf(name, marks, complaints.slice(0, 5).join('\n')),
     isTruncated: marks.has('truncated'),
     ...(marks.has('modified') && { modifiedAtMs: Number(marks.get('modified')) * 1_000 + 999 }),
@@ -101,7 +102,7 @@ export class HostReader {
     this.#signal = signal
   }
 
-  read(service: Service, selection: Selection): Promise<RawLog[]> {
+  read(service: Service, selection: Selection, pooler?: PoolerLogs): Promise<RawLog[]> {
     const key = JSON.stringify([service.host, service.sshConfig])
     const lost = (error: Failure): RawLog[] => [unreadable('host', service.host, { ...error, code: 'unreachable' })]
     const turn = this.#turns.get(key) ?? this.#measureOffset(service)
@@ -109,10 +110,10 @@ export class HostReader {
       if (!offset.ok) return lost(offset.error)
       const onHost = shifted(selection, offset.value)
       const ran = await intercept('host-logs', { service, selection: onHost }, () =>
-        this.#hosts.read(service, hostScript(service, onHost), {
+        this.#hosts.read(service, hostScript(service, onHost, pooler), {
           signal: this.#signal,
           timeoutMs: SCRIPT_TIMEOUT_MS,
-          charactersMax: selection.bytesMax * ((service.logFiles?.length ?? 0) + 4),
+          charactersMax: selection.bytesMax * ((service.logFiles?.length ?? 0) + 5),
         }),
       )
       if (!ran.ok) return lost(ran.error)

@@ -120,6 +120,17 @@ function merge(parts: readonly Part[], limit: number): LogExcerpt {
   return { entries, sources: [...new Map(sources).values()] }
 }
 
+/**
+ * A pooler's log is a source only where it complains, so that it never passes for the member's own. Its path was found
+ * on the host, so lines of any other format stay unseen.
+ */
+function complaintsOf({ source, entries }: Part, { pooler }: EngineLogs): Part[] {
+  const complaints = entries.filter(
+    ({ program, severity }) => program === pooler?.program && severity !== 'info' && severity !== 'debug',
+  )
+  return complaints.length > 0 ? [{ source: { ...source, problem: null }, entries: complaints }] : []
+}
+
 export class Logs {
   readonly #ports: LogsPorts
 
@@ -182,9 +193,10 @@ export class Logs {
       selection,
       signal,
       offsetMs: clockOffsetMs(clusterId, nodeId),
-      readOnHost: (service) => reader.read(service, selection),
+      readOnHost: (service) => reader.read(service, selection, format.pooler),
     }
-    const logs = (await Promise.all(places.map((place) => place.readLogs(request)))).flat()
+    const found = (await Promise.all(places.map((place) => place.readLogs(request)))).flat()
+    const logs = found.filter(({ isOfPooler }) => !isOfPooler)
     if (places.length === 0) logs.push(unreadable('host', '', this.noHostProblem(clusterId)))
     // A unit's journal may hold nothing but what systemd says about it.
     const hasOwnLog = logs.some(
@@ -194,6 +206,8 @@ export class Logs {
     if (logs.every(({ kind }) => kind === 'kernel')) logs.push(unreadable('host', places[0]?.name ?? '', NO_SOURCE))
     const parts: Part[] = []
     for (const log of logs) parts.push(await toPart(log))
+    for (const log of found.filter(({ isOfPooler }) => isOfPooler))
+      parts.push(...complaintsOf(await toPart(log), format))
     return parts
   }
 

@@ -32,7 +32,7 @@ function member(engine: string, service: Partial<Service> = {}, ports: Partial<L
     utimesSync(at(name), new Date(iso(seconds)), new Date(iso(seconds)))
   }
   const program = (name: string, script: string): void => write(name, `#!/bin/sh\n${script}`)
-  for (const name of ['sudo', 'docker', 'systemctl']) program(name, 'exit 1')
+  for (const name of ['sudo', 'docker', 'systemctl', 'pgrep']) program(name, 'exit 1')
   program('journalctl', 'echo -')
   const env = { PATH: `${folder}:${process.env['PATH']}`, TZ: 'CET-1CEST,M3.5.0,M10.5.0/3' }
   const logs = new Logs({
@@ -105,6 +105,13 @@ describe.runIf(process.platform === 'linux')('on a host', () => {
     write('db.log', '2025-07-01 14:00:01,000 INFO: hello\n')
     const { entries } = await read({ sinceMs: NOON + 7_000_000 })
     expect(entries[0]?.atMs).toBeCloseTo(NOON + 7_201_000, -4)
+  })
+
+  test("reads the complaints of a pooler beside the member's log, and no other line of that file", async () => {
+    const { write, messages } = member('patroni')
+    write('db.log', pg(1, 'LOG:  a'))
+    write('pgbouncer.log', pg(2, 'LOG stats: 0 xacts/s') + pg(3, 'WARNING b') + pg(4, 'another format: timeout'))
+    expect(await messages()).toEqual(['a', 'b'])
   })
 
   test('reads rotated and compressed files, but no link or other log', async () => {

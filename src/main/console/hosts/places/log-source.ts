@@ -28,6 +28,8 @@ export interface Selection {
 /** Its lines are not redacted yet. */
 export interface RawLog extends Omit<LogSource, 'clusterId' | 'nodeId'> {
   readonly lines: readonly LogLine[]
+  /** It was found beside the member's own sources. */
+  readonly isOfPooler?: true
   /** How far the clock of the lines is ahead of the console's. */
   readonly offsetMs: number
   /** When the last of the lines was written, if that is known. */

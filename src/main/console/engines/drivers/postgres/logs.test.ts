@@ -19,3 +19,17 @@ test.each([
   const entry = LOGS.parsers.map((parse) => parse(`${prefix}ERROR:  division by zero`)).find(Boolean)
   expect(entry).toMatchObject({ pid: '71', fields: { user, application } })
 })
+
+const CLIENT = 'C-0x55d0c8: shop/app@10.0.0.7:5122'
+
+test.each([
+  [`WARNING ${CLIENT} pooler error: no more connections allowed (max_client_conn)`, 'error', 'max_client_conn'],
+  [`LOG ${CLIENT} closing because: query_timeout (age=3s)`, 'error', 'query_timeout'],
+  [`WARNING ${CLIENT} pooler error: client_idle_timeout`, 'info', 'client_idle_timeout'],
+  [`LOG ${CLIENT} closing because: client close request (age=0s)`, 'info', undefined],
+  ['LOG S-0x55d0c8: shop/app@127.0.0.1:5432 closing because: server idle timeout (age=600s)', 'info', undefined],
+  ['WARNING C-0x55d0c8: pgbouncer/app@unix(71):6432 pooler error: invalid command', 'warning', undefined],
+])('PgBouncer logs %s', (line, severity, code) => {
+  const entry = LOGS.parsers.map((parse) => parse(`${TIME} [9] ${line}`)).find(Boolean)
+  expect(entry).toMatchObject({ program: 'pgbouncer', severity, code, fields: { user: 'app' } })
+})

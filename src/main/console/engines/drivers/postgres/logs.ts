@@ -2,6 +2,7 @@
 import type { LogSeverity } from '#contract/logs'
 import { redactMessage, redactStatement } from '#core/base'
 import { jsonObject, severityOf, textOf, type EngineLogs, type LogParser, type ParsedEntry } from '../../log-format'
+import { PGBOUNCER } from './pgbouncer-log'
 
 const program = 'postgres'
 const TAG = /(?<![\p{L}\d])(\p{Lu}{3,15}\d?|\p{Lo}{1,8}) ?: {2}/u
@@ -120,6 +121,7 @@ const csv: LogParser = (text) => {
 }
 
 export const LOGS: EngineLogs = {
-  parsers: [json, csv, plain],
+  pooler: PGBOUNCER,
+  parsers: [json, csv, PGBOUNCER.parse, plain],
   isUnfinished: (text) => CSV.test(text) && text.split('"').length % 2 === 0,
 }
