@@ -17,12 +17,13 @@ import { Session } from './session'
 const OWN_PID = 0
 const PREPARED = '(prepared) '
 /** Older tapes lack these parts of the status, so they do not count towards the identity of a request. */
-const OPTIONAL_PARTS: readonly StatusPart[] = ['pg_stat_get_activity']
+const OPTIONAL_PARTS: readonly StatusPart[] = ['pg_stat_get_activity', 'pg_stat_replication_slots']
 const OPTIONAL_TEXTS = OPTIONAL_PARTS.map((part) => ({ within: `,\n${PARTS[part]}`, alone: partQuery(part) }))
 
 /** Today's wording of a statement, and the one under which tapes have it. */
 const REWORDINGS: readonly (readonly [string, string])[] = [
   [SHARED_SESSIONS, ''],
+  [' confirmed_flush_lsn as confirmed,', ''],
   ...OPTIONAL_TEXTS.map(({ within }) => [within, ''] as const),
   [`wait_event_type <> 'Client' and `, ''],
   [

@@ -234,6 +234,8 @@ export class PatroniMember implements MemberClient {
   }
 
   #mergeDatabase(response: MemberResponse, database: PollResult | null): MemberResponse {
+    if (this.#access.dbAuth === undefined)
+      return { ...response, progress: { ...response.progress, activity: { lacks: ['pg_monitor'] } } }
     return database === null
       ? response
       : mergeResponses(response, database, this.#access.dbAuth?.password !== '', this.#lastResult)

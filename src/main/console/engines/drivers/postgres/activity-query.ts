@@ -13,7 +13,7 @@ const WRITE = String.raw`((insert|update|delete|merge)\M|copy\s+[^\s(]+\s*(\([^)
 
 /** Many frameworks put one comment before each statement. */
 const FIRST_LETTERS = String.raw`lower(left(case when query like '/*%' or query like ' %' or query like E'\n%'
-  then ltrim(left(substr(query, case when query like '/*%' then strpos(query collate "C", '*/') + 2 else 1 end), 32), E' \t\r\n')
+  then ltrim(substr(query, case when query like '/*%' then strpos(query collate "C", '*/') + 2 else 1 end, 16), E' \t\r\n')
   else query end, 6) collate "C")`
 const MAY_WRITE = `lower(query collate "C") like any (array['%insert%into%', '%update%set%', '%delete%from%', '%merge%into%', '%copy%from%'])`
 

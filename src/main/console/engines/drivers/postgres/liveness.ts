@@ -5,6 +5,7 @@
 import type { KnownMember } from '../../polling/membership'
 import { noteOf, type PollResult } from './identity'
 import type { Diagnosis } from './diagnosis'
+import { updateSlotProgress, type SlotProgress } from './slot-progress'
 import { updateWorkHistory, type WorkHistory } from './work-history'
 import { walEndOf } from './wal-positions'
 import { isUnread, servesStandby, type WalSender, type Status } from './queries'
@@ -32,6 +33,7 @@ export interface PollHistory {
   readonly atMs: number
   /** Keyed by `senderKey`. */
   readonly replies: ReadonlyMap<string, ReplyHistory>
+  readonly slots: ReadonlyMap<string, SlotProgress>
   readonly work: WorkHistory
 }
 
@@ -62,6 +64,7 @@ export function updatePollHistory(
   return {
     atMs: nowMs,
     replies: new Map(senders.map((sender) => [senderKey(sender), repliesOf(sender)])),
+    slots: updateSlotProgress(previous?.slots, status),
     work: updateWorkHistory(previous?.work, status, diagnosis),
   }
 }

@@ -74,6 +74,7 @@ async function asPolledSession(transport: MemberConnection, client: PgConnection
 export interface Login {
   readonly client: PgConnection
   readonly version: string
+  readonly versionNumber: number
   readonly isPooled: boolean
   readonly isAurora: boolean
 }
@@ -89,7 +90,7 @@ async function logIn(transport: MemberConnection): Promise<Login> {
     if (versionNumber < MIN_VERSION.number)
       throw new DriverError(versionTooOldError(transport.endpoint, ENGINE, version, MIN_VERSION.name))
     if (!isMonitor) throw new DriverError(missingPgMonitorError(transport))
-    return { client, version, isAurora, isPooled: client.pid !== pid }
+    return { client, version, versionNumber, isAurora, isPooled: client.pid !== pid }
   } catch (error) {
     client.close()
     throw error

@@ -251,7 +251,7 @@ export function buildMemberResponse(
           subject: upstreams[0] ?? '',
         }),
         ...when(awaited.length > 0, { rule: 'postgres.upstream-away', subject: awaited.join(', ') }),
-        ...status.slots.flatMap((slot) => slotReadings(status, slot)),
+        ...status.slots.flatMap((slot) => slotReadings(status, slot, history.slots.get(slot.name))),
         ...downstreams.flatMap((each) => peerReadings(status, each)),
         ...ownReadings(poll, upstream),
       ],

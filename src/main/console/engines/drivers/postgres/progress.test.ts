@@ -130,3 +130,45 @@ test.each([
   const limits = [{ scope, used: 5, max: 5, mayBePool: false, isIdlePool }]
   expect(watch(() => ({ limits })).writes).toBe(writes)
 })
+
+const every = (seconds: number, second: number): number => Math.floor(second / seconds)
+
+test.each<[string, string[], (second: number) => { sent?: number; confirmed?: number; isActive?: boolean }]>([
+  ['retries every 5 s', ['postgres.slot-stuck'], (second) => ({ sent: every(5, second) })],
+  ['is seen to retry before version 14', ['postgres.slot-stuck'], (second) => ({ isActive: second % 10 === 0 })],
+  ['gives up after many retries', ['postgres.slot-stuck'], (second) => ({ sent: Math.min(7, every(2, second)) })],
+  ['has looked three times', ['postgres.slot-inactive'], (second) => ({ sent: Math.min(3, every(2, second)) })],
+  ['connects for nothing', ['postgres.slot-inactive'], (second) => ({ sent: 0, isActive: second % 5 === 0 })],
+  ['takes batches', [], (second) => ({ sent: every(4, second), confirmed: every(8, second + 4) })],
+  ['is slow', [], (second) => ({ sent: second, confirmed: every(50, second), isActive: true })],
+  ['has nothing to do', [], () => ({ sent: 0, isActive: true })],
+])('a logical consumer that %s raises %j', (_name, codes, at) => {
+  const slot = { name: 'news', kind: 'logical', database: 'shop', restart: '0/1', status: null, safeBytes: null }
+  const statusAt = (second: number) => {
+    const { sent, confirmed = 0, isActive = false } = at(second)
+    return {
+      slots: [{ ...slot, invalidation: null, isActive, confirmed: `0/${100 + confirmed}` }],
+      decoded: sent === undefined ? null : [{ name: 'news', transactions: sent }],
+    }
+  }
+  expect(watch(statusAt, 60).codes).toEqual(codes)
+})
+
+test('rollbacks that begin as commits end are harmless if a reader is seen to ask for them', () => {
+  const reader = {
+    application: 'reports',
+    user: 'app',
+    connections: 1,
+    writers: 0,
+    commits: 0,
+    rollbacks: 1,
+    wroteAtMs: null,
+  }
+  const at = (commits: number) => (second: number) => ({
+    ...active(second),
+    ...committing(Math.min(second, 10)),
+    counters: { ...ALONE.counters, rollbacks: Math.max(10, second) },
+    activity: { isTracked: true, clients: [reader, second < 10 ? { ...reader, commits, rollbacks: 0 } : reader] },
+  })
+  expect([0, 1].map((commits) => watch(at(commits), 39).codes)).toEqual([[], ['postgres.rollbacks']])
+})

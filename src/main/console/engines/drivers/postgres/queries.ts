@@ -68,7 +68,7 @@ const SENDERS = `select application_name as application, host(client_addr) as ad
   order by backend_start`
 
 /** Columns of version 13 and later are read through `to_jsonb`. 16 has `conflicting` for `invalidation_reason`. */
-const SLOTS = `select slot_name as name, slot_type as kind, database, active as "isActive", restart_lsn as restart,
+const SLOTS = `select slot_name as name, slot_type as kind, database, active as "isActive", restart_lsn as restart, confirmed_flush_lsn as confirmed,
   columns ->> 'wal_status' as status, columns ->> 'safe_wal_size' as "safeBytes",
   coalesce(columns ->> 'invalidation_reason', case when columns ->> 'conflicting' = 'true' then 'conflicting' end) as invalidation
   from pg_replication_slots slot, to_jsonb(slot) columns where not temporary
@@ -199,10 +199,13 @@ export const PARTS = {
   pg_stat_subscription: `${rowsAsJson(STUCK_SUBSCRIPTIONS)} as "stuckSubscriptions"`,
   txid_status: `${rowAsJson(TRANSACTIONS)} as transactions`,
   pg_stat_get_activity: `${rowAsJson(ACTIVITY)} as activity`,
+  pg_stat_replication_slots: `${rowsAsJson('select slot_name as name, total_txns as transactions from pg_stat_replication_slots')} as decoded`,
 } as const
 
 export type StatusPart = keyof typeof PARTS
 export const STATUS_PARTS = Object.keys(PARTS) as StatusPart[]
+export const partsOfVersion = (versionNumber: number): StatusPart[] =>
+  STATUS_PARTS.filter((part) => part !== 'pg_stat_replication_slots' || versionNumber >= 140_000)
 export const partQuery = (part: StatusPart): string => json(`select ${PARTS[part]}`)
 /** Listing the sessions takes most of the time, so the parts share one copy, which hides the view. */
 export const SHARED_SESSIONS = `with pg_stat_activity as materialized (select pid, datid, usesysid, application_name, client_addr,
@@ -337,11 +340,14 @@ export const statusSchema = v.pipe(
         database: v.nullable(name),
         isActive: v.boolean(),
         restart: v.nullable(lsn),
+        confirmed: v.nullish(lsn),
         status: v.nullable(name),
         safeBytes: v.nullable(int64),
         invalidation: v.nullable(name),
       }),
     ),
+    /** What each logical slot has sent. A transaction that is sent again counts again. */
+    decoded: rows(v.object({ name, transactions: v.nullable(number) })),
     /** `waitsSinceMs`: the start of the oldest statement whose commit waits for a standby. */
     sessions: v.optional(
       v.object({

@@ -313,6 +313,22 @@ export const RULES: readonly EngineRule[] = [
     advice: t`Restart the slot’s consumer before the disk is full. Drop the slot with pg_drop_replication_slot() only if the consumer is gone for good, because it cannot resume afterwards.`,
   },
   {
+    code: 'postgres.slot-stuck',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 30_000,
+    source: QUORATE_SOURCE,
+    shows: ['replication'],
+    step: reworded(
+      STEPS.startConsumer,
+      t`Read the subscriber’s log, and correct the error that it repeats. Waiting does not help.`,
+    ),
+    title: t`A subscriber is stuck`,
+    message: t`The subscriber of the slot {subject} is stuck. {name} retains {detail} of WAL for it.`,
+    cause: t`The subscriber keeps connecting, gets the same transactions again, and leaves without confirming any.`,
+    advice: t`Waiting does not help. The subscriber’s own log has the error, such as a missing column or a duplicate key. Correct it there, and replication resumes. Do not drop the slot, because the subscriber cannot resume afterwards.`,
+  },
+  {
     code: 'postgres.slot-size',
     severity: 'warning',
     limit: { value: 10 * 2 ** 30, unit: 'bytes' },

@@ -3,6 +3,7 @@ import { isUnknown, type EngineRuleCode, type Reading, type SlotObservation } fr
 import { formatBytes } from '#core/observe'
 import { walBytesAfter } from './wal-positions'
 import { isTableCopy, type Status } from './queries'
+import { isConsumed, isStuck, type SlotProgress } from './slot-progress'
 
 type Slot = Status['slots'][number]
 
@@ -34,7 +35,8 @@ export function toSlotObservation(
   }
 }
 
-export function slotReadings(status: Status, slot: Slot): Reading[] {
+/** `progress` is that of a logical slot. */
+export function slotReadings(status: Status, slot: Slot, progress: SlotProgress | undefined): Reading[] {
   const { name: subject, isActive, keptBytes: retainedBytes, state } = toSlotObservation(status, slot)
   const reason = slot.invalidation ?? 'wal_removed'
   if (state === 'lost')
@@ -43,6 +45,9 @@ export function slotReadings(status: Status, slot: Slot): Reading[] {
   const detail = formatBytes(Number(retainedBytes))
   if (state === 'at-risk') return [{ rule: 'postgres.slot-at-risk', subject, detail }]
   const size: Reading = { rule: 'postgres.slot-size', subject, value: Number(retainedBytes) }
+  if (progress && isStuck(progress)) return [{ rule: 'postgres.slot-stuck', subject, detail }, size]
+  // The slot of a table's copy is inactive until the copy is complete.
+  const isInUse = progress && isActive === slot.isActive ? isConsumed(progress, status.nowMs) : isActive
   // Slots that are synchronized to a standby for failover have no consumer until it is promoted.
-  return isActive || status.primary === null ? [size] : [{ rule: 'postgres.slot-inactive', subject, detail }, size]
+  return isInUse || status.primary === null ? [size] : [{ rule: 'postgres.slot-inactive', subject, detail }, size]
 }

@@ -6,7 +6,7 @@ import type { MemberConnection } from '../../connection/member-connection'
 import { parseWithSchema } from '../../polling/bounded-json'
 import { auroraError, isQueryError, redactedMessage } from './connection'
 import { queryJson, type Login } from './monitoring-connection'
-import { partQuery, STATUS_PARTS, statusQuery, statusSchema, type Status, type StatusPart } from './queries'
+import { partQuery, partsOfVersion, statusQuery, statusSchema, type Status, type StatusPart } from './queries'
 
 /** These scan catalogs. They are also read after each reload and each login. */
 const SETTINGS: readonly StatusPart[] = [
@@ -34,6 +34,7 @@ export class StatusReader {
   readonly #failures = new Map<StatusPart, { readonly error: string; readonly waitMs: number; readonly atMs: number }>()
   /** The names of the statements that `#login` has prepared, by their text. */
   readonly #prepared = new Map<string, string>()
+  #parts: readonly StatusPart[] = []
   #preparations = 0
   #mayPrepare = true
   #login: Login | null = null
@@ -46,6 +47,7 @@ export class StatusReader {
   async read(login: Login): Promise<Status> {
     if (login !== this.#login) {
       this.#login = login
+      this.#parts = partsOfVersion(login.versionNumber)
       this.#complete = null
       this.#prepared.clear()
     }
@@ -62,7 +64,7 @@ export class StatusReader {
   }
 
   get #working(): StatusPart[] {
-    return STATUS_PARTS.filter((part) => !this.#failures.has(part))
+    return this.#parts.filter((part) => !this.#failures.has(part))
   }
 
   async #readTogether(login: Login): Promise<Columns> {

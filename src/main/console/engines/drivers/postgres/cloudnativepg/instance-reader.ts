@@ -66,7 +66,7 @@ export class InstanceReader {
       ...response,
       replayAgeMs: sample?.replayAgeMs,
       ...(this.#firstScrape && { pendingUpdate: this.#firstScrape }),
-      progress: { ...progress, ...(own.isPrimary && { waiting: signs.waiting }) },
+      progress: { ...progress, activity: { lacks: ['pg_monitor'] }, ...(own.isPrimary && { waiting: signs.waiting }) },
       report: {
         ...report,
         groups: report.groups.map((group) => ({

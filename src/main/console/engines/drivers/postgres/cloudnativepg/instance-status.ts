@@ -200,6 +200,7 @@ export function statusOf(own: InstanceStatus, circumstances: Circumstances): Sta
     notArchived: own.isPrimary && !own.isArchivingWAL ? own.lastFailedWAL : null,
     // None of the rest is reported.
     unread: STATUS_PARTS.filter((part) => !read.includes(part)).map((part) => ({ part, error: '' })),
+    decoded: [],
     startedAt: 0n,
     address: null,
     socketFolders: '',

@@ -96,7 +96,12 @@ export interface Member extends Named {
   readonly server: Server
 }
 
-const OF_POLLS_ONLY: readonly StatusPart[] = ['txid_status', 'pg_stat_subscription', 'pg_stat_get_activity']
+const OF_POLLS_ONLY: readonly StatusPart[] = [
+  'txid_status',
+  'pg_stat_subscription',
+  'pg_stat_get_activity',
+  'pg_stat_replication_slots',
+]
 const STATUS_QUERY = statusQuery(STATUS_PARTS.filter((part) => !OF_POLLS_ONLY.includes(part)))
 
 export const readStatus = (control: PostgresControl): Promise<Status> => control.read(STATUS_QUERY, statusSchema)
