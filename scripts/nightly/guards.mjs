@@ -44,7 +44,7 @@ export const DATABASES = drivers('patroni', 'mariadb', 'mysql', 'mongodb', 'redi
 export const OBSERVING = [
   ...under(ENGINES)('*', ...foldersIn(ENGINES).filter((name) => name !== 'drivers')),
   ...modules('clusters'),
-  ...core('*', 'backlog', 'observation', 'observe', 'progress', 'quorum'),
+  ...core('*', 'activity', 'backlog', 'observation', 'observe', 'progress', 'quorum'),
 ]
 /** What a tape replaces, besides each driver's own client. */
 export const CLIENTS = [`${ENGINES}/connection`, ...main('outgoing')]

@@ -255,6 +255,12 @@ export const PARTS = {
     guards: [modules('diagnosis', 'alerting'), OBSERVING, OPERATING, DATABASES, LOOPBACK],
     argv: vitest('--project=nightly', 'test/nightly/sessions'),
   },
+  activity: byFile('activity', {
+    about: 'Slow writes against writers that time themselves, and a harmless day of batches and errors',
+    guards: [modules('diagnosis'), OBSERVING, DATABASES, BED],
+    estimatedSeconds: 1_000,
+    reporter: 'verbose',
+  }),
   cases: byFile('cases', {
     about: 'Known faults of routes and operations, on [the test bed](test-bed.md)',
     before: () => wishFor(NEEDS.harmlessDays, 'The harmless day of MariaDB cannot run'),

@@ -62,6 +62,8 @@ export interface ClusterStatus {
   /** The name of its sole leader. Omitted if it has none or several, and by older servers. */
   readonly leader?: string
   readonly hasOpenIncident: boolean
+  /** Nothing is amiss but slow writes, which change no exit code. */
+  readonly isOnlySlow?: true
   readonly summary: Pick<ClusterDerivation, 'state' | 'writes' | 'need'> & {
     /** In English. */
     readonly sentence: string

@@ -140,8 +140,7 @@ function repairContent({ toRepair: pending, cause, writes, lostWrites, isFaultPr
   // A stop may lie with a member that nobody reports, and a wiped cluster may need a restore.
   const isWiped = lostWrites?.verdict === 'lost' && lostWrites.member === null && lostWrites.count === null
   const isUnplacedStop = writes.state === 'stopped' && cause?.kind !== 'misdirected'
-  if (first === undefined && (isUnplacedStop || isWiped))
-    return { value: message('field.unknown'), tone: 'none' }
+  if (first === undefined && (isUnplacedStop || isWiped)) return { value: message('field.unknown'), tone: 'none' }
   if (first === undefined) {
     const isProven = proofs?.toRepair.length !== 0
     const key = isFaultPresent ? 'field.repair.fault' : isProven ? 'field.repair.none' : 'field.unknown'

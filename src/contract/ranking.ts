@@ -1,5 +1,6 @@
 /** Ranks clusters by urgency, for the overview and for `quorate status`. Pure. */
 import type { AttentionLevel } from '#core/observe'
+import { WRITES_SLOW } from '#core/observe/slow-writes'
 import { compareConditions, conditionOf, type Condition, type Status } from '#core/observe/condition'
 import { SECTIONS, type ClusterInfo, type Section } from './clusters'
 import { awaitsAcknowledgement, type AlertState } from './health'
@@ -19,9 +20,9 @@ export interface RankedCluster extends Rank {
 }
 
 /** The firing alerts and open incidents of one cluster. */
-export interface OpenRecords {
+export interface OpenRecords<Open = Pick<Incident, 'isSilenced' | 'isOutOfSight'>> {
   readonly alerts: readonly AlertState[]
-  readonly incidents: readonly Pick<Incident, 'isSilenced' | 'isOutOfSight'>[]
+  readonly incidents: readonly Open[]
 }
 
 /** Adds the alerts that no member's report shows to a status. A cluster with an open incident is not healthy. */
@@ -44,6 +45,18 @@ export function withOpenRecords(status: Status, { alerts, incidents }: OpenRecor
   if (hostAlert === undefined) return incidents.length > 0 ? { ...status, need: 'watch' } : status
   const rest = (status.sentence.rest ?? []).toSpliced(1, 0, hostAlert.sentence)
   return { ...status, need: 'watch', sentence: { ...status.sentence, rest } }
+}
+
+/** True if slow writes are all that is amiss. `own` is the status without the open records. */
+export function isOnlySlow(own: Status, open: OpenRecords<Incident>): boolean {
+  const alerts = open.alerts.filter(({ code, severity }) => code !== WRITES_SLOW && severity !== 'info')
+  const incidents = open.incidents.filter(
+    ({ cause, alertIds }) => cause !== WRITES_SLOW || alerts.some(({ id }) => alertIds.includes(id)),
+  )
+  const withoutSlow: Status = own.isOnlySlow && own.state === 'quorate' ? { ...own, need: 'well' } : own
+  return (
+    withOpenRecords(own, open).need !== 'well' && withOpenRecords(withoutSlow, { alerts, incidents }).need === 'well'
+  )
 }
 
 /** True if a silence covers the whole cluster, or everything that is open in it. */

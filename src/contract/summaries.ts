@@ -167,7 +167,7 @@ const SILENCE_KEYS = ['state.unknown.silent', 'state.unknown.last-seen']
 /** `traffic` is the metric that the engine counts instead of requests. */
 export function summarize(
   { moment, derivation, thresholds }: ClusterView,
-  { state, need, sentence, writes, isReadOnly, isDependencyAtRisk, margin }: Status,
+  { state, need, sentence, writes, isReadOnly, isDependencyAtRisk, isOnlySlow, margin }: Status,
   traffic?: EngineMetricName,
 ): ClusterSummary {
   const { requests, commit, lag, lagBytes, lagSeconds } = overviewMetricsOf(moment, derivation, traffic)
@@ -183,6 +183,7 @@ export function summarize(
       writes,
       ...(isReadOnly !== undefined && { isReadOnly }),
       ...(isDependencyAtRisk && { isDependencyAtRisk }),
+      ...(isOnlySlow && { isOnlySlow }),
       ...(margin && { margin: { canLose: margin.canLose } }),
     },
     silentSinceMs: SILENCE_KEYS.includes(sentence.key) ? moment.atMs - Number(sentence.parameters['forMs']) : null,

@@ -5,7 +5,7 @@
 import type { ClientFailure, ClusterMoment, NodeObservation, Writes } from '../observation'
 import { formatNames, message } from './message-builders'
 import { DEFAULT_LIMITS } from './rules'
-import { slowIssuesOf } from './slow-writes'
+import { slowIssuesOf, WRITES_SLOW } from './slow-writes'
 import { joinMessages } from './summary'
 import type { ClusterDerivation, HealthIssue, LocalizedMessage, Thresholds } from './types'
 
@@ -150,9 +150,11 @@ function withSideIssues(
   const active = issues.filter(({ code }) => !rulesOff?.includes(code))
   const warnings = active.filter(({ severity }) => severity !== 'info')
   if (active.length === 0) return derived
+  const needsWatching = derived.need === 'well' && warnings.length > 0
   return {
     ...derived,
-    need: derived.need === 'well' && warnings.length > 0 ? 'watch' : derived.need,
+    ...(needsWatching && { need: 'watch' }),
+    ...(needsWatching && warnings.every(({ code }) => code === WRITES_SLOW) && { isOnlySlow: true }),
     issues: [...derived.issues, ...active],
     sentence: joinMessages(derived.sentence, ...active.map(({ sentence }) => sentence)),
   }
@@ -178,7 +180,7 @@ export function withClientWrites(
     ...members.flatMap((each) => slowIssuesOf(each, derived, thresholds)),
     ...watched.flatMap(coincidenceOf),
   ]
-  if (first) return withFailure(withSideIssues(derived, sideIssues, thresholds), first, failing, thresholds)
+  if (first) return withSideIssues(withFailure(derived, first, failing, thresholds), sideIssues, thresholds)
   const doubted = watched.filter(({ clientWrites }) => clientWrites?.isInDoubt)
   const judged =
     doubted.length > 0

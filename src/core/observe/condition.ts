@@ -18,7 +18,7 @@ export const CONDITION_NAMES: Readonly<Record<Condition, Translations>> = {
 
 export interface Status extends Pick<
   ClusterDerivation,
-  'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly' | 'isDependencyAtRisk'
+  'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly' | 'isDependencyAtRisk' | 'isOnlySlow'
 > {
   /** Omitted by older servers. */
   readonly margin?: Pick<QuorumMargin, 'canLose'>

@@ -3,6 +3,8 @@ import type { NodeObservation } from '../observation'
 import { formatNames, message } from './message-builders'
 import type { ClusterDerivation, HealthIssue, Thresholds } from './types'
 
+export const WRITES_SLOW = 'writes-slow'
+
 export function slowIssuesOf(
   { clusterId, nodeId, name, clientWrites, progress }: NodeObservation,
   { topology }: ClusterDerivation,
@@ -13,7 +15,7 @@ export function slowIssuesOf(
   const { holdup, latencyMs, usualMs, standbyIds = [] } = clientWrites.slow
   const limit = holdup === 'own' ? slowWriteMs : slowWaitMs
   if (latencyMs < limit) return []
-  const code = holdup === 'own' ? 'writes-slower' : 'writes-slow'
+  const code = holdup === 'own' ? 'writes-slower' : WRITES_SLOW
   const topic = holdup === 'own' ? code : `${code}.${holdup}`
   const standbys = standbyIds.flatMap((standbyId) => topology.nodes.find(({ id }) => id === standbyId) ?? [])
   return [

@@ -444,6 +444,8 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly isOpaque?: true
   /** Set while `writes` is `partial` only for the errors of clients: what it would be without them. */
   readonly ownWrites?: Writes
+  /** Only slow writes keep `need` from being `well`. */
+  readonly isOnlySlow?: true
   /** Omitted by older servers. */
   readonly evidence?: WriteEvidence
 }

@@ -94,7 +94,7 @@ async function readStatus(context: Context, detailed?: string): Promise<Result<S
 export function statusExitCode(clusters: readonly ClusterStatus[]): ExitCode {
   const counted = clusters.filter(({ section }) => section !== 'stopped')
   if (counted.some(({ summary }) => summary.writes === 'refused' || summary.state === 'no-quorum')) return EXIT.noQuorum
-  return counted.every(({ section }) => section === 'well') ? EXIT.ok : EXIT.atRisk
+  return counted.every(({ section, isOnlySlow }) => section === 'well' || isOnlySlow) ? EXIT.ok : EXIT.atRisk
 }
 
 interface Listing {

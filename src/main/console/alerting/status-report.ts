@@ -1,8 +1,9 @@
 /** The status of all clusters, ranked as in the overview. Summaries are rendered here, so the CLI loads no catalog. */
 import type { ClusterInfo, ClusterStatus, ClusterView, StatusReport } from '#contract/clusters'
-import { affectedClusterIds, INCIDENTS_LISTED_MAX } from '#contract/incidents'
+import { affectedClusterIds, INCIDENTS_LISTED_MAX, type Incident } from '#contract/incidents'
 import {
   isClusterSilenced,
+  isOnlySlow,
   rankOf,
   sectionOf,
   withOpenRecords,
@@ -28,7 +29,10 @@ export function createStatusJudge({ alerting, isLive }: Pick<ReportSources, 'ale
   const incidents = isLive
     ? alerting.incidents.list({ clusterId: null, fromMs: atMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
     : []
-  return (cluster: ClusterInfo, view: ClusterView): { readonly status: Status; readonly open: OpenRecords } => {
+  return (
+    cluster: ClusterInfo,
+    view: ClusterView,
+  ): { readonly status: Status; readonly open: OpenRecords<Incident> } => {
     const open = {
       alerts: isLive ? alerting.health.open(cluster.id).filter(({ phase }) => phase === 'firing') : [],
       incidents: incidents.filter((each) => each.untilMs === null && affectedClusterIds(each).includes(cluster.id)),
@@ -61,6 +65,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       leader: view.derivation.topology.nodes.find(({ id }) => id === leaderId)?.name,
       evidence,
       hasOpenIncident: open.incidents.length > 0,
+      isOnlySlow: isOnlySlow(derivedStatus(cluster, view, atMs), open),
     }
   })
   const remaining = ranked.filter(({ cluster }) => registry.get(cluster.id) !== null)
@@ -82,6 +87,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       condition: each.condition,
       text: formatFor(cluster, status.sentence),
       hasOpenIncident,
+      ...(each.isOnlySlow && { isOnlySlow: true }),
       ...(leader !== undefined && { leader }),
       summary,
     }

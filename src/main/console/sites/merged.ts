@@ -2,7 +2,7 @@
 import { SECTIONS, type ClusterStatus } from '#contract/clusters'
 import type { ConsoleContract } from '#contract/console'
 import { affectedClusterIds } from '#contract/incidents'
-import { isClusterSilenced, rankOf, sectionOf, withOpenRecords } from '#contract/ranking'
+import { isClusterSilenced, isOnlySlow, rankOf, sectionOf, withOpenRecords } from '#contract/ranking'
 import { isSilenceActive } from '#contract/silences'
 import { siteOf } from '#contract/sites'
 import { diff, ok, type Result } from '#core/base'
@@ -48,7 +48,8 @@ function statusRowsOf(sites: SitesView, site: OpenSite, atMs: number): ClusterSt
       alerts: alerts.filter(({ clusterId }) => clusterId === cluster.id),
       incidents: incidents.filter((each) => affectedClusterIds(each).includes(cluster.id)),
     }
-    const status = withOpenRecords(sites.statusOf(site, cluster.id), open)
+    const own = sites.statusOf(site, cluster.id)
+    const status = withOpenRecords(own, open)
     const { state, writes, need } = status
     const isSilenced = need !== 'well' && isClusterSilenced(cluster.id, silences, open)
     const { canLose = null, evidence = 'none' } = (link.isUp ? mirror.summaries.get(cluster.id) : undefined) ?? {}
@@ -58,6 +59,7 @@ function statusRowsOf(sites: SitesView, site: OpenSite, atMs: number): ClusterSt
       condition: conditionOf(status),
       text: formatFor(cluster, status.sentence),
       hasOpenIncident: open.incidents.length > 0,
+      ...(isOnlySlow(own, open) && { isOnlySlow: true }),
       summary: { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence },
     }
   })

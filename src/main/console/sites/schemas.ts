@@ -65,6 +65,7 @@ export const summarySchema = v.object({
     writes: text(32),
     isReadOnly: v.exactOptional(v.boolean()),
     isDependencyAtRisk: v.exactOptional(v.literal(true)),
+    isOnlySlow: v.exactOptional(v.literal(true)),
     margin: v.exactOptional(v.object({ canLose: v.nullable(number) })),
     sentence: message,
   }),

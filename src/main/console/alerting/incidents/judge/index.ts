@@ -38,7 +38,11 @@ function measuredCauseOf({ clusterId, head, faultIds, facts }: BaseIncidentRecor
   if (session !== undefined)
     return { kind: 'lock', clusterId, sentence: judgementMessage('field.cause.lock', { session }) }
   if (isMisdirected(head))
-    return { kind: 'misdirected', clusterId, sentence: judgementMessage('field.cause.misdirected', sentence.parameters) }
+    return {
+      kind: 'misdirected',
+      clusterId,
+      sentence: judgementMessage('field.cause.misdirected', sentence.parameters),
+    }
   // Most engines log no error of a client, and its code is then all that they say.
   if (kind === CLIENT_WRITES_FAILING && 'code' in sentence.parameters)
     return { kind, clusterId, sentence: judgementMessage('field.cause.client-errors', sentence.parameters) }

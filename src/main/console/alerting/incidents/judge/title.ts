@@ -60,7 +60,9 @@ function namingsOf(record: BaseIncidentRecord, nodeIds: readonly string[]): Text
   ]
 }
 
-function measureOf({ parameters: { valueMs, rttMs, latencyMs, value, share, entries } }: LocalizedMessage): LocalizedMessage[] {
+function measureOf({
+  parameters: { valueMs, rttMs, latencyMs, value, share, entries },
+}: LocalizedMessage): LocalizedMessage[] {
   const forMs = valueMs ?? rttMs ?? latencyMs
   if (forMs !== undefined) return [message('field.duration', { forMs })]
   if (entries !== undefined) return [message('title.entries', { count: entries })]
