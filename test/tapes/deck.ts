@@ -29,6 +29,8 @@ export interface Exchange<Reply> {
   decode?(text: string, playback: Playback): Reply
   /** Responds or throws like a server that does not know the request. */
   unavailable(): Reply
+  /** The reply for a tape that is older than the request. It takes no time, and does not count as unrecorded. */
+  readonly ifNeverSent?: Reply | undefined
   /** The deadline that `send` enforces. */
   readonly timeout?: { readonly ms: number; error(): Error }
 }

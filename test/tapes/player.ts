@@ -60,6 +60,7 @@ export class Player implements Deck {
 
   async #respond<Reply>(exchange: Exchange<Reply>): Promise<Reply> {
     const { peer, request, decode = (text) => JSON.parse(text) } = exchange
+    if (exchange.ifNeverSent !== undefined && !this.#tape.samples[peer]?.[request]) return exchange.ifNeverSent
     const timeline = this.#timelines[peer] ?? new Timeline({}, [])
     for (let untilMs; (untilMs = timeline.hangsUntil(exchange, Date.now()));) await sleep(untilMs - Date.now())
     const sample = timeline.sampleFor(exchange, Date.now())

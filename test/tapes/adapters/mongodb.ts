@@ -1,6 +1,7 @@
 import { EJSON, type Document } from 'bson'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
 import { CODES } from '#console/engines/drivers/mongodb/client'
+import { CLIENTS_COMMENT } from '#console/engines/drivers/mongodb/client-operations'
 import type { Deck, Playback } from '../deck'
 import { Session } from './session'
 
@@ -29,6 +30,14 @@ function decodeReply(command: Document, text: string, { retime }: Playback): Doc
   return { ...reply, log, totalLinesWritten: reply.totalLinesWritten - reply.log.length + log.length }
 }
 
+const isOfActivity = (command: Document): boolean => command.comment === CLIENTS_COMMENT || 'client' in command
+
+/** A status serves with or without the counters of commands. */
+const requestOf = (command: Document): string =>
+  command.comment === CLIENTS_COMMENT
+    ? JSON.stringify({ aggregate: CLIENTS_COMMENT })
+    : EJSON.stringify(command).replace('"metrics":{"commands":true', '"metrics":{"commands":false')
+
 export function mongodb(deck: Deck, transport: MemberConnection, open: () => Wire): Wire {
   const session = new Session<Wire>(deck, 'mongodb', transport, () => false)
   let connected: Promise<void> | undefined
@@ -43,7 +52,8 @@ export function mongodb(deck: Deck, transport: MemberConnection, open: () => Wir
       // A tape has only the outcome of a login.
       if (session.wire && 'payload' in command) return session.wire.send(command)
       return session.request((wire) => wire.send(command), {
-        request: EJSON.stringify(command),
+        request: requestOf(command),
+        ifNeverSent: isOfActivity(command) ? { ok: 1, cursor: { firstBatch: [] } } : undefined,
         isLog: 'getLog' in command,
         encode: (reply) => EJSON.stringify(reply),
         decode: (text, playback) => decodeReply(command, text, playback),

@@ -7,7 +7,7 @@ import { portOf } from './redis-servers'
 const PREFIX = '{b}'
 
 /** The connection never reconnects. */
-async function connectTo(name: string, password: string | undefined): Promise<Redis> {
+export async function connectTo(name: string, password: string | undefined): Promise<Redis> {
   const client = new Redis({
     host: '127.0.0.1',
     port: Number(portOf(name)),

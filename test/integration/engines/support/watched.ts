@@ -1,5 +1,6 @@
 /** A real engine attached to a real console, as a window sees it. */
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
+import type { ActivityReport } from '#contract/activity'
 import type { Target } from '#contract/engines'
 import type { ClusterView } from '#contract/clusters'
 import { formatInEnglish } from '#console/engines/messages'
@@ -74,6 +75,16 @@ export async function watch(target: Target) {
     alerts,
     untilSeen,
     incidentsSince,
+    /** Waits until the activity since then satisfies `holds`. */
+    untilActivity: (what: string, fromMs: number, holds: (report: ActivityReport) => boolean) =>
+      vi.waitFor(
+        async () => {
+          const report = value(await client.call('activity.readNamed', { clusterId, fromMs, toMs: Date.now() }))
+          if (!holds(report)) throw new Error(`Never seen: ${what}.\n${JSON.stringify(report)}`)
+          return report
+        },
+        { timeout: 60_000, interval: 1_000 },
+      ),
     untilSaid: (sentence: RegExp) =>
       untilSeen(`the sentence ${sentence.source}`, (seen) => sentence.test(seen.sentence)),
     untilFiring: (code: string) =>

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { t, TextError } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { Driver } from '../../engine'
-import { Client, CODES, CommandError } from './client'
+import { Client, CODES, CommandError, isFatal } from './client'
 import { CANARY } from './constants'
 import { logIn } from './login'
 
@@ -25,10 +25,23 @@ const WRITE_REJECTION_CODES = Object.values({
 const failure = v.object({ code: v.number(), errmsg: v.optional(v.string()) })
 const replySchema = v.object({ writeErrors: v.optional(v.array(failure)), writeConcernError: v.optional(failure) })
 
+/** The name tells the canary from the clients. It writes without one too. */
+async function logInByName(client: Client): Promise<void> {
+  const metadata = {
+    application: { name: CANARY.application },
+    driver: { name: 'quorate', version: '1' },
+    os: { type: process.platform },
+  }
+  await client.command({ hello: 1, client: metadata }).catch((error: unknown) => {
+    if (isFatal(error)) throw error
+  })
+  await logIn(client)
+}
+
 export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }, access) => {
   const connection = new MemberConnection(endpoint, { ...access, mayChange: true })
   const client = new Client(connection)
-  await logIn(client).catch((error: unknown) => {
+  await logInByName(client).catch((error: unknown) => {
     connection.close()
     throw error
   })

@@ -1,6 +1,7 @@
 /** Sends commands as OP_MSG on one socket of a member's connection. */
 import type { Socket } from 'node:net'
 import { deserialize, serialize, type Document } from 'bson'
+import { isValiError } from 'valibot'
 import { t, TextError } from '#core/base'
 import { intercept } from '#console/platform/seam'
 import { DriverError, responseTooLargeError } from '../../connection/errors'
@@ -53,6 +54,9 @@ export class CommandError extends TextError {
 
 export const hasCode = (error: unknown, code: number): boolean =>
   error instanceof CommandError && error.serverCode === code
+
+/** Any other error has broken the connection. */
+export const isFatal = (error: unknown): boolean => !(error instanceof CommandError) && !isValiError(error)
 
 export function encodeMessage(document: Document, requestId: number, responseTo = 0): Buffer {
   const message = Buffer.concat([Buffer.alloc(AT.document), serialize(document, { ignoreUndefined: true })])

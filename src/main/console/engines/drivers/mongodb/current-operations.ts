@@ -6,9 +6,14 @@ import type { Blocker } from '#core/observation'
 import type { Client } from './client'
 import { count, lenient, name } from './responses'
 
-const LISTED_MAX = 200
+export const LISTED_MAX = 200
 export const FSYNC_LOCK = 'fsyncLockWorker'
-const EXCLUSIVE = ['W', 'R']
+export const HOLDS_EXCLUSIVE = {
+  $or: ['Global', 'Database', 'Collection'].map((on) => ({ $in: [`$locks.${on}`, ['W', 'R']] })),
+}
+/** What the members use among themselves. */
+export const INTERNAL_DRIVER = /^(NetworkInterfaceTL|MongoDB Internal Client)/
+const ENVELOPE = /^(\$(?!truncated)|lsid$|txnNumber$|autocommit$)/
 /** A write that needs a document of an open transaction retries about 100 times a second. */
 const CONFLICTS_MIN = 50
 
@@ -32,12 +37,16 @@ type Operation = v.InferOutput<typeof operationSchema>
 export const isRetrying = ({ writeConflicts = 0, numYields = 0 }: Partial<Operation>): boolean =>
   writeConflicts >= Math.max(CONFLICTS_MIN, numYields / 2)
 
+/** Drops the fields that a driver adds to every command. */
+export const withoutEnvelope = (command: Document): Document =>
+  Object.fromEntries(Object.entries(command).filter(([key]) => !ENVELOPE.test(key)))
+
 const OPERATIONS = [
   { $currentOp: { allUsers: true, idleSessions: true } },
   {
     $project: {
       ...Object.fromEntries(Object.keys(operationSchema.entries).map((field) => [field, 1])),
-      isExclusive: { $or: ['Global', 'Database', 'Collection'].map((on) => ({ $in: [`$locks.${on}`, EXCLUSIVE] })) },
+      isExclusive: HOLDS_EXCLUSIVE,
       micros: '$microsecs_running',
       lockMicros: { $max: ['Database', 'Collection'].map((on) => `$lockStats.${on}.timeAcquiringMicros.w`) },
       transactionMicros: '$transaction.timeOpenMicros',
@@ -67,13 +76,20 @@ const CLIENTS = [
 ]
 const clientSchema = v.object({ _id: v.object({ host: name, appName: lenient(name) }), total: v.number() })
 
-async function aggregate<Row>(
+export async function aggregate<Row>(
   client: Client,
   pipeline: Document[],
   row: v.GenericSchema<unknown, Row>,
+  comment?: string,
 ): Promise<Row[]> {
   // A batch that is not full leaves no cursor open.
-  const reply = await client.command({ aggregate: 1, pipeline, cursor: { batchSize: LISTED_MAX + 1 }, maxTimeMS: 400 })
+  const reply = await client.command({
+    aggregate: 1,
+    pipeline,
+    cursor: { batchSize: LISTED_MAX + 1 },
+    maxTimeMS: 400,
+    ...(comment && { comment, $readPreference: { mode: 'secondaryPreferred' } }),
+  })
   return v.parse(v.object({ cursor: v.object({ firstBatch: v.array(row) }) }), reply).cursor.firstBatch
 }
 

@@ -78,6 +78,7 @@ export function progressOf(
       : own && delaySecondsOf(own) === 0 && { replicas: [secondaryOf(status, sampled)] }),
     ...(rejected !== undefined && { rejectedConnections: { total: rejected, reason: { detail: topClient } } }),
     ...(sampled.clients && { clients: sampled.clients }),
+    ...(sampled.activity && { activity: sampled.activity }),
     ...(server && { limits: limitsOf(server, sampled) }),
     ...(isAtRest &&
       countedAt !== undefined &&

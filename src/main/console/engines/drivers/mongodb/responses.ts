@@ -125,6 +125,7 @@ export const serverStatusSchema = v.object({
     v.object({
       current: count,
       available: count,
+      totalCreated: count,
       rejected: count,
       establishmentRateLimit: lenient(v.object({ rejected: count })),
     }),
@@ -147,7 +148,7 @@ export const serverStatusSchema = v.object({
     v.object({ concurrentTransactions: lenient(tickets), transaction: v.object({ 'update conflicts': count }) }),
   ),
   flowControl: lenient(v.object({ isLagged: v.boolean() })),
-  opLatencies: lenient(v.object({ writes: v.object({ ops: count }) })),
+  opLatencies: lenient(v.object({ writes: v.object({ ops: count, latency: count }) })),
   transactions: lenient(
     v.object({ currentInactive: count, totalStarted: count, totalCommitted: count, totalAborted: count }),
   ),
@@ -162,8 +163,12 @@ export const serverStatusSchema = v.object({
         stateTransition: v.object({ lastStateTransition: v.string() }),
         waiters: lenient(v.object({ replication: count })),
       }),
+      /** By name: a number, or `failed` and `total`. There are hundreds, so they are checked only where they are read. */
+      commands: lenient(
+        v.custom<Record<string, number | Record<string, unknown> | null>>((each) => each instanceof Object),
+      ),
       document: lenient(v.object({ inserted: count, updated: count, deleted: count })),
-      getLastError: lenient(v.object({ wtime: v.object({ num: count }), wtimeouts: count })),
+      getLastError: lenient(v.object({ wtime: v.object({ num: count, totalMillis: count }), wtimeouts: count })),
       operation: lenient(
         v.object({
           insertFailedDueToDuplicateKeyError: count,

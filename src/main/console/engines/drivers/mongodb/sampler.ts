@@ -1,12 +1,13 @@
 /** Reads the optional and costlier parts of a poll: `serverStatus`, and `$currentOp` while something waits. */
 import * as v from 'valibot'
-import type { ClientCounters } from '#core/observation'
+import type { ActivitySample, ClientCounters } from '#core/observation'
 import { createRefreshSchedule } from '../../polling/side-requests'
 import { createRates } from '../../polling/rates'
-import { CODES, CommandError, hasCode, type Client } from './client'
-import { countClients } from './client-counters'
+import { ActivitySampler } from './activity'
+import { CODES, hasCode, isFatal, type Client } from './client'
+import { assertions, countClients, countRejections, riseBetween } from './client-counters'
 import { readBlocking, readTopClient, type Blocking } from './current-operations'
-import { serverStatusSchema, STATE, type ServerStatus, type Status } from './responses'
+import { serverStatusSchema, STATE, type Config, type ServerStatus, type Status } from './responses'
 import { RollbackDetector } from './rollbacks'
 import { mayConflict, queuedWriters, WriteSampler, type WriteFacts } from './writes'
 
@@ -37,13 +38,12 @@ export interface Sampled {
   readonly rollbackFolder?: string | undefined
   readonly writes?: WriteFacts | undefined
   readonly clients?: ClientCounters | undefined
+  readonly activity?: ActivitySample
   readonly blocking?: Blocking | undefined
   readonly topClient?: string | undefined
   readonly maxSessions?: number | undefined
 }
 
-/** Any other error has broken the connection. */
-const isFatal = (error: unknown): boolean => !(error instanceof CommandError) && !v.isValiError(error)
 const hasWaiters = (server: ServerStatus | null): boolean => queuedWriters(server) > 0 || mayConflict(server)
 
 const optionsSchema = v.object({
@@ -66,26 +66,37 @@ export class Sampler {
   readonly #ratesOf = createRates<'reads' | 'writes'>()
   readonly #rollbacks = new RollbackDetector()
   readonly #writes = new WriteSampler()
+  readonly #activity = new ActivitySampler()
   readonly #dueAtMs = { primary: 0, oplog: 0, topClient: 0, currentOp: 0, maxSessions: 0 }
   #isDenied = false
   #rollbackFolder: string | undefined
   #last: Sampled | null = null
+  /** The member's state at `#last`. */
+  #lastState: number | undefined
+  /** The latest status with the counters of all commands. They are large, so they are read only while errors rise. */
+  #withCommands: ServerStatus | undefined
+  #areErrorsRising = false
 
-  async read(client: Client, status: Status): Promise<Sampled> {
+  async read(client: Client, status: Status, config: Config): Promise<Sampled> {
+    const sampled = await this.#sample(client, status)
+    return { ...sampled, activity: await this.#activity.read(client, status, config, sampled) }
+  }
+
+  async #sample(client: Client, status: Status): Promise<Sampled> {
     const [last, atMs, isPrimary] = [this.#last, performance.now(), status.myState === STATE.primary]
     const isUndecided = this.#writes.isNew && Boolean(last?.writes?.waiting?.length)
     const isDue = this.#isDue(client.connection.access, status.myState, status.term, client)
     if (last !== null && !isDue && !(isPrimary && (isUndecided || atMs >= this.#dueAtMs.primary))) return last
     this.#dueAtMs.primary = atMs + PRIMARY_INTERVAL_MS
     const { requests } = client.connection
-    const server = (await requests.optional('serverStatus', () => this.#serverStatus(client), { isFatal })) ?? null
+    const read = (): Promise<ServerStatus> => (isPrimary ? this.#primaryStatus(client) : this.#serverStatus(client))
+    const server = (await requests.optional('serverStatus', read, { isFatal })) ?? null
     const { insert = NaN, update = NaN, delete: deleted = NaN, query = NaN } = server?.opcounters ?? {}
     if (server !== null) this.#rollbacks.record(server, status.myState, atMs)
     const hasRolledBack = this.#rollbacks.isRecent(atMs)
     this.#rollbackFolder = hasRolledBack ? (this.#rollbackFolder ?? (await readRollbackFolder(client))) : undefined
     const isLasting = hasWaiters(server) && (last === null || hasWaiters(last.server))
     const blocking = isLasting ? await this.#currentOp(client, readBlocking) : undefined
-    const isPeerDown = status.members.some(({ health }) => health === 0)
     return (this.#last = {
       server,
       blocking,
@@ -94,26 +105,43 @@ export class Sampler {
       hasRolledBack,
       rollbackFolder: this.#rollbackFolder,
       writes: isPrimary ? this.#writes.record({ atMs, status, server, blocking }) : undefined,
-      clients:
-        isPrimary && server ? countClients(last?.clients, last?.server ?? server, server, isPeerDown) : undefined,
+      clients: server ? this.#count(server, status.myState) : undefined,
       topClient: await this.#topClient(client, server),
       maxSessions: await this.#maxSessions(client, server),
     })
   }
 
-  async #serverStatus(client: Client): Promise<ServerStatus> {
+  #count(now: ServerStatus, state: number): ClientCounters | undefined {
+    const last = state === this.#lastState ? this.#last : null
+    const statuses = { before: last?.server ?? now, now, withCommands: last ? this.#withCommands : undefined }
+    this.#lastState = state
+    if (now.metrics?.commands) this.#withCommands = now
+    if (state === STATE.primary) return countClients(last?.clients, statuses)
+    return state === STATE.secondary ? countRejections(last?.clients, statuses) : undefined
+  }
+
+  async #primaryStatus(client: Client): Promise<ServerStatus> {
+    const before = this.#lastState === STATE.primary ? this.#last?.server : null
+    const hasCommands = !before || this.#areErrorsRising
+    const server = await this.#serverStatus(client, hasCommands)
+    this.#areErrorsRising = riseBetween(before ?? server, server)(assertions) > 0
+    return this.#areErrorsRising && !hasCommands ? this.#serverStatus(client, true) : server
+  }
+
+  async #serverStatus(client: Client, commands = false): Promise<ServerStatus> {
     const last = this.#last?.server ?? null
     const oplog = performance.now() >= this.#dueAtMs.oplog
     // The largest section has the conflicts and, in versions without `queues`, the tickets.
     const wiredTiger = mayConflict(last) || (queuedWriters(last) > 0 && last?.queues === undefined)
     this.#isDenied = false
     try {
-      return v.parse(serverStatusSchema, await client.command({ ...SERVER_STATUS, oplog, wiredTiger }))
+      const metrics = { ...SERVER_STATUS.metrics, commands }
+      return v.parse(serverStatusSchema, await client.command({ ...SERVER_STATUS, metrics, oplog, wiredTiger }))
     } catch (error) {
       this.#isDenied = hasCode(error, CODES.unauthorized)
       if (!oplog || !hasCode(error, CODES.maxTimeExpired)) throw error
       this.#dueAtMs.oplog = performance.now() + RETRY_MS.oplog
-      return this.#serverStatus(client)
+      return this.#serverStatus(client, commands)
     }
   }
 

@@ -163,7 +163,7 @@ export class MemberSession implements Session {
     const { configVersion, configTerm } = status.members.find(({ self }) => self) ?? {}
     if (this.#isConfigDue(this.#client.connection.access, configVersion, configTerm) || this.#config === null)
       this.#config = v.parse(configSchema, await this.#privileged('replSetGetConfig')).config
-    return { ...(await this.#sampler.read(this.#client, status)), status, config: this.#config }
+    return { ...(await this.#sampler.read(this.#client, status, this.#config)), status, config: this.#config }
   }
 
   /** Runs a command that needs the action of the same name. */

@@ -11,7 +11,7 @@ import {
   type SessionIdentity,
 } from '../../sessions/driver'
 import { CODES, hasCode } from './client'
-import { FSYNC_LOCK, isRetrying } from './current-operations'
+import { FSYNC_LOCK, INTERNAL_DRIVER, isRetrying, withoutEnvelope } from './current-operations'
 import type { MongoControl } from './operations/control'
 import { count, lenient, name } from './responses'
 
@@ -65,7 +65,6 @@ const LIST = {
 }
 const listSchema = v.object({ cursor: v.object({ firstBatch: v.array(operationSchema) }) })
 
-const ENVELOPE = /^(\$(?!truncated)|lsid$|txnNumber$|autocommit$)/
 const WRITE = /^(insert|update|remove|delete|findAndModify|bulkWrite|commitTransaction)$/i
 const commandName = ({ command = {} }: Operation): string => Object.keys(command)[0] ?? ''
 const msOf = (micros: number | undefined): number | null => (micros === undefined ? null : micros / 1_000)
@@ -75,7 +74,7 @@ const exclusiveLevel = ({ locks = {} }: Operation): string | undefined =>
 function kindOf({ desc = '', client, user, driver = '', transaction }: Operation): Session['kind'] {
   if (transaction?.timePreparedMicros !== undefined) return 'prepared'
   if (/^(ReplWriter|Oplog(Applier|Writer))/.test(desc)) return 'replay'
-  if (user === '__system' || /^(NetworkInterfaceTL|MongoDB Internal Client)/.test(driver)) return 'replication'
+  if (user === '__system' || INTERNAL_DRIVER.test(driver)) return 'replication'
   return client ? 'client' : 'internal'
 }
 
@@ -118,7 +117,7 @@ function sessionOf(operation: Operation): RawSession {
       : isRetrying(operation)
         ? `WriteConflict (${ns})`
         : null
-  const fields = Object.entries(command).filter(([key]) => !ENVELOPE.test(key))
+  const fields = withoutEnvelope(command)
   const refusal = refusalOf(operation)
   return {
     id: session ? new UUID(session.id.toString('hex')).toString() : String(opid ?? desc.replace(/[^\w-]/g, '-')),
@@ -131,8 +130,7 @@ function sessionOf(operation: Operation): RawSession {
     application: client ? operation.appName : desc,
     client: client?.replace(/:\d+$/, ''),
     database: ns?.split('.')[0],
-    statement:
-      fields.length > 0 ? `${op} ${ns ?? ''} ${JSON.stringify(redactDocument(Object.fromEntries(fields)))}` : null,
+    statement: Object.keys(fields).length > 0 ? `${op} ${ns ?? ''} ${JSON.stringify(redactDocument(fields))}` : null,
     stateMs,
     transactionMs: msOf(transaction?.timeOpenMicros),
     waitsFor,

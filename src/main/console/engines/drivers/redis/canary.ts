@@ -2,7 +2,7 @@
 import type { Driver } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import { DriverError } from '../../connection/errors'
-import { ErrorReply, errorReplyOf } from './connection'
+import { ErrorReply, errorReplyOf, type RedisConnection } from './connection'
 import { CANARY } from './constants'
 import { logIn, classifyErrorReply, redactedMessage } from './login'
 
@@ -11,9 +11,16 @@ const EXPIRY_SECONDS = 3_600
 /** Errors with which a primary rejects writes. READONLY and MOVED mean that the server is not the primary. */
 const WRITE_REJECTION_CODES = ['OOM', 'MISCONF', 'NOREPLICAS', 'LOADING', 'BUSY', 'CLUSTERDOWN']
 
+/** The name tells the canary from the clients. HELLO needs no permission, and a server before 6.0 rejects it. */
+async function logInByName(transport: MemberConnection): Promise<RedisConnection> {
+  const connection = await logIn(transport)
+  await errorReplyOf(connection.call('hello', '2', 'setname', CANARY.clientName))
+  return connection
+}
+
 export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }, access) => {
   const transport = new MemberConnection(endpoint, { ...access, mayChange: true })
-  const connection = await logIn(transport).catch((error: unknown) => {
+  const connection = await logInByName(transport).catch((error: unknown) => {
     transport.close()
     throw error instanceof ErrorReply ? new DriverError(classifyErrorReply(transport, error)) : error
   })

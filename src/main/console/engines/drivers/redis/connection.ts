@@ -36,6 +36,9 @@ export class ErrorReply extends Error {
   }
 }
 
+/** Any other error has broken the connection, or concerns all commands. */
+export const isFatal = (error: unknown): boolean => !(error instanceof ErrorReply) || error.code === 'BUSY'
+
 /** Resolves to the error reply, or to null if the command succeeds. */
 export const errorReplyOf = (reply: Promise<unknown>): Promise<ErrorReply | null> =>
   reply.then(

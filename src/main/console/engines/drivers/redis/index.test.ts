@@ -56,7 +56,7 @@ test('a password without a user is sent as servers without ACLs take it, and the
     { user: 'default', password: 'sesame' },
     true,
   )
-  expect(seen).toMatchObject({ text: 'ok', commands: ['auth sesame', 'info'] })
+  expect(seen).toMatchObject({ text: 'ok', commands: ['auth sesame', 'info', 'client list type normal'] })
 })
 
 test('without a password nothing but questions is sent', async () => {
@@ -87,6 +87,17 @@ test.each([
   const { said } = await ask({ info: infoOf(withFields(ALONE, { rdb_last_bgsave_status: 'err' })), ping })
   const rules = said?.readings?.map(({ rule }) => rule).filter((rule) => rule !== 'redis.replica-silent') ?? []
   expect([said?.groups[0]?.writesRefused, said?.groups[0]?.writesInDoubt, ...rules]).toEqual(expected)
+})
+
+test('a user without CLIENT LIST is denied once, which is no error of a client', async () => {
+  const replies = { info: infoOf(withFields(ALONE, { blocked_clients: '3' })), client: '-NOPERM no\r\n' }
+  const { member, commands, said } = await ask(replies)
+  replies.info = infoOf(withFields(ALONE, { blocked_clients: '4', errorstat_NOPERM: 'count=1' }))
+  expect(await member.poll(PATIENCE_MS, [])).toMatchObject({
+    response: { progress: { activity: { lacks: ['+client|list'] }, clients: { errors: { NOPERM: 0 } } } },
+  })
+  expect(commands.filter((each) => each === 'client list type normal')).toHaveLength(1)
+  expect(said?.readings?.map(({ rule }) => rule)).not.toContain('redis.right-missing')
 })
 
 test.each([

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Measured, Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
-import { POLL_RESPONSE_BYTES_MAX } from '../../limits'
 import { createRefreshSchedule } from '../../polling/side-requests'
 import type { KnownMember } from '../../polling/membership'
 import { NOT_REPORTED, timed } from '../../polling/observation-builders'
@@ -11,8 +10,8 @@ import { createSessionDriver, type Session } from '../../polling/session'
 import { DriverError, versionTooOldError } from '../../connection/errors'
 import { createActivityTracker } from './activity'
 import { buildBusyResponse } from './busy'
-import { ClientCounting } from './client-counters'
-import { postponedClients, topClientOf } from './clients'
+import { ClientSampler, readCommandStats } from './client-sampler'
+import { postponedClients } from './clients'
 import { buildClusterNodeResponse } from './cluster'
 import { ErrorReply, errorReplyOf, type RedisConnection } from './connection'
 import { REDIS } from './description'
@@ -21,14 +20,13 @@ import {
   parseFields,
   parseInfo,
   ID,
-  numericField,
   parsePairs,
   parseRecords,
   requiredField,
   parseString,
   type Fields,
 } from './fields'
-import { connectionUsage, modeOf, versionOf, type PollContext } from './info'
+import { modeOf, versionOf, type PollContext } from './info'
 import { HELLO_CHANNEL, HelloListener } from './hello-listener'
 import { aclGrantCommand, logIn, aclRuleFor, classifyErrorReply, redactedMessage } from './login'
 import { LostReplicas } from './lost-replicas'
@@ -42,18 +40,13 @@ const MIN_MAJOR_VERSION = 5
 const DENIED_RETRY_MS = 30_000
 /** A one-shot check waits this long for a second INFO if counters may resolve an uncertainty about writes. */
 const SECOND_SAMPLE_MS = 1_200
-/** CLIENT LIST holds the server up for a time that grows with its clients. */
-const CLIENT_LIST = { usageMin: 0.9, everyMs: 30_000, clientsMax: 20_000, bytesEach: 1_024 } as const
-
-/** Any other error has broken the connection, or concerns all commands. */
-const isFatal = (error: unknown): boolean => !(error instanceof ErrorReply) || error.code === 'BUSY'
 
 class RedisSession implements Session {
   readonly #transport: MemberConnection
   readonly #master: string | undefined
   readonly #listener: HelloListener
   readonly #activityOf = createActivityTracker()
-  readonly #clients = new ClientCounting()
+  readonly #clients: ClientSampler
   readonly #switchovers = new SwitchoverDetector()
   readonly #lostReplicas = new LostReplicas()
   /** By permission: when an optional command was last denied. */
@@ -67,11 +60,11 @@ class RedisSession implements Session {
   #lastRoleState = ''
   readonly #areCommandStatsDue = createRefreshSchedule('rarely')
   #commandStats: Fields | undefined
-  #topClient: { readonly name: string | undefined; readonly atMs: number } | null = null
 
   constructor(transport: MemberConnection) {
     const master = transport.access.options?.['master']
     this.#transport = transport
+    this.#clients = new ClientSampler(transport)
     this.#master = master === '' ? undefined : master
     this.#listener = new HelloListener(this.#master)
   }
@@ -133,8 +126,7 @@ class RedisSession implements Session {
       replicasToWrite: await this.#replicasToWrite(connection, info),
       isPingRefused: await this.#isPingRejected(connection, info),
       commandStats: await this.#statsIfPostponed(connection, info),
-      clients: await this.#clients.count(info, () => this.#readCommandStats(connection)),
-      topClient: await this.#readTopClient(connection, info),
+      ...(await this.#clients.read(connection, { ...timing, value: info })),
     }
     if (modeOf(info) === 'sentinel') return this.#pollSentinel(connection, context)
     const response = await (modeOf(info) === 'cluster'
@@ -174,31 +166,14 @@ class RedisSession implements Session {
     return reply instanceof ErrorReply && reply.code === 'MISCONF' ? true : NOT_REPORTED
   }
 
-  #readCommandStats(connection: RedisConnection): Promise<Fields | undefined> {
-    const read = async (): Promise<Fields> => parseFields(parseString(await connection.call('info', 'commandstats')))
-    return this.#transport.requests.optional('INFO commandstats', read, { isFatal })
-  }
-
   async #statsIfPostponed(connection: RedisConnection, info: Fields): Promise<Fields | undefined> {
     const isNeeded = info.get('role') === 'master' && postponedClients(info) > 0
     if (this.#areCommandStatsDue(this.#transport.access, isNeeded) && isNeeded) {
-      const stats = await this.#readCommandStats(connection)
+      const stats = await readCommandStats(this.#transport, connection)
       // A client may stay blocked beyond CONFIG RESETSTAT, which Redis 6 counts as CONFIG.
       this.#commandStats = stats?.has('cmdstat_config|resetstat') || stats?.has('cmdstat_config') ? undefined : stats
     }
     return this.#commandStats
-  }
-
-  async #readTopClient(connection: RedisConnection, info: Fields): Promise<string | undefined> {
-    const [clients, atMs] = [numericField(info, 'connected_clients'), performance.now()]
-    if (!(connectionUsage(info) >= CLIENT_LIST.usageMin && clients <= CLIENT_LIST.clientsMax)) return undefined
-    if (atMs - (this.#topClient?.atMs ?? -Infinity) >= CLIENT_LIST.everyMs) {
-      this.#transport.responseBytesMax = POLL_RESPONSE_BYTES_MAX + clients * CLIENT_LIST.bytesEach
-      const read = async (): Promise<string | undefined> =>
-        topClientOf(parseString(await connection.call('client', 'list')))
-      this.#topClient = { atMs, name: await this.#transport.requests.optional('CLIENT LIST', read, { isFatal }) }
-    }
-    return this.#topClient?.name
   }
 
   async #pollClusterNode(connection: RedisConnection, context: PollContext): Promise<MemberResponse> {
@@ -215,7 +190,7 @@ class RedisSession implements Session {
     const info = context.info.value
     const roleState = `${info.get('role') ?? ''} ${info.get('master_failover_state') ?? ''}`
     if (info.has('master_failover_state') && roleState !== this.#lastRoleState) {
-      const stats = await this.#readCommandStats(connection)
+      const stats = await readCommandStats(this.#transport, connection)
       if (stats !== undefined) this.#switchovers.observeCount(failoverCount(stats))
       this.#lastRoleState = roleState
     }
@@ -274,7 +249,7 @@ class RedisSession implements Session {
       const error = errorReply === null || ['NOPERM', 'MISCONF'].includes(errorReply.code) ? null : errorReply.message
       this.#transport.requests.record({ name: command.slice(0, 2).join(' '), error })
       if (errorReply?.code !== 'NOPERM') return errorReply ?? reply
-      this.#clients.ownDenials += 1
+      this.#clients.counting.ownDenials += 1
       this.#deniedAtMs.set(permission, performance.now())
     }
     this.#missingPermissions.add(permission)

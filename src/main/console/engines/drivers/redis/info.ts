@@ -1,5 +1,5 @@
 /** The input of every report, and the values derived from several INFO fields. Pure. */
-import type { ClientCounters, Measured } from '#core/observation'
+import type { ActivitySample, ClientCounters, Measured } from '#core/observation'
 import type { KnownMember } from '../../polling/membership'
 import type { Timed } from '../../polling/observation-builders'
 import type { Activity } from './activity'
@@ -23,6 +23,7 @@ export interface PollContext {
   /** INFO commandstats, while clients are postponed. */
   readonly commandStats?: Fields | undefined
   readonly clients?: ClientCounters | undefined
+  readonly clientActivity?: ActivitySample | undefined
   /** Who holds most connections, near maxclients. */
   readonly topClient?: string | undefined
 }

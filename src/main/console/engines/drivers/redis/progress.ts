@@ -1,6 +1,7 @@
 /** The facts from which the core judges a server's progress. Pure. */
 import {
   isUnknown,
+  type ActivitySample,
   type GroupFacts,
   type LimitFacts,
   type ProgressFacts,
@@ -20,6 +21,7 @@ import {
   keyCounts,
   type PollContext,
 } from './info'
+import { replicasOf } from './replica-list'
 
 const REJECTIONS = ['OOM', 'MISCONF', 'NOREPLICAS'] as const
 /** Clients that are blocked for this long while no key changes indicate a pause. */
@@ -109,6 +111,22 @@ const limitsOf = (info: Fields): LimitFacts[] => [
   { of: 'requests', setting: 'replica-read-only', rejections: isPrimary(info) ? 0 : errorCount(info, 'READONLY') },
 ]
 
+/** WAIT has every replica acknowledge at once, so it waits for those that trail most. */
+function trailingReplicas(info: Fields, members: readonly KnownMember[]): string[] {
+  const end = numericField(info, 'master_repl_offset')
+  const replicas = replicasOf(info)
+    .map(({ address, fields }) => ({ address, bytes: end - numericField(fields, 'offset') }))
+    .sort((one, other) => other.bytes - one.bytes)
+  return replicas
+    .filter(({ bytes }) => bytes > (replicas[0]?.bytes ?? 0) / 2)
+    .flatMap(({ address }) => findMemberByAddress(members, address)?.id ?? [])
+}
+
+const withStandbys = (sample: ActivitySample, info: Fields, members: readonly KnownMember[]): ActivitySample =>
+  sample.clients?.some(({ active }) => active?.standby)
+    ? { ...sample, standbyIds: trailingReplicas(info, members) }
+    : sample
+
 export function progressOf(context: PollContext, members: readonly KnownMember[]): ProgressFacts {
   const {
     info: { value: info },
@@ -124,6 +142,7 @@ export function progressOf(context: PollContext, members: readonly KnownMember[]
   return {
     ...(isPrimary(info) && writesOf(context)),
     ...(context.clients && { clients: context.clients }),
+    ...(context.clientActivity && { activity: withStandbys(context.clientActivity, info, members) }),
     ...contentsOf(info),
     limits: limitsOf(info),
     // A replica is not listed between two attempts.

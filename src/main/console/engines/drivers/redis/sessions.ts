@@ -2,12 +2,10 @@
 import type { SessionVerb } from '#contract/sessions'
 import { t, TextError } from '#core/base'
 import { SESSIONS_MAX, type EngineSessions, type RawSession } from '../../sessions/driver'
+import { BLOCKING_READ, connectionKind } from './client-list'
 import { ErrorReply } from './connection'
 import { numericField, parseFields, parseString, type Fields } from './fields'
 import type { Command, RedisControl } from './operations/control'
-
-/** Waiting for a key is what these commands are for. */
-const BLOCKING_READ = /^(b[lrz]m?pop|blmove|xread)/
 
 function sessionOf(client: Fields, info: Fields): RawSession {
   const [id = '', flags = '', name = '', command = '', address = ''] = ['id', 'flags', 'name', 'cmd', 'addr'].map(
@@ -15,18 +13,11 @@ function sessionOf(client: Fields, info: Fields): RawSession {
   )
   const [isBlocked, idleSeconds] = [flags.includes('b'), numericField(client, 'idle', 0)]
   const isWaiting = isBlocked && !BLOCKING_READ.test(command)
-  const isLink = /[SCgo]/.test(flags) || /^(replconf|p?sync)$/.test(command)
   return {
     id,
     identity: `${info.get('run_id')} ${address}`,
     statementId: numericField(info, 'uptime_in_seconds', 0) - idleSeconds,
-    kind: flags.includes('M')
-      ? 'replay'
-      : isLink
-        ? 'replication'
-        : /^sentinel-[\da-f]{8}-/.test(name)
-          ? 'internal'
-          : 'client',
+    kind: connectionKind(flags, name, command),
     state: isWaiting ? 'waiting' : isBlocked ? 'active' : flags.includes('x') ? 'idle-in-transaction' : 'idle',
     user: client.get('user'),
     application: name || client.get('lib-name'),
