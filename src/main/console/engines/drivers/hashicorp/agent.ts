@@ -293,7 +293,11 @@ class AgentSession implements Session {
       hints: servers.flatMap(({ id, address }) =>
         id === self.id || isLocated(known, id) ? [] : atSamePort(address, this.#endpoint),
       ),
-      progress: { ...this.#progressOf(group, raft), limits: this.#rejections.limits() },
+      progress: {
+        ...this.#progressOf(group, raft),
+        ...this.#rejections.takeActivity(),
+        limits: this.#rejections.limits(),
+      },
       report: buildObservation({
         rttMs: request.rttMs,
         version: self.version,

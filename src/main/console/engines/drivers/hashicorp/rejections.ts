@@ -1,6 +1,9 @@
-/** The clients that a server's limits turn away, from its telemetry. That has only the last finished 10 s. */
+/**
+ * The clients that a server's limits turn away, and the time of its commits, from its telemetry. That has only the last
+ * finished 10 s.
+ */
 import * as v from 'valibot'
-import { limitLabel, type LimitFacts } from '#core/observation'
+import { limitLabel, type LimitFacts, type ProgressFacts, type TimedWrites } from '#core/observation'
 import { BackgroundFetch } from '../../polling/background-fetch'
 import { parseBody, type Api } from './api'
 
@@ -10,6 +13,9 @@ const RETRY_MS = { refused: 3_600_000, failed: 60_000 } as const
 /** Until something is rejected, a large page is read less often. */
 const CHARACTERS_PER_MS = 10
 const LIMITS_MAX = 100
+/** They are cut out of the page, which is costly to parse. */
+const COMMIT_TIME = /raft\.commitTime",\s*"Count":\s*(\d+),[^{}]{0,100}?"Sum":\s*(\d+(?:\.\d+)?),/
+const TIMESTAMP = /"Timestamp":\s*"([^"]{1,60})"/
 
 type Labels = Readonly<Record<string, string>>
 
@@ -20,7 +26,6 @@ export interface Telemetry {
 }
 
 const intervalSchema = v.object({
-  Timestamp: v.string(),
   Counters: v.array(
     v.object({ Name: v.string(), Count: v.number(), Labels: v.nullish(v.record(v.string(), v.string()), {}) }),
   ),
@@ -33,6 +38,8 @@ export class Rejections {
   /** By label: the sums over the intervals that were read. */
   readonly #totals = new Map<string, LimitFacts>()
   #timestamp = ''
+  /** Those that no poll has reported yet. */
+  #commits: TimedWrites | undefined
   /** A single look cannot see a counter rise, and ends before this. */
   #dueAtMs = performance.now() + INTERVAL_MS
 
@@ -47,6 +54,13 @@ export class Rejections {
     return [...this.#totals.values()]
   }
 
+  /** Returns each interval's commits once. Only the leader has any. */
+  takeActivity(): Pick<ProgressFacts, 'activity'> {
+    const timed = this.#commits
+    this.#commits = undefined
+    return timed ? { activity: { timed } } : {}
+  }
+
   async #read(): Promise<void> {
     const [{ path, counters }, atMs] = [this.#telemetry, performance.now()]
     this.#dueAtMs = atMs + RETRY_MS.failed
@@ -56,12 +70,15 @@ export class Rejections {
     if (status !== 200) return
     const hasCounters = Object.keys(counters).some((name) => text.includes(name))
     this.#dueAtMs = atMs + Math.max(INTERVAL_MS, hasCounters ? 0 : text.length / CHARACTERS_PER_MS)
+    const [, timestamp = ''] = TIMESTAMP.exec(text) ?? []
+    if (timestamp === this.#timestamp) return
+    this.#timestamp = timestamp
+    const [, count, totalMs] = COMMIT_TIME.exec(text) ?? []
+    if (count !== undefined) this.#commits = { count: Number(count), totalMs: Number(totalMs) }
     if (hasCounters) this.#add(parseBody(intervalSchema, response))
   }
 
-  #add({ Timestamp, Counters }: v.InferOutput<typeof intervalSchema>): void {
-    if (Timestamp === this.#timestamp) return
-    this.#timestamp = Timestamp
+  #add({ Counters }: v.InferOutput<typeof intervalSchema>): void {
     for (const [name, limitOf] of Object.entries(this.#telemetry.counters))
       for (const { Name, Count, Labels } of Counters) {
         const limit = Name.endsWith(name) ? limitOf(Labels) : null

@@ -15,6 +15,7 @@ import {
   type Timed,
 } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
+import { createWriteTimes } from '../../polling/timed-writes'
 import { BLOCK_IDS, indicesOf, shardId, writeBlocks, type ClusterState, type Shard } from './cluster-state'
 import { addressesOf, isEligible } from './identity'
 import {
@@ -184,6 +185,7 @@ function locationOf(self: string, { state, settings }: Evidence): ReturnType<typ
 export class NodeReporter {
   readonly #self: string
   readonly #groups = new IsrGroups('shard')
+  readonly #writeTimes = createWriteTimes()
   readonly #rates = createRates<'indexed' | 'queries' | 'rejected'>()
 
   constructor(nodeId: string) {
@@ -227,6 +229,7 @@ export class NodeReporter {
     return {
       progress: {
         ...(stats.indices && { groups: facts }),
+        ...this.#writeTimes({ count: counters.indexed, totalMs: stats.indices?.indexing?.index_time_in_millis ?? NaN }),
         limits: [
           ...(knowsLimits ? shardLimitsOf(state, evidence.settings, peers?.responding) : []),
           ...nodeLimitsOf(stats, evidence.settings),

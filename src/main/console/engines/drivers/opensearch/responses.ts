@@ -133,7 +133,8 @@ const nodeStats = (nodes: string) =>
     `/_nodes/${nodes}/stats/indices,fs,jvm,process,thread_pool,breaker,script,indexing_pressure/indexing,search,store?level=shards&timeout=10s`,
     under(
       'nodes.*',
-      `timestamp indices.indexing.index_total indices.indexing.index_failed indices.search.query_total indices.shards.*.*.seq_no
+      `timestamp indices.indexing.index_total indices.indexing.index_failed indices.indexing.index_time_in_millis
+      indices.search.query_total indices.shards.*.*.seq_no
       fs.data.total_in_bytes fs.data.available_in_bytes jvm.mem.heap_used_percent process.open_file_descriptors
       indices.store.size_in_bytes thread_pool.write indexing_pressure.memory.total thread_pool.search.rejected
       thread_pool.get.rejected script.compilation_limit_triggered
@@ -144,7 +145,7 @@ const nodeStats = (nodes: string) =>
         v.object({
           timestamp: figure,
           indices: part({
-            indexing: part({ index_total: figure, index_failed: figure }),
+            indexing: part({ index_total: figure, index_failed: figure, index_time_in_millis: figure }),
             store: part({ size_in_bytes: integer }),
             search: part({ query_total: figure, scroll_current: figure }),
             shards: byName(

@@ -211,6 +211,7 @@ class VaultSession implements Session {
       ...facts,
       ...(isUnhindered && { waiting: await this.#pendingWrites(applied) }),
       // A standby does not serve its metrics to a token.
+      ...this.#rejections.takeActivity(),
       limits: is_self ? this.#rejections.limits() : [],
     }
   }

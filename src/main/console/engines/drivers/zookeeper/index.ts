@@ -10,6 +10,7 @@ import { createRefreshSchedule } from '../../polling/side-requests'
 import { timed } from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
 import { DriverError, missingPrivilegeError, versionTooOldError } from '../../connection/errors'
+import { createWriteTimes } from '../../polling/timed-writes'
 import { Client } from './client'
 import { ZOOKEEPER } from './description'
 import { buildKeeperResponse, isKeeper, KEEPER } from './keeper'
@@ -26,7 +27,7 @@ import {
   type Configuration,
   type SrvrStatus,
 } from './four-letter-words'
-import { isWriter, limitsOf, progressOf } from './progress'
+import { commitTotalsOf, isWriter, limitsOf, progressOf } from './progress'
 
 /** `mntr` has 500 lines. */
 const MONITOR_INTERVAL_MS = 1_500
@@ -51,6 +52,7 @@ const hasOutstandingRequests = (status: SrvrStatus): boolean =>
 class ServerSession implements Session {
   readonly #connection: MemberConnection
   readonly #deniedAtMs = new Map<string, number>()
+  readonly #writeTimes = createWriteTimes()
   #sample = EMPTY_SAMPLE
   #clientLimit: number | null = null
   #busiest: { readonly client: BusiestClient | null; readonly atMs: number } = { client: null, atMs: -Infinity }
@@ -136,6 +138,7 @@ class ServerSession implements Session {
       ...(cached && { repeatsMembers: true }),
       progress: {
         ...progressOf(status, this.#sample, limit),
+        ...this.#writeTimes(commitTotalsOf(this.#sample)),
         limits: limitsOf(this.#sample, mayBeNear ? client : null, this.#clientLimit),
       },
       // Only a second sample shows whether the rejections go on.

@@ -1,5 +1,5 @@
 /** The facts of progress of one server. Pure. */
-import type { LimitFacts, ProgressFacts, ReplicaFacts, WaitingWrites } from '#core/observation'
+import type { LimitFacts, ProgressFacts, ReplicaFacts, TimedWrites, WaitingWrites } from '#core/observation'
 import type { BusiestClient, SrvrStatus } from './four-letter-words'
 import { ZXID_COUNTER, type MetricsSample } from './mntr-samples'
 
@@ -45,6 +45,12 @@ export function progressOf(status: SrvrStatus, sample: MetricsSample, connection
     }),
   }
 }
+
+/** Only the leader has them, and for the writes of all servers. */
+export const commitTotalsOf = ({ metrics }: MetricsSample): TimedWrites => ({
+  count: metrics.get('cnt_quorum_ack_latency') ?? NaN,
+  totalMs: metrics.get('sum_quorum_ack_latency') ?? NaN,
+})
 
 export const limitsOf = (
   { metrics }: MetricsSample,
