@@ -1,4 +1,5 @@
 import type { HttpResponse } from '#console/engines/connection/http-client'
+import { ABANDONMENT_COLUMNS } from '#console/engines/drivers/rabbitmq/responses'
 import { DeadlineError, type HttpPool } from '#main/outgoing'
 import type { Deck } from '../deck'
 
@@ -15,6 +16,9 @@ export const DATE_RESOLUTION_MS = 1_000
 const TURNED_AWAY = /CERT|ECONNRESET|EPIPE/
 /** Vault's driver sends it over open connections and new ones, whose outcomes must stay apart. */
 const ALSO_PROBED = 'GET /v1/sys/health'
+const UNKNOWN_PAGE = { status: 404, text: '', dateMs: NaN, certificateEndsAtMs: Infinity }
+/** Older tapes lack this field of OpenSearch's statistics, and still serve. */
+const INDEX_TIME = ',nodes.*.indices.indexing.index_time_in_millis'
 
 const usedPools = new WeakSet<HttpPool>()
 
@@ -25,11 +29,12 @@ export function http(
 ): Promise<HttpResponse> {
   const isFirst = !usedPools.has(pool)
   usedPools.add(pool)
-  const request = body === undefined ? line : `${line} ${body}`
+  const request = body === undefined ? line.replace(INDEX_TIME, '') : `${line} ${body}`
   return deck.exchange({
     peer: `http ${endpoint}`,
     request: isFirst && line === ALSO_PROBED ? `(new connection) ${request}` : request,
     send,
+    ifNeverSent: line.endsWith(ABANDONMENT_COLUMNS) ? { ...UNKNOWN_PAGE, status: 200, text: '{}' } : undefined,
     timeout: { ms: timeoutMs, error: () => new DeadlineError(timeoutMs) },
     outcomeOf: (error) => {
       if (error instanceof DeadlineError || pool.isClosed) return 'unanswered'
@@ -42,6 +47,6 @@ export function http(
       const dateMs = retime(clockMs, DATE_RESOLUTION_MS)
       return { status, dateMs, certificateEndsAtMs, text: reply.slice(head.length + 1) }
     },
-    unavailable: () => ({ status: 404, text: '', dateMs: NaN, certificateEndsAtMs: Infinity }),
+    unavailable: () => UNKNOWN_PAGE,
   })
 }

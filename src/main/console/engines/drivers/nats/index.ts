@@ -20,6 +20,7 @@ import type { MemberConnection } from '../../connection/member-connection'
 import { joinHostPort, memberIdFromName, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { BackgroundFetch } from '../../polling/background-fetch'
 import { compactMetricValues } from '../../polling/broker-metrics'
+import { ConsumerWatch } from '../../polling/consumer-watch'
 import { createRates } from '../../polling/rates'
 import {
   clockOffsetMs,
@@ -39,7 +40,7 @@ import { jetStreamLimitsOf, storeUsage } from './limits'
 import { openMonitoringSource, type MonitoringSource } from './monitoring-source'
 import type { Health } from './health'
 import { OptionalPages } from './optional-pages'
-import { StreamProgress } from './progress'
+import { queueOf, StreamProgress } from './progress'
 import { ProtocolClient } from './protocol-client'
 
 /** The first version with JetStream. */
@@ -113,6 +114,7 @@ class ServerSession implements Session {
   readonly #connection: MemberConnection
   readonly #retained: RetainedState
   readonly #rates = createRates<`nats.${string}`>()
+  readonly #consumers = new ConsumerWatch('nats.consumers-lost')
   readonly #groupCache = new GroupCache()
   readonly #startedAtMs = performance.now()
   readonly #progress = new StreamProgress()
@@ -324,11 +326,11 @@ class ServerSession implements Session {
     const of = [jsz, names, writeErrors]
     if (this.#derived === null || of.some((each, at) => each !== this.#derived?.of[at])) {
       const state = jetStreamStateOf(jsz, { ...server, raftNodes, writeErrors }, this.#groupCache)
-      const facts = {
-        ...this.#progress.factsOf(state.reported, server.self, Date.parse(jsz.now) || Date.now()),
-        limits: jetStreamLimitsOf(jsz),
-      }
-      this.#derived = { of, state: { ...state, facts, removed: this.#removedServers(state, server.self) } }
+      const nowMs = Date.parse(jsz.now) || Date.now()
+      const queues = state.reported.flatMap((each) => (each.leader === server.self ? queueOf(each, nowMs) : []))
+      const readings = [...state.readings, ...this.#consumers.readings(queues, performance.now())]
+      const facts = { ...this.#progress.factsOf(state.reported, server.self, nowMs), limits: jetStreamLimitsOf(jsz) }
+      this.#derived = { of, state: { ...state, readings, facts, removed: this.#removedServers(state, server.self) } }
     }
     this.#retained.groups = this.#derived.state.groups
     delete this.#retained.stopped

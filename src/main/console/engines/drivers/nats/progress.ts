@@ -1,5 +1,6 @@
 /** The facts of progress of one server's streams and consumers. Times are by the server's clock. */
 import type { GroupFacts, ProgressFacts, ReplicaFacts, StepFacts } from '#core/observation'
+import type { QueueSample } from '../../polling/consumer-watch'
 import type { ReportedGroup } from './raft-groups'
 import type { Consumer, Stream } from './responses'
 
@@ -24,6 +25,19 @@ function deliveryOf(consumer: Consumer, { state }: Stream, nowMs: number): StepF
   // The application has declared how long its work may take.
   if (stillForMs < config.ack_wait / 1e6) return undefined
   return { ...step, stillForMs, reason: { detail: `${detail} = max_ack_pending` } }
+}
+
+/** A client that works on a batch has no request open, but acknowledges it within `ack_wait`. */
+export function queueOf({ groupId, consumer, stream }: ReportedGroup, nowMs: number): QueueSample[] {
+  if (!consumer?.config || !stream || consumer.paused) return []
+  const { config, delivered, num_pending: ready, num_ack_pending: unacknowledged } = consumer
+  const idleMs = nowMs - Date.parse(delivered.last_active)
+  const isWorking = unacknowledged > 0 && idleMs < config.ack_wait / 1e6
+  const isGrowing = nowMs - Date.parse(stream.state.last_ts) < SETTLED_MS
+  // A client that polls between two samples shows only in its deliveries.
+  const hasConsumers = consumer.num_waiting > 0 || consumer.push_bound || isWorking || idleMs < SETTLED_MS
+  const isAbandoned = unacknowledged > 0 && isGrowing && idleMs > 0
+  return [{ id: groupId, hasConsumers, ready, ...(isAbandoned && { abandonedForMs: idleMs }) }]
 }
 
 function leaderFacts({ stream, consumer, raft, replicas }: ReportedGroup, nowMs: number): GroupFacts {

@@ -181,6 +181,18 @@ export const RULES: readonly EngineRule[] = [
     advice: t`Look for "Slow Consumer" in the server’s log, and check /connz?sort=pending.`,
   },
   {
+    code: 'nats.consumers-lost',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 0,
+    source: 'Quorate',
+    shows: [],
+    step: STEPS.checkConsumers,
+    title: t`Consumer has lost its clients`,
+    message: t`Consumers on {name} have lost their clients, and their pending messages are growing: {detail}.`,
+    advice: t`Restart the clients. If a consumer is no longer needed, delete it.`,
+  },
+  {
     code: 'nats.servers-unseen',
     severity: 'info',
     limit: null,

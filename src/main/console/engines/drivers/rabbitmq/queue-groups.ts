@@ -21,6 +21,7 @@ import { queueKey, KHEPRI, type Node, type Queue, type QueueList, type QueueStat
 import type { MemberChecks, StoppedVhosts } from './health-checks'
 import { queueGauges, type GaugeScrape, type Gauges } from './gauges'
 import { isAtLengthLimit } from './length-limits'
+import type { LedQueue } from './lost-consumers'
 import { awaitsDisk, commitsSlowly, followerFacts, leaderFacts } from './progress'
 
 /** Members update their gauges every 5 s, not in sync with each other. */
@@ -56,6 +57,8 @@ export interface QueueState {
   readonly facts: ReadonlyMap<string, GroupFacts>
   /** The queues that this node leads, with ready messages and consumers. */
   readonly backlogged: readonly Queue[]
+  /** The queues that this node leads and whose gauges it has, except streams. */
+  readonly led?: readonly LedQueue[]
   /** How many queues wait for this node's disk. */
   readonly unwrittenCount?: number
 }
@@ -289,6 +292,7 @@ export class QueueGroups {
     const earlier = this.#baselineScrape(gauges)
     const isBaselineOld = Number(gauges?.requestedAtMs) - Number(earlier?.requestedAtMs) >= GAUGE_AGE_MS_MAX
     const facts = new Map<string, GroupFacts>()
+    const led: LedQueue[] = []
     let unwrittenCount = 0
     const [backlogged, lost]: [Queue[], Queue[]] = [[], []]
     const [leaderTerms, queuesByRule] = [new Map<string, LeaderTerm>(), new Map<Reading['rule'], string[]>()]
@@ -327,7 +331,10 @@ export class QueueGroups {
       if (progress) facts.set(queue.groupId, progress)
       if (progress && isBaselineOld && awaitsDisk(own, previous)) unwrittenCount += 1
       // A stream retains the messages that it has delivered.
-      if (leads && queue.type !== 'stream' && own.ready && own.consumers) backlogged.push(queue)
+      if (leads && queue.type !== 'stream' && own.ready !== undefined && own.consumers !== undefined) {
+        if (own.ready && own.consumers) backlogged.push(queue)
+        led.push({ id: queue.groupId, queue, hasConsumers: own.consumers > 0n, ready: Number(own.ready) })
+      }
       return [this.#draftOf(queue, withRejection, own, leads ? previous?.committed : undefined)]
     })
     this.#leaderTerms = leaderTerms
@@ -345,6 +352,7 @@ export class QueueGroups {
       groups: this.#cache.update(drafts),
       facts,
       backlogged,
+      led,
       unwrittenCount,
       offline: offlineNodes(list.value.watched.filter(({ type }) => type === 'quorum')),
       readings: [

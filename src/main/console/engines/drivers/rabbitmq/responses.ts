@@ -41,6 +41,8 @@ export const PATHS = {
 } as const
 export const DELIVERY_COLUMNS =
   '?columns=consumers,messages_ready,messages_unacknowledged,message_stats.deliver_get,message_stats.ack'
+export const ABANDONMENT_COLUMNS =
+  '?columns=messages_ready,message_stats.deliver,message_stats.ack,message_stats.redeliver,message_stats.publish_details.rate'
 
 const name = v.pipe(v.string(), v.maxLength(NAME_CHARACTERS_MAX))
 const nodeName = v.pipe(name, v.nonEmpty())
@@ -164,7 +166,16 @@ export const SCHEMAS = {
     consumers: optionalMetric,
     messages_ready: optionalMetric,
     messages_unacknowledged: optionalMetric,
-    message_stats: v.fallback(v.object({ deliver_get: optionalMetric, ack: optionalMetric }), {}),
+    message_stats: v.fallback(
+      v.object({
+        deliver_get: optionalMetric,
+        deliver: optionalMetric,
+        redeliver: optionalMetric,
+        ack: optionalMetric,
+        publish_details: v.optional(v.object({ rate: optionalMetric })),
+      }),
+      {},
+    ),
   }),
   queues: v.array(queue),
   statistics: v.array(statistics),

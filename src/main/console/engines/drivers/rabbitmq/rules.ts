@@ -54,6 +54,18 @@ export const RULES: readonly EngineRule[] = [
     advice: t`Let the queue’s consumers catch up, or raise the limit. A purge deletes undelivered messages.`,
   },
   {
+    code: 'rabbitmq.consumers-lost',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 0,
+    source: 'Quorate',
+    shows: [],
+    step: STEPS.checkConsumers,
+    title: t`Queue has lost its consumers`,
+    message: t`Queues on {name} have lost their consumers and are growing: {detail}.`,
+    advice: t`Restart the consumers. If the node has logged that an acknowledgement timed out, raise consumer_timeout, or have them open a new channel.`,
+  },
+  {
     code: 'rabbitmq.vhost-down',
     stops: 'some',
     severity: 'critical',

@@ -32,6 +32,7 @@ import { needsStatistics } from './length-limits'
 import { chartValues } from './metrics'
 import { fetchLimits } from './client-limits'
 import { Deliveries } from './deliveries'
+import { LostConsumers } from './lost-consumers'
 import { alarmsOf, clientAddressOf, linksOf, membersOf, peerStatusOf, nodeReadings } from './nodes'
 import type { QueueGroups, QueueState } from './queue-groups'
 
@@ -63,6 +64,7 @@ export class NodeSession implements Session {
   readonly #connection: MemberConnection
   readonly #api: ManagementApi
   readonly #groups: QueueGroups
+  readonly #lostConsumers: LostConsumers
   readonly #startedAtMs = performance.now()
   readonly #alarms = new BackgroundFetch(async () => (await this.#api.get('alarms')).reported)
   readonly #overview = new BackgroundFetch(() => this.#api.overview())
@@ -115,6 +117,7 @@ export class NodeSession implements Session {
     this.#connection = connection
     this.#api = new ManagementApi(connection)
     this.#groups = groups
+    this.#lostConsumers = new LostConsumers(this.#api)
     for (const [resource, path] of [
       [this.#alarms, PATHS.alarms],
       [this.#overview, PATHS.overview],
@@ -162,9 +165,10 @@ export class NodeSession implements Session {
       { self, host: connection.host, port: connection.port, isSecure: connection.access.tls !== null },
     ]
     const members = membersOf(names, listeners, known, managementListener)
-    const [pendingData, clientAddress] = [this.#pendingData(members), clientAddressOf(listeners, managementListener)]
-    const { groups, readings, offline, facts, backlogged, unwrittenCount = 0 } = this.#queueState(names, nodes)
+    const { groups, readings, offline, facts, backlogged, led, unwrittenCount = 0 } = this.#queueState(names, nodes)
     this.#backlogged = backlogged
+    const withoutConsumers = led ? this.#lostConsumers.readings(led) : []
+    const [pendingData, clientAddress] = [this.#pendingData(members), clientAddressOf(listeners, managementListener)]
     return {
       clusterId: this.#gauges.latest?.value.clusterId ?? null,
       memberId: memberIdFromName(self),
@@ -194,6 +198,7 @@ export class NodeSession implements Session {
           ...this.#queueListReadings(),
           ...this.#healthCheckReadings(),
           ...readings,
+          ...withoutConsumers,
         ],
         ...(unwrittenCount > 0 && { extras: { queuesAwaitingDisk: unwrittenCount } }),
         metrics: chartValues(own, this.#gauges.latestWithin(MAX_AGE_MS.large)?.value, this.#queueCount),
@@ -352,6 +357,7 @@ export class NodeSession implements Session {
       this.#checks,
       this.#statistics,
       this.#limits,
+      this.#lostConsumers.statistics,
     ]
     const readings = resources.flatMap(({ isNew, inFlight }) => (isNew && inFlight !== null ? [inFlight] : []))
     const remainingMs =
