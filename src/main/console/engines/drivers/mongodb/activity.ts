@@ -1,16 +1,27 @@
 /** Samples a member's activity: the latency in its `serverStatus`, and its clients if the login may list them. */
-import { ACTIVITY_LIMITS, type ActivitySample, type ClientSample, type TimedWrites } from '#core/observation'
+import {
+  ACTIVITY_LIMITS,
+  type ActivitySample,
+  type ClientCounters,
+  type ClientSample,
+  type TimedWrites,
+} from '#core/observation'
 import { ListingSchedule } from '../../polling/listing-schedule'
 import { CODES, CommandError, hasCode, isFatal, type Client } from './client'
 import { riseBetween } from './client-counters'
 import { readClients } from './client-operations'
 import { delaySecondsOf, positionOf } from './replication'
 import { STATE, type Config, type ServerStatus, type Status } from './responses'
-import type { Sampled } from './sampler'
 import { queuedWriters } from './writes'
 
 /** Writes that take `factor` times as long as usual have the clients listed. What lasts for minutes becomes usual. */
 const USUAL = { factor: 4, firstMs: 5, rise: 1.01 } as const
+
+/** It may be that of an earlier poll. */
+interface Counted {
+  readonly server: ServerStatus | null
+  readonly clients?: ClientCounters | undefined
+}
 
 /** The latency of a write includes its wait for the write concern. */
 function timedBetween(before: ServerStatus, now: ServerStatus, hasStandbys: boolean): TimedWrites | undefined {
@@ -40,12 +51,11 @@ function trailingMembers({ members, optimes }: Status, config: Config): string[]
 
 export class ActivitySampler {
   readonly #schedule = new ListingSchedule()
-  #last: (Pick<Sampled, 'server' | 'clients'> & { readonly state: number }) | undefined
+  #last: (Counted & { readonly state: number }) | undefined
   #usualMs: number = USUAL.firstMs
   #isDenied = false
 
-  /** `sampled` may be that of an earlier poll. */
-  async read(client: Client, status: Status, config: Config, { server, clients }: Sampled): Promise<ActivitySample> {
+  async read(client: Client, status: Status, config: Config, { server, clients }: Counted): Promise<ActivitySample> {
     const [atMs, state] = [performance.now(), status.myState]
     const last = this.#last ?? { server, clients, state }
     this.#last = { server, clients, state }

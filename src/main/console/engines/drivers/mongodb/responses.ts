@@ -163,7 +163,7 @@ export const serverStatusSchema = v.object({
         stateTransition: v.object({ lastStateTransition: v.string() }),
         waiters: lenient(v.object({ replication: count })),
       }),
-      /** By name: a number, or `failed` and `total`. There are hundreds, so they are checked only where they are read. */
+      /** By name: a number, or `failed` and `total`. There are hundreds, so only their readers check them. */
       commands: lenient(
         v.custom<Record<string, number | Record<string, unknown> | null>>((each) => each instanceof Object),
       ),
