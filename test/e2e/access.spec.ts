@@ -54,6 +54,7 @@ test('a viewer only looks, and an operator approves the plan of somebody else', 
   for (const name of [
     'Replication',
     'Health',
+    'All metrics',
     'Alerts and events',
     'Readiness',
     'Settings',

@@ -28,7 +28,7 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     const leader = await leaderOf(page)
     const term = await termOf(page)
 
-    // A small chart opens its large one on the Health page.
+    // A small chart opens its large one under All metrics.
     await page.getByRole('link', { name: /^Entries to apply/ }).press('Enter')
     const health = page.getByRole('table', { name: 'Member health' })
     await expect(page.getByRole('button', { name: 'Entries to apply' })).toBeFocused()

@@ -62,7 +62,7 @@ test('search finds the task, and its dialog sets up the rest', { tag: '@variant'
     await expect(page.getByRole('dialog')).toBeHidden()
     await photograph(page, 'readiness')
 
-    await search(page, 'traffic', 'Health')
+    await search(page, 'traffic', 'All metrics')
     await expect(page.locator('.leading')).toContainText(['Transactions', 'Replication lag', 'Connections'])
     await photograph(page, 'health')
     await search(page, 'lag', 'Replication')

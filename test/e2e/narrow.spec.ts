@@ -10,6 +10,7 @@ const HEIGHT = 3_200
 const CLUSTER_PAGES = [
   'topology',
   'health',
+  'health/metrics',
   'consensus',
   'replication',
   'incidents',

@@ -27,7 +27,7 @@ test('a database that fills is forecast with a range', { tag: '@variant' }, asyn
       outlook: [{ cluster: 'orders', kind: 'quota', state: 'expected', limit: 32 * 1024 * 1024 }],
     })
 
-    await goTo(page, 'Health')
+    await goTo(page, 'All metrics')
     await expect(page.getByRole('row', { name: /^Database/ })).toContainText(/quota; full in .* to /)
     await page.screenshot({ path: screenshotPath('outlook-health') })
   } finally {

@@ -34,6 +34,7 @@ const STATELESS = ['welcome', 'attach', 'adopt', 'hosts', 'settings', 'simulator
 const CLUSTER_PAGES = [
   'topology',
   'health',
+  'health/metrics',
   'consensus',
   'replication',
   'incidents',

@@ -56,7 +56,7 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
     await expect(page.getByText(/Found in Prometheus as db1:2379/)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-check') })
     await page.getByRole('button', { name: 'Save' }).click()
-    await goTo(page, 'Health')
+    await goTo(page, 'All metrics')
     await page.getByLabel('Time range').selectOption({ label: '7 d' })
     await expect(page.locator('[data-label="Memory"][data-borrowed]')).toBeVisible()
     await expect(page.getByText(`Shaded: data from Prometheus at 127.0.0.1:${port}`)).toBeVisible()

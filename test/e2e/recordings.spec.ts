@@ -106,7 +106,7 @@ test('a failover is exported, and plays the same elsewhere', async ({ quorate, t
       expect(played).toEqual(original)
     }
     await inBothThemes(page, 'recording-topology')
-    await goTo(page, 'Health')
+    await goTo(page, 'All metrics')
     await expect(page.getByRole('row', { name: /^Memory/ })).toContainText('MiB')
 
     // The incident shows what was known at the moment.

@@ -20,7 +20,15 @@ async function paste(page: Page, address: string): Promise<void> {
 }
 
 async function picturesOf(page: Page, when: string): Promise<void> {
-  for (const tab of ['Health', 'Role history', 'Replication', 'Incidents', 'Alerts and events', 'Topology'] as const) {
+  for (const tab of [
+    'Health',
+    'All metrics',
+    'Role history',
+    'Replication',
+    'Incidents',
+    'Alerts and events',
+    'Topology',
+  ] as const) {
     await goTo(page, tab)
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
     await inBothThemes(page, `stack-${when}-${tab.toLowerCase()}`)
@@ -71,7 +79,7 @@ test(
       await dialog.getByLabel('Password').fill('change-me-too')
       await page.keyboard.press('Enter')
       await expect(sentence(page)).toContainText(/A test write was confirmed .* ago and took \d/)
-      await goTo(page, 'Health')
+      await goTo(page, 'All metrics')
       await expect(page.getByRole('rowheader', { name: /^Transactions/ })).toBeVisible()
       await picturesOf(page, 'healthy')
 

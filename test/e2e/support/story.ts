@@ -10,6 +10,7 @@ export type ClusterPage =
   | 'Transactions'
   | 'Groups'
   | 'Health'
+  | 'All metrics'
   | 'Consensus'
   | 'Replication'
   | 'Conflicts'
@@ -131,6 +132,7 @@ export async function openCluster(page: Page, name: string): Promise<void> {
 /** The tab of each page that shares one with other pages. */
 const TAB_OF: Partial<Record<ClusterPage, string>> = {
   Transactions: 'Shards',
+  'All metrics': 'Health',
   Groups: 'Replication',
   'Role history': 'Replication',
   Conflicts: 'Replication',

@@ -50,6 +50,7 @@ describe('published addresses', () => {
     ['/clusters/c/incidents/alerts', 'events', '/clusters/c/events'],
     ['/incidents/alerts', 'all-events', '/incidents/events'],
     ['/clusters/c/incidents/c-1-2', 'incident', '/clusters/c/incidents/c-1-2'],
+    ['/clusters/c/health/metrics', 'metrics', '/clusters/c/health/metrics'],
     ['/clusters/c', 'topology', '/clusters/c/topology'],
     ...['welcome', 'attach', 'log-files', 'adopt', 'hosts', 'settings', 'simulator', 'theory'].map((name) => [
       `/${name}`,
@@ -74,6 +75,9 @@ describe('published addresses', () => {
       '/clusters/c/incidents/c%2F7?silence',
     ),
   )
+
+  it('a link to the chart of a metric opens it under All metrics', async () =>
+    expect((await open('/clusters/c/health?row=memory')).fullPath).toBe('/clusters/c/health/metrics?row=memory'))
 
   it('an unknown one opens the overview', async () => expect((await open('/no/such/page')).name).toBe('overview'))
 

@@ -20,6 +20,7 @@ export default {
       shards: 'Shards',
       transactions: 'Transactions',
       health: 'Health',
+      metrics: 'All metrics',
       consensus: 'Consensus',
       replication: 'Replication',
       conflicts: 'Conflicts',

@@ -23,6 +23,7 @@ export default {
       shards: '分片',
       transactions: '事务',
       health: '健康',
+      metrics: '全部指标',
       consensus: '共识',
       replication: '复制',
       conflicts: '冲突',

@@ -43,7 +43,8 @@ export default {
     words: {
       hosts: 'ssh machines maintenance reboot cpu memory',
       services: 'routes proxy haproxy names dns discovery mesh',
-      health: 'charts metrics traffic connections disk latency',
+      health: 'clients writes slow waits locks blocker',
+      metrics: 'charts metrics traffic connections disk latency',
       replication: 'lag slots standbys replicas',
       operations: 'runs history approvals',
       logs: 'logs journal kernel errors',

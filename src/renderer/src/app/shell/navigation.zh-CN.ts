@@ -46,7 +46,8 @@ export default {
     words: {
       hosts: '机器 维护 重启 内存',
       services: '路由 代理 名称 服务发现 网格',
-      health: '图表 指标 流量 连接 磁盘 延迟',
+      health: '客户端 写入 缓慢 等待 锁 阻塞',
+      metrics: '图表 指标 流量 连接 磁盘 延迟',
       replication: '复制延迟 复制槽 备库 副本',
       operations: '执行记录 历史 审批',
       logs: '日志 内核 错误',

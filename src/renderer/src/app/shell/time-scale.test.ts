@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
-import { labelTimes, momentAt, RANGES_MS, fractionOf, windowAround } from './time-scale'
+import { RANGES_MS } from '../../composables/charts/range'
+import { labelTimes, momentAt, fractionOf, windowAround } from './time-scale'
 
 const MINUTE = 60_000
 describe('the scale of the time bar', () => {

@@ -12,11 +12,6 @@ const SECOND_MS = 1_000
 const MINUTE_MS = 60_000
 const HOUR_MS = 3_600_000
 const DAY_MS = 86_400_000
-export const RANGES_MS = [
-  ...[5, 15, 30].map((n) => n * MINUTE_MS),
-  ...[1, 3, 6].map((n) => n * HOUR_MS),
-  ...[1, 7, 30, 90].map((n) => n * DAY_MS),
-]
 const STEPS_MS = [
   5 * SECOND_MS,
   10 * SECOND_MS,

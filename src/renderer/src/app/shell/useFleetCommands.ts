@@ -20,6 +20,7 @@ import { memberWords, useSearchWords } from '../../composables/commands/search'
 /** By route, the labels of the pages that every cluster has. */
 const PAGES = {
   health: 'shell.tabs.health',
+  metrics: 'shell.tabs.metrics',
   replication: 'shell.tabs.replication',
   readiness: 'shell.tabs.readiness',
   operations: 'shell.tabs.operations',

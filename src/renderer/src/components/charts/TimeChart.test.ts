@@ -1,6 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
+import { defineComponent, h, shallowRef } from 'vue'
 import type { ChartSeries } from '../../composables/charts/points'
+import type { TimeRange } from '../../composables/charts/range'
+import { providePeriodSelection } from '../../composables/charts/usePeriodSelection'
 import TimeChart from './TimeChart.vue'
 
 const series: readonly ChartSeries[] = [
@@ -15,19 +18,16 @@ const series: readonly ChartSeries[] = [
     ],
   },
 ]
-const show = (over: object = {}) =>
-  mount(TimeChart, {
-    props: {
-      label: 'Lag of n2',
-      series,
-      fromMs: 0,
-      toMs: 1000,
-      locale: 'en',
-      formatValue: (value: number) => `${value} entries`,
-      noValueText: 'not measured',
-      ...over,
-    },
-  })
+const props = {
+  label: 'Lag of n2',
+  series,
+  fromMs: 0,
+  toMs: 1000,
+  locale: 'en',
+  formatValue: (value: number) => `${value} entries`,
+  noValueText: 'not measured',
+}
+const show = (over: object = {}) => mount(TimeChart, { props: { ...props, ...over } })
 
 describe('a chart by keyboard', () => {
   it('reads its values out and says where nothing was measured', async () => {
@@ -44,6 +44,24 @@ describe('a chart by keyboard', () => {
     await chart.find('[role="slider"]').trigger('keydown', { key: 'ArrowLeft' })
     await chart.find('[role="slider"]').trigger('keydown', { key: 'Enter' })
     expect(chart.emitted('seek')).toEqual([[490]])
+  })
+  it('selects whole steps while Shift is held, and clears them with Escape', async () => {
+    const period = shallowRef<TimeRange | null>(null)
+    const page = defineComponent(() => {
+      providePeriodSelection(period, 50)
+      return () => h(TimeChart, props)
+    })
+    const slider = mount(page).find('[role="slider"]')
+    await slider.trigger('keydown', { key: 'PageDown' })
+    for (const key of ['PageDown', 'ArrowLeft']) {
+      await slider.trigger('keydown', { key, shiftKey: true })
+      await slider.trigger('keyup', { key, shiftKey: true })
+    }
+    expect(period.value).toBeNull()
+    await slider.trigger('keyup', { key: 'Shift' })
+    expect(period.value).toEqual({ fromMs: 750, toMs: 900 })
+    await slider.trigger('keydown', { key: 'Escape' })
+    expect(period.value).toBeNull()
   })
   it('keeps its scale while it is read and catches up afterwards', async () => {
     const chart = show()

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /**
  * Time series chart. Its scale is frozen while it has the pointer or focus. Arrow keys move the crosshair, whose values
- * are announced; Enter or a double click seeks to that moment.
+ * are announced; Enter or a double click seeks to that moment. If the page provides a selection, dragging or moving the
+ * crosshair with Shift selects a period, and Escape clears it.
  */
 import { computed, inject, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { clockText } from '../../composables/charts/axis'
@@ -13,12 +14,14 @@ import {
   newestPoint,
   pointAt,
   seriesCsv,
+  stackedSeries,
   type ChartMark,
   type ChartSeries,
 } from '../../composables/charts/points'
 import { roundCeiling, type ScaleUnit } from '../../composables/charts/scale'
 import { useChart } from '../../composables/charts/useChart'
 import { useCrosshair } from '../../composables/charts/useCrosshair'
+import { usePeriodSelection } from '../../composables/charts/usePeriodSelection'
 import { colourOf, useThemeTokens } from '../../composables/charts/useThemeTokens'
 
 const props = defineProps<{
@@ -47,12 +50,19 @@ const props = defineProps<{
   noLegend?: boolean
   /** The range ends in the future, so the legend has values only under the crosshair. */
   looksAhead?: boolean
+  /** Draws the series as areas on top of one another. */
+  stacked?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
+
+/** A shorter move is part of a click. */
+const DRAG_PX_MIN = 4
 
 const root = useTemplateRef<HTMLElement>('root')
 const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
 const crosshair = useCrosshair()
+const selection = usePeriodSelection()
+const drawn = computed(() => (props.stacked ? stackedSeries(props.series) : props.series))
 const colours = useThemeTokens(root)
 const isInspected = ref(false)
 const shownMarks = computed(() => marksFor(props.marks ?? [], props.metric))
@@ -68,7 +78,7 @@ const timeText = (atMs: number): string =>
   (backfilledRanges.value.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs) ? ` · ${BACKFILL_SOURCE}` : '')
 
 function computeCeiling(): number {
-  const highest = props.cutsPeaks ? 0 : highestOf(props.series, props.fromMs, props.toMs)
+  const highest = props.cutsPeaks ? 0 : highestOf(drawn.value, props.fromMs, props.toMs)
   return roundCeiling(Math.max(highest, props.ceilingAtLeast ?? 0), props.unit ?? 'count')
 }
 /** True while this chart, or another that shares its crosshair, is being inspected. */
@@ -80,11 +90,13 @@ watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.cei
 
 const peakText = computed(() => {
   const { fromMs, toMs, ceiling } = scale.value
-  const peak = highestOf(props.series, fromMs, toMs)
+  const peak = highestOf(drawn.value, fromMs, toMs)
   return peak > ceiling ? ` ↑ ${props.formatValue(peak)}` : ''
 })
 const chart = useChart(canvas, () => ({
-  series: props.series,
+  series: drawn.value,
+  isStacked: props.stacked,
+  selection: selection?.shown.value ?? null,
   ...scale.value,
   colours: colours.value,
   locale: props.locale,
@@ -97,7 +109,9 @@ const chart = useChart(canvas, () => ({
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
-watch([crosshair, () => props.momentMs, shownMarks], () => chart.draw(), { flush: 'post' })
+watch([crosshair, () => props.momentMs, shownMarks, () => selection?.shown.value], () => chart.draw(), {
+  flush: 'post',
+})
 
 const inspectedAtMs = computed(() => crosshair.value ?? props.momentMs ?? null)
 const readings = computed(() => {
@@ -120,12 +134,30 @@ const valueText = computed(() => {
   return `${timeText(at)}: ${readings.value.map((one) => `${one.label} ${one.known ? one.text : props.noValueText}`).join(', ')} ${marksText.value}`.trim()
 })
 
+const clamped = (atMs: number): number => Math.min(scale.value.toMs, Math.max(scale.value.fromMs, atMs))
+function timeOf({ clientX }: PointerEvent): number | null {
+  const at = chart.timeAt(clientX - (canvas.value?.getBoundingClientRect().left ?? 0))
+  return at === null ? null : clamped(at)
+}
+/** Where the selection that is being made began. `xPx` is null for one by keyboard. */
+let anchor: { readonly atMs: number; readonly xPx: number | null } | null = null
+function onPress(event: PointerEvent): void {
+  const atMs = timeOf(event)
+  if (!selection || event.button !== 0 || atMs === null) return
+  anchor = { atMs, xPx: event.clientX }
+  canvas.value?.setPointerCapture(event.pointerId)
+}
 function onMove(event: PointerEvent): void {
-  const box = canvas.value?.getBoundingClientRect()
-  const at = chart.timeAt(event.clientX - (box?.left ?? 0))
-  crosshair.value = at === null ? null : Math.min(scale.value.toMs, Math.max(scale.value.fromMs, at))
+  crosshair.value = timeOf(event)
+  if (anchor && anchor.xPx !== null && crosshair.value !== null && Math.abs(event.clientX - anchor.xPx) >= DRAG_PX_MIN)
+    selection?.extend(anchor.atMs, crosshair.value)
+}
+function endSelecting(): void {
+  if (anchor) selection?.commit()
+  anchor = null
 }
 function leave(): void {
+  endSelecting()
   isInspected.value = false
   crosshair.value = null
 }
@@ -134,16 +166,17 @@ onBeforeUnmount(() => {
 })
 function onKey(event: KeyboardEvent): void {
   const span = scale.value.toMs - scale.value.fromMs
-  const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, PageDown: -10, PageUp: 10 }
-  const step = steps[event.key]
+  const step = { ArrowLeft: -1, ArrowRight: 1, PageDown: -10, PageUp: 10, Home: -100, End: 100 }[event.key]
   const at = crosshair.value ?? props.momentMs ?? scale.value.toMs
-  if (step !== undefined)
-    crosshair.value = Math.min(scale.value.toMs, Math.max(scale.value.fromMs, at + (step * span) / 100))
-  else if (event.key === 'Home') crosshair.value = scale.value.fromMs
-  else if (event.key === 'End') crosshair.value = scale.value.toMs
-  else if (event.key === 'Enter') emit('seek', Math.round(at))
-  else if (event.key === 'Escape') crosshair.value = null
-  else return
+  if (step !== undefined) {
+    crosshair.value = clamped(at + (step * span) / 100)
+    anchor = event.shiftKey ? (anchor ?? { atMs: at, xPx: null }) : null
+    if (anchor) selection?.extend(anchor.atMs, crosshair.value)
+  } else if (event.key === 'Enter') emit('seek', Math.round(at))
+  else if (event.key === 'Escape') {
+    crosshair.value = anchor = null
+    selection?.clear()
+  } else return
   event.preventDefault()
   event.stopPropagation()
 }
@@ -171,6 +204,7 @@ defineExpose({
     </ul>
     <div
       class="plot"
+      :class="{ selectable: selection }"
       role="slider"
       tabindex="0"
       :aria-label="label"
@@ -179,11 +213,14 @@ defineExpose({
       :aria-valuenow="Math.round(inspectedAtMs ?? scale.toMs)"
       :aria-valuetext="valueText"
       @pointerenter="isInspected = true"
+      @pointerdown="onPress"
       @pointermove="onMove"
+      @pointerup="endSelecting"
       @pointerleave="leave"
       @focus="isInspected = true"
       @blur="leave"
       @keydown="onKey"
+      @keyup="$event.shiftKey || endSelecting()"
       @dblclick="crosshair !== null && emit('seek', Math.round(crosshair))"
     >
       <canvas ref="canvas" aria-hidden="true" />
@@ -215,6 +252,10 @@ defineExpose({
   flex: 1;
   min-height: 0;
   cursor: crosshair;
+}
+.selectable {
+  touch-action: pan-y;
+  user-select: none;
 }
 .plot canvas {
   position: absolute;

@@ -94,7 +94,7 @@ function openSettings(): void {
         :verbs="verbs"
         :member="planning.draft.member"
       />
-      <RunProgress v-if="run" :run="run" />
+      <RunProgress v-if="run" :run="run" @leave="emit('close')" />
       <FailureNotice v-else-if="failure" :words="formatFailure(failure)">
         <template #actions><Button size="s" @press="load">{{ t('ui.retry') }}</Button></template>
       </FailureNotice>

@@ -2,6 +2,7 @@
 /** A run: its state, write pause, results and steps. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { activityOfRun } from '#contract/activity-periods'
 import { personOf } from '#contract/approvals'
 import { failedStepQuery } from '#contract/logs'
 import { isRunning, needsDecision, type Run } from '#contract/plans'
@@ -9,6 +10,7 @@ import { formatBytes } from '#core/observe'
 import { useConnection, useFormat, useTranslation } from '../../composables'
 import { RUN_TONES, stepsDone } from '../../composables/operations/runs'
 import { Badge, Notice, Progress } from '../../ui'
+import RelatedActivity from '../activity/RelatedActivity.vue'
 import ExplanationNotice from './ExplanationNotice.vue'
 import FailureLog from './FailureLog.vue'
 import PlanConditions from './PlanConditions.vue'
@@ -19,6 +21,7 @@ import RunCheck from './RunCheck.vue'
 import WritePause from './WritePause.vue'
 
 const props = defineProps<{ run: Run }>()
+defineEmits<{ leave: [] }>()
 const { t } = useI18n()
 const translate = useTranslation()
 const format = useFormat()
@@ -68,6 +71,7 @@ const facts = computed(() => {
     }}</Notice>
     <Notice v-for="result of run.results" :key="result.en">{{ translate(result) }}</Notice>
     <RunCheck v-if="run.check" :check="run.check" />
+    <RelatedActivity :key="plan.id" :subject-at="(nowMs) => activityOfRun(run, nowMs)" @leave="$emit('leave')" />
     <WritePause
       v-if="plan.pause && ((isRunning(run) && !isStale) || (run.pausedSinceMs ?? run.pausedForMs) !== null)"
       :run="run"

@@ -1,8 +1,9 @@
-/** Elements drawn over a chart's lines: event marks, the time bar's position and the crosshair. */
+/** Elements drawn over a chart's lines: the selection, event marks, the time bar's position and the crosshair. */
 import type { Chart } from 'chart.js'
 import type { TimeInterval } from '#contract/prometheus'
 import { BACKFILL_SOURCE } from './prometheus-backfill'
 import type { ChartMark } from './points'
+import type { TimeRange } from './range'
 import type { ChartColours } from './useThemeTokens'
 
 export interface Overlay {
@@ -10,6 +11,7 @@ export interface Overlay {
   readonly marks: readonly ChartMark[]
   /** Time ranges that are shaded and labelled as Prometheus data. */
   readonly borrowed?: readonly TimeInterval[]
+  readonly selection?: TimeRange | null
   /** Positions of the crosshair and of the time bar. */
   readonly crosshairMs: number | null
   readonly momentMs: number | null
@@ -25,7 +27,7 @@ const DASHES = { lost: [], risk: [6, 2], plain: [2, 3] } as const
 
 export function paintOverlay(
   { scales, chartArea: { top, bottom, left, right }, ctx: context }: Chart<'line'>,
-  { colours, marks, borrowed = [], crosshairMs, momentMs, scaleText }: Overlay,
+  { colours, marks, borrowed = [], selection, crosshairMs, momentMs, scaleText }: Overlay,
 ): void {
   const texts: { readonly text: string; readonly colour: string; readonly from: number; readonly to: number }[] = []
   const pixelOf = (atMs: number | null): number =>
@@ -53,6 +55,13 @@ export function paintOverlay(
     context.globalAlpha = 1
     if (to - from >= widthOf(BACKFILL_SOURCE))
       context.fillText(BACKFILL_SOURCE, to - widthOf(BACKFILL_SOURCE) + TEXT.gapPx, bottom - TEXT.sizePx - TEXT.gapPx)
+  }
+  if (selection) {
+    const [from, to] = [Math.max(left, pixelOf(selection.fromMs)), Math.min(right, pixelOf(selection.toMs))]
+    Object.assign(context, { fillStyle: colours.tones.leader, globalAlpha: SHADE_OPACITY })
+    context.fillRect(from, top, Math.max(0, to - from), bottom - top)
+    context.globalAlpha = 1
+    for (const edgeMs of [selection.fromMs, selection.toMs]) line(pixelOf(edgeMs), colours.tones.leader, [])
   }
   const placed = marks
     .map(({ atMs, label, tone = 'plain' }) => ({ label, tone, place: pixelOf(atMs) }))

@@ -112,6 +112,15 @@ export function highestOf(series: readonly ChartSeries[], fromMs: number, toMs: 
   return highest
 }
 
+/** Puts each series on top of those before it. All have their points at the same times. */
+export function stackedSeries(series: readonly ChartSeries[]): readonly ChartSeries[] {
+  const sums: number[] = []
+  return series.map((one) => ({
+    ...one,
+    points: one.points.map(({ x, y }, at) => ({ x, y: (sums[at] = (sums[at] ?? 0) + y) })),
+  }))
+}
+
 /** Outliers are at most `shareMax` of a line's points, and more than `timesMin` times higher than the rest. */
 const OUTLIERS = { shareMax: 0.05, timesMin: 5 } as const
 

@@ -5,8 +5,15 @@ export interface TimeRange {
   readonly toMs: number
 }
 
+/** The lengths that the time bar offers. */
+export const RANGES_MS = [
+  ...[5, 15, 30].map((minutes) => minutes * 60_000),
+  ...[1, 3, 6].map((hours) => hours * 3_600_000),
+  ...[1, 7, 30, 90].map((days) => days * 86_400_000),
+]
+
 /** Position of a past moment in a repositioned range, so that most of the range precedes it. */
-const MOMENT_AT_SHARE = 0.7
+export const MOMENT_AT_SHARE = 0.7
 /**
  * The range is repositioned when the moment comes this close to an edge; until then it stays fixed during scrubbing.
  */

@@ -19,6 +19,8 @@ Chart.register(LineController, LineElement, PointElement, LinearScale, Filler)
 
 export interface ChartView extends Overlay {
   readonly series: readonly ChartSeries[]
+  /** The series are solid areas, each in front of the next. */
+  readonly isStacked: boolean
   readonly fromMs: number
   readonly toMs: number
   readonly ceiling: number
@@ -68,7 +70,7 @@ function toPngDataUrl(canvas: HTMLCanvasElement, background: string): string | n
   return picture.toDataURL('image/png')
 }
 
-function datasetOf(series: ChartSeries, { colours, series: all }: ChartView): ChartDataset<'line'> {
+function datasetOf(series: ChartSeries, { colours, series: all, isStacked }: ChartView): ChartDataset<'line'> {
   const colour = colourOf(series, colours)
   const isGap = (index: number): boolean => Number.isNaN(series.points[index]?.y ?? Number.NaN)
   // A value between two gaps has no line, so it is drawn as a dot.
@@ -90,6 +92,7 @@ function datasetOf(series: ChartSeries, { colours, series: all }: ChartView): Ch
     stepped: false,
     fill: all.length === 1 && typeof series.colour === 'number' && 'origin',
     backgroundColor: `color-mix(in srgb, ${colour} 10%, transparent)`,
+    ...(isStacked && { order: 0, borderWidth: 0, fill: 'origin', backgroundColor: colour }),
   }
 }
 

@@ -2,11 +2,11 @@
 /** The tabs of the member panel. The slot is its overview. A tab is mounted only while it is selected. */
 import { computed, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
+import MemberLogs from '../../components/logs/MemberLogs.vue'
 import MemberSessions from '../../components/sessions/MemberSessions.vue'
 import { useAccess, useClusters, useTime } from '../../composables'
 import { useVerbs } from '../../composables/operations/useVerbs'
 import { Tabs } from '../../ui'
-import MemberLogs from './MemberLogs.vue'
 import MemberParameters from './MemberParameters.vue'
 
 const selected = defineModel<string>({ required: true })

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Charts of the engine's key metrics. A title opens that chart on the Health page. */
+/** Charts of the engine's key metrics. A title opens that chart under All metrics. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { memberMetricOf } from '#core/observation'
@@ -64,7 +64,7 @@ const charts = computed(() => metrics.chartsOf(null))
         :marks="marks"
       >
         <RouterLink
-          :to="{ name: 'health', params: { clusterId }, query: { row: chart.row.id } }"
+          :to="{ name: 'metrics', params: { clusterId }, query: { row: chart.row.id } }"
           :title="hintOf(chart.row)"
           >{{ titleOf(chart.row) }}</RouterLink
         >

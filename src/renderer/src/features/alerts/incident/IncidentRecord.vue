@@ -2,6 +2,8 @@
 /** One incident: what it amounts to, the next step, then the evidence and what was done. */
 import { computed, onMounted, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
+import { activityOfIncident } from '#contract/activity-periods'
+import RelatedActivity from '#renderer/components/activity/RelatedActivity.vue'
 import { useTime } from '#renderer/composables'
 import type { IncidentRow } from '#renderer/composables/incidents/rows'
 import { useIncidentText } from '#renderer/composables/incidents/useIncidentText'
@@ -55,6 +57,7 @@ function openMoment(atMs: number, clusterId = incident.value.clusterId): void {
       </div>
       <div class="story q-stack">
         <IncidentCause :incident="incident" :saved="saved" />
+        <RelatedActivity :subject-at="(nowMs) => activityOfIncident(incident, nowMs)" />
         <IncidentCharts :cluster-id="clusterId" :incident="incident" />
         <IncidentActivity :row="row" @open="openMoment" />
       </div>

@@ -4,15 +4,16 @@ import { computed, reactive, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { entryText, foldEntries, LOG_LIMITS, type LogSeverity } from '#contract/logs'
 import { textOf } from '#core/base'
-import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
+import HostAccessButton from '../hosts/HostAccessButton.vue'
 import { useAccess, useTranslation, useFailureFormatter, useFormat, useTime } from '../../composables'
+import type { TimeRange } from '../../composables/charts/range'
+import { useLogs } from '../../composables/logs/useLogs'
 import { Button, Checkbox, FailureNotice, LoadingState, Notice, Segmented, Select, TextInput } from '../../ui'
-import { useLogs } from './useLogs'
 
 const PAGE_ENTRIES = 500
 const LEVELS = ['debug', 'info', 'warning', 'error'] as const
 
-const props = defineProps<{ clusterId: string; nodeId: string }>()
+const props = defineProps<{ clusterId: string; nodeId?: string | undefined; period?: TimeRange }>()
 const { t } = useI18n()
 const access = useAccess()
 const time = useTime()
@@ -20,7 +21,7 @@ const format = useFormat()
 const translate = useTranslation()
 const formatFailure = useFailureFormatter()
 
-const scope = shallowRef('member')
+const scope = shallowRef(props.nodeId === undefined ? 'all' : 'member')
 const scopes = computed(() => ['member', 'all'].map((value) => ({ value, text: t(`topology.logs.scopes.${value}`) })))
 const grep = shallowRef('')
 const limit = shallowRef(PAGE_ENTRIES)
@@ -33,10 +34,11 @@ const { page, failure, hasOlder, isLoading } = useLogs(
           clusterId: props.clusterId,
           grep: grep.value,
           limit: limit.value,
-          ...(scope.value === 'member' && { member: props.nodeId }),
+          ...(scope.value === 'member' && props.nodeId !== undefined && { member: props.nodeId }),
         }
       : null,
   isAtEnd,
+  props.period,
 )
 
 const level = shallowRef<LogSeverity>('debug')
@@ -98,7 +100,7 @@ watch([scope, grep, level, showsUnrelated, () => time.playing || time.viewMs], t
   <Notice v-if="!mayRead">{{ t('topology.logs.needsRole') }}</Notice>
   <div v-else class="logs">
     <div class="tools">
-      <Segmented v-model="scope" :label="t('topology.logs.scope')" :options="scopes" />
+      <Segmented v-if="nodeId !== undefined" v-model="scope" :label="t('topology.logs.scope')" :options="scopes" />
       <TextInput
         v-model="grep"
         type="search"

@@ -1,8 +1,10 @@
-/** The entries of the time bar's range, up to the moment shown. A hidden page reads nothing. */
+/** The entries of a period, or of the time bar's range up to the moment shown. A hidden page reads nothing. */
 import { shallowRef, watch, type Ref } from 'vue'
 import { LOG_LIMITS, nextSinceMs, type LogPage } from '#contract/logs'
 import type { Failure } from '#core/base'
-import { useConsole, useTime } from '../../composables'
+import type { TimeRange } from '../charts/range'
+import { useConsole } from '../connection/console'
+import { useTime } from '../time/time'
 
 /** Typing and dragging start no read for each step. */
 const DEBOUNCE_MS = 250
@@ -18,7 +20,7 @@ const problemsOf = (page: LogPage | null): string | undefined =>
   page?.sources.flatMap(({ member, kind, problem }) => (problem ? [member, kind, problem.code] : [])).join()
 
 /** A null filter reads nothing. New entries are fetched only while `isFollowing`. */
-export function useLogs(filter: () => LogFilter | null, isFollowing: Readonly<Ref<boolean>>) {
+export function useLogs(filter: () => LogFilter | null, isFollowing: Readonly<Ref<boolean>>, period?: TimeRange) {
   const [client, time] = [useConsole(), useTime()]
   const page = shallowRef<LogPage | null>(null)
   const failure = shallowRef<Failure | null>(null)
@@ -26,16 +28,16 @@ export function useLogs(filter: () => LogFilter | null, isFollowing: Readonly<Re
   const isLoading = shallowRef(true)
 
   watch(
-    () => JSON.stringify([filter(), time.rangeMs, time.playing || time.viewMs]),
+    () => JSON.stringify([filter(), period ?? [time.rangeMs, time.playing || time.viewMs]]),
     (_key, before, onEnd) => {
       const query = filter()
       if (query === null) return
       const ended = new AbortController()
       let sinceMs: number | null = null
       const read = async (): Promise<void> => {
-        const untilMs = time.viewMs
+        const untilMs = period?.toMs ?? time.viewMs
         const range = {
-          sinceMs: sinceMs ?? Math.max(0, time.atMs - time.rangeMs),
+          sinceMs: sinceMs ?? period?.fromMs ?? Math.max(0, time.atMs - time.rangeMs),
           ...(untilMs !== null && { untilMs }),
         }
         const result = await client.call(
@@ -65,7 +67,8 @@ export function useLogs(filter: () => LogFilter | null, isFollowing: Readonly<Re
         if (untilMs === null) sinceMs = nextSinceMs(range.sinceMs, result.value)
       }
       const tick = async (): Promise<void> => {
-        if (!document.hidden && (isLoading.value || (isFollowing.value && (time.isLive || time.playing)))) await read()
+        const isMoving = !period && (time.isLive || time.playing)
+        if (!document.hidden && (isLoading.value || (isFollowing.value && isMoving))) await read()
         if (!ended.signal.aborted) timer = setTimeout(() => void tick(), LOG_LIMITS.followMs)
       }
       isLoading.value = true

@@ -1,0 +1,109 @@
+<script setup lang="ts">
+/** Activity: whether the database is why an application is slow. Reads the reports, and holds what the user chose. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { BUCKET_MS } from '#core/activity'
+import SetupButton from '#renderer/components/setup/SetupButton.vue'
+import { useAccess, useFailureFormatter, useKeys, useMoments, useTime } from '#renderer/composables'
+import { useActivityReport } from '#renderer/composables/activity/useActivityReport'
+import { providePeriodSelection } from '#renderer/composables/charts/usePeriodSelection'
+import { useTimeRange } from '#renderer/composables/charts/useTimeRange'
+import { Button, FailureNotice, LoadingState, Segmented, Select } from '#renderer/ui'
+import ActivityCharts from './ActivityCharts.vue'
+import ClientTable from './ClientTable.vue'
+import { seriesOf } from './model'
+import PeriodCard from './PeriodCard.vue'
+import { useAddressedPeriod } from './useAddressedPeriod'
+
+const props = defineProps<{ clusterId: string }>()
+const PRESENT_MS = 60_000
+/** The series are read again when the range has moved by this share, so a long one is read seldom. */
+const REREAD_SHARE = 1 / 200
+const { t, locale } = useI18n()
+const [access, describe, moments, time] = [useAccess(), useFailureFormatter(), useMoments(), useTime()]
+const floorTo = (stepMs: number, atMs: number): number => stepMs * Math.floor(atMs / stepMs)
+
+const range = useTimeRange(() => time.rangeMs, props.clusterId, false)
+const period = useAddressedPeriod(range)
+providePeriodSelection(period, BUCKET_MS)
+const view = ref<'charts' | 'table'>('charts')
+const nodeId = ref('')
+const scope = computed(() => ({ clusterId: props.clusterId, ...(nodeId.value && { nodeId: nodeId.value }) }))
+
+const { report, failure } = useActivityReport(() => {
+  const toMs = floorTo(BUCKET_MS, time.atMs)
+  return { ...scope.value, ...(period.value ?? { fromMs: toMs - PRESENT_MS, toMs }), series: true }
+})
+const { report: ofRange, failure: rangeFailure } = useActivityReport(() => {
+  const stepMs = Math.max(BUCKET_MS, floorTo(BUCKET_MS, (range.value.toMs - range.value.fromMs) * REREAD_SHARE))
+  const [fromMs, toMs] = [floorTo(stepMs, range.value.fromMs), floorTo(stepMs, range.value.toMs)]
+  // Only the series are used, so the period is the shortest.
+  return { ...scope.value, fromMs: toMs - BUCKET_MS, toMs, range: { fromMs, toMs }, series: true }
+})
+const series = computed(() => ofRange.value && seriesOf(ofRange.value))
+const problem = computed(() => failure.value ?? rangeFailure.value)
+
+const members = computed(() => [
+  { value: '', text: t('activity.allMembers') },
+  ...moments.membersOf(props.clusterId).map((each) => ({ value: each.nodeId, text: each.name })),
+])
+const nameOf = (id: string): string =>
+  [report.value, ofRange.value].flatMap((each) => each?.members ?? []).find((each) => each.id === id)?.name ?? id
+const lacks = computed(() => new Intl.ListFormat(locale.value).format(report.value?.lacks ?? []))
+
+useKeys(
+  () => t('activity.title'),
+  () => [
+    {
+      keys: 'V',
+      text: t('activity.keys.table'),
+      run: () => (view.value = view.value === 'table' ? 'charts' : 'table'),
+    },
+    { keys: 'Escape', text: t('activity.keys.clear'), run: () => (period.value = null) },
+  ],
+)
+</script>
+
+<template>
+  <div class="q-page">
+    <div class="q-row" role="toolbar" :aria-label="t('activity.toolbar')">
+      <Select v-model="nodeId" :label="t('activity.member')" :options="members" />
+      <Segmented
+        v-model="view"
+        :label="t('activity.view')"
+        :options="(['charts', 'table'] as const).map((value) => ({ value, text: t(`activity.views.${value}`) }))"
+      />
+      <small v-if="view === 'charts'">{{ t('activity.howToSelect') }}</small>
+    </div>
+    <FailureNotice v-if="problem" :words="describe(problem)" :title="t('activity.unavailable')" />
+    <p v-if="failure && period"><Button size="s" @press="period = null">{{ t('activity.keys.clear') }}</Button></p>
+    <template v-if="report && series">
+      <ActivityCharts
+        v-model:period="period"
+        :cluster-id="clusterId"
+        :range="range"
+        :series="series"
+        :report="report"
+        :name-of="nameOf"
+        :as-table="view === 'table'"
+      >
+        <PeriodCard
+          :cluster-id="clusterId"
+          :node-id="scope.nodeId"
+          :report="report"
+          :is-selected="period !== null"
+          @clear="period = null"
+        />
+      </ActivityCharts>
+      <ClientTable v-if="report.clients" :rows="report.clients" :period="report.period" :name-of="nameOf" />
+      <p v-else-if="series.active === null" class="q-row faint" data-testid="no-sessions">
+        {{ lacks ? t('activity.none.grant', { names: lacks }) : t('activity.none.sessions') }}
+        <SetupButton v-if="lacks && access.can('admin', clusterId)" :cluster-id="clusterId">{{
+          t('activity.setUp')
+        }}</SetupButton>
+      </p>
+      <p v-else-if="!access.canQuote(clusterId)" class="faint" data-testid="no-names">{{ t('activity.none.role') }}</p>
+    </template>
+    <LoadingState v-else-if="!problem" />
+  </div>
+</template>

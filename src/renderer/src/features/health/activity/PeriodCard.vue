@@ -1,0 +1,105 @@
+<script setup lang="ts">
+/** What differed from the time before, in the selected period or else at present. */
+import { computed, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ActivityReport } from '#contract/activity'
+import { activityFields, ALSO_IN_PERIOD, type WordedFinding } from '#contract/activity-fields'
+import ActivityFindings from '#renderer/components/activity/ActivityFindings.vue'
+import MemberLogs from '#renderer/components/logs/MemberLogs.vue'
+import { useAccess, useClusters, useFormat, useTime, useTranslation } from '#renderer/composables'
+import type { TimeRange } from '#renderer/composables/charts/range'
+import { Button, CopyButton, Dialog, Panel } from '#renderer/ui'
+
+const props = defineProps<{
+  clusterId: string
+  nodeId: string | undefined
+  report: ActivityReport
+  isSelected: boolean
+}>()
+defineEmits<{ clear: [] }>()
+const { t } = useI18n()
+const [access, clusters, format, time, translate] = [
+  useAccess(),
+  useClusters(),
+  useFormat(),
+  useTime(),
+  useTranslation(),
+]
+const fields = computed(() => activityFields(props.report, format.value.clock))
+const spanText = ({ fromMs, toMs }: TimeRange): string =>
+  t('activity.span', { from: format.value.when(fromMs), to: format.value.when(toMs, fromMs) })
+const heading = computed(() =>
+  props.isSelected || !time.isLive ? spanText(props.report.period) : t('activity.present'),
+)
+const against = computed(() => t('activity.against', { span: spanText(props.report.before) }))
+const hasLogs = computed(() => access.canQuote(props.clusterId) && clusters.byId(props.clusterId)?.isManaged === false)
+/** It stays as it was when the logs were opened, while the present moves on. */
+const logged = shallowRef<TimeRange | null>(null)
+
+function copiedText(): string {
+  const { title, lead, also, notes } = fields.value
+  const { fromMs, toMs } = props.report.period
+  const span = t('activity.span', { from: format.value.dateTime(fromMs), to: format.value.when(toMs, fromMs) })
+  const linesOf = ({ text, statement }: WordedFinding): string[] => [
+    `- ${translate(text)}`,
+    ...(statement ? [`  ${statement}`] : []),
+  ]
+  return [
+    `${clusters.nameOf(props.clusterId)} · ${span}`,
+    translate(title),
+    ...(lead ? linesOf(lead) : []),
+    ...(also.length > 0 ? [translate(ALSO_IN_PERIOD), ...also.flatMap(linesOf)] : []),
+    ...notes.map(translate),
+  ].join('\n')
+}
+</script>
+
+<template>
+  <Panel :class="{ selected: isSelected }" :heading="heading" :aria-label="t('activity.card')">
+    <template v-if="isSelected" #tools>
+      <button type="button" class="q-link" @click="$emit('clear')">{{ t('activity.clear') }}</button>
+    </template>
+    <div class="said">
+      <p class="verdict" :data-verdict="report.verdict" :aria-live="isSelected ? 'polite' : 'off'">
+        {{ translate(fields.title) }}
+      </p>
+      <ActivityFindings :findings="fields.lead ? [fields.lead] : []" :also="fields.also" />
+      <p v-for="note of fields.notes" :key="note.en" class="faint">{{ translate(note) }}</p>
+      <div class="q-row foot">
+        <Button v-if="hasLogs" size="s" @press="logged = report.period">{{ t('activity.logs') }}</Button>
+        <CopyButton :text="copiedText" />
+        <small>{{ against }}</small>
+      </div>
+    </div>
+    <Dialog
+      v-if="logged"
+      open
+      :title="t('activity.logs')"
+      :description="spanText(logged)"
+      :width-px="860"
+      @update:open="logged = null"
+    >
+      <MemberLogs :cluster-id="clusterId" :node-id="nodeId" :period="logged" />
+    </Dialog>
+  </Panel>
+</template>
+
+<style scoped>
+.panel.selected {
+  border-color: var(--accent);
+}
+.said {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-1);
+  height: 100%;
+}
+.verdict {
+  font-size: var(--text-l);
+  font-weight: var(--weight-strong);
+}
+.foot {
+  margin-top: auto;
+  padding-top: var(--space-2);
+}
+</style>

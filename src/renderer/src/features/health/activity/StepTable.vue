@@ -1,0 +1,67 @@
+<script setup lang="ts">
+/** The charts as a table, newest first. Opening a row selects its step, or extends the selection to it. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ActivitySeries } from '#contract/activity'
+import { useFormat } from '#renderer/composables'
+import { pointAt } from '#renderer/composables/charts/points'
+import type { TimeRange } from '#renderer/composables/charts/range'
+import { DataTable, Panel, type Column } from '#renderer/ui'
+import { stepAt } from './model'
+import type { ActivityCharts } from './useCharts'
+
+const period = defineModel<TimeRange | null>('period', { required: true })
+const props = defineProps<{ charts: ActivityCharts; series: ActivitySeries }>()
+const { t } = useI18n()
+const format = useFormat()
+const rows = computed(() => props.series.writesPerSecond.map((_, at) => stepAt(props.series, at)).reverse())
+const columns = computed((): Column<TimeRange>[] => [
+  { id: 'time', text: t('activity.time'), isHeader: true, value: ({ fromMs }) => format.value.when(fromMs) },
+  ...Object.entries(props.charts).flatMap(([chartId, { label, series, formatValue }]) =>
+    series.map((line): Column<TimeRange> => {
+      const sortBy = ({ fromMs }: TimeRange): number | undefined => pointAt(line.points, fromMs)?.y
+      return {
+        id: `${chartId}-${line.id}`,
+        text: chartId === 'lag' ? `${label} · ${line.label}` : line.label,
+        align: 'end',
+        sortBy,
+        value: (step) => {
+          const value = sortBy(step)
+          return value === undefined ? null : formatValue(value)
+        },
+      }
+    }),
+  ),
+])
+const isSelected = ({ fromMs, toMs }: TimeRange): boolean =>
+  period.value !== null && fromMs < period.value.toMs && toMs > period.value.fromMs
+function select(step: TimeRange): void {
+  const { fromMs, toMs } = period.value === null || isSelected(step) ? step : period.value
+  period.value = { fromMs: Math.min(fromMs, step.fromMs), toMs: Math.max(toMs, step.toMs) }
+}
+</script>
+
+<template>
+  <Panel flush>
+    <div class="steps">
+      <DataTable
+        openable
+        :label="t('activity.steps')"
+        :rows="rows"
+        :columns="columns"
+        :row-key="({ fromMs }) => String(fromMs)"
+        :tone="(step) => (isSelected(step) ? 'selected' : null)"
+        @open="select"
+      />
+    </div>
+  </Panel>
+</template>
+
+<style scoped>
+.steps {
+  contain: size;
+  height: 100%;
+  min-height: 320px;
+  white-space: nowrap;
+}
+</style>

@@ -1,0 +1,47 @@
+/** Turns the series of a report into lines and figures. Pure. */
+import type { ActivityReport, ActivitySeries, LagSeries } from '#contract/activity'
+import type { Wait } from '#core/observation'
+import type { ChartPoint } from '#renderer/composables/charts/points'
+import type { TimeRange } from '#renderer/composables/charts/range'
+
+type Steps = Pick<ActivitySeries, 'fromMs' | 'stepMs'>
+
+export const WAIT_COLOURS = { cpu: 'plain', disk: 3, standby: 4, lock: 2, client: 7, other: 'faint' } as const
+
+export function waitColour(wait: Wait): string {
+  const colour = WAIT_COLOURS[wait]
+  return `var(--${typeof colour === 'number' ? `series-${colour}` : { plain: 'text-3', faint: 'line-strong' }[colour]})`
+}
+
+export const stepAt = ({ fromMs, stepMs }: Steps, at: number): TimeRange => ({
+  fromMs: fromMs + at * stepMs,
+  toMs: fromMs + (at + 1) * stepMs,
+})
+
+/** A value holds for its whole step, and no longer. */
+export const pointsOf = (steps: Steps, values: LagSeries['points']): ChartPoint[] =>
+  [...values, null].flatMap((value, at) => {
+    const [{ fromMs, toMs }, y] = [stepAt(steps, at), value ?? Number.NaN]
+    return [fromMs, toMs - 1].map((x) => ({ x, y }))
+  })
+
+/** Leaves out the lag that was recorded under the provisional id of a replica, before it was known as a member. */
+export const seriesOf = ({ series, members }: ActivityReport): ActivitySeries | undefined =>
+  series && { ...series, lag: series.lag.filter(({ nodeId }) => members.some(({ id }) => id === nodeId)) }
+
+/** The members whose lag can share an axis: those with the unit of the first, or with seconds if any has them. */
+export function comparableLags({ lag }: ActivitySeries): readonly LagSeries[] {
+  const known = lag.filter(({ points }) => points.some((value) => value !== null))
+  const { unit } = known.find((each) => each.unit === 'seconds') ?? known[0] ?? {}
+  return known.filter((each) => each.unit === unit)
+}
+
+/** Each member's highest lag in a period, the highest first. A member that was not measured then is left out. */
+export function lagPeaks(series: ActivitySeries, period: TimeRange): (LagSeries & { readonly peak: number })[] {
+  const first = Math.max(0, Math.floor((period.fromMs - series.fromMs) / series.stepMs))
+  const end = Math.max(0, Math.ceil((period.toMs - series.fromMs) / series.stepMs))
+  return comparableLags(series)
+    .map((each) => ({ ...each, peak: Math.max(...each.points.slice(first, end).flatMap((value) => value ?? [])) }))
+    .filter(({ peak }) => peak > -Infinity)
+    .sort((one, other) => other.peak - one.peak)
+}

@@ -1,0 +1,78 @@
+/** The four charts of Activity, as the properties of a `TimeChart`. Their table is made of the same. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ActivitySeries } from '#contract/activity'
+import { lagText, latencyText, rateText, WAIT_LABELS } from '#contract/activity-fields'
+import { WAITS } from '#core/observation'
+import { useFormat, useTranslation } from '#renderer/composables'
+import type { ChartSeries } from '#renderer/composables/charts/points'
+import type { ScaleUnit } from '#renderer/composables/charts/scale'
+import { useMemberStyle } from '#renderer/composables/charts/useMemberStyle'
+import { comparableLags, lagPeaks, pointsOf, WAIT_COLOURS } from './model'
+
+export interface ActivityChart {
+  readonly label: string
+  /** Empty if nothing is known. */
+  readonly series: readonly ChartSeries[]
+  readonly unit: ScaleUnit
+  readonly ceilingAtLeast?: number
+  readonly formatValue: (value: number) => string
+}
+export type ActivityCharts = Readonly<Record<'writes' | 'latency' | 'lag' | 'sessions', ActivityChart>>
+
+/** Of the members that lag most. */
+const LAG_LINES_MAX = 7
+/** The jitter of a healthy replica must not fill the chart. */
+const LAG_CEILING_MIN = { seconds: 1, bytes: 1_024, entries: 10 } as const
+
+export function useCharts(clusterId: string, source: () => ActivitySeries, nameOf: (nodeId: string) => string) {
+  const { t } = useI18n()
+  const [format, translate, styleOf] = [useFormat(), useTranslation(), useMemberStyle(clusterId)]
+
+  return computed((): ActivityCharts => {
+    const series = source()
+    const single = (id: string, values: ActivitySeries['latencyMs']) => {
+      const label = t(`activity.${id}`)
+      const isKnown = values.some((value) => value !== null)
+      return {
+        label,
+        series: isKnown ? [{ id, label, colour: 'leader' as const, points: pointsOf(series, values) }] : [],
+      }
+    }
+    const highestIds = lagPeaks(series, series).map(({ nodeId }) => nodeId)
+    const lags = comparableLags(series).filter(({ nodeId }) => highestIds.indexOf(nodeId) < LAG_LINES_MAX)
+    const lagUnit = lags[0]?.unit ?? 'seconds'
+    return {
+      writes: { ...single('writes', series.writesPerSecond), unit: 'rate', formatValue: rateText },
+      latency: {
+        ...single('latency', series.latencyMs),
+        unit: 'ms',
+        formatValue: (ms) => translate(latencyText(ms, 'measured')),
+      },
+      lag: {
+        label: t('activity.lag'),
+        series: lags.map(({ nodeId, points }) => ({
+          id: nodeId,
+          label: nameOf(nodeId),
+          ...styleOf(nodeId),
+          points: pointsOf(series, points),
+        })),
+        unit: lagUnit,
+        ceilingAtLeast: LAG_CEILING_MIN[lagUnit],
+        // The axis has no room for the word "entries".
+        formatValue: (value) =>
+          lagUnit === 'entries' ? format.value.number(value) : translate(lagText(value, lagUnit)),
+      },
+      sessions: {
+        label: t('activity.sessions'),
+        series: WAITS.flatMap((id) => {
+          const values = series.active?.[id]
+          if (!values || (id !== 'cpu' && !values.some(Boolean))) return []
+          return { id, label: translate(WAIT_LABELS[id]), colour: WAIT_COLOURS[id], points: pointsOf(series, values) }
+        }),
+        unit: 'count',
+        formatValue: (value) => format.value.number(value, 1),
+      },
+    }
+  })
+}

@@ -1,0 +1,70 @@
+import { writeFileSync } from 'node:fs'
+import path from 'node:path'
+import pg from 'pg'
+import { MONITOR, PostgresCluster, program } from '../integration/engines/support/postgres'
+import { installed } from '../integration/engines/support/servers'
+import { expect, test } from './support'
+import { command } from './support/command'
+import { accessibilityOf, goTo, inBothThemes, openCluster } from './support/story'
+
+const PATIENT = { timeout: 60_000 }
+
+/** Repeats the statements until its connection ends. */
+async function repeat(db: PostgresCluster, application: string, ...statements: string[]): Promise<void> {
+  const client = new pg.Client(`postgres://app:app@${db.endpoint('p1')}/postgres?application_name=${application}`)
+  await client.on('error', () => undefined).connect()
+  void (async () => {
+    for (;;) for (const statement of statements) await client.query(statement)
+  })().catch(() => undefined)
+}
+
+test(
+  'a period of repeated locks is selected, and its card names the blocker',
+  { tag: '@variant' },
+  async ({ quorate }) => {
+    test.skip(!installed('postgresql', program('postgres')))
+    test.setTimeout(180_000)
+    const { page, dataDirectory } = quorate
+    const db = await PostgresCluster.start({ standbys: 1 })
+    try {
+      await db.sql('p1', `create role app login password 'app'; alter table notes owner to app`)
+      await repeat(db, 'shop-api', `insert into notes values ('hunter2')`, 'select pg_sleep(0.1)')
+      const password = path.join(dataDirectory, 'password')
+      writeFileSync(password, MONITOR.password, { mode: 0o600 })
+      const login = ['--user', MONITOR.user, '--password-file', password]
+      await command(quorate, 'cluster', 'attach', `postgres://${db.target().endpoints.join()}`, 'ledger', ...login)
+      await openCluster(page, 'ledger')
+      await goTo(page, 'Health')
+      const card = page.getByRole('region', { name: 'What differed' })
+      await expect(card.locator('[data-verdict]')).toHaveAttribute('data-verdict', 'usual', PATIENT)
+
+      await repeat(db, 'nightly-import', 'begin; lock table notes in share mode; select pg_sleep(2.5); commit')
+      await expect(card.locator('[data-verdict]')).toHaveAttribute('data-verdict', 'slow', PATIENT)
+      await db.sql('p1', `select pg_terminate_backend(pid) from pg_stat_activity where application_name ~ '^nightly'`)
+
+      const chart = page.getByRole('slider', { name: 'Active sessions' })
+      const { width = 0, height = 0 } = (await chart.boundingBox()) ?? {}
+      const at = (share: number) => ({ x: share * width, y: height / 2 })
+      await chart.dragTo(chart, { sourcePosition: at(0.6), targetPosition: at(0.99) })
+      await expect(page).toHaveURL(/health\?from=\d+&to=\d+$/)
+      await expect(card.getByRole('heading', { level: 2 })).toHaveText(/^[\d:]+ to [\d:]+$/)
+      await expect(card.locator('[data-finding="slow"]').first()).toContainText(/shop-api.*nightly-import/)
+      await expect(card.locator('code').first()).toContainText(/lock table notes/i)
+      await expect(page.getByRole('row', { name: /^shop-api/ })).toContainText('slowly')
+      await expect(page.getByRole('main')).not.toContainText('hunter2')
+      await inBothThemes(page, 'activity')
+      expect.soft((await accessibilityOf(page)).violations).toEqual([])
+
+      await card.getByRole('button', { name: 'Logs of this period' }).click()
+      await expect(page.getByRole('dialog')).toContainText('p1')
+      await page.keyboard.press('Escape')
+      await expect(page.getByRole('dialog')).toBeHidden()
+      await expect(page).toHaveURL(/from=/)
+      await page.keyboard.press('Escape')
+      await expect(page).toHaveURL(/health$/)
+      expect(quorate.complaints).toEqual([])
+    } finally {
+      await db.close()
+    }
+  },
+)
