@@ -1,4 +1,5 @@
 import type { MemberConnection } from '#console/engines/connection/member-connection'
+import { ACCESS_QUERIES } from '#console/engines/drivers/mysql-family/clients/access'
 import type { Client, MysqlError } from '#console/engines/drivers/mysql-family/connection'
 import { QUERIES } from '#console/engines/drivers/mysql-family/responses'
 import type { Deck, Playback } from '../deck'
@@ -44,6 +45,8 @@ export function mysql(deck: Deck, transport: MemberConnection, open: () => Wire)
         request: unbounded.replace(OF_ONE_SESSION, '?'),
         isLog: unbounded !== sql,
         decode: (text, playback) => decodeRows(sql, text, playback),
+        // Without the grants, the driver asks for no activity.
+        ifNeverSent: sql === ACCESS_QUERIES.grants ? [] : undefined,
         unavailable: () => {
           throw Object.assign(new Error('not recorded'), NOT_SUPPORTED)
         },

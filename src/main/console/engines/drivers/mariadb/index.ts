@@ -42,6 +42,9 @@ import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } f
 import { Waits, withHolders } from '../mysql-family/waits'
 import { createClientCounting } from '../mysql-family/client-counters'
 import { AccountLimits } from '../mysql-family/client-limits'
+import { laggingApplierState } from '../mysql-family/channels'
+import { ActivityReader, type ClientFacts } from '../mysql-family/clients/reader'
+import { parseGtidsOrEmpty } from './gtid'
 import { Dumps } from '../mysql-family/dumps'
 
 const MIN_VERSION = '10.5'
@@ -74,6 +77,7 @@ class MariadbSession implements Session {
   readonly #processes: ProcessList
   readonly #dumps: Dumps
   readonly #limits: AccountLimits
+  readonly #clients: ActivityReader
   #nodeReports: NodeReports = new Map()
   #nodesSeen = ''
   #client: Client | null = null
@@ -89,6 +93,7 @@ class MariadbSession implements Session {
     this.#processes = new ProcessList(this.#reads)
     this.#dumps = new Dumps(this.#reads, this.#processes)
     this.#limits = new AccountLimits('mariadb', this.#reads, this.#processes)
+    this.#clients = new ActivityReader('mariadb', this.#reads, connection.access)
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -204,6 +209,7 @@ class MariadbSession implements Session {
     const work = { running, commits, rowsChanged: rows.changed, rowsRead: rows.read }
     const waits = this.#waits.find({ server, atSeconds: clock.value, threads, work })
     return {
+      ...(galera?.wsrep_ready !== false && (await this.#readClients(server, sources, galera, running))),
       threads,
       rows,
       clients: this.#countClients({
@@ -211,12 +217,34 @@ class MariadbSession implements Session {
         commits: galera?.wsrep_local_commits ?? logged,
         rowsChanged: rows.changed,
         rowsOffered: server.handler_write,
+        ...(this.#clients.hasInitConnect && { initConnect: { ownQueries: this.#client?.queryCount ?? 0 } }),
       }),
       waiting: await withHolders(waits, (wait) => lockHolder(this.#reads, this.#processes, wait)),
       dump: await this.#dumps.find(sources),
       accountLimits: await this.#limits.read(server, waits.length === 0 && galera?.wsrep_ready !== false),
       busiestClient: isNearLimit(server) ? describeClient(await this.#processes.busiestClient()) : '',
     }
+  }
+
+  #readClients(
+    server: ReplicationStatus['server'],
+    sources: readonly ReplicationSource[],
+    galera: GaleraStatus | null,
+    running: number,
+  ): Promise<ClientFacts> {
+    const replicas = [...this.#reports].filter(
+      ([, each]) => each.sourceIds.includes(server.server_id) && each.server.rpl_semi_sync_slave_enabled,
+    )
+    const pausing = [...this.#nodeReports].filter(([, each]) => each.position.wsrep_flow_control_requested === 'true')
+    const hasQueue = galera !== null && galera.wsrep_local_recv_queue > 0n
+    return this.#clients.read({
+      server,
+      applied: parseGtidsOrEmpty(server.gtid_slave_pos).reduce((sum, { sequence }) => sum + Number(sequence), 0),
+      isIdle: running === 0,
+      commitWait: galera === null ? 'disk' : galera.wsrep_flow_control_active === 'true' ? 'standby' : 'other',
+      standbyIds: [...replicas, ...pausing].map(([id]) => id),
+      applierState: laggingApplierState(sources) ?? (hasQueue ? '' : undefined),
+    })
   }
 
   /** Returns null if the user lacks the privilege. */

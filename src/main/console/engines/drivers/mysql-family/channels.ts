@@ -109,3 +109,7 @@ export function pauseOf(
   })
   return statements.length === 0 ? {} : { pausedBy: [...new Set(statements)] }
 }
+
+/** Returns the state of an applier that is behind, other than by a configured delay. */
+export const laggingApplierState = (sources: readonly CommonSource[]): string | undefined =>
+  sources.find((each) => each.SQL_Delay === 0 && (each.Seconds_Behind_Master ?? 0) > 0)?.Slave_SQL_Running_State

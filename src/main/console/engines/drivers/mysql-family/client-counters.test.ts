@@ -14,5 +14,5 @@ test.for([
   const poll = (status: Partial<CommonStatus>) =>
     count({ server: { ...IDLE, ...status } as CommonStatus, commits: 0, rowsChanged: 0, rowsOffered: 0 })
   poll({})
-  expect(poll({ com_insert: 10, ...change }).failedWrites).toBe(failed)
+  expect(poll({ com_insert: 10, ...change }).suspectedWrites).toBe(failed)
 })

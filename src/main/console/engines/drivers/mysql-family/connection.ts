@@ -116,6 +116,14 @@ function classifyServerError(
         t`${endpoint} has offline_mode enabled, and accepts only administrators.`,
         t`Read the server’s error log. To leave offline mode, run SET GLOBAL offline_mode = OFF there.`,
       )
+    case 1184:
+      return connectionError(
+        'unreachable',
+        'unknown',
+        'auth',
+        t`${endpoint} has ended the session, because its init_connect statement fails.`,
+        t`Correct or clear init_connect as an administrator. It runs for the logins of applications too.`,
+      )
     case 1203:
     case 1226:
       return {

@@ -1,4 +1,4 @@
-import { prefixed, type EngineLogs } from '../../log-format'
+import { prefixed, type EngineLogs, type LogParser } from '../../log-format'
 
 /** How a client's text begins, and what follows it. The server neither escapes nor indents its line breaks. */
 const QUOTATIONS: readonly (readonly [begin: RegExp, end: RegExp])[] = [
@@ -10,9 +10,21 @@ const QUOTATIONS: readonly (readonly [begin: RegExp, end: RegExp])[] = [
   [/^(?:MariaDB|MySQL) thread id \d+, /, /(?!)/],
 ]
 
+/** Of a denied login or statement, or of a session that has broken off. */
+const USER =
+  /^(?:Access denied for user|\w+ command denied to user|Aborted connection \d+ to db: '[^']*' user:) '([^']*)'/
+
+export const withUser =
+  (parse: LogParser): LogParser =>
+  (text) => {
+    const entry = parse(text)
+    const user = USER.exec(entry?.message ?? '')?.[1]
+    return entry && user && user !== 'unauthenticated' ? { ...entry, fields: { ...entry.fields, user } } : entry
+  }
+
 export const LOGS: EngineLogs = {
   parsers: [
-    prefixed(/^(?:[\d-]{10}|\d{6})[ T]+\d\S+ (?:\d+ )?\[(?<level>\w+)\] /),
+    withUser(prefixed(/^(?:[\d-]{10}|\d{6})[ T]+\d\S+ (?:\d+ )?\[(?<level>\w+)\] /)),
     prefixed(/^\d{6} +[\d:]+ (?=\w+[-_]safe )/),
   ],
   quoting: 'backslash',

@@ -1,5 +1,5 @@
 /** Builds the facts of progress that MariaDB and MySQL have in common. Pure. */
-import type { ProgressFacts, ProgressReason, ReplicaFacts, StepFacts } from '#core/observation'
+import type { ClientCounters, ProgressFacts, ProgressReason, ReplicaFacts, StepFacts } from '#core/observation'
 import { isIoRunning } from './channels'
 import { inState, STATES } from './process-list'
 import type { CommonSource, CommonStatus } from './responses'
@@ -26,6 +26,14 @@ interface Writes {
 const isPassable = ({ engineId, threads, rates }: PollContext, { commits }: Writes): boolean =>
   engineId === 'mariadb' ? threads !== null : commits === undefined && (rates['mysql.rows-changed'] ?? 0) > 0
 
+/** A server may be read-only while its replicas still follow it. */
+function clientCountersOf({ clients, rejected }: PollContext, leads: boolean): ClientCounters | undefined {
+  if (rejected === undefined) return leads ? clients : undefined
+  if (!leads || clients === undefined) return { writes: 0, errors: {}, ...rejected }
+  const total = (name: keyof typeof rejected): number => (clients[name] ?? 0) + rejected[name]
+  return { ...clients, failedWrites: total('failedWrites'), suspectedWrites: total('suspectedWrites') }
+}
+
 /** `writes` is null for a server that takes none. */
 export function progressOf(
   server: CommonStatus,
@@ -33,7 +41,8 @@ export function progressOf(
   writes: Writes | null,
   replica: ReplicaFacts,
 ): ProgressFacts {
-  const { waiting, failedWrites, clients, busiestClient, accountLimits = [] } = context
+  const { waiting, failedWrites, activity, busiestClient, accountLimits = [] } = context
+  const clients = clientCountersOf(context, writes !== null)
   const total = server.connection_errors_max_connections
   const detail = ['max_connections', busiestClient].filter(Boolean).join('; ')
   return {
@@ -43,7 +52,8 @@ export function progressOf(
     ...(total !== undefined && { rejectedConnections: { total, reason: { detail } } }),
     ...(writes?.commits !== undefined && { commits: writes.commits }),
     ...(writes && failedWrites && { failedWrites }),
-    ...(writes && clients && { clients }),
+    ...(clients && { clients }),
+    ...(activity && { activity }),
     waiting: !writes
       ? []
       : writes.heldBy

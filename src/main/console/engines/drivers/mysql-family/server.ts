@@ -12,6 +12,7 @@ import type { Text } from '#core/base'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { clockOffsetMs, buildObservation, type Timed, startedAt } from '../../polling/observation-builders'
+import type { ClientFacts } from './clients/reader'
 import type { EngineId } from './dialect'
 import type { Threads } from './process-list'
 import type { CommonStatus } from './responses'
@@ -19,7 +20,7 @@ import type { CommonStatus } from './responses'
 export type Metrics = Readonly<Record<EngineMetricName, number>>
 
 /** What the threads and counters of a server show of its work. */
-export interface Evidence {
+export interface Evidence extends ClientFacts {
   /** Those that serve a replica, wait for a lock or have been busy for seconds; null if they are not visible. */
   readonly threads: readonly Threads[] | null
   /** Counters of its work on data. */

@@ -9,7 +9,7 @@ import { STATES, threadsSchema, threadsSql, type Threads } from '../mysql-family
 import { FIELDS, rows } from '../mysql-family/responses'
 import { describeClient, isNearLimit, type Evidence } from '../mysql-family/server'
 import { diskFullReason, Waits, withHolders } from '../mysql-family/waits'
-import { createClientCounting } from '../mysql-family/client-counters'
+import { createClientCounting, type ClientSample } from '../mysql-family/client-counters'
 import { AccountLimits } from '../mysql-family/client-limits'
 import type { Channel, Status } from './responses'
 import { RowCounts } from './row-counts'
@@ -72,7 +72,12 @@ export class EvidenceReader {
   }
 
   /** `replicaCount` is that of its known replicas, each of which has a running thread. */
-  async read({ server, executed, channels }: Status, atSeconds: number, replicaCount: number): Promise<Evidence> {
+  async read(
+    { server, executed, channels }: Status,
+    atSeconds: number,
+    replicaCount: number,
+    logins: Pick<ClientSample, 'initConnect'>,
+  ): Promise<Evidence> {
     // Without the Performance Schema, its tables are readable and empty.
     const isOn = server.performance_schema
     // A group's new primary holds queries of InnoDB's tables until it has applied its backlog.
@@ -110,6 +115,7 @@ export class EvidenceReader {
         server,
         commits: commits === undefined ? undefined : Number(commits),
         rowsChanged: changed,
+        ...logins,
         ...(failures && { raised: await this.#raisedErrors() }),
       }),
       waiting: server.read_only ? [] : await this.#explain(waits, threads ?? []),

@@ -1,6 +1,6 @@
 import * as v from 'valibot'
 import { prefixed, type EngineLogs } from '../../log-format'
-import { LOGS as MARIADB } from '../mysql-family/logs'
+import { LOGS as MARIADB, withUser } from '../mysql-family/logs'
 import type { SqlControl } from '../mysql-family/operations/control'
 
 const ROWS_MAX = 2_000
@@ -9,7 +9,7 @@ const rowsSchema = v.array(v.object({ seconds: v.string(), line: v.string() }))
 export const LOGS: EngineLogs<SqlControl> = {
   ...MARIADB,
   parsers: [
-    prefixed(/^(?:[\d-]{10}T\S+ \d+ )?\[(?<level>\w+)\] \[(?<code>MY-\d+)?\] \[(?<subsystem>\w*)\] /),
+    withUser(prefixed(/^(?:[\d-]{10}T\S+ \d+ )?\[(?<level>\w+)\] \[(?<code>MY-\d+)?\] \[(?<subsystem>\w*)\] /)),
     ...MARIADB.parsers,
   ],
   // Entries with a code have their line breaks replaced.

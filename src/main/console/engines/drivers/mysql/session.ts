@@ -10,6 +10,8 @@ import { timed } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
 import type { Session } from '../../polling/session'
 import { ActivityTracker } from '../mysql-family/activity'
+import { laggingApplierState } from '../mysql-family/channels'
+import { ActivityReader, type ClientFacts } from '../mysql-family/clients/reader'
 import { openClient, probeLogin, type Client as OpenClient } from '../mysql-family/connection'
 import { otherServerError } from '../mysql-family/dialect'
 import { ManagerMarks } from '../mysql-family/managers'
@@ -20,6 +22,7 @@ import { isVersionAtLeast } from '../../versions'
 import { DIALECT } from './dialect'
 import { EvidenceReader } from './evidence'
 import { buildGroupResponse, isInView } from './group'
+import { countOf } from './gtid'
 import { buildReplicationResponse, OUTSIDE_GROUPS } from './replication'
 import { readChannels, readExecuted, readOptional } from './reads'
 import {
@@ -31,7 +34,7 @@ import {
   serverSchema,
   valuesOf,
 } from './responses'
-import type { ServerStatus, Status } from './responses'
+import type { GroupRow, ServerStatus, Status } from './responses'
 import type { ServerReports } from './server'
 import { SPEC } from './spec'
 
@@ -48,6 +51,7 @@ export class MysqlSession implements Session {
   readonly #marks = new ManagerMarks()
   readonly #reads: OptionalReads
   readonly #evidence: EvidenceReader
+  readonly #clients: ActivityReader
   #client: Client | null = null
   #reports: ServerReports = new Map()
   /** What the last response was derived from, of the other servers' reports. */
@@ -58,6 +62,7 @@ export class MysqlSession implements Session {
     this.#connection = connection
     this.#reads = new OptionalReads(connection.requests, async (sql) => this.#client?.query(sql))
     this.#evidence = new EvidenceReader(this.#reads)
+    this.#clients = new ActivityReader('mysql', this.#reads, connection.access)
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -76,10 +81,13 @@ export class MysqlSession implements Session {
     const status: Status = { server, executed, channels }
     const group = server.group_replication_group_name === '' ? null : await this.#readGroup(query)
     const followers = [...this.#reports.values()].filter(({ sourceIds }) => sourceIds.includes(server.server_uuid))
-    const evidence = await this.#evidence.read(status, clock.value, followers.length)
+    const evidence = await this.#evidence.read(status, clock.value, followers.length, {
+      ...(this.#clients.hasInitConnect && { initConnect: { ownQueries: client.queryCount } }),
+    })
     const own = group?.find(({ MEMBER_ID }) => MEMBER_ID === server.server_uuid)
     const context: PollContext = {
       ...evidence,
+      ...(await this.#readClients(status, group ?? [])),
       engineId: 'mysql',
       endpoint: this.#connection.endpoint,
       known,
@@ -140,6 +148,23 @@ export class MysqlSession implements Session {
       .map((each) => each && [each.isPrimary, each.sourceIds, each.gap?.reason, each.view?.number].join())
       .join(' ')
     return known.length > 1 && this.#basis !== before
+  }
+
+  #readClients({ server, executed, channels }: Status, group: readonly GroupRow[]): Promise<ClientFacts> {
+    const own = group.find(({ MEMBER_ID }) => MEMBER_ID === server.server_uuid)
+    const hasQueue = (own?.queued ?? 0) > 0
+    const isTakingOver = own?.MEMBER_ROLE === 'PRIMARY' && server.read_only
+    const replicas = [...this.#reports].filter(
+      ([, each]) => each.sourceIds.includes(server.server_uuid) && each.server.rpl_semi_sync_replica_enabled,
+    )
+    return this.#clients.read({
+      server,
+      applied: Number(countOf(executed)),
+      mayHoldQueries: hasQueue || isTakingOver || group.some(({ MEMBER_STATE }) => MEMBER_STATE === 'UNREACHABLE'),
+      commitWait: own === undefined ? 'disk' : 'other',
+      standbyIds: replicas.map(([id]) => id),
+      applierState: laggingApplierState(channels) ?? (hasQueue ? '' : undefined),
+    })
   }
 
   async #readServer(client: Client): Promise<ServerStatus> {

@@ -1,0 +1,125 @@
+/** Reads who works on a server, as far as the login's grants reach. */
+import type { ActivitySample, Wait, Work } from '#core/observation'
+import type { ConnectionConfig } from '../../../engine'
+import { sideIntervalMs } from '../../../polling/side-requests'
+import type { EngineId } from '../dialect'
+import type { OptionalReads } from '../optional-reads'
+import type { CommonStatus } from '../responses'
+import { lacksOf, readAccess, type Access } from './access'
+import { lockWaitsOf, type Sources } from './locks'
+import { applyingOf, AWAITS_STANDBY, clientsOf, isSlowWrite, type Sessions } from './samples'
+import { activeSchema, activeSql, appliersSchema, appliersSql, censusSchema, censusSql } from './session-queries'
+import { sessionListOf, type CensusRow } from './session-queries'
+import { INTERVALS_MS, Tallies, type Rejections } from './tallies'
+
+const ACCESS_INTERVAL_MS = 9_500
+const PROGRAMS_MAX = 1_000
+
+/** What the rest of the poll has found. */
+export interface Polled {
+  readonly server: CommonStatus
+  /** The number of transactions that it has replicated. */
+  readonly applied: number
+  /** The counters show that no statement of a client runs, so the sessions need not be listed. */
+  readonly isIdle?: boolean
+  /** A query of anything but status and the Performance Schema might wait for replication. */
+  readonly mayHoldQueries?: boolean
+  /** A cluster's commit waits for its peers as well as for the disk, and its state does not tell for which. */
+  readonly commitWait: Wait
+  /** The members whose acknowledgements a commit needs, slowest first. */
+  readonly standbyIds: readonly string[]
+  /** Set while replication is behind: the applier's state, if its status has one. */
+  readonly applierState: string | undefined
+}
+
+export interface ClientFacts {
+  readonly activity?: ActivitySample
+  /** The writes that the server has rejected while it was read-only. */
+  readonly rejected?: Rejections
+}
+
+export class ActivityReader {
+  readonly #engineId: EngineId
+  readonly #reads: OptionalReads
+  readonly #config: ConnectionConfig
+  readonly #tallies: Tallies
+  /** By user: its only program, or else ''. */
+  readonly #programs = new Map<string, string>()
+  readonly #atMs = { access: -Infinity, census: -Infinity }
+  #access: Access | null = null
+  #census: readonly CensusRow[] = []
+
+  constructor(engineId: EngineId, reads: OptionalReads, config: ConnectionConfig) {
+    this.#engineId = engineId
+    this.#reads = reads
+    this.#config = config
+    this.#tallies = new Tallies(reads)
+  }
+
+  get hasInitConnect(): boolean {
+    return this.#access?.hasInitConnect ?? false
+  }
+
+  async read(polled: Polled): Promise<ClientFacts> {
+    const { server, applied, applierState, standbyIds } = polled
+    if (!polled.mayHoldQueries && this.#isDue('access', ACCESS_INTERVAL_MS))
+      this.#access = (await readAccess(this.#engineId, this.#reads, this.#access)) ?? this.#access
+    const access = this.#access
+    if (access === null) return {}
+    const ownUser = this.#config.auth?.user ?? ''
+    const paced = (usualMs: number): number => sideIntervalMs(this.#config, usualMs)
+    const tally = await this.#tallies.read(access, { isReadOnly: server.read_only, applied, ownUser, paced })
+    const list = sessionListOf(access)
+    const sources = list && { reads: this.#reads, access, list }
+    const sessions = sources && (await this.#readSessions(sources, polled))
+    const users = (tally.users ?? []).map((each) => ({ ...each, application: this.#programs.get(each.user) ?? '' }))
+    const clients = sessions && clientsOf(sessions, users, ownUser)
+    const timed = list?.isCoarse === false ? undefined : tally.standbyWaits
+    const awaitsStandbys = timed !== undefined || clients?.some(({ active }) => active?.standby)
+    const applying = applierState === undefined ? {} : await this.#readApplier(sources, server, applierState)
+    return {
+      activity: {
+        ...(clients && { clients }),
+        ...(timed && { timed }),
+        ...(awaitsStandbys && { standbyIds }),
+        ...(Object.keys(applying).length > 0 && { applying }),
+        lacks: lacksOf(access),
+      },
+      rejected: { ...this.#tallies.rejected },
+    }
+  }
+
+  #isDue(part: 'access' | 'census', usualMs: number): boolean {
+    if (performance.now() - this.#atMs[part] < sideIntervalMs(this.#config, usualMs)) return false
+    this.#atMs[part] = performance.now()
+    return true
+  }
+
+  /** Only the number of connections is kept from one poll to the next. What they do is never reported twice. */
+  async #readSessions(sources: Sources, { server, isIdle, commitWait }: Polled): Promise<Sessions | null> {
+    const { reads, list } = sources
+    const active = isIdle ? [] : await reads.read('active sessions', activeSchema, activeSql(list))
+    if (active === null) return null
+    if (this.#isDue('census', INTERVALS_MS.usual))
+      this.#census = (await reads.read('sessions by client', censusSchema, censusSql(list))) ?? this.#census
+    if (this.#programs.size > PROGRAMS_MAX) this.#programs.clear()
+    for (const { user, application } of [...this.#census, ...active])
+      this.#programs.set(user, (this.#programs.get(user) ?? application) === application ? application : '')
+    return {
+      census: this.#census,
+      active,
+      locks: await lockWaitsOf(sources, active.filter(isSlowWrite), server.innodb_row_lock_current_waits ?? 0),
+      // Only the first of a group commit shows that it waits for a replica.
+      commitWait: active.some(({ state }) => AWAITS_STANDBY.test(state)) ? 'standby' : commitWait,
+      isReadOnly: server.read_only,
+    }
+  }
+
+  async #readApplier(sources: Sources | null, server: CommonStatus, state: string): Promise<Work> {
+    const sql = sources && appliersSql(sources.list, sources.access)
+    const applier = sql === null ? undefined : (await this.#reads.read('appliers', appliersSchema, sql))?.[0]
+    if (sources === null || applier === undefined) return applyingOf({ state, statement: '', object: '' })
+    const locks = await lockWaitsOf(sources, [{ ...applier, sessions: 1 }], server.innodb_row_lock_current_waits ?? 0)
+    return { ...applyingOf(applier), ...locks.get(applier.id) }
+  }
+}
