@@ -319,6 +319,7 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 30_000,
     source: QUORATE_SOURCE,
     shows: ['replication'],
+    states: 'cause',
     step: reworded(
       STEPS.startConsumer,
       t`Read the subscriber’s log, and correct the error that it repeats. Waiting does not help.`,
