@@ -98,7 +98,7 @@ export interface ActivityReport {
   readonly members: readonly { readonly id: string; readonly name: string }[]
   readonly writesPerSecond: Compared
   readonly latencyMs: Compared & { readonly basis: Slowness['basis'] }
-  /** `usual` needs evidence of the writes' speed: the engine's own times, or polls of the sessions while writes flowed. */
+  /** `usual` needs evidence: the engine's own times, or polls of the sessions while writes flowed. */
   readonly verdict: 'slow' | 'usual' | 'no-writes' | 'unknown'
   /** The most telling first. */
   readonly findings: readonly ActivityFinding[]

@@ -68,6 +68,9 @@ it('shows a site to the users who are granted it, read-only and within their rol
   const logs = { clusterId, sinceMs: 0 }
   expect(await kim.page.call('logs.read', logs)).toMatchObject({ ok: true })
   expect(await eva.page.call('logs.read', logs)).toMatchObject({ error: { code: 'forbidden' } })
+  const activity = '/clusters/eu%2Forders/activity'
+  expect([await kim.http(activity), await eva.http(activity)]).toMatchObject([{ hasNames: true }, { hasNames: false }])
+  expect(JSON.parse((await lee.run('activity', 'eu/orders', 'n1', '--json')).stdout)).toMatchObject({ hasNames: false })
   // With an admin's token, the site would quote logs in it.
   expect(await eva.page.call('incidents.report', { incidentId: 'eu~i', language: 'en' })).toMatchObject({
     error: { code: 'forbidden' },
@@ -85,7 +88,7 @@ it('shows a site to the users who are granted it, read-only and within their rol
         if (namesSite) expect(result, name).toMatchObject({ error: { code: 'not-found' } })
         expect(toJson(result), name).not.toMatch(/payroll|other~|qrt_/)
       }
-    else if (['logs.read', 'sessions.read'].includes(name))
+    else if (['logs.read', 'sessions.read', 'activity.readNamed'].includes(name))
       for (const { page } of [lee, old, eva])
         expect(await page.call(name as never, input as never), name).toMatchObject({
           error: { message: expect.stringMatching(/cannot read the logs|no such site/) },

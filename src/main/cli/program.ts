@@ -41,6 +41,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       open: async () => (await import('./alerts/recordings')).openCommand(),
       recordings: async () => (await import('./alerts/recordings')).recordingsCommand(),
       report: async () => (await import('./report-command')).periodReportCommand(),
+      activity: async () => (await import('./activity-command')).activityCommand(),
       sessions: async () => (await import('./sessions-command')).sessionsCommand(),
       consumers: async () => (await import('./consumers-command')).consumersCommand(),
       logs: async () => (await import('./logs-command')).logsCommand(watcher),

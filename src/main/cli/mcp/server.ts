@@ -9,6 +9,7 @@ import { standardInput } from '../../terminal/input'
 import { callsOf } from '../context'
 import { abort, failureOf, must } from '../outcome'
 import { connectToRunning } from '../running-console'
+import { ACTIVITY_TOOL } from './activity'
 import { CLUSTER_TOOLS } from './clusters'
 import { EVIDENCE_TOOLS } from './evidence'
 import { INCIDENT_TOOLS } from './incidents'
@@ -66,7 +67,7 @@ function errorResultOf(error: unknown): CallToolResult {
 
 function createServer(options: Options): McpServer {
   const server = new McpServer({ name: 'quorate', version: options.version }, { instructions: INSTRUCTIONS })
-  for (const tool of [...INCIDENT_TOOLS, ...CLUSTER_TOOLS, ...EVIDENCE_TOOLS])
+  for (const tool of [...INCIDENT_TOOLS, ...CLUSTER_TOOLS, ACTIVITY_TOOL, ...EVIDENCE_TOOLS])
     server.registerTool(
       tool.name,
       { description: tool.description, inputSchema: advertised(tool), annotations: { readOnlyHint: true } },

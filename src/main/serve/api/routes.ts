@@ -1,6 +1,7 @@
 /** The table of the HTTP API. Routes only make contract calls, which the console validates, guards and audits. */
 import type { Access } from '#contract/define'
 import { consoleContract } from '#contract/console'
+import { ACTIVITY_ROUTE } from './activity'
 import { ALERT_ROUTES } from './alerts'
 import { BACKUP_ROUTES } from './backups'
 import { CLUSTER_ROUTES } from './clusters'
@@ -32,6 +33,7 @@ export const ROUTES: readonly Route[] = [
   ...MESH_ROUTES,
   ...FUNCTION_ROUTES,
   REPORT_ROUTE,
+  ACTIVITY_ROUTE,
   SESSIONS_ROUTE,
   SITES_ROUTE,
   DOCTOR_ROUTE,

@@ -1,6 +1,6 @@
 /**
- * Stores the buckets of activity in blocks of ten minutes. A block has a row for each flush, until it is sealed into one
- * row with a digest. Memory holds only the buckets that await a flush.
+ * Stores the buckets of activity in blocks of ten minutes. A block has a row for each flush, until it is sealed into
+ * one row with a digest. Memory holds only the buckets that await a flush.
  */
 import type { Span } from '#contract/availability'
 import type { ActivityBucket } from '#core/activity'

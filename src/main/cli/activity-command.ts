@@ -1,0 +1,137 @@
+/** `quorate activity`: whether writes were slow in a period, what they waited for, and who wrote. */
+import type { Command } from 'commander'
+import type { ActivityReport, ClientRow } from '#contract/activity'
+import {
+  activityFields,
+  ALSO_IN_PERIOD,
+  lagText,
+  latencyText,
+  rateText,
+  WAIT_LABELS,
+  writingText,
+  type WordedFinding,
+} from '#contract/activity-fields'
+import { english, oneLine } from '#core/base'
+import { WAITS } from '#core/observation'
+import { periodOf, publicActivity, readActivity, type ReadReport, type TypedPeriod } from '../public-json/activity'
+import { isFitted, paint } from '../terminal/screen'
+import { wrapped } from '../terminal/wrap'
+import { columnLines, tableLines } from './columns'
+import type { Context } from './context'
+import { defineCommand } from './define-command'
+import { EXIT } from './exit-codes'
+import { briefTime } from './local-time'
+import { must, printed, type Outcome } from './outcome'
+import { clockOf } from './running-console'
+
+/** In a terminal. */
+const ROWS_MAX = 20
+/** The fewest active sessions that one decimal shows. */
+const SESSIONS_MIN = 0.05
+
+const nameOf = ({ members }: ActivityReport, nodeId: string): string =>
+  members.find(({ id }) => id === nodeId)?.name ?? nodeId
+
+const findingLines = ({ text, statement }: WordedFinding, indent: string): string[] => [
+  ...wrapped(indent + oneLine(text.en), indent.length + 2),
+  ...(statement === undefined ? [] : wrapped(`${indent}  ${paint('faint', oneLine(statement))}`, indent.length + 2)),
+]
+
+function lagPeak(report: ActivityReport): string[] {
+  const peaks = (report.series?.lag ?? []).flatMap(({ points, ...series }) =>
+    points.flatMap((value) => (value === null ? [] : { ...series, value })),
+  )
+  const [peak] = peaks.sort((one, other) => other.value - one.value)
+  if (peak === undefined) return ['unknown']
+  return [english(lagText(peak.value, peak.unit)), peak.value > 0 ? `${nameOf(report, peak.nodeId)} at the peak` : '']
+}
+
+function figureLines(report: ActivityReport): string[] {
+  const { writesPerSecond: writes, latencyMs: latency, verdict } = report
+  const before = (value: number | null, format: (value: number) => string): string =>
+    value === null ? '' : `${format(value)} before`
+  const formatLatency = (ms: number): string => latencyText(ms, latency.basis).en
+  const withoutLatency = verdict === 'usual' ? 'too short for a poll to catch' : 'unknown'
+  return columnLines([
+    ['Client writes', writes.now === null ? 'unknown' : rateText(writes.now), before(writes.before, rateText)],
+    [
+      'Write latency',
+      latency.now === null ? withoutLatency : formatLatency(latency.now),
+      before(latency.before, formatLatency),
+    ],
+    ['Replication lag', ...lagPeak(report)],
+  ])
+}
+
+/** "21.3, mostly lock". */
+function sessionsText({ active }: ClientRow): string {
+  const total = WAITS.reduce((sum, wait) => sum + (active[wait] ?? 0), 0)
+  const main = WAITS.find((wait) => total >= SESSIONS_MIN && (active[wait] ?? 0) > total / 2)
+  return total.toFixed(1) + (main ? `, mostly ${WAIT_LABELS[main].en.toLowerCase()}` : '')
+}
+
+function clientLines(report: ActivityReport): string[] {
+  const clients = report.clients ?? []
+  const shown = isFitted() ? clients.slice(0, ROWS_MAX) : clients
+  const rows = shown.map((each) => [
+    each.application || (each.user ? '-' : '(others)'),
+    each.user || '-',
+    each.addresses.join(', ') || '-',
+    nameOf(report, each.nodeId),
+    sessionsText(each),
+    each.blocks > 0 ? String(each.blocks) : '-',
+    writingText(each, briefTime).en,
+  ])
+  const headings = ['APPLICATION', 'USER', 'FROM', 'MEMBER', 'ACTIVE SESSIONS', 'BLOCKS', 'WRITING']
+  const more = clients.length > shown.length ? [`… and ${clients.length - shown.length} more; --wide lists them`] : []
+  return rows.length === 0 ? [] : [...tableLines([headings, ...rows], ['FROM', 'BLOCKS']), ...more]
+}
+
+function formatActivity(cluster: string, { report, hasNames }: ReadReport): string {
+  const { title, lead, also, notes } = activityFields(report, briefTime)
+  const { fromMs, toMs } = report.period
+  const paragraphs = [
+    [
+      oneLine(`${cluster}, ${briefTime(fromMs)} to ${briefTime(toMs)}`),
+      paint('strong', title.en),
+      ...(lead ? findingLines(lead, '') : []),
+    ],
+    figureLines(report),
+    also.length === 0 ? [] : [`${ALSO_IN_PERIOD.en}:`, ...also.flatMap((each) => findingLines(each, '  '))],
+    clientLines(report),
+    [...notes.map(({ en }) => oneLine(en)), ...(hasNames ? [] : ['Only operators see clients and statements.'])],
+  ]
+  return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n')
+}
+
+async function showActivity(context: Context<TypedPeriod>, cluster: string, member?: string): Promise<Outcome> {
+  must(periodOf(context.flags, Date.now()))
+  const { clusterId, nameOf: clusterName } = await context.scope()
+  const period = must(periodOf(context.flags, (await clockOf((await context.connect()).client))()))
+  const query = { clusterId: clusterId ?? '', ...period, range: period, series: true }
+  const read = must(await readActivity(context.attempt, query, { member }))
+  const name = clusterName(clusterId) ?? cluster
+  return printed(formatActivity(name, read), EXIT.ok, publicActivity(name, read))
+}
+
+export const activityCommand = (): Command =>
+  defineCommand({
+    name: 'activity',
+    description: 'show whether writes were slow, what they waited for, and who wrote',
+    console: 'history',
+    run: showActivity,
+  })
+    .argument('<cluster>', 'name or id of the cluster')
+    .argument('[member]', 'id, name or address of a member; default: all')
+    .option('--since <time>', 'start time: 5m, 03:12 or "2030-01-31 13:00" (default: 15 minutes before the end)')
+    .option('--until <time>', 'end time (default: now)')
+    .addHelpText(
+      'after',
+      `
+The period is compared with the time before it. The exit code is 0 also if writes were slow.
+
+Examples:
+  $ quorate activity orders
+  $ quorate activity orders --since 10:42 --until 10:48
+  $ quorate activity orders pg2 --since 2h --json`,
+    )
