@@ -56,7 +56,13 @@ test('format 1 opens, counts nowhere, refuses every change, and outlasts a resta
     const code = codeOf(await client.call(name as never, input as never))
     if (code !== 'read-only' && code !== 'forbidden') answered.push(name)
   }
-  expect(answered.sort()).toEqual(['incidents.evidence', 'incidents.lostCommits', 'logs.read', 'sessions.read'])
+  expect(answered.sort()).toEqual([
+    'activity.readNamed',
+    'incidents.evidence',
+    'incidents.lostCommits',
+    'logs.read',
+    'sessions.read',
+  ])
 
   await service.stop()
   const { client: next } = await startConsole(service.dataDirectory)
@@ -67,13 +73,16 @@ test('format 1 opens, counts nowhere, refuses every change, and outlasts a resta
 
 test('on a server, each caller sees of a recording what their role allows', async () => {
   const { client, service } = await startConsole()
-  const { id: recordingId, clusterId, incidentId } = value(await open(client, FILE))
+  const { id: recordingId, clusterId, incidentId, fromMs, toMs } = value(await open(client, FILE))
+  const period = { clusterId, fromMs, toMs }
   async function outcomesFor(role: Role, clusters: string[] | null): Promise<string[]> {
     const [near, far] = channelPair()
     service.connect(far, { name: role, access: role === 'viewer' ? 'read' : 'operate', clusters, channel: 'remote' })
     const caller = clientOver(near)
     return [
       await caller.call('incidents.get', { incidentId }),
+      await caller.call('activity.read', period),
+      await caller.call('activity.readNamed', period),
       await caller.call('incidents.evidence', { incidentId }),
       await caller.call('logs.read', { clusterId, sinceMs: 0 }),
       await caller.call('recordings.close', { recordingId }),
@@ -82,9 +91,9 @@ test('on a server, each caller sees of a recording what their role allows', asyn
   const names = value(await client.call('recordings.list', {})).flatMap(({ clusters }) =>
     clusters.map(({ name }) => name),
   )
-  expect(await outcomesFor('viewer', null)).toEqual(['ok', 'forbidden', 'forbidden', 'forbidden'])
+  expect(await outcomesFor('viewer', null)).toEqual(['ok', 'ok', 'forbidden', 'forbidden', 'forbidden', 'forbidden'])
   expect(await outcomesFor('operator', names)).not.toContain('ok')
-  expect(await outcomesFor('operator', null)).toEqual(['ok', 'ok', 'ok', 'ok'])
+  expect(await outcomesFor('operator', null)).toEqual(Array(6).fill('ok'))
 })
 
 test('anonymized, its operation and lost writes keep no name or path', async () => {

@@ -17,6 +17,7 @@ import { incidentRecordSchema } from '../alerting/incidents/incident-record'
 import { NO_INCIDENT, type Incidents } from '../alerting/incidents/incidents'
 import type { History } from '../clusters/history'
 import { expectedAt, momentAt } from '../clusters/history/observation-reader'
+import { activityEntries } from './activity-entries'
 import type { Contents, Entry, RecordedCluster } from './format/entries'
 import { writeRecording } from './format/file'
 import { historyEntries, hullOf, inStores } from './history-entries'
@@ -150,6 +151,7 @@ export async function exportIncident(
     const parts: Iterable<Entry>[] = [
       [['contents', contents]],
       historyEntries(history, contents),
+      activityEntries(history, contents),
       runs
         .filter(({ startedAtMs, endedAtMs }) => startedAtMs <= toMs && (endedAtMs ?? toMs) >= fromMs)
         .map((run): Entry => ['operation', run]),

@@ -92,6 +92,8 @@ class Loader {
         return this.#last && this.#append(repeatAt(this.#last, value))
       case 'series':
         return this.#addSeries(value)
+      case 'activity':
+        return this.#addActivity(value)
       case 'event':
         return events.insert({ ...value, id: ++this.#events }, formatInEnglish)
       case 'alert':
@@ -149,6 +151,13 @@ class Loader {
       clusterId,
       stepsMs.map((stepMs, at) => ({ nodeId, metric, peerId, atMs: (atMs += stepMs), value: values[at] ?? NaN })),
     )
+  }
+
+  #addActivity({ clusterId, buckets }: EntryValues['activity']): void {
+    for (const bucket of buckets) this.#stores.activity.append(clusterId, bucket)
+    const onCommitted = this.#stores.activity.flush(clusterId)
+    onCommitted()
+    bound(this.#stores.fileBytes(), LIMITS.databaseBytesMax)
   }
 
   #addSamples(clusterId: string, samples: readonly Sample[]): void {

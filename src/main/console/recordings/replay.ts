@@ -12,6 +12,7 @@ import { groupHandlers } from '../clusters/group-handlers'
 import { historyHandlers } from '../clusters/history'
 import { expandAllGroups } from '../clusters/history/group-compaction'
 import { momentAt } from '../clusters/history/observation-reader'
+import { activityHandlers, activityReader } from '../diagnosis/activity/handlers'
 import { engineOf } from '../engines/driver-table'
 import { mapIds } from '../platform/routing/ids'
 import type { RecordedCluster } from './format/entries'
@@ -69,6 +70,16 @@ function pastHandlers(
       live: { whole: (clusterId) => present(ends.get(clusterId), 'each cluster has a last moment') },
       read: history.read,
     }),
+    ...activityHandlers(
+      activityReader({
+        read: history.read,
+        exists: (clusterId) => get(clusterId) !== null,
+        recent: () => [],
+        metrics: (clusterId) =>
+          engineOf({ engine: get(clusterId)?.kind ?? '' })?.metrics?.filter((each) => typeof each !== 'string') ?? [],
+        hosts: () => [],
+      }),
+    ),
     'health.at': ({ clusterId, atMs }) => ok(history.alerts.at(clusterId, atMs)),
   }
 }

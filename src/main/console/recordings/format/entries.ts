@@ -13,8 +13,10 @@ import type { Incident } from '#contract/incidents'
 import type { LostCommits } from '#contract/lost-writes'
 import type { Run } from '#contract/plans'
 import type { OpenRecording } from '#contract/recordings'
+import type { ActivityBucket } from '#core/activity'
 import type { ExpectedMember, NodeObservation } from '#core/observation'
 import { DEFAULT_THRESHOLDS, type Thresholds } from '#core/observe'
+import { bucketSchemaOf } from '../../clusters/history/activity-codec'
 import type { GroupOutline } from '../../clusters/history/group-compaction'
 import { ENGINES } from '../../engines/driver-table'
 import { treated } from './anonymize'
@@ -30,6 +32,7 @@ import {
   host,
   id,
   integer,
+  matching,
   name,
   number,
   severity,
@@ -66,6 +69,7 @@ export interface EntryValues {
   repeat: number
   /** `stepsMs` holds the first time, and then the distance of each to the one before. */
   series: SeriesKey & { readonly clusterId: string } & Readonly<Record<'stepsMs' | 'values', readonly number[]>>
+  activity: { readonly clusterId: string; readonly buckets: readonly ActivityBucket[] }
   event: Omit<RecordedEvent, 'id'>
   alert: { readonly atMs: number; readonly alert: AlertState }
   incident: { readonly atMs: number; readonly incident: Incident }
@@ -96,6 +100,9 @@ const cluster = fields({
   engineLimits: v.record(code, number),
 })
 
+/** The export has replaced the names of clients already. */
+const pseudonym = matching(/^(client-\d+)?$/)
+
 export const ENTRY_SCHEMAS: Readonly<Record<EntryKind, v.GenericSchema>> = {
   contents: fields({
     ...all(flag, 'isAnonymized', 'hasEvidence'),
@@ -113,6 +120,7 @@ export const ENTRY_SCHEMAS: Readonly<Record<EntryKind, v.GenericSchema>> = {
     { clusterId: id, nodeId: id, metric: code, stepsMs: v.array(time), values: v.array(number) },
     { peerId: name },
   ),
+  activity: fields({ clusterId: id, buckets: v.array(bucketSchemaOf(id, pseudonym)) }),
   event: fields({ atMs: time, clusterId: id, nodeId: v.nullable(id), kind: code, severity, sentence: message }),
   alert: fields({ atMs: time, alert }),
   incident: fields({ atMs: time, incident }),
