@@ -1,15 +1,18 @@
 /** What Activity shows of a real replica set, beside clients that time themselves. */
+import { setTimeout as delay } from 'node:timers/promises'
+import { Long, UUID } from 'bson'
 import { describe, expect, test } from 'vitest'
-import { runHere } from '../support/command-here'
+import { run } from '../support/quorate'
 import { APPLICATION, hasMongodb, MONITOR, ReplicaSet, ROOT } from './support/mongodb'
 import { expectSlowdown, keepWriting } from './support/timed-writer'
 import { watch } from './support/watched'
 
 const DOCUMENTS = 100_000
+const HOLD_MS = 800
 const LAYOUT = { members: [{}, { priority: 0, votes: 0 }] }
 
 describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
-  test('updates scan a collection, and then wait for a secondary', async () => {
+  test('updates scan a collection, then wait for a transaction, and then for a secondary', async () => {
     const set = await ReplicaSet.start(LAYOUT)
     const [primary = '', secondary = ''] = set.names
     const privileges = [{ resource: { cluster: true }, actions: ['inprog'] }]
@@ -17,7 +20,7 @@ describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
     const documents = Array.from({ length: DOCUMENTS }, (_, at) => ({ _id: at, code: `secret${at}` }))
     await set.ask(primary, { insert: 'orders', documents, writeConcern: { w: 2 } }, 'shop')
     const watched = await watch(set.target())
-    const shop = await set.connect(primary, APPLICATION)
+    const shop = await set.connect(primary, APPLICATION, 'orders')
     const write = { q: { _id: 1 } as object, writeConcern: { w: 1, wtimeout: 700 } }
     const latencySince = keepWriting(() => {
       const { q, writeConcern } = write
@@ -25,18 +28,33 @@ describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
     })
     const startMs = Date.now()
     const usual = await watched.untilActivity('a baseline', startMs, ({ observedMs }) => observedMs >= 30_000)
-    expect(usual).toMatchObject({ verdict: 'usual', lacks: [], clients: [{ user: APPLICATION.user }] })
+    expect(usual).toMatchObject({ verdict: 'usual', lacks: [], clients: [{ application: 'orders', connections: 1 }] })
 
     write.q = { $expr: { $regexMatch: { input: '$code', regex: `^secret${DOCUMENTS - 1}$` } } }
     const password = set.servers.file('password', MONITOR.password)
-    await runHere('diagnose', `mongodb://${primary}`, '--user', MONITOR.user, '--password-file', password)
+    const diagnosed = await run('diagnose', `mongodb://${primary}`, '--user', MONITOR.user, '--password-file', password)
+    expect(diagnosed.stdout).toContain(primary)
     const scan = await expectSlowdown(watched, latencySince, 'own')
-    expect(scan).toMatchObject({ client: { user: APPLICATION.user }, table: 'shop.orders', plan: 'COLLSCAN' })
+    expect(scan).toMatchObject({ client: { application: 'orders' }, table: 'shop.orders', plan: 'COLLSCAN' })
     expect(scan.statement).toMatch(/regexMatch(?!.*secret)/)
     expect(await watched.firedSince(startMs)).not.toContainEqual(expect.stringMatching(/^client-/))
 
+    const batch = await set.connect(primary, APPLICATION, 'batch')
+    const [lsid, turn] = [{ id: new UUID() }, { number: 0, isHolding: true }]
+    write.q = { _id: 1 }
+    keepWriting(async () => {
+      if (!turn.isHolding) return
+      const transaction = { lsid, txnNumber: Long.fromNumber((turn.number += 1)), autocommit: false }
+      const updates = [{ q: { _id: 1 }, u: { $inc: { n: 1 } } }]
+      await batch.command({ update: 'orders', updates, ...transaction, startTransaction: true }, 'shop')
+      await delay(HOLD_MS)
+      await batch.command({ commitTransaction: 1, ...transaction })
+    }, 30)
+    expect(await expectSlowdown(watched, latencySince, 'lock')).toMatchObject({ blocker: { application: 'batch' } })
+    turn.isHolding = false
+
     await set.ask(secondary, { fsync: 1, lock: true }, 'admin', ROOT)
-    Object.assign(write, { q: { _id: 1 }, writeConcern: { w: 2, wtimeout: 700 } })
+    Object.assign(write, { writeConcern: { w: 2, wtimeout: 700 } })
     expect((await expectSlowdown(watched, latencySince, 'standby')).standbyIds).toHaveLength(1)
   })
 

@@ -118,8 +118,14 @@ export class ReplicaSet {
   }
 
   /** The connection ends with its server. */
-  async connect(name: string, auth: Login | null): Promise<Client> {
+  async connect(name: string, auth: Login | null, application?: string): Promise<Client> {
     const client = this.#open(name, auth)
+    const metadata = {
+      application: { name: application },
+      driver: { name: 'test', version: '1' },
+      os: { type: 'test' },
+    }
+    if (application !== undefined) await client.command({ hello: 1, client: metadata })
     await logIn(client)
     return client
   }

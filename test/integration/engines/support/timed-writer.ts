@@ -37,7 +37,6 @@ export async function expectSlowdown(
   const isSought = (each: ActivityFinding): each is Slow => each.kind === 'slow' && each.holdup === holdup
   const { findings } = await watched.untilActivity('slow writes', fromMs, (each) => each.findings.some(isSought))
   const finding = findings.find(isSought)!
-  console.log('DBG', latencySince(fromMs), JSON.stringify(findings))
   expect(Math.abs(Math.log2(finding.latencyMs / latencySince(fromMs)))).toBeLessThan(1)
   return finding
 }

@@ -59,7 +59,7 @@ const WRITE = {
   command: onlyIf({ $gte: [AGE_MS, ACTIVITY_LIMITS.slowWriteMs] }, '$command'),
 }
 
-const pipelineFor = (ownUser: string | undefined): Document[] => [
+const pipelineFor = (ownUser: string): Document[] => [
   { $currentOp: { allUsers: true, idleConnections: true, idleSessions: true, truncateOps: true } },
   {
     $match: {
@@ -70,14 +70,18 @@ const pipelineFor = (ownUser: string | undefined): Document[] => [
       // Unlike an application's driver, Quorate sends no metadata.
       $or: [
         { clientMetadata: { $exists: true } },
-        { 'effectiveUsers.user': ownUser === undefined ? { $exists: true } : { $ne: ownUser } },
+        { 'effectiveUsers.user': { $exists: true, $ne: ownUser } },
         { $expr: IS_WRITE },
       ],
     },
   },
   {
     $project: {
-      client: { application: '$appName', user: { $arrayElemAt: ['$effectiveUsers.user', 0] } },
+      // An idle connection may show no user, which would split an application in two.
+      client: {
+        application: '$appName',
+        user: onlyIf({ $not: '$appName' }, { $arrayElemAt: ['$effectiveUsers.user', 0] }),
+      },
       host: { $regexFind: { input: '$client', regex: '^.+(?=:)' } },
       wait: WAIT,
       write: onlyIf(IS_WRITE, WRITE),
@@ -167,7 +171,7 @@ function writeOf(write: Write, groups: readonly Group[]): WriteInProgress {
 }
 
 export async function readClients(client: Client): Promise<ClientSample[]> {
-  const pipeline = pipelineFor(client.connection.access.auth?.user)
+  const pipeline = pipelineFor(client.connection.access.auth?.user ?? '')
   const groups = await aggregate(client, pipeline, groupSchema, CLIENTS_COMMENT)
   return busiestClients(
     groups.map(({ _id, hosts, connections, writers, active, writes }) => ({
