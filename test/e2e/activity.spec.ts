@@ -5,7 +5,8 @@ import { MONITOR, PostgresCluster, program } from '../integration/engines/suppor
 import { installed } from '../integration/engines/support/servers'
 import { expect, test } from './support'
 import { command } from './support/command'
-import { accessibilityOf, goTo, inBothThemes, openCluster } from './support/story'
+import { withLedger } from './support/ledger'
+import { accessibilityOf, goTo, inBothThemes, openCluster, operate } from './support/story'
 
 const PATIENT = { timeout: 60_000 }
 
@@ -68,3 +69,44 @@ test(
     }
   },
 )
+
+test('the result of a switchover names the client that was left behind', { tag: '@variant' }, async ({ quorate }) => {
+  test.skip(!installed('postgresql', program('postgres')))
+  test.setTimeout(180_000)
+  const { page } = quorate
+  await withLedger(quorate, 'p1', async (db) => {
+    await db.sql('p1', `create role app login password 'app'; alter table notes owner to app`)
+    const pool = new pg.Pool({
+      connectionString: `postgres://app:app@${db.endpoint('p1')}/postgres?application_name=shop-api`,
+    })
+    const connect = (): Promise<pg.PoolClient | null> => pool.connect().catch(() => null)
+    pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined))
+    // Released without an error, so that a rejected write does not end the connection.
+    const writer = setInterval(
+      () =>
+        void connect().then((client) =>
+          client
+            ?.query(`insert into notes values ('a')`)
+            .catch(String)
+            .finally(() => client.release()),
+        ),
+      200,
+    )
+    try {
+      await goTo(page, 'Health')
+      await expect(page.getByRole('row', { name: /^shop-api/ })).toBeVisible(PATIENT)
+      await operate(page, 'Switch over')
+      const dialog = page.getByRole('dialog')
+      await dialog.getByRole('button', { name: 'Apply' }).click()
+      await expect(dialog.locator('[data-finding="follow"]')).toContainText(/shop-api.*former leader p1/, PATIENT)
+      await inBothThemes(page, 'activity-of-switchover')
+      await dialog.getByRole('link', { name: 'Show in Health' }).click()
+      await expect(dialog).toBeHidden()
+      await expect(page).toHaveURL(/health\?from=\d+&to=\d+$/)
+      await expect(page.locator('[data-finding="follow"]')).toContainText('shop-api')
+    } finally {
+      clearInterval(writer)
+      await pool.end()
+    }
+  })
+})

@@ -3,7 +3,7 @@ export default {
     title: 'Activity',
     related: 'What clients did',
     leftBehind: 'Not all followed',
-    open: 'Show in Activity',
+    open: 'Show in Health',
     toolbar: 'Activity options',
     member: 'Member',
     allMembers: 'All members',
@@ -20,6 +20,7 @@ export default {
     time: 'Time',
     steps: 'Activity over time',
     before: '{value} before',
+    under: 'under {value}',
     peak: '{name} at the peak',
     sources: {
       writes: 'Writes per second, as the engine counts them.',

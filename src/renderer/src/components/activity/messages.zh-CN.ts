@@ -6,7 +6,7 @@ export default {
     title: '活动',
     related: '客户端的情况',
     leftBehind: '未全部跟随',
-    open: '在“活动”中查看',
+    open: '在“健康”中查看',
     toolbar: '活动选项',
     member: '成员',
     allMembers: '全部成员',
@@ -22,7 +22,8 @@ export default {
     byWait: '按等待类型',
     time: '时间',
     steps: '各时段的活动',
-    before: '此前为 {value}',
+    before: '此前：{value}',
+    under: '不到 {value}',
     peak: '{name} 的峰值',
     sources: {
       writes: '引擎统计的每秒写入数。',

@@ -114,6 +114,7 @@ describe('Activity', () => {
     const { page, period } = await show({})
     expect(period()).toMatchObject({ fromMs: NOW_MS - 60_000, toMs: NOW_MS })
     expect(page.get('[data-figure=writes] .figure').text()).toMatch(/^96\/s.*410\/s/)
+    expect(page.get('[data-figure=latency] .figure').text()).toMatch(/240 ms.*20 ms/)
     expect(page.get('[data-figure=lag] .figure').text()).toMatch(/^38 s.*n3.*50 s/)
     expect(page.get('[data-finding=slow]').text()).toMatch(/shop-api.*nightly-import.*LOCK t/s)
     expect(page.get('tbody th').text()).toBe('shop-api')

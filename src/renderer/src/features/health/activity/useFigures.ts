@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { ActivityReport } from '#contract/activity'
 import { lagText, latencyText, rateText } from '#contract/activity-fields'
 import type { Text } from '#core/base'
+import { ACTIVITY_LIMITS } from '#core/observation'
 import { useTranslation } from '#renderer/composables'
 import { lagPeaks, seriesOf } from './model'
 
@@ -27,10 +28,12 @@ export function useFigures(report: () => ActivityReport, nameOf: (nodeId: string
   function latencyOf({ latencyMs: { now, before: earlier, basis }, observedMs, verdict }: ActivityReport) {
     const reason = { 'no-writes': 'idle', usual: 'uncaught', slow: 'latency', unknown: 'latency' }[verdict]
     if (now === null) return unknown(observedMs === 0 ? 'unrecorded' : reason)
-    return {
-      value: translate(latencyText(now, basis)),
-      note: earlier === null ? '' : before(latencyText(earlier, basis)),
-    }
+    // Smaller estimates are noise, and two of them would suggest a change.
+    const textOf = (ms: number): string =>
+      basis === 'sampled' && ms < ACTIVITY_LIMITS.slowWriteMs
+        ? t('activity.under', { value: translate(latencyText(ACTIVITY_LIMITS.slowWriteMs, 'measured')) })
+        : translate(latencyText(ms, basis))
+    return { value: textOf(now), note: earlier === null ? '' : before(textOf(earlier)) }
   }
   function lagOf(read: ActivityReport) {
     const series = seriesOf(read)
