@@ -1,4 +1,5 @@
 /** Finds the stretches of slow writes in a period of any length, which its mean would hide. */
+import type { ClientName } from '../observation'
 import { BUCKET_MS, type ActivityBucket } from './bucket'
 import { clientKey } from './names'
 import { median } from './numbers'
@@ -9,6 +10,8 @@ const WINDOW_MS = 3 * BUCKET_MS
 const BASELINE_BUCKETS = 60
 /** Slow windows that are closer than this are one slowdown. */
 const PAUSE_MS_MAX = 60_000
+/** Of a period's buckets. */
+const REGULAR_SHARE = 0.1
 
 export interface Slowdown extends Omit<Slowness, 'bucketsMs'> {
   readonly fromMs: number
@@ -67,12 +70,22 @@ export function joinedSlowdowns(parts: readonly Slowdown[]): Slowdown[] {
 const ofWriters = (buckets: readonly ActivityBucket[]): ActivityBucket[] =>
   buckets.filter(({ takesWrites }) => takesWrites).sort((one, other) => one.fromMs - other.fromMs)
 
+/** Each client costs a pass over the buckets, and one that is seldom seen cannot have been slow throughout. */
+function withRegulars(buckets: readonly ActivityBucket[]): ActivityBucket[] {
+  const counts = new Map<string, number>()
+  for (const key of buckets.flatMap(({ clients }) => clients.map(clientKey)))
+    counts.set(key, (counts.get(key) ?? 0) + 1)
+  const isRegular = (client: ClientName): boolean =>
+    (counts.get(clientKey(client)) ?? 0) >= REGULAR_SHARE * buckets.length
+  return buckets.map((bucket) => ({ ...bucket, clients: bucket.clients.filter(isRegular) }))
+}
+
 /** Both lists may hold the buckets of any members. */
 export function slowdownsIn(period: readonly ActivityBucket[], before: readonly ActivityBucket[]): Slowdown[] {
   const baseline: ActivityBucket[] = []
   slowWindows(ofWriters(before), baseline)
   // No window shows a slowdown that came on gradually.
-  const throughout = slowIn(ofWriters(period), baseline)
+  const throughout = period.some(mayBeSlow) ? slowIn(withRegulars(ofWriters(period)), baseline) : []
   const stretches = joinedSlowdowns(slowWindows(ofWriters(period), baseline))
   const known = new Set(stretches.map(keyOf))
   return [...stretches, ...throughout.filter((each) => !known.has(keyOf(each)))]
