@@ -2,7 +2,8 @@
  * The metrics history: size and speed of the codec, the whole path into the file, and a cold query. Rates and times are
  * of processor seconds.
  * Data: what this machine's kernel counts (/proc, read now, as node_exporter reads it), and a cluster under a varying
- * load. Options: --seconds 8 (how long /proc is read), --poll-ms 500 (of the cluster whose month is measured)
+ * load. Options: --seconds 8 (how long /proc is read), --poll-ms 500 (of the cluster whose month is measured),
+ * --activity (only a day of clients' activity)
  */
 import fs from 'node:fs'
 import os from 'node:os'
@@ -12,10 +13,15 @@ import { seededRandom } from '#core/base'
 import type { MetricName, Sample } from '#core/observe'
 import { decodeTimes, decodeValues, encodeTimes, encodeValues } from '#core/series'
 import { openHistory, type History } from '#console/clusters/history'
+import { activityDay } from './observe/activity-day'
 import { month } from './observe/history-month'
 
 const { values: options } = parseArgs({
-  options: { seconds: { type: 'string', default: '8' }, 'poll-ms': { type: 'string', default: '500' } },
+  options: {
+    seconds: { type: 'string', default: '8' },
+    'poll-ms': { type: 'string', default: '500' },
+    activity: { type: 'boolean' },
+  },
 })
 const CHUNK = 512
 const SCRAPE_MS = 15_000
@@ -216,32 +222,28 @@ function wholePath(folder: string, columns: readonly Column[]): Record<string, n
   }
 }
 
-async function main(): Promise<void> {
+async function metrics(folder: string): Promise<object> {
   say(`reading /proc for ${options.seconds} s`)
   const kernel = await kernelTrace()
   say(`${kernel.length} series of ${kernel[0]?.times.length ?? 0} samples`)
   const cluster = clusterTrace(20_000)
   codec(clusterTrace(2_000)) // warms the compiler up
+  const moving = kernel.filter(({ values }) => values.some((value) => value !== values[0]))
+  return {
+    kernelAll: codec(kernel),
+    kernelMoving: { series: moving.length, ...codec(moving) },
+    clusterMetrics: codec(cluster),
+    history: wholePath(folder, cluster),
+    month: await month(path.join(folder, 'month.db'), Number(options['poll-ms']), open),
+    budget: { samplesPerSecondIn: 500_000, bytesPerSample: 2, query24hours20seriesMs: 50, monthMegabytes: 100 },
+  }
+}
+
+async function main(): Promise<void> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-bench-'))
   try {
-    const moving = kernel.filter(({ values }) => values.some((value) => value !== values[0]))
-    const result = {
-      kernelAll: codec(kernel),
-      kernelMoving: { series: moving.length, ...codec(moving) },
-      clusterMetrics: codec(cluster),
-      history: wholePath(folder, cluster),
-      month: await month(path.join(folder, 'month.db'), Number(options['poll-ms']), open),
-    }
-    console.log(
-      JSON.stringify(
-        {
-          ...result,
-          budget: { samplesPerSecondIn: 500_000, bytesPerSample: 2, query24hours20seriesMs: 50, monthMegabytes: 100 },
-        },
-        null,
-        2,
-      ),
-    )
+    const ofMetrics = options.activity ? {} : await metrics(folder)
+    console.log(JSON.stringify({ ...ofMetrics, activity: activityDay(path.join(folder, 'activity'), open) }, null, 2))
   } finally {
     fs.rmSync(folder, { recursive: true, force: true })
   }
