@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Long, UUID } from 'bson'
 import { describe, expect, test } from 'vitest'
+import { BUCKET_MS } from '#core/activity'
 import { run } from '../support/quorate'
 import { APPLICATION, hasMongodb, MONITOR, ReplicaSet, ROOT } from './support/mongodb'
 import { expectSlowdown, keepWriting } from './support/timed-writer'
@@ -30,11 +31,13 @@ describe.skipIf(!hasMongodb())('the activity of MongoDB', () => {
     const usual = await watched.untilActivity('a baseline', startMs, ({ observedMs }) => observedMs >= 30_000)
     expect(usual).toMatchObject({ verdict: 'usual', lacks: [], clients: [{ application: 'orders', connections: 1 }] })
 
+    // No slow write may count as usual, so the period has the whole bucket in which they begin.
+    const scansFromMs = BUCKET_MS * Math.floor(Date.now() / BUCKET_MS)
     write.q = { $expr: { $regexMatch: { input: '$code', regex: `^secret${DOCUMENTS - 1}$` } } }
     const password = set.servers.file('password', MONITOR.password)
     const diagnosed = await run('diagnose', `mongodb://${primary}`, '--user', MONITOR.user, '--password-file', password)
     expect(diagnosed.stdout).toContain(primary)
-    const scan = await expectSlowdown(watched, latencySince, 'own')
+    const scan = await expectSlowdown(watched, latencySince, 'own', scansFromMs)
     expect(scan).toMatchObject({ client: { application: 'orders' }, table: 'shop.orders', plan: 'COLLSCAN' })
     expect(scan.statement).toMatch(/regexMatch(?!.*secret)/)
     expect(await watched.firedSince(startMs)).not.toContainEqual(expect.stringMatching(/^client-/))

@@ -31,11 +31,14 @@ export async function expectSlowdown(
   watched: Watched,
   latencySince: (sinceMs: number) => number,
   holdup: Slow['holdup'],
+  periodFromMs?: number,
 ): Promise<Slow> {
   const fromMs = BUCKET_MS * Math.ceil(Date.now() / BUCKET_MS)
   await watched.untilSeen('a whole bucket', () => Date.now() > fromMs + BUCKET_MS)
   const isSought = (each: ActivityFinding): each is Slow => each.kind === 'slow' && each.holdup === holdup
-  const { findings } = await watched.untilActivity('slow writes', fromMs, (each) => each.findings.some(isSought))
+  const { findings } = await watched.untilActivity('slow writes', periodFromMs ?? fromMs, (each) =>
+    each.findings.some(isSought),
+  )
   const finding = findings.find(isSought)!
   expect(Math.abs(Math.log2(finding.latencyMs / latencySince(fromMs)))).toBeLessThan(1)
   return finding
