@@ -47,3 +47,11 @@ test('a load that three polls caught is named before busier steady clients, with
     { table: 'orders', writers: [{ application: 'import' }, { application: 'a' }, { application: 'b' }] },
   ])
 })
+
+test('a time lag that began to rise before the period dates from the oldest write that is missing', () => {
+  const rising = samples((atMs) => Math.max(0, atMs / 1_000 - 30)).map((each) => ({
+    ...each,
+    unit: 'seconds' as const,
+  }))
+  expect(lagPeaksIn(rising, 60_000)).toMatchObject([{ atMs: 119_000, onsetMs: 30_000 }])
+})

@@ -8,7 +8,9 @@ import { sumOf } from './numbers'
 const PEAK_MIN = { bytes: 2 ** 20, seconds: 3, entries: 1_000 } as const
 /** A peak is this many times what the lag stayed below for most of the time before. */
 const USUAL = { factor: 2, share: 0.9 } as const
-/** The lag has begun once it is above this share of its peak. */
+/** The time before may hold the start of the rise, so the lag at rest is that of its lowest part. */
+const FLOOR_SHARE = 0.1
+/** The lag has begun once it has risen by this share of its peak. */
 const ONSET_SHARE = 0.1
 /** Where a transaction is sent only once it has committed, its writer is done before the lag begins. */
 const LEAD_MS = 5_000
@@ -32,13 +34,14 @@ export interface LagPeak extends Pick<LagSamples, 'nodeId' | 'unit'> {
 
 function peakOf({ nodeId, unit, points }: LagSamples, fromMs: number): LagPeak | undefined {
   const earlier = points.flatMap(({ atMs, value }) => (atMs < fromMs ? value : [])).sort((one, other) => one - other)
-  const usual = earlier[Math.floor(USUAL.share * (earlier.length - 1))] ?? 0
+  const below = (share: number): number => earlier[Math.floor(share * (earlier.length - 1))] ?? 0
+  const [usual, floor] = [below(USUAL.share), below(FLOOR_SHARE)]
   const [peak] = points.filter(({ atMs }) => atMs >= fromMs).sort((one, other) => other.value - one.value)
   if (peak === undefined || peak.value < Math.max(PEAK_MIN[unit], USUAL.factor * usual)) return undefined
-  const low = Math.max(usual, ONSET_SHARE * peak.value)
+  const low = floor + ONSET_SHARE * peak.value
   const onset = points.findLast(({ atMs, value }) => atMs < peak.atMs && value <= low) ?? points[0] ?? peak
   // A time lag itself tells when the oldest of the missing writes was made.
-  const madeAtMs = unit === 'seconds' ? peak.atMs - 1_000 * (peak.value - usual) : Infinity
+  const madeAtMs = unit === 'seconds' ? peak.atMs - 1_000 * (peak.value - floor) : Infinity
   return { nodeId, unit, ...peak, onsetMs: Math.min(onset.atMs, madeAtMs) }
 }
 
