@@ -284,7 +284,7 @@ export const STEPS = {
   },
   startConsumer: {
     code: 'start-consumer',
-    text: t`Restart the consumer of the replication slot on {name}.`,
+    text: t`Read the log of the slot’s consumer, and get it to consume from {name} again.`,
     opens: 'replication',
   },
   checkConsumers: {

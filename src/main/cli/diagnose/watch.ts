@@ -1,6 +1,7 @@
 /** Watches a cluster until its incidents have their evidence. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Incident } from '#contract/incidents'
+import { alertRuleAdvising } from '#console/engines/rule-records'
 import { incidentsBetween } from '../alerts/find-incident'
 import type { Calls } from '../context'
 
@@ -23,6 +24,9 @@ interface WatchOptions {
 const awaitsEvidence = ({ diagnosis, judgement }: Incident): boolean =>
   judgement.nextStep?.code === 'await-logs' || diagnosis?.unread.some(({ code }) => code === 'pending') === true
 
+/** A consumer that fails at each attempt seems absent, until several of its attempts have been seen. */
+const mayRetry = ({ advice }: Incident): boolean => alertRuleAdvising(advice)?.namesConsumer === true
+
 /** The watch outlasts `reading`. */
 async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>, { watchMs, progress }: WatchOptions) {
   const hastened = new Set<string>()
@@ -42,7 +46,7 @@ async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>,
     const open = await incidentsBetween(calls, clusterId, Date.now())
     const suspicion = await calls.call('incidents.suspicion', { clusterId })
     // Rejections and stalls become an issue only after a time that is longer than the default watch.
-    const isSuspect = open.length === 0 && Date.now() - (suspicion.atMs ?? 0) < SETTLED_AFTER_MS
+    const isSuspect = open.length === 0 ? Date.now() - (suspicion.atMs ?? 0) < SETTLED_AFTER_MS : open.every(mayRetry)
     const state = JSON.stringify([
       hastened.size,
       suspicion.isReading,

@@ -9,6 +9,7 @@ import { shows } from './faults'
 import { between, type Case, type Member } from './finding'
 import { isError, isOfClient, isOwn, type Line } from './lines'
 import type { PhasedLine } from './phases'
+import { isAboutConsumer } from './symptoms'
 import { NETWORK_KINDS, systemErrorOf } from './system-errors'
 
 /** A message that is new or surging. `line` is its first occurrence. */
@@ -27,6 +28,7 @@ const RECURRENCES_MIN = 3
 /** How engines call replication, its roles and its logs. */
 const REPLICATION =
   /\b(?:replica\w*|primary|master|slave|standby|leader|follower|upstream|sync source|wal|oplog|(?:bin|relay )log|raft)\b/i
+const HANG_UP = /reset by peer|broken pipe|unexpected EOF|connection to client lost/i
 
 /** A start that warns about its host, or about what may fail later, has not failed for that reason. */
 export const isStartupAdvice = ({ phase, message }: PhasedLine): boolean =>
@@ -136,6 +138,8 @@ function failsClients<Each extends Novel>(all: readonly Each[], member: Member, 
 function failsReplication(novel: Novel, incident: Case): boolean {
   const { line } = novel
   if (incident.isAboutMember || !recurs(novel, incident) || !complains(line)) return false
+  // A consumer that gives up breaks its connection, whatever its reason.
+  if (incident.codes.every(isAboutConsumer) && HANG_UP.test(line.message)) return false
   if (NETWORK_KINDS.some((kind) => kind === systemErrorOf(line)))
     return !shows(incident, 'down') && shows(incident, 'replication', 'network', 'leadership')
   return shows(incident, 'replication') && [line.message, ...errorFieldsOf(line)].some((text) => REPLICATION.test(text))

@@ -12,7 +12,7 @@ import {
   messageText,
   type LocalizedMessage,
 } from '#core/observe'
-import { isMisdirected } from '#console/diagnosis/causes/symptoms'
+import { isAboutConsumer, isMisdirected } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
@@ -87,6 +87,9 @@ function moreTellingThan(head: BaseIncidentRecord['head'], symptoms: readonly Sy
   const isOfWatchers = head.cause === 'quorum-lost' && symptoms.some(({ code }) => code === head.cause)
   if (head.cause === 'quorum-at-risk' || isOfWatchers) return symptoms.find(({ code }) => isEngineRule(code))
   const own = symptoms.filter(({ nodeIds }) => nodeIds.some((id) => head.nodeIds.includes(id)))
+  // A consumer that seemed absent may turn out to be stuck.
+  if (alertRuleAdvising(head.advice)?.namesConsumer && own.every(({ code }) => code !== head.cause))
+    return own.find(({ code }) => isAboutConsumer(code))
   if (head.family === 'member')
     return own.find(({ code, isStall }) => isStall || code === 'member-diverged') ?? own.find(disablesMember)
   // Without reports on links, a member that has left its groups for any reason seems cut off.
