@@ -174,7 +174,7 @@ export const RESOURCES = {
     ),
     what: described(text, 'The sentences of the card.'),
     activity: v.optional(
-      described(objects, 'Only for a single incident: the findings of activity, each with its `text`.'),
+      described(objects, 'The findings of activity, each with its `kind` and `text`. Omitted in lists.'),
     ),
     isRecovering: v.boolean(),
     isStartUnknown: v.optional(described(v.boolean(), 'The incident began before `sinceMs`, its first poll.')),
