@@ -6,11 +6,12 @@
  * - members: derives one cluster of `--members`.
  * - past: the longest pause while a past moment of `--partitions` is read, after `--warm-up` seconds.
  * - redis, etcd: `--real` real clusters beside Prometheus.
+ * - postgres-clients, redis-clients: `--real` real clusters with six clients each, whose activity is recorded.
  * - viewers: the CPU time of `quorate serve` with 20 viewers, for each of `--sizes`, polled every `--interval` seconds.
  * - server: the same at a larger size, for its missed polls, memory and incidents. It ends with a restart,
  *   unless `--no-restart` is given. `--kills` primaries die meanwhile, and their pages are timed.
  * - unreachable: like server, but a third of the clusters stop responding. After server, the two are compared.
- * The last five measure for `--minutes`, after `--warm-up` seconds. `--against COMMIT` applies to past, redis, etcd and
+ * From past on, parts measure for `--minutes`, after `--warm-up` seconds. `--against COMMIT` applies from past to
  * viewers. `--profile` prints the CPU time by stage, and writes the profiles into out/bench/profiles; it distorts the
  * figures. `--built` measures out/ as it is.
  * Exit code 1 if a budget is missed.
@@ -18,6 +19,7 @@
 import { parseArgs } from 'node:util'
 import { say } from './commit/clients'
 import { asJson, judged, type Figure } from './fleet/stage'
+import { withClients } from './observe/clients'
 import { manyClusters } from './observe/clusters'
 import { largeCluster } from './observe/large-cluster'
 import { manyPartitions, pastMoment } from './observe/partitions'
@@ -90,6 +92,8 @@ const PARTS = new Map<string, () => unknown>([
   ['members', () => largeCluster(Number(values.members))],
   ['redis', () => judged(() => besidePrometheus('redis', Number(values.real ?? 20), optionsOr()))],
   ['etcd', () => judged(() => besidePrometheus('etcd', Number(values.real ?? 10), optionsOr()))],
+  ['postgres-clients', () => judged(() => withClients('postgres', Number(values.real ?? 8), optionsOr()))],
+  ['redis-clients', () => judged(() => withClients('redis', Number(values.real ?? 20), optionsOr()))],
   [
     'viewers',
     () =>

@@ -102,7 +102,7 @@ export async function startServe(
   folder: string,
   addresses: readonly string[],
   intervalMs: number | null,
-  { build = CURRENT, role = 'viewer', isProfiled = false, measuresPauses = false, webhookUrl = '' } = {},
+  { build = CURRENT, role = 'viewer', isProfiled = false, measuresPauses = false, webhookUrl = '', login = {} } = {},
 ) {
   const entry = isProfiled ? await bundleForProfile(build) : path.join(build.root, 'out/main/cli.js')
   const preloads = [...(isProfiled ? ['profiler'] : []), ...(measuresPauses ? ['pauses'] : [])]
@@ -113,7 +113,7 @@ export async function startServe(
     ...(intervalMs !== null && { settings: { pollInterval: `${intervalMs}ms` } }),
     ...(webhookUrl !== '' && { receivers: [{ name: 'pager', kind: 'webhook', url: webhookUrl }] }),
     users: [{ name: 'bench', role, tokenFile: 'token' }],
-    clusters: addresses.map((address, at) => ({ name: `${address.replace(/:.*/, '')} ${at}`, address })),
+    clusters: addresses.map((address, at) => ({ name: `${address.replace(/:.*/, '')} ${at}`, address, ...login })),
   }
   writeFileSync(file, `${JSON.stringify(config)}\n`)
   const flags = ['--config', file, '--data', path.join(folder, 'data'), '--port', String(port)]
