@@ -17,6 +17,8 @@ export const OOM_KILL = /(?:(?:Memory cgroup o|O)ut of memory[^:]*: )?Kill(?:ed)
 
 const SYSTEM_LINES: Readonly<Record<string, readonly LineRule[]>> = {
   kernel: [['out-of-memory', OOM_KILL]],
+  // It outlives the server, so its lines are neither signs of life nor last words.
+  pgbouncer: [],
   systemd: [
     [
       'out-of-memory',

@@ -152,13 +152,14 @@ export function linkedAmong<Each extends Novel>(
   incident: Case,
 ): (Each & { readonly link: QuotationLink }) | undefined {
   const own = all.filter((each) => each.member === member && isOwn(each.line))
+  const ofPooler = all.filter((each) => each.member === member && each.line.program === 'pgbouncer')
   const ofServer = own.filter(({ line }) => isOfServer(line))
   const reasons = ofServer.filter(({ line }) => mayTellWhy(line))
   const candidates = [
     // What keeps a member down comes before what first ended it.
     ['start', failedStart(reasons, member, incident)],
     ['end', reasons.find(endedProcess)],
-    ['clients', failsClients(own, member, incident)],
+    ['clients', failsClients([...own, ...ofPooler], member, incident)],
     ['replicas', ofServer.find((each) => each.line.kind !== 'routine' && failsReplication(each, incident))],
   ] as const
   return candidates.flatMap(([link, each]) => (each ? { ...each, link } : []))[0]
