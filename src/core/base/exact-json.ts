@@ -3,7 +3,8 @@
 // Strings piece by piece: an alternative for each character overflows the stack of the matcher on long ones. A string
 // without its end matches too, so that it is read only once.
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g
-const LONG_NUMBER = /\d{16}/
+/** Digits after a quote or a decimal point are no whole number. */
+const LONG_NUMBER = /[^\d".]\d{16}|^\d{16}/
 const MARK = '\u0000bigint:'
 
 const isWhole = (token: string, digitsMax: number): boolean =>

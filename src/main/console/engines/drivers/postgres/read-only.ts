@@ -1,4 +1,5 @@
 import { isSqlRead, type SqlReads } from '../../connection/sql-reads'
+import { memoized } from '../../polling/text'
 
 const READS: SqlReads = {
   quoted: /(?<![\w$])\$\$[^]*?\$\$|\be'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|--.*|\/\*[^*]*\*\//g,
@@ -11,5 +12,5 @@ const READS: SqlReads = {
   ),
 }
 
-/** True for queries in a read-only transaction. */
-export const isRead = (sql: string): boolean => sql.startsWith('set transaction read only;') && isSqlRead(sql, READS)
+/** True for queries in a read-only transaction. Every poll sends the same ones. */
+export const isRead = memoized((sql): boolean => sql.startsWith('set transaction read only;') && isSqlRead(sql, READS))

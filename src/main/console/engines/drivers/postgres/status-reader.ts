@@ -32,7 +32,7 @@ type Columns = v.InferOutput<typeof columnsSchema>
 export class StatusReader {
   readonly #transport: MemberConnection
   readonly #failures = new Map<StatusPart, { readonly error: string; readonly waitMs: number; readonly atMs: number }>()
-  /** The names of the statements that `#login` has prepared, by their text. */
+  /** The names of the statements that `#login` has prepared, by their parts. */
   readonly #prepared = new Map<string, string>()
   #parts: readonly StatusPart[] = []
   #preparations = 0
@@ -84,12 +84,14 @@ export class StatusReader {
 
   /** Planning the statement takes longer than running it. */
   async #execute({ client, isPooled }: Login, parts: readonly StatusPart[]): Promise<Columns> {
-    const query = statusQuery(parts)
     const run = (text: string): Promise<Columns> => queryJson(client, `${LOCK_TIMEOUT}; ${text}`, columnsSchema)
-    if (isPooled || !this.#mayPrepare) return run(query)
-    const name = this.#prepared.get(query) ?? `quorate_${(this.#preparations += 1)}`
-    const columns = await run(`${this.#prepared.has(query) ? '' : `prepare ${name} as ${query}; `}execute ${name}`)
-    this.#prepared.set(query, name)
+    if (isPooled || !this.#mayPrepare) return run(statusQuery(parts))
+    const key = parts.join()
+    const name = this.#prepared.get(key) ?? `quorate_${(this.#preparations += 1)}`
+    const columns = await run(
+      `${this.#prepared.has(key) ? '' : `prepare ${name} as ${statusQuery(parts)}; `}execute ${name}`,
+    )
+    this.#prepared.set(key, name)
     return columns
   }
 
