@@ -153,7 +153,15 @@ export const LAYERS = [
   ]),
   row(
     'src/contract',
-    [...WORDS, 'src/core/foresight', 'src/core/host', 'src/core/log-files', 'src/core/mesh', 'src/core/observe'],
+    [
+      ...WORDS,
+      'src/core/activity',
+      'src/core/foresight',
+      'src/core/host',
+      'src/core/log-files',
+      'src/core/mesh',
+      'src/core/observe',
+    ],
     false,
     ['valibot'],
   ),
