@@ -48,6 +48,7 @@ export class ActivityReader {
   readonly #atMs = { access: -Infinity, census: -Infinity }
   #access: Access | null = null
   #census: readonly CensusRow[] = []
+  #countedConnections = 0
 
   constructor(engineId: EngineId, reads: OptionalReads, config: ConnectionConfig) {
     this.#engineId = engineId
@@ -100,8 +101,12 @@ export class ActivityReader {
     const { reads, list } = sources
     const active = isIdle ? [] : await reads.read('active sessions', activeSchema, activeSql(list))
     if (active === null) return null
-    if (this.#isDue('census', INTERVALS_MS.usual))
+    // Each read of MariaDB's list creates a temporary table on disk, which an idle server is spared.
+    const isUnchanged = isIdle && server.threads_connected === this.#countedConnections
+    if (!isUnchanged && this.#isDue('census', INTERVALS_MS.usual)) {
       this.#census = (await reads.read('sessions by client', censusSchema, censusSql(list))) ?? this.#census
+      this.#countedConnections = server.threads_connected
+    }
     if (this.#programs.size > PROGRAMS_MAX) this.#programs.clear()
     for (const { user, application } of [...this.#census, ...active])
       this.#programs.set(user, (this.#programs.get(user) ?? application) === application ? application : '')
