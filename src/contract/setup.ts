@@ -8,8 +8,12 @@ import { clusterId, clusterName } from './fields'
 import { marked } from './marks'
 import { SERVICES_MAX, type Service } from './operation-settings'
 
+/** What lets Activity show more: optional grants of the monitoring login, and a server's setting. */
+export const SETUP_OPTIONS = ['activity', 'userstat'] as const
+export type SetupOptionId = (typeof SETUP_OPTIONS)[number]
+
 export interface ChecklistItem {
-  readonly id: 'members' | 'database' | 'store' | 'logs' | 'commands' | 'operations' | 'canary'
+  readonly id: 'members' | 'database' | 'store' | 'logs' | 'commands' | 'operations' | 'canary' | SetupOptionId
   /** `off`: optional, and not turned on. */
   readonly state: 'done' | 'partial' | 'missing' | 'off'
   readonly title: Translations
@@ -97,6 +101,8 @@ const login = v.exactOptional(v.object({ ...loginSchema.entries, secondPassword 
 const wishesSchema = v.object({
   operations: tick,
   canary: tick,
+  activity: v.exactOptional(tick),
+  userstat: v.exactOptional(tick),
   /** The names of the new logins begin with it. */
   prefix: marked(v.pipe(v.string(), v.regex(LOGIN_PREFIX)), 'audited'),
   /** They replace generated passwords. */

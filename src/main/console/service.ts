@@ -147,7 +147,7 @@ function openModules(options: ConsoleOptions, directory: DataDirectory, lifecycl
     lifecycle,
   })
   const recordings = new RecordingsModule({ platform, clusters, hosts, operations, diagnosis, alerting })
-  const setup = new SetupModule({ platform, clusters, hosts, operations, engines })
+  const setup = new SetupModule({ platform, clusters, hosts, operations, engines, diagnosis })
   return {
     lifecycle,
     platform,

@@ -5,27 +5,26 @@ import type { Target } from '#contract/engines'
 import type { ClientSample, ProgressFacts } from '#core/observation'
 import * as mariadb from '#console/engines/drivers/mariadb'
 import * as mysql from '#console/engines/drivers/mysql'
-import { TABLES } from '#console/engines/drivers/mysql-family/clients/access'
 import type { Driver } from '#console/engines/engine'
 import type { KnownMember } from '#console/engines/polling/membership'
+import { quorate } from '../support/quorate'
 import { until } from '../support/until'
 import { hasMariadb, MariadbCluster } from './support/mariadb'
 import { hasMysql, MysqlCluster } from './support/mysql'
 import { Sessions } from './support/mysql-sessions'
+import { OperatedConsole } from './support/operations'
 import { PATIENCE_MS, type Servers } from './support/servers'
 
 const [PRIMARY, REPLICA] = [0, 1]
 const SLOW_MS = 150
 const SCHEMA = `CREATE TABLE shop.items (id INT PRIMARY KEY, note TEXT); INSERT INTO shop.items VALUES (1, '');
-  CREATE USER web, reader; GRANT ALL ON shop.* TO web, reader`
+  CREATE USER web, reader; GRANT ALL ON shop.* TO web, reader;
+  CREATE USER boss IDENTIFIED BY 'sesame'; GRANT ALL ON *.* TO boss WITH GRANT OPTION`
 
 interface Bed {
   readonly driver: Pick<Driver, 'connect'>
   readonly servers: Servers
   readonly members: readonly { readonly name: string; readonly socket: string; readonly target: Target }[]
-  /** Of the monitoring login, and for every server. */
-  readonly grants: string
-  readonly setting: string
   readonly application: string
   close(): Promise<void>
 }
@@ -41,8 +40,6 @@ async function startMariadb(): Promise<Bed> {
       socket: `${servers.directory}/m${n}.sock`,
       target: cluster.target(n),
     })),
-    grants: 'GRANT PROCESS ON *.* TO quorate',
-    setting: 'SET GLOBAL userstat = 1',
     application: '',
     close: () => cluster.close(),
   }
@@ -54,10 +51,7 @@ async function startMysql(): Promise<Bed> {
     driver: mysql,
     servers: cluster.servers,
     members: cluster.names.map((name) => ({ name, socket: cluster.socketOf(name), target: cluster.target(name) })),
-    grants: Object.values(TABLES)
-      .map((table) => `GRANT SELECT ON performance_schema.${table} TO quorate`)
-      .join(';'),
-    setting: 'DO 1',
+
     application: 'shop',
     close: () => cluster.close(),
   }
@@ -152,10 +146,26 @@ describe.for([
     await asRoot(REPLICA, 'SET GLOBAL read_only = 0')
     onTestFinished(async () => {
       await asRoot(REPLICA, 'SET GLOBAL read_only = 1')
-      await asRoot(PRIMARY, `SET GLOBAL read_only = 0; ${bed.grants}`)
-      for (const at of bed.members.keys()) await asRoot(at, bed.setting)
+      await asRoot(PRIMARY, 'SET GLOBAL read_only = 0')
     })
     await onPrimary(PRIMARY, ({ clients }) => (clients?.failedWrites ?? 0) > 10)
+  })
+
+  test('the setup adds only what is ticked, which the following tests need', async () => {
+    const operated = await OperatedConsole.start({})
+    const { endpoints, auth } = memberAt(PRIMARY).target
+    const address = `${engine.toLowerCase()}://${endpoints.join()}${engine === 'MySQL' ? '?public-key=any' : ''}`
+    const common = ['--ssh-config', operated.file(''), '--skip-hosts', '--yes', '--data', operated.dataDirectory]
+    const admin = ['--admin-user', 'boss', '--admin-password-file', operated.file('sesame')]
+    const setUp = (...words: string[]) => quorate(['cluster', 'setup', ...words, ...common], '').ended
+    const login = ['--user', 'quorate', '--password-file', operated.file(auth?.password ?? '')]
+
+    const granted = await setUp(address, 'shop', ...login, ...admin, '--activity')
+    expect(granted.stdout, granted.stderr).toMatch(/✓ Activity/)
+    if (engine === 'MySQL') return
+    await polling()(PRIMARY, ({ activity }) => activity?.lacks?.join() === 'userstat=1')
+    expect((await setUp('shop', '--userstat', '--script')).stdout).toContain('userstat)')
+    expect(await setUp('shop', ...admin, '--userstat')).toMatchObject({ code: 0 })
   })
 
   test('a user that connects for each write is a timed writer, and a reader is none', async () => {

@@ -28,6 +28,8 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
     .argument('[name]', 'name of a new cluster')
     .option('--operations', 'also allow operations, and set up a separate login for them')
     .option('--canary', 'also turn on the canary, with its own login')
+    .option('--activity', 'MySQL and MariaDB: also grant what shows who writes and who waits')
+    .option('--userstat', 'MariaDB: also turn on the setting userstat on every member, until it restarts')
     .option('--yes', 'approve the hosts, the findings and the plan without asking')
     .option('--skip-hosts', 'do not inspect further hosts; their logs and commands will be unavailable')
     .option('--pick <choice>', 'which cluster to set up, if the target has several')

@@ -17,6 +17,8 @@ import { kubeconfigOf, withNamedContext } from '../tunnels'
 export interface SetupFlags extends TargetFlags {
   readonly operations?: true
   readonly canary?: true
+  readonly activity?: true
+  readonly userstat?: true
   readonly yes?: true
   readonly skipHosts?: true
   readonly pick?: string

@@ -40,12 +40,27 @@ class SetupRun {
   #passwordDirectory: string | undefined
 
   constructor(context: Context<SetupFlags>, target: string) {
-    const { yes, json, via = target, operations = false, canary = false, loginPrefix } = context.flags
+    const {
+      yes,
+      json,
+      via = target,
+      operations = false,
+      canary = false,
+      activity,
+      userstat,
+      loginPrefix,
+    } = context.flags
     this.#context = context
     this.#target = target
     this.#asks = !yes && !json && processTerminal().answers
     this.#hosts = new Set([target, via])
-    this.#wishes = { operations, canary, prefix: loginPrefix }
+    this.#wishes = {
+      operations,
+      canary,
+      ...(activity && { activity }),
+      ...(userstat && { userstat }),
+      prefix: loginPrefix,
+    }
   }
 
   async run(name: string | undefined, environment: NodeJS.ProcessEnv): Promise<Outcome> {

@@ -1,6 +1,6 @@
 /** What the setup needs of an engine. Its grants are the one source of the script, the engine's page and the tests. */
 import type { Login, Target } from '#contract/engines'
-import type { LoginRole } from '#contract/setup'
+import type { LoginRole, SetupOptionId } from '#contract/setup'
 import type { Translations } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 
@@ -15,6 +15,22 @@ export interface Grant {
   readonly kinds?: readonly string[]
   /** The page lists it, but the setup leaves it out. */
   readonly isExtra?: true
+  /** It changes a setting, which is not replicated. */
+  readonly isSetting?: true
+}
+
+/** It is applied only if the user ticks it, and apart from the logins, so its failure costs nothing else. */
+export interface SetupOption {
+  readonly id: SetupOptionId
+  readonly title: Translations
+  /** What it would add. */
+  readonly offer: Translations
+  /** What remains to be known or done once it is applied. */
+  readonly note?: Translations
+  /** Matches the entries of `ActivitySample.lacks` that it supplies. */
+  readonly supplies: RegExp
+  /** `user` is the monitoring login, whose name needs no escaping. */
+  readonly grant: (user: string) => Grant
 }
 
 export interface GrantConnection {
@@ -32,6 +48,7 @@ export interface SetupWith<Access> {
   /** Between the prefix and the role in a login's name. */
   readonly separator: '_' | '-'
   readonly grants: (logins: SetupLogins) => readonly Grant[]
+  readonly options?: readonly SetupOption[]
   /** Lines of a shell script that does what `GrantConnection.run` does. "$@" holds the client's options. */
   readonly script: (grants: readonly Grant[], logins: SetupLogins, options: Target['options']) => readonly string[]
   /** Omitted if only the script can create the logins. */

@@ -5,8 +5,9 @@ import type { LoginRole, SetupWishes } from '#contract/setup'
 import { fail, listed, ok, t, type Failure, type Result } from '#core/base'
 import type { Attachment } from '../engines/attach/attachment'
 import { passwordFilesOf } from '../engines/attach/stored-record'
-import { runGrants, testLogin } from './grants'
+import { runGrants, runOffer, testLogin } from './grants'
 import { saveFindings } from './host-access'
+import { wantedOffers } from './options'
 import { hostCommands, isCanaryOn, wantedGrants, type Wanted } from './plan'
 import { clustersOf, failuresOf, type Step } from './session'
 
@@ -66,6 +67,11 @@ export async function apply(
   const { call, operations } = step
   const clusterId = cluster.info.id
   const failures = await saveFindings(step)
+  for (const offer of await wantedOffers(step, wishes)) {
+    const own = await runOffer(step, cluster, offer, admin)
+    if (own.length === 0) step.session.appliedOptions.add(offer.id)
+    failures.push(...own)
+  }
   const wanted = await wantedGrants(step, wishes)
   if (wanted !== null) failures.push(...(await setUpLogins(step, cluster, wanted, wishes, admin)))
   // Without their own login, operations would use the monitoring login, which the user has not chosen for them.

@@ -1,9 +1,10 @@
 /** What Quorate can see of a cluster and do to it, and what each missing item would add. */
 import { isControlled, type Service } from '#contract/operation-settings'
-import type { ChecklistItem } from '#contract/setup'
+import type { ChecklistItem, SetupOptionId } from '#contract/setup'
 import { asSentence, isKubernetesAddress, joined, listed, mapText, t, textOf, type Translations } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import type { Attachment } from '../engines/attach/attachment'
+import { itemOf, offersFor } from './options'
 import { setupOf, type Needs } from './session'
 
 type Status = Pick<ChecklistItem, 'state' | 'text'>
@@ -94,7 +95,11 @@ const hasLogs = ({ daemon, unit, container, logFiles }: Service): boolean =>
   (daemon ?? unit ?? container ?? logFiles?.[0]) !== undefined
 
 /** Empty unless the cluster is attached. Items that do not apply to it are left out. */
-export async function checklistOf(needs: Needs, clusterId: string): Promise<ChecklistItem[]> {
+export async function checklistOf(
+  needs: Needs,
+  clusterId: string,
+  applied?: ReadonlySet<SetupOptionId>,
+): Promise<ChecklistItem[]> {
   const attachment = needs.engines.engines.attachment(clusterId)
   if (attachment === undefined) return []
   const isInPods = isKubernetesAddress(attachment.record.target.via)
@@ -121,5 +126,8 @@ export async function checklistOf(needs: Needs, clusterId: string): Promise<Chec
     ['operations', t`Operations`, await operationsStatus(needs, attachment)],
     ['canary', t`Canary`, canaryStatus(needs, clusterId)],
   ] as const
-  return items.flatMap(([id, title, status]) => (status === null ? [] : { id, title, ...status }))
+  return [
+    ...items.flatMap(([id, title, status]) => (status === null ? [] : { id, title, ...status })),
+    ...(await offersFor(needs, clusterId, applied)).map(itemOf),
+  ]
 }

@@ -57,7 +57,7 @@ async function describe(step: Step): Promise<Result<Setup>> {
     engine: chosen?.engine.id ?? null,
     hasContainerPassword: clusterId === null && chosen?.unattached?.hasUnusedPassword === true,
     clusters: clustersOf(step),
-    checklist: await checklistOf(step, clusterId ?? ''),
+    checklist: await checklistOf(step, clusterId ?? '', step.session.appliedOptions),
     hosts: asked,
     findings: findingsOf(step),
     operated: operatedClusters(step).map(({ name }) => name),

@@ -24,8 +24,9 @@ import type { ConnectionConfig } from '../engines/engine'
 import type { MemberAddress } from '../engines/setup'
 import { retry } from '../platform/time/wait'
 import { withTimeoutOr } from '../platform/time/with-timeout'
+import type { Offer } from './options'
 import { administratorOf, type Wanted } from './plan'
-import type { Step } from './session'
+import { setupOf, type Step } from './session'
 
 type Credentials = NonNullable<Target['auth']>
 
@@ -142,6 +143,30 @@ export async function runGrants(
       break
     }
   return ok(failures)
+}
+
+/** A member that fails does not hold up the others. */
+export async function runOffer(
+  step: Step,
+  cluster: Attachment,
+  { title, grant }: Offer,
+  admin: Credentials | null | undefined,
+): Promise<Failure[]> {
+  const setup = await setupOf(cluster.engine)
+  const connect = setup && administratorOf(step, { setup })?.connect
+  if (!admin || connect === undefined) return [fail('no-rights', t`${title} is not set up yet.`, RUN_THE_SCRIPT).error]
+  await cluster.observed.observeAll()
+  const members = grant.isSetting ? ok(cluster.observed.moment().observations) : recipientsOf(cluster, false)
+  if (!members.ok) return [members.error]
+  const failures: Failure[] = []
+  for (const member of members.value) {
+    if (step.signal.aborted) return [fail('cancelled', t`The call was cancelled.`).error]
+    const ran = await onMember(cluster, member, admin, connect, (connection) => connection.run(grant, admin))
+    if (ran.ok) continue
+    const message = t`${title} could not be set up on ${member.name}: ${reasonOf(ran.error, [admin])}`
+    failures.push(fail('no-rights', message, t`Fix the cause, and repeat the setup.`).error)
+  }
+  return failures
 }
 
 /** Logs in, without writing, on the members that take the statements. `isNew`: it has just been created. */

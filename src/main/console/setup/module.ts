@@ -80,6 +80,7 @@ export class SetupModule implements Module {
       presumed: new Set(),
       readings: [],
       problems: { login: [], members: [], store: [], apply: [] },
+      appliedOptions: new Set(),
       isApplied: false,
     })
     for (const oldest of [...this.#sessions.keys()].slice(0, -SESSIONS_MAX)) this.#sessions.delete(oldest)

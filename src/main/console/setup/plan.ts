@@ -5,6 +5,7 @@ import { LOGIN_ROLES, type GrantsPlan, type LoginRole, type SetupWishes } from '
 import { t } from '#core/base'
 import type { EngineSetup } from '../engines/engine'
 import { loginsOf, statementsOf, type Grant, type SetupLogins } from '../engines/setup'
+import { wantedOffers, type Offer } from './options'
 import { permissionCommands } from './permissions'
 import { grantsScript } from './script'
 import { clustersOf, setupOf, type Step } from './session'
@@ -56,7 +57,7 @@ export async function wantedGrants(step: Step, wishes: SetupWishes): Promise<Wan
 }
 
 /** Undefined where Quorate cannot run the grants. They would bypass a second person's approval. */
-export function administratorOf(step: Step, { setup }: Wanted): EngineSetup['administrator'] {
+export function administratorOf(step: Step, { setup }: Pick<Wanted, 'setup'>): EngineSetup['administrator'] {
   const [cluster] = clustersOf(step)
   return cluster !== undefined && needsApproval(cluster) ? undefined : setup.administrator
 }
@@ -90,17 +91,33 @@ function stepsOf({ setup, roles }: Wanted, prefix: string): GrantsPlan['steps'] 
     : steps
 }
 
+const stepOf = ({ grant }: Offer): GrantsPlan['steps'][number] => ({
+  title: grant.isSetting
+    ? t`On every member, change a server setting`
+    : t`On the primary, add optional grants to the monitoring login`,
+  command: grant.statements.join('\n'),
+})
+
 export async function planOf(step: Step, wishes: SetupWishes): Promise<GrantsPlan> {
   const { clusterId, request } = step.session
   const wanted = await wantedGrants(step, wishes)
   const hosts = hostCommands(step, wishes.operations)
   const { options } = step.engines.engines.targetOf(clusterId ?? '') ?? request.target
   const database = wanted?.setup.script(wanted.grants, wanted.logins, options) ?? []
+  const setup = await setupOf(step.session.chosen?.engine)
+  const offers = await wantedOffers(step, wishes)
+  const unused = setup && loginsOf(setup, wishes.prefix, () => MASK)
+  const parts = offers.map(({ id, grant }) => ({
+    id,
+    isPerMember: grant.isSetting === true,
+    lines: (unused && setup.script([grant], unused, options)) ?? [],
+  }))
+  const steps = [...(wanted === null ? [] : stepsOf(wanted, wishes.prefix)), ...offers.map(stepOf)]
   return {
-    script: grantsScript({ database, hosts, isPerMember: wanted?.setup.perMember !== undefined }),
+    script: grantsScript({ database, options: parts, hosts, isPerMember: wanted?.setup.perMember !== undefined }),
     logins: wanted?.roles.map((role) => ({ role, ...wanted.logins[role] })) ?? [],
-    steps: wanted === null ? [] : stepsOf(wanted, wishes.prefix),
-    administrator: (wanted && administratorOf(step, wanted)?.usualName) ?? null,
+    steps,
+    administrator: setup && steps.length > 0 ? (administratorOf(step, { setup })?.usualName ?? null) : null,
     hosts: [...hosts.keys()],
   }
 }

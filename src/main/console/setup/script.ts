@@ -6,18 +6,23 @@ export interface ScriptParts {
   /** Empty if no login is missing. */
   readonly database: readonly string[]
   readonly isPerMember: boolean
+  /** Each is a part of its own, so that its failure costs nothing else. */
+  readonly options: readonly { readonly id: string; readonly isPerMember: boolean; readonly lines: readonly string[] }[]
   /** The commands for root, by host. */
   readonly hosts: ReadonlyMap<string, readonly string[]>
 }
 
 /** Empty if there is nothing to grant. */
-export function grantsScript({ database, isPerMember, hosts }: ScriptParts): string {
+export function grantsScript({ database, isPerMember, options, hosts }: ScriptParts): string {
   const alike = Map.groupBy(hosts, ([, commands]) => commands.map((each) => `    ${each}`).join('\n'))
   const parts = [
-    database.length > 0 && {
-      usage: `sh grants.sh database [OPTIONS OF THE CLIENT]   as an administrator, on ${isPerMember ? 'every member' : 'the primary'}`,
-      lines: ['database)', 'shift', ...database, ';;'],
-    },
+    ...[{ id: 'database', isPerMember, lines: database }, ...options].map(
+      (part) =>
+        part.lines.length > 0 && {
+          usage: `sh grants.sh ${part.id} [OPTIONS OF THE CLIENT]   as an administrator, on ${part.isPerMember ? 'every member' : 'the primary'}`,
+          lines: [`${part.id})`, 'shift', ...part.lines, ';;'],
+        },
+    ),
     hosts.size > 0 && {
       usage: 'sudo sh grants.sh host NAME   on each host that is named below',
       lines: [

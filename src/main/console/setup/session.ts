@@ -4,10 +4,11 @@ import type { AttachedProject } from '#contract/containers'
 import type { CallName, InputOf, OutputOf } from '#contract/define'
 import type { Target } from '#contract/engines'
 import type { ServiceProposal } from '#contract/hosts'
-import type { SetupChoice, SetupHost, SetupRequest } from '#contract/setup'
+import type { SetupChoice, SetupHost, SetupOptionId, SetupRequest } from '#contract/setup'
 import type { Failure, Result } from '#core/base'
 import type { CallContext } from '#wire/handlers'
 import type { ClustersModule } from '../clusters/module'
+import type { DiagnosisModule } from '../diagnosis/module'
 import type { Engine } from '../engines'
 import type { EngineSetup } from '../engines/engine'
 import type { EnginesModule } from '../engines/module'
@@ -22,6 +23,7 @@ export interface Needs {
   readonly hosts: HostsModule
   readonly operations: OperationsModule
   readonly engines: EnginesModule
+  readonly diagnosis: DiagnosisModule
 }
 
 /** Calls the console as the user, through the guard. */
@@ -80,6 +82,7 @@ export interface Session {
   readings: readonly Reading[]
   /** Of the latest attempt at each. */
   readonly problems: Record<'login' | 'members' | 'store' | 'apply', readonly Failure[]>
+  readonly appliedOptions: Set<SetupOptionId>
   isApplied: boolean
 }
 

@@ -10,7 +10,12 @@ export default {
     addOne: 'Set up: {item}',
     change: 'Change…',
     changeOne: 'Change: {item}',
-    ticks: { operations: 'Allow operations', canary: 'Turn on the canary' },
+    ticks: {
+      operations: 'Allow operations',
+      canary: 'Turn on the canary',
+      activity: 'Add the grants',
+      userstat: 'Turn on userstat',
+    },
     operated: 'Operations will be allowed on {names}.',
     searching: 'Looking for the members and their store…',
     back: 'Back',

@@ -13,7 +13,7 @@ export default {
     addOne: '配置：{item}',
     change: '更改…',
     changeOne: '更改：{item}',
-    ticks: { operations: '允许操作', canary: '开启金丝雀' },
+    ticks: { operations: '允许操作', canary: '开启金丝雀', activity: '添加授权', userstat: '开启 userstat' },
     operated: '将允许对 {names} 执行操作。',
     searching: '正在查找成员及其配置存储…',
     back: '返回',

@@ -3,7 +3,7 @@
 import { computed, reactive, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { SetupRequest } from '#contract/setup'
+import { SETUP_OPTIONS, type ChecklistItem, type SetupRequest } from '#contract/setup'
 import { listed, textOf } from '#core/base'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
@@ -42,13 +42,16 @@ const loginSource = computed({
 const login = reactive({ user: props.request.target.auth?.user ?? '', password: '' })
 const usesExisting = computed(() => stage.value === 'login' && loginSource.value === 'existing')
 
+const TICKS = ['operations', 'canary', ...SETUP_OPTIONS] as const
+const isTick = (id: ChecklistItem['id']): id is (typeof TICKS)[number] => TICKS.some((each) => each === id)
+
 const turnsOn = (wish: 'operations' | 'canary'): boolean =>
   wishes[wish] && Boolean(setup.value?.checklist.some(({ id, state }) => id === wish && state === 'off'))
 
 /** True while there is something to approve. */
 const hasWork = computed(
   () =>
-    Boolean(plan.value?.logins.length) ||
+    Boolean(plan.value?.steps.length) ||
     Boolean(setup.value?.findings.length) ||
     turnsOn('operations') ||
     turnsOn('canary'),
@@ -89,7 +92,7 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
       <SetupChecklist v-if="setup.checklist.length > 0" :items="setup.checklist">
         <template #action="{ item }">
           <Checkbox
-            v-if="(item.id === 'operations' || item.id === 'canary') && item.state !== 'done'"
+            v-if="isTick(item.id) && item.state !== 'done'"
             v-model="wishes[item.id]"
             class="wish"
             :disabled="busy"

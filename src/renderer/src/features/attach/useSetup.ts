@@ -20,6 +20,8 @@ export function useSetup(request: SetupRequest, ticked: string | undefined) {
   const wishes = reactive({
     operations: ticked === 'operations',
     canary: ticked === 'canary',
+    activity: ticked === 'activity',
+    userstat: ticked === 'userstat',
     prefix: DEFAULT_LOGIN_PREFIX,
   })
   const admin = reactive({ user: '', password: '' })

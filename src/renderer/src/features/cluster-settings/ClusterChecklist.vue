@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { ClusterInfo } from '#contract/clusters'
-import type { ChecklistItem } from '#contract/setup'
+import { SETUP_OPTIONS, type ChecklistItem } from '#contract/setup'
 import { useCanSetUp } from '../../components/hosts/useCanSetUp'
 import SetupButton from '../../components/setup/SetupButton.vue'
 import SetupChecklist from '../../components/setup/SetupChecklist.vue'
@@ -50,7 +50,7 @@ function change(item: ChecklistItem): void {
         >{{ t('setup.add') }}</SetupButton
       >
       <Button
-        v-else-if="canSetUp"
+        v-else-if="canSetUp && !SETUP_OPTIONS.some((id) => id === item.id)"
         size="s"
         :aria-label="t('setup.changeOne', { item: translate(item.title) })"
         @press="change(item)"

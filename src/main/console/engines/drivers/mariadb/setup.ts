@@ -1,8 +1,31 @@
 /** The accounts that Quorate uses. */
+import { t } from '#core/base'
+import type { Grant, SetupLogins, SetupOption } from '../../setup'
 import { MARIADB_DIALECT } from '../mysql-family/dialect'
-import { canaryGrant, createUser, grantTo, replicationGrant, setupOf } from '../mysql-family/setup'
+import { ACTIVITY_OFFER, canaryGrant, createUser, grantTo, replicationGrant, setupOf } from '../mysql-family/setup'
 
-export const SETUP = setupOf(MARIADB_DIALECT, 'mariadb', (logins) => {
+const OPTIONS: readonly SetupOption[] = [
+  {
+    ...ACTIVITY_OFFER,
+    note: t`A new grant of PROCESS takes effect when Quorate next logs in.`,
+    supplies: /^PROCESS$/,
+    // In another mode, a grant to an account that does not exist creates one without a password.
+    grant: (user) => ({
+      role: 'monitoring',
+      statements: ["SET SESSION sql_mode = 'NO_AUTO_CREATE_USER';", `GRANT PROCESS ON *.* TO '${user}';`],
+    }),
+  },
+  {
+    id: 'userstat',
+    title: t`User statistics`,
+    offer: t`Set this up to show each user’s writes, also those of brief connections. It turns on userstat on every member.`,
+    note: t`MariaDB cannot store this setting. To keep it after a restart, add userstat=1 to each member’s option file.`,
+    supplies: /^userstat=/,
+    grant: () => ({ role: 'monitoring', isSetting: true, statements: ['SET GLOBAL userstat = 1;'] }),
+  },
+]
+
+function grants(logins: SetupLogins): Grant[] {
   const { monitoring, operator } = logins
   return [
     { role: 'monitoring', statements: [createUser(monitoring)] },
@@ -23,4 +46,6 @@ export const SETUP = setupOf(MARIADB_DIALECT, 'mariadb', (logins) => {
     { role: 'operator', statements: grantTo(operator, 'SELECT, SHOW VIEW, TRIGGER, EVENT ON *.*') },
     replicationGrant(logins),
   ]
-})
+}
+
+export const SETUP = setupOf(MARIADB_DIALECT, 'mariadb', grants, OPTIONS)

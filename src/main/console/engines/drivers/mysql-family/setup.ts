@@ -1,8 +1,9 @@
 /** How accounts are created, and the grants that MySQL and MariaDB share. */
 import type { Login } from '#contract/engines'
+import { t } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineSetup } from '../../engine'
-import { orClose, statementsOf, withInput, type Grant, type SetupLogins } from '../../setup'
+import { orClose, statementsOf, withInput, type Grant, type SetupLogins, type SetupOption } from '../../setup'
 import { Client } from './connection'
 import type { Dialect } from './dialect'
 import { CANARY_TABLE } from './spec'
@@ -29,14 +30,30 @@ export const replicationGrant = ({ replication }: SetupLogins): Grant => ({
 
 const repeatable = (statement: string): string => statement.replace(/^CREATE \w+/, '$& IF NOT EXISTS')
 
+/** read_only does not bind an administrator, whose statements would be errant transactions on a replica. */
+const exitOnReplica = (program: string): string[] => [
+  `source=$(${program} "$@" -Ne 'SHOW REPLICA STATUS')`,
+  `[ -z "$source" ] || { echo 'This server is a replica. Run the script on the primary.' >&2; exit 1; }`,
+]
+
+export const ACTIVITY_OFFER = {
+  id: 'activity',
+  title: t`Activity`,
+  offer: t`Set this up to show who writes and who waits. It lets the monitoring login see other users’ statements.`,
+} as const
+
 /** `program` is the command-line client. */
-export const setupOf = (dialect: Dialect, program: string, grants: EngineSetup['grants']): EngineSetup => ({
+export const setupOf = (
+  dialect: Dialect,
+  program: string,
+  grants: EngineSetup['grants'],
+  options: readonly SetupOption[],
+): EngineSetup => ({
   separator: '_',
   grants,
-  // read_only does not bind an administrator, whose statements would be errant transactions on a replica.
+  options,
   script: (wanted) => [
-    `source=$(${program} "$@" -Ne 'SHOW REPLICA STATUS')`,
-    `[ -z "$source" ] || { echo 'This server is a replica. Run the script on the primary.' >&2; exit 1; }`,
+    ...(wanted.every(({ isSetting }) => isSetting) ? [] : exitOnReplica(program)),
     ...withInput(`${program} "$@"`, statementsOf(wanted).map(repeatable)),
   ],
   administrator: {

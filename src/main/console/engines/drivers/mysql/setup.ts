@@ -1,10 +1,21 @@
 /** The accounts that Quorate uses. */
-import { canaryGrant, createUser, grantTo, replicationGrant, setupOf } from '../mysql-family/setup'
+import type { Grant, SetupLogins, SetupOption } from '../../setup'
+import { TABLES } from '../mysql-family/clients/access'
+import { ACTIVITY_OFFER, canaryGrant, createUser, grantTo, replicationGrant, setupOf } from '../mysql-family/setup'
 import { DIALECT } from './dialect'
 
 const reading = (table: string): string => `SELECT ON performance_schema.${table}`
 
-export const SETUP = setupOf(DIALECT, 'mysql', (logins) => {
+const ACTIVITY: SetupOption = {
+  ...ACTIVITY_OFFER,
+  supplies: /performance_schema/,
+  grant: (user) => ({
+    role: 'monitoring',
+    statements: Object.values(TABLES).map((table) => `GRANT ${reading(table)} TO '${user}';`),
+  }),
+}
+
+function grants(logins: SetupLogins): Grant[] {
   const { monitoring, operator } = logins
   return [
     {
@@ -46,4 +57,6 @@ export const SETUP = setupOf(DIALECT, 'mysql', (logins) => {
     canaryGrant(logins),
     replicationGrant(logins),
   ]
-})
+}
+
+export const SETUP = setupOf(DIALECT, 'mysql', grants, [ACTIVITY])
