@@ -1,4 +1,4 @@
-/** What a login may read of other clients. Its grants tell, so no read is denied, which the server would count and log. */
+/** What a login may read of other clients. Its grants tell, so no read is denied, which the server would count. */
 import * as v from 'valibot'
 import type { EngineId } from '../dialect'
 import type { OptionalReads } from '../optional-reads'

@@ -1,4 +1,4 @@
-/** The queries of a server's sessions. None has a derived table, which a group's member may hold until it catches up. */
+/** The queries of a server's sessions. None has a derived table, which a group's member may hold while it lags. */
 import * as v from 'valibot'
 import { ACTIVITY_LIMITS } from '#core/observation'
 import { FIELDS, rows } from '../responses'

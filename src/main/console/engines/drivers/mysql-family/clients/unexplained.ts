@@ -43,7 +43,7 @@ function unexplainedBetween(before: Reading, now: Reading): { readonly count: nu
     [...now.counters.keys()].filter(isCounted).reduce((sum, name) => sum + rise(name), 0)
   const begun = total((name) => name.startsWith('com_') && !NO_QUESTION.test(name))
   const quits = Math.max(0, rise('connections') - rise('threads_connected') - rise('aborted_clients'))
-  // An applier asks no questions. It counts a begin, a commit and a query for each transaction, and each write as a query.
+  // An applier asks no questions. Each transaction counts as a begin, a commit and a query, and each write as a query.
   const transactions = Math.max(0, Math.min(rise('com_begin'), rise('com_commit'), now.applied - before.applied))
   const unasked = rise('queries') - rise('questions') - rise('com_stmt_prepare') - rise('com_stmt_close')
   const writes = total((name) => WRITE.test(name))

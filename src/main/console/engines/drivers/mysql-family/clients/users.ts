@@ -93,7 +93,7 @@ function suspectsAmong(rises: readonly UserRise[], failures: number): UserRise[]
   return fruitless.filter(({ hasWritten, bytesSent }) => hasWritten || bytesSent < PACKETS.rejectionMax * failures)
 }
 
-/** The users whose writes a replica has rejected, while `failures` statements of its clients failed before they began. */
+/** The users whose writes a replica has rejected. `failures` counts all statements that failed before they began. */
 export function rejectedAmong(rises: readonly UserRise[], failures: number): UserWork[] {
   if (failures === 0) return []
   const failed = (count: 'failedWrites' | 'failedPrepared'): UserRise[] => rises.filter((each) => each[count] > 0)
