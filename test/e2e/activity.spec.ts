@@ -98,7 +98,7 @@ test('the result of a switchover names the client that was left behind', { tag: 
       await operate(page, 'Switch over')
       const dialog = page.getByRole('dialog')
       await dialog.getByRole('button', { name: 'Apply' }).click()
-      await expect(dialog.locator('[data-finding="follow"]')).toContainText(/shop-api.*former leader p1/, PATIENT)
+      await expect(dialog.locator('[data-finding="follow"]')).toContainText(/shop-api still writes .* p1/, PATIENT)
       await inBothThemes(page, 'activity-of-switchover')
       await dialog.getByRole('link', { name: 'Show in Health' }).click()
       await expect(dialog).toBeHidden()

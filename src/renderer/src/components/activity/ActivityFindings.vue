@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Findings of a report of activity. Those in `also` name no cause. A statement is shown once, with its first finding. */
+/** Findings of a report of activity. Those in `also` name no cause. Each statement is shown once. */
 import { computed } from 'vue'
 import { ALSO_IN_PERIOD, type WordedFinding } from '#contract/activity-fields'
 import { useTranslation } from '../../composables'

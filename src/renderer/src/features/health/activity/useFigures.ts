@@ -1,4 +1,4 @@
-/** The figures above the three charts: the value in the report's period against the time before, or why there is none. */
+/** The figures above the three charts: the period's value against the time before, or why there is none. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ActivityReport } from '#contract/activity'
