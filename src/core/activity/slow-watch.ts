@@ -1,7 +1,7 @@
 /** Judges from a cluster's latest buckets whether writes keep being slow. */
 import { ACTIVITY_LIMITS, type ActivitySample, type ClientWrites, type SlowWrites } from '../observation'
 import { BUCKET_MS, type ActivityBucket } from './bucket'
-import { slownessIn } from './slowness'
+import { isBaseline, slownessIn } from './slowness'
 
 /** A slowdown begins once each of this many buckets shows it, and ends once none does. */
 const WINDOW_BUCKETS = 3
@@ -61,7 +61,7 @@ export class SlowWatch {
       const open = this.#verdicts.get(nodeId)
       const { sinceMs = bucketsMs[0] ?? fromMs } = open ?? {}
       const isLasting = open?.holdup === holdup || bucketsMs.length >= WINDOW_BUCKETS
-      const isNorm = holdup === 'own' && toMs - sinceMs > OWN_SLOWDOWN_MS_MAX
+      const isNorm = holdup === 'own' && (toMs - sinceMs > OWN_SLOWDOWN_MS_MAX || !isBaseline(before))
       if (isNorm) this.#slowMs.clear()
       if (verdicts.has(nodeId) || !isLasting || isNorm || latencyMs < ACTIVITY_LIMITS.slowWriteMs) continue
       verdicts.set(nodeId, {

@@ -14,7 +14,7 @@ const SHARE_MIN: Readonly<Record<Holdup, number>> = { standby: 0.1, lock: 0.2, o
 const USUAL_SHARE = 0.2
 /** Fewer earlier buckets with writes do not show what is usual. */
 const BASELINE_MIN = 2
-/** Without a baseline, a shorter wait may be that for a distant standby. */
+/** Without a baseline, a faster write may be as usual, as with a distant standby. */
 const NEVER_USUAL_MS = 400
 /** One long statement is a job, and no slowdown. */
 const WRITES_MIN = 3
@@ -48,8 +48,12 @@ const seenIn = <Value>(
     return value === undefined ? [] : [{ bucket, value }]
   })
 
-const hasWrites = ({ takesWrites, writesPerSecond = 0, clients }: ActivityBucket): boolean =>
-  takesWrites && (writesPerSecond > 0 || clients.some(({ writing }) => writing))
+export const hasWrites = ({ takesWrites, writesPerSecond = 0, timed, clients }: ActivityBucket): boolean =>
+  takesWrites && (writesPerSecond > 0 || timed !== undefined || clients.some(({ writing }) => writing))
+
+/** False if these buckets do not show what is usual. */
+export const isBaseline = (buckets: readonly ActivityBucket[]): boolean =>
+  buckets.filter(hasWrites).length >= BASELINE_MIN
 
 const clientIn = ({ clients }: ActivityBucket, name: ClientName): ClientBucket | undefined =>
   clients.find((each) => clientKey(each) === clientKey(name))
@@ -67,8 +71,9 @@ export function latencyIn(buckets: readonly ActivityBucket[]): Pick<Slowness, 'b
   if (timed.length > 0) return { basis: 'measured', latencyMs: meanMs(timed) }
   const clients = ofWriters.flatMap((each) => each.clients)
   const caught = clients.flatMap((each) => Object.values(each.caught ?? {}))
-  const weighted = caught.flatMap((each) => Array.from({ length: each.count }, () => each))
-  if (weighted.length > 0) return { basis: 'sampled', latencyMs: sampledMs(weighted) }
+  let half = sumOf(caught, ({ count }) => count) / 2
+  const middle = caught.sort((one, other) => one.ageMs - other.ageMs).find(({ count }) => (half -= count) < 0)
+  if (middle) return { basis: 'sampled', latencyMs: sampledMs([middle]) }
   const ofClients = clients.flatMap(({ timed: own }) => own ?? [])
   return ofClients.length > 0 ? { basis: 'measured', latencyMs: meanMs(ofClients) } : null
 }
@@ -80,11 +85,24 @@ function slownessOf(seen: readonly Seen<unknown>[], holdup: Holdup) {
 }
 
 /** A client that connects for each write is hardly seen until it is slow. It was there if nobody else wrote. */
-function wasWriting(name: ClientName, before: readonly ActivityBucket[]): boolean {
+function mayHaveWritten(name: ClientName, before: readonly ActivityBucket[]): boolean {
   const writers = seenIn(before, ({ clients }) => clients.find(({ writing }) => writing))
   const own = seenIn(before, (bucket) => clientIn(bucket, name)?.writing)
-  return own.length >= BASELINE_MIN || (before.length >= BASELINE_MIN && writers.length < before.length / 2)
+  return own.length >= BASELINE_MIN || before.length < BASELINE_MIN || writers.length < before.length / 2
 }
+
+/** The details of the oldest writes prevail. */
+function workOf(caught: readonly CaughtWrites[]): Work {
+  const all = Object.assign({}, ...caught.toSorted((one, other) => one.ageMs - other.ageMs)) as CaughtWrites
+  const { polls: _polls, count: _count, ageMs: _ageMs, ...work } = all
+  return work
+}
+
+const shareOf = (caught: readonly CaughtWrites[], buckets: readonly ActivityBucket[]): number =>
+  sumOf(caught, ({ polls }) => polls) / sumOf(buckets, ({ polls }) => polls)
+
+const rateIn = (buckets: readonly ActivityBucket[]): number =>
+  median(buckets.flatMap(({ writesPerSecond }) => writesPerSecond ?? []))
 
 function sampledSlowness(
   period: readonly ActivityBucket[],
@@ -94,27 +112,27 @@ function sampledSlowness(
 ): Slowness | null {
   const seen = seenIn(period, (bucket) => clientIn(bucket, name)?.caught?.[holdup])
   const caught = seen.map(({ value }) => value)
-  if (sumOf(caught, ({ polls }) => polls) < SHARE_MIN[holdup] * sumOf(period, ({ polls }) => polls)) return null
-  if (holdup === 'own' && (sumOf(caught, ({ count }) => count) < WRITES_MIN || !wasWriting(name, before))) return null
+  if (caught.length === 0 || shareOf(caught, period) < SHARE_MIN[holdup]) return null
+  if (holdup === 'own' && (sumOf(caught, ({ count }) => count) < WRITES_MIN || !mayHaveWritten(name, before)))
+    return null
   // Every client's commits wait for the same standbys.
-  const waitsIn = (bucket: ActivityBucket): CaughtWrites | undefined =>
-    (holdup === 'standby' ? bucket.clients.find((each) => each.caught?.standby) : clientIn(bucket, name))?.caught?.[
-      holdup
-    ]
-  const earlier = seenIn(before, waitsIn).map(({ value }) => value)
+  const waiterIn = (bucket: ActivityBucket): ClientBucket | undefined =>
+    holdup === 'standby' ? bucket.clients.find((each) => each.caught?.standby) : clientIn(bucket, name)
+  const earlier = before.flatMap((bucket) => waiterIn(bucket)?.caught?.[holdup] ?? [])
   const latencyMs = sampledMs(caught)
-  const usualMs = earlier.length > 0 && earlier.length >= USUAL_SHARE * before.length ? sampledMs(earlier) : undefined
-  if (latencyMs < (before.length < BASELINE_MIN ? NEVER_USUAL_MS : FACTOR[holdup] * (usualMs ?? 0))) return null
-  const oldest = caught.toSorted((one, other) => one.ageMs - other.ageMs)
-  const work = Object.assign({}, ...oldest) as CaughtWrites
-  const { polls: _polls, count: _count, ageMs: _ageMs, ...details } = work
+  const usualMs = earlier.length >= Math.max(BASELINE_MIN, USUAL_SHARE * before.length) ? sampledMs(earlier) : undefined
+  // Polls catch a fast writer mostly in its hiccups, which overstate what is usual.
+  const isMoreOften =
+    shareOf(caught, period) >= FACTOR.own * shareOf(earlier, before) && rateIn(period) <= rateIn(before)
+  const isSlower = latencyMs >= FACTOR[holdup] * (usualMs ?? 0) || (holdup === 'own' && isMoreOften)
+  if (before.length < BASELINE_MIN ? latencyMs < NEVER_USUAL_MS : !isSlower) return null
   return {
     ...slownessOf(seen, holdup),
-    ...details,
+    ...workOf(caught),
     client: { application: name.application, user: name.user },
     basis: 'sampled',
     latencyMs,
-    ...(usualMs !== undefined && usualMs < latencyMs / 2 && { usualMs }),
+    ...(usualMs !== undefined && usualMs <= latencyMs / FACTOR[holdup] && { usualMs }),
   }
 }
 
@@ -132,12 +150,16 @@ function measuredSlowness(
   const holdup = isStandby ? 'standby' : 'own'
   const earlier = seenIn(before, timedIn).map(({ value }) => meanMs([value]))
   const usualMs = earlier.length >= BASELINE_MIN ? median(earlier) : undefined
-  const leastMs = usualMs === undefined ? (isStandby ? NEVER_USUAL_MS : Infinity) : FACTOR[holdup] * usualMs
+  // A new job's long statements are no slowdown.
+  if (name && usualMs === undefined && before.length >= BASELINE_MIN) return null
+  const leastMs = usualMs === undefined ? NEVER_USUAL_MS : FACTOR[holdup] * usualMs
   const latencyMs = meanMs(timed)
   if (latencyMs < leastMs) return null
   const slow = seen.filter(({ value }) => meanMs([value]) >= leastMs / 2)
+  const clients = slow.flatMap(({ bucket }) => (name ? (clientIn(bucket, name) ?? []) : bucket.clients))
   return {
     ...slownessOf(slow, holdup),
+    ...workOf(clients.flatMap(({ caught }) => caught?.[holdup] ?? [])),
     ...(name && { client: { application: name.application, user: name.user } }),
     basis: 'measured',
     latencyMs,

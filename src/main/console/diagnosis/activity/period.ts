@@ -1,9 +1,7 @@
 /** What is known of a span of time, and its means. */
 import type { ActivityFinding } from '#contract/activity'
 import type { Span } from '#contract/availability'
-import { BUCKET_MS, latencyIn, rounded, sumOf, weightOf, type ClientBucket, type MergedBucket } from '#core/activity'
-
-const CATCHES_MAX = 100_000
+import { BUCKET_MS, latencyIn, rounded, sumOf, weightOf, type MergedBucket } from '#core/activity'
 
 export interface Period extends Span {
   /** Oldest first. */
@@ -39,18 +37,5 @@ export function meanOf(
 export const writesPerSecondIn = (buckets: readonly MergedBucket[]): number | null =>
   meanOf(buckets, ({ takesWrites, writesPerSecond }) => (takesWrites ? writesPerSecond : undefined))
 
-/** `latencyIn` lists every caught write, so a long period passes it a proportional part of them. */
-function withFewerCatches(buckets: readonly MergedBucket[]): readonly MergedBucket[] {
-  const catches = buckets.flatMap(({ clients }) => clients.flatMap(({ caught = {} }) => Object.values(caught)))
-  const share = CATCHES_MAX / sumOf(catches, ({ count }) => count)
-  if (share >= 1) return buckets
-  const thinned = (client: ClientBucket): ClientBucket => {
-    const caught = Object.entries(client.caught ?? {})
-    const fewer = caught.map(([holdup, each]) => [holdup, { ...each, count: Math.ceil(share * each.count) }] as const)
-    return { ...client, caught: Object.fromEntries(fewer) }
-  }
-  return buckets.map((bucket) => ({ ...bucket, clients: bucket.clients.map(thinned) }))
-}
-
 export const latencyOf = ({ buckets, commits }: Pick<Period, 'buckets' | 'commits'>): ReturnType<typeof latencyIn> =>
-  latencyIn(withFewerCatches(buckets)) ?? latencyIn(commits)
+  latencyIn(buckets) ?? latencyIn(commits)

@@ -1,6 +1,6 @@
 /** Compares the writes of a period with those of the time before. */
 import type { ActivityReport } from '#contract/activity'
-import { BUCKET_MS, SLOW_MS, type MergedBucket, type Slowdown } from '#core/activity'
+import { BUCKET_MS, hasWrites, SLOW_MS, type Slowdown } from '#core/activity'
 import { clientRows } from './clients'
 import { latencyOf, lengthOf, writesPerSecondIn, type Period, type SlowFinding } from './period'
 
@@ -15,9 +15,6 @@ export function slowFindings(slowdowns: readonly Slowdown[]): SlowFinding[] {
     .slice(0, SLOW_FINDINGS_MAX)
     .map((each) => ({ kind: 'slow', ...each }))
 }
-
-const hasWrites = ({ takesWrites, writesPerSecond = 0, timed, clients }: MergedBucket): boolean =>
-  takesWrites && (writesPerSecond > 0 || timed !== undefined || clients.some(({ writing }) => writing))
 
 /** Polls that listed the sessions while writes flowed would have caught slow ones. */
 const showsSpeed = (period: Period): boolean =>

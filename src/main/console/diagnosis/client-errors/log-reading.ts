@@ -1,4 +1,4 @@
-/** Finds the errors that clients were given in a member's log. No text of the log leaves here but as a key or a name. Pure. */
+/** Finds the errors that clients were given in a member's log. Its text leaves here only as keys and names. Pure. */
 import type { LogEntry, LogExcerpt } from '#contract/logs'
 import { errorFieldsOf, isCandidate, templateOf } from '#core/evidence'
 import type { ClientErrorKind, ClientName } from '#core/observation'
