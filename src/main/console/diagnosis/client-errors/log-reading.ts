@@ -4,7 +4,7 @@ import { errorFieldsOf, isCandidate, templateOf } from '#core/evidence'
 import type { ClientErrorKind, ClientName } from '#core/observation'
 import { FAILED_WRITES, type LoggedError, type LogRange, type LogReading } from '#core/activity'
 
-const LOGIN = /authenticat|access denied for user|log ?in\b|pg_hba/i
+const LOGIN = /authenticat|access denied for user|log ?in\b|pg_hba|init_connect/i
 const CONFLICT = /duplicate (key|entry)|deadlock|could not serialize/i
 const WRITE_STATEMENT =
   /^[^\n:]{1,20}: {2}[^]*\b(insert\s+into|update\s[^]*\sset|delete\s+from|merge\s+into|copy\s.*\sfrom)\b/im

@@ -2,9 +2,10 @@
 import * as v from 'valibot'
 import { parse } from 'yaml'
 import type { Login } from '#contract/engines'
+import { t } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineSetup } from '../../engine'
-import { orClose, statementsOf, withInput } from '../../setup'
+import { orClose, statementsOf, withInput, type SetupOption } from '../../setup'
 import { Client, hasCode } from './client'
 import { CANARY } from './constants'
 import { authSourceOf, logIn } from './login'
@@ -44,7 +45,24 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
   { role: 'operator', statements: [createUser(operator, 'quorateOperator')] },
 ]
 
+const ACTIVITY: SetupOption = {
+  id: 'activity',
+  title: t`Activity`,
+  offer: t`Set this up to show who writes and who waits. It lets the monitoring login see other users’ statements.`,
+  note: t`Quorate tries the new grant within an hour, or when it is restarted.`,
+  supplies: /^inprog$/,
+  grant: (user) => ({
+    role: 'monitoring',
+    statements: [
+      'use admin',
+      createRole('quorateActivity', CLUSTER, 'inprog'),
+      `db.runCommand({ grantRolesToUser: "${user}", roles: ["quorateActivity"] })`,
+    ],
+  }),
+}
+
 const argumentSchema = v.union([
+  v.object({ grantRolesToUser: v.string(), roles: v.array(v.string()) }),
   v.object({ role: v.string(), privileges: v.array(v.unknown()) }),
   v.object({ user: v.string(), pwd: v.string(), roles: v.array(v.string()) }),
 ])
@@ -63,15 +81,18 @@ function commandsOf(statement: string, source: string): (readonly [database: str
       ['admin', { createRole: argument.role, roles: [], privileges: [] }],
       ['admin', { grantPrivilegesToRole: argument.role, privileges: argument.privileges }],
     ]
+  const roles = argument.roles.map((role) => ({ role, db: 'admin' }))
+  if ('grantRolesToUser' in argument) return [[source, { ...argument, roles }]]
   return [
     [source, { createUser: argument.user, pwd: argument.pwd, roles: [] }],
-    [source, { grantRolesToUser: argument.user, roles: argument.roles.map((role) => ({ role, db: 'admin' })) }],
+    [source, { grantRolesToUser: argument.user, roles }],
   ]
 }
 
 export const SETUP: EngineSetup = {
   separator: '_',
   grants,
+  options: [ACTIVITY],
   mayBeOpen: true,
   script: (wanted, _logins, options) =>
     withInput('mongosh --quiet "$@" --file /dev/stdin', [
