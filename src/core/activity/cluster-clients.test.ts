@@ -144,6 +144,16 @@ test('the level from before a batch is remembered for longer than the periods', 
   expect(play([STEADY, longBatch, [60, { shop, cron: { errors: 3, kind: 'login' } }]]).seen).toEqual([])
 })
 
+test('a stale login of the user whose batch has ended is nothing while unseen sessions go on writing', () => {
+  const brief = { shop: { ...shop, isBrief: true } } as const
+  const phases: Phase[] = [
+    [60, brief],
+    [120, { ...brief, batch: { writes: 30, user: 'shop' } }],
+    [90, { ...brief, cron: { errors: 3, kind: 'login', user: 'shop' } }],
+  ]
+  expect(play(phases, { hasLog: true }).seen).toEqual([])
+})
+
 test('rollbacks beside write statements prove nothing without earlier commits', () => {
   const { n1, seen } = play([[10, { worker: { errors: 5, kind: 'suspected' } }]])
   expect([seen, n1.isInDoubt]).toEqual([[], undefined])

@@ -46,11 +46,13 @@ export function proofOf(surge: Surge, earlierRate: number, evidence: Evidence): 
   const kind = kindOf(surge, evidence)
   const named = namedWriters(surge, evidence)
   if (named?.length && kind === 'write' && isWriteError(surge, evidence)) return 'writer'
-  // A stale job may log in as the same user as an application that goes on writing.
-  if (named?.length && kind === 'login' && !named.some(({ isTrying }) => isTrying)) return 'writer'
 
   const replaces = surge.rate - surge.usualRate >= REPLACING_SHARE * (earlierRate - surge.writeRate)
-  if (2 * surge.writeRate >= lowestRate) return kind === 'write' && replaces ? 'coincidence' : null
+  const isAtLevel = 2 * surge.writeRate >= lowestRate
+  // A stale job may log in as the same user as an application that goes on writing, seen or not.
+  const isLockedOut = kind === 'login' && !!named?.length && !named.some(({ isTrying }) => isTrying)
+  if (isLockedOut && (!isAtLevel || (replaces && named.some(({ hasLeft }) => hasLeft)))) return 'writer'
+  if (isAtLevel) return kind === 'write' && replaces ? 'coincidence' : null
   // A writer that has left may have been a batch, unless writes are below a level that was seen without one.
   const hasWriterLeft = 2 * lowestRate > earlierRate && writers.some(({ hasLeft }) => hasLeft)
   if (hasWriterLeft && named?.length === 0) return null

@@ -7,6 +7,7 @@ import { clientKey } from './names'
 const BEFORE_MS = 120_000
 /** A session's last statement shows for some seconds, and a surge is dated only to a few. */
 const SETTLE_MS = 6_000
+const STEADY_BUCKETS = 3
 
 /** A log may show only a part of the name. */
 export type NamedClient = Partial<ClientName>
@@ -23,18 +24,23 @@ export const isNamedBy = (client: ClientName, { application, user }: NamedClient
 const sessionsOf = (name: ClientName, clients: readonly ClientBucket[]): number =>
   Math.max(0, ...clients.map((each) => (clientKey(each) === clientKey(name) ? (each.writing?.sessions ?? 0) : 0)))
 
+const isSeenIn = ({ clients }: ActivityBucket, name: ClientName): boolean => sessionsOf(name, clients) > 0
+
 /** Covers the members that took writes then, so a writer stays known through a change of leader. */
 export function writersBefore(buckets: readonly ActivityBucket[], atMs: number): Writer[] {
-  const before = buckets
-    .filter(({ takesWrites, fromMs }) => takesWrites && fromMs + BUCKET_MS > atMs - BEFORE_MS)
-    .flatMap(({ clients }) => clients.filter(({ writing }) => writing && writing.fromMs < atMs - SETTLE_MS))
-  const later = buckets.filter(({ polls, fromMs }) => polls > 0 && fromMs > atMs + SETTLE_MS)
-  const after = later.flatMap(({ clients }) => clients)
-  const names = new Map(
-    before.map(({ application, user }) => [clientKey({ application, user }), { application, user }]),
+  const earlier = buckets.filter(
+    ({ takesWrites, fromMs }) => takesWrites && fromMs + BUCKET_MS > atMs - BEFORE_MS && fromMs < atMs - SETTLE_MS,
   )
-  return [...names.values()].map((name) => {
+  const later = buckets.filter(({ polls, fromMs }) => polls > 0 && fromMs > atMs + SETTLE_MS)
+  const before = earlier.flatMap(({ clients }) =>
+    clients.filter(({ writing }) => writing && writing.fromMs < atMs - SETTLE_MS),
+  )
+  const after = later.flatMap(({ clients }) => clients)
+  return [...new Map(before.map((each) => [clientKey(each), each])).values()].map(({ application, user }) => {
+    const name = { application, user }
     const sessions = sessionsOf(name, after)
-    return { ...name, hasLeft: later.length > 0 && 2 * sessions <= sessionsOf(name, before), isTrying: sessions > 0 }
+    // The absence of a writer that polls catch only now and then proves nothing.
+    const wouldShow = later.length > 0 && earlier.slice(-STEADY_BUCKETS).every((each) => isSeenIn(each, name))
+    return { ...name, hasLeft: wouldShow && 2 * sessions <= sessionsOf(name, before), isTrying: sessions > 0 }
   })
 }
