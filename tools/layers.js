@@ -88,7 +88,7 @@ export const FLOORS = [
   ),
   floor('readiness', [...BASE, 'operations', 'engines', 'diagnosis', 'alerting'], ['src/main/ssh']),
   floor('recordings', [...BASE, 'access', 'operations', 'engines', 'diagnosis', 'alerting']),
-  floor('setup', [...BASE, 'operations', 'engines'], ['src/main/ssh']),
+  floor('setup', [...BASE, 'operations', 'engines', 'diagnosis'], ['src/main/ssh']),
 ]
 const floorRow = ({ name, needs, outside, pkg }) =>
   row(`${CONSOLE}/${name}`, [...GROUND, ...needs.map((each) => `${CONSOLE}/${each}`), ...outside], true, [

@@ -1,7 +1,6 @@
 import type { EngineAlertRule, EngineRule } from '#contract/engines'
 import type { AlertRule } from '#contract/health'
 import { DEFAULT_THRESHOLDS, SHARED_RULES, sharedRule, type EngineLimit, type Thresholds } from '#core/observe'
-import { LAG_RULES } from '#console/engines/lag-rules'
 
 export const DEFAULT_RULES: readonly AlertRule[] = SHARED_RULES.map(
   ({ code, enabled = true, pendingForMs, resolveAfterMs, notify, limit }) => ({
@@ -45,17 +44,7 @@ export function engineLimits(
       const set = rules.find((each) => each.code === code)
       // Disabling a rule resolves its alert, but must not make the summary claim that writes are accepted.
       if (set?.enabled === false && flags.stops !== 'all') return []
-      const measuresLag = LAG_RULES[code]
-      return [
-        [
-          code,
-          {
-            ...flags,
-            ...(measuresLag && { measuresLag }),
-            limit: limit && { ...limit, value: set?.limit?.value ?? limit.value },
-          },
-        ] as const,
-      ]
+      return [[code, { ...flags, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value } }] as const]
     },
   )
   return own.length === 0 ? {} : { engineRules: Object.fromEntries(limits) }

@@ -97,6 +97,7 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 5_000,
     ...QUORATE_RULE,
     shows: ['replication'],
+    measuresLag: 'applied',
     title: t`Slow to apply entries`,
     message: t`{name} is not applying committed entries fast enough. Writes sent to it are failing.`,
     advice: t`Send clients to the other members. Check this member’s backend commit times and its log.`,

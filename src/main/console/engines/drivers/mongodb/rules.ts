@@ -92,6 +92,7 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 60_000,
     source: COMMUNITY,
     shows: ['replication'],
+    measuresLag: 'any',
     title: t`Replication lag`,
     message: t`{name} is {valueMs} behind the primary, not counting any configured delay; the limit is {limitMs}.`,
     cause: t`The secondary is fetching or applying the oplog more slowly than the primary writes it.`,

@@ -129,6 +129,7 @@ export const rulesIn = (terms: Terms): readonly EngineRule[] => [
     pendingForMs: 60_000,
     source: MIXIN,
     shows: ['replication'],
+    measuresLag: 'applied',
     title: t`A replica is lagging`,
     message: t`{subject} is applying writes {valueMs} late; the limit is {limitMs}.`,
     advice: t`Check what the replica is running in SHOW PROCESSLIST, and check ${terms.parallelism}.`,

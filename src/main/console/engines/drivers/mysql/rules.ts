@@ -111,6 +111,7 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 30_000,
     source: 'MySQL, the default of group_replication_flow_control_applier_threshold',
     shows: ['replication'],
+    measuresLag: 'applied',
     title: t`A member is behind its group`,
     message: t`{name} has {value} transactions to apply; the limit is {limit}.`,
     cause: t`The member is applying transactions more slowly than the group commits them. Flow control then slows all writes down.`,

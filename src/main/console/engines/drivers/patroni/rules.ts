@@ -155,6 +155,7 @@ export const RULES: readonly EngineRule[] = [
     source: 'Patroni, maximum_lag_on_failover',
     shows: ['replication'],
     step: STEPS.relieveReplica,
+    measuresLag: 'any',
     title: t`Too far behind to take over`,
     message: t`{name} is too far behind for Patroni to promote it {detail}.`,
     advice: t`Check the standby’s network link, disk and WAL receiver. Patroni can promote it again once it is within maximum_lag_on_failover. If the WAL that it needs is gone, reinitialize it.`,

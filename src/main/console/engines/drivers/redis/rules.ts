@@ -324,6 +324,7 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: MINUTE_MS,
     source: QUORATE_SOURCE,
     shows: ['replication'],
+    measuresLag: 'any',
     title: t`A replica lags beyond the backlog`,
     message: t`{name}’s lag is {value} of the replication backlog; the limit is {limit}.`,
     cause: t`If the replica disconnects, it will need a full resynchronization.`,

@@ -1,7 +1,7 @@
 /** Reads who works on a server, as far as the login's grants reach. */
 import type { ActivitySample, Wait, Work } from '#core/observation'
-import type { ConnectionConfig } from '../../../engine'
-import { sideIntervalMs } from '../../../polling/side-requests'
+import type { ConnectionConfig } from '#console/engines/engine'
+import { sideIntervalMs } from '#console/engines/polling/side-requests'
 import type { EngineId } from '../dialect'
 import type { OptionalReads } from '../optional-reads'
 import type { CommonStatus } from '../responses'

@@ -9,10 +9,10 @@ import { createFakeConsole } from '#renderer/bridge/fake/serve'
 import RelatedActivity from '#renderer/components/activity/RelatedActivity.vue'
 import { provideConsole, useTime } from '#renderer/composables'
 import { pointAt, stackedSeries } from '#renderer/composables/charts/points'
+import { lagPeaks, pointsOf, seriesOf } from '#renderer/features/health/activity/model'
+import Page from '#renderer/features/health/activity/Page.vue'
 import { UiRoot } from '#renderer/ui'
 import { createConsoleClient } from '#wire/client'
-import { lagPeaks, pointsOf, seriesOf } from './model'
-import Page from './Page.vue'
 
 const NOW_MS = Date.UTC(2026, 0, 5, 12)
 const PERIOD = { fromMs: NOW_MS - 20_000, toMs: NOW_MS }
