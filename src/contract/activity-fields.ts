@@ -141,8 +141,8 @@ function followText(
 ): Translations {
   const who = clientText(client, context.clients)
   const [former, leader] = [memberName(formerId, context), memberName(leaderId, context)]
-  if (outcome === 'stayed') return t`${who} still writes to the former leader ${former}.`
-  if (outcome === 'connected') return t`${who} is still connected to the former leader ${former}.`
+  if (outcome === 'stayed') return t`${who} still writes to ${former}, but ${leader} is the leader.`
+  if (outcome === 'connected') return t`${who} is still connected to ${former}, but ${leader} is the leader.`
   if (outcome === 'unseen') return t`${who} has not been seen to write to ${leader} yet.`
   return afterMs === undefined
     ? t`${who} followed to ${leader}.`

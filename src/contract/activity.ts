@@ -51,12 +51,12 @@ export type ActivityFinding =
       readonly writers?: readonly ClientName[]
     } & Work)
   | {
-      /** What became of a client that had written to the former leader. */
+      /** What became of a client that had written to `formerId`: a former leader, or a follower that never led. */
       readonly kind: 'follow'
       readonly client?: ClientName
       readonly formerId: string
       readonly leaderId: string
-      /** `stayed`: it still writes to the former leader. `connected`: no more is known than that it is still there. */
+      /** `stayed`: it still writes to that member. `connected`: no more is known than that it is still there. */
       readonly outcome: 'followed' | 'stayed' | 'connected' | 'unseen'
       /** From the change of leader to its first write on the new one. */
       readonly afterMs?: number
