@@ -285,6 +285,13 @@ export const PARTS = {
       files: [OPERATING, drivers('postgres', 'patroni', 'redis', 'mariadb', 'mysql')],
       gate: [OPERATING, drivers('postgres', 'mariadb', 'mysql')],
       hosts: [HOSTS, DATABASES, drivers('etcd')],
+      'incident-activity': [
+        core('activity'),
+        modules('alerting', 'diagnosis'),
+        main('cli/alerts', 'cli/diagnose', 'cli/operations'),
+        OBSERVING,
+        drivers('postgres'),
+      ],
       'late-arrival': [OPERATING, drivers('mariadb', 'mysql')],
       'late-commands': [OPERATING, drivers('postgres', 'mariadb', 'redis')],
       logs: [modules('diagnosis'), HOSTS, DATABASES, drivers('etcd', 'nats', 'zookeeper')],

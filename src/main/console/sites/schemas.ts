@@ -158,6 +158,7 @@ export const incidentSchema = v.looseObject({
   isSilenced: v.boolean(),
   what: list(message, 64),
   nodeIds: v.array(v.string()),
+  laggingIds: v.exactOptional(v.array(v.string())),
   faultIds: v.array(v.string()),
   alertIds: v.array(v.string()),
   parts: v.array(v.looseObject({ atMs: number, sentence: message })),

@@ -152,7 +152,7 @@ export const incident = fields(
   {
     noticedAtMs: time,
     clusterJudgements: v.array(fields({ clusterId: id, judgement })),
-    escalationIds: ids,
+    ...all(ids, 'escalationIds', 'laggingIds'),
     isRecovering: flag,
     isOutOfSight: flag,
     isStartUnknown: flag,
