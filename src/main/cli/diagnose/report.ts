@@ -1,5 +1,6 @@
 /** Prints a cluster's state, its incidents, and what could not be read. */
 import { activityOfPresent } from '#contract/activity-periods'
+import type { CountedLine } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
 import type { ExplainedIncident } from '#contract/log-files'
 import { entryText } from '#contract/logs'
@@ -17,8 +18,8 @@ import type { Calls, Scope } from '../context'
 import { localTime } from '../local-time'
 import { must, printed, type Outcome } from '../outcome'
 import { formatState, requestStatus, statusExitCode } from '../status-command'
-import { failedLogins } from './failed-logins'
 import type { Unread } from './hosts'
+import { failedLogins, failedWrites } from './logged-failures'
 import { formatIncidents, notes, saveRecording, type Request } from './request'
 
 interface Examined {
@@ -68,6 +69,13 @@ function silentAddresses(observations: readonly NodeObservation[]): Unread[] {
   )
 }
 
+const publicLine = (line: CountedLine) => ({
+  member: line.member,
+  atMs: line.atMs,
+  count: line.count,
+  text: entryText(line),
+})
+
 export async function report(request: Request, calls: Calls, examined: Examined): Promise<Outcome> {
   const { clusterId, sinceMs, isStored } = examined
   const { atMs, clusters } = must(await requestStatus(calls))
@@ -92,7 +100,7 @@ export async function report(request: Request, calls: Calls, examined: Examined)
     told.every((each) => each.kind !== kind),
   )
   const { observations } = (await calls.call('clusters.view', { clusterId })).moment
-  const logins = await failedLogins(calls, observations)
+  const [logins, writes] = await Promise.all([failedLogins(calls, observations), failedWrites(calls, observations)])
   const unread = merged(
     [...silentAddresses(observations), ...examined.unread, ...open.flatMap(({ diagnosis }) => diagnosis?.unread ?? [])],
     isStored,
@@ -113,6 +121,7 @@ export async function report(request: Request, calls: Calls, examined: Examined)
           `No incident was found since ${localTime(sinceMs)}${unread.length > 0 ? ' in the sources that could be read' : ''}.`,
         ]),
     ...formatActivity(latest, 'Latest activity'),
+    ...paragraph('Failed writes', quote(writes)),
     ...paragraph('Failed logins', quote(logins)),
     ...(!isStored && open.some(({ judgement }) => judgement.nextStep?.action.kind === 'operation') ? [TO_OPERATE] : []),
     ...(recording ? [oneLine(`The recording was saved to ${recording}.`)] : []),
@@ -130,12 +139,8 @@ export async function report(request: Request, calls: Calls, examined: Examined)
       activity: activity.get(incident.id) ?? [],
     })),
     activity: latest,
-    failedLogins: logins.map((line) => ({
-      member: line.member,
-      atMs: line.atMs,
-      count: line.count,
-      text: entryText(line),
-    })),
+    failedLogins: logins.map(publicLine),
+    failedWrites: writes.map(publicLine),
     unread,
     recording,
   })

@@ -1,12 +1,16 @@
 import { expect, test } from 'vitest'
+import type { ClientWrites } from '#core/observation'
 import type { Calls } from '../context'
 import { readAndWatch } from './watch'
 
 const OPTIONS = { watchMs: 0, progress: () => undefined }
 
-function consoleWith(memberIds: readonly string[], signs: boolean[] = []): Calls {
+function consoleWith(memberIds: readonly string[], signs: boolean[] = [], verdicts: ClientWrites[] = []): Calls {
   function respond(name: string) {
-    if (name === 'clusters.view') return { moment: { expected: memberIds.map((id) => ({ id })) } }
+    if (name === 'clusters.view')
+      return {
+        moment: { expected: memberIds.map((id) => ({ id })), observations: [{ clientWrites: verdicts.shift() }] },
+      }
     return name === 'incidents.suspicion' ? { atMs: signs.shift() ? Date.now() : null } : []
   }
   return { call: async (name: string) => respond(name) } as unknown as Calls
@@ -18,6 +22,16 @@ test.concurrent('the watch goes on while the polls show a sign that is no issue 
   await readAndWatch(consoleWith(['pg1'], signs), 'db', async () => readings++, OPTIONS)
   expect({ signs, readings }).toEqual({ signs: [], readings: 1 })
 })
+
+test.concurrent.for<ClientWrites>([{ hasOldWrite: true }, { isInDoubt: true }])(
+  'the watch goes on while polls show %j now and then',
+  { timeout: 30_000 },
+  async (sign, { expect }) => {
+    const verdicts = Array.from({ length: 20 }, (_, at) => (at % 4 === 1 ? sign : {}))
+    await readAndWatch(consoleWith(['pg1'], [], verdicts), 'db', async () => null, OPTIONS)
+    expect(verdicts).toEqual([])
+  },
+)
 
 test.concurrent('members that are found during the watch are read too', { timeout: 30_000 }, async () => {
   const memberIds = ['pg1']

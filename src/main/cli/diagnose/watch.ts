@@ -1,6 +1,7 @@
 /** Watches a cluster until its incidents have their evidence. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Incident } from '#contract/incidents'
+import type { NodeObservation } from '#core/observation'
 import { alertRuleAdvising } from '#console/engines/rule-records'
 import { incidentsBetween } from '../alerts/find-incident'
 import type { Calls } from '../context'
@@ -27,6 +28,10 @@ const awaitsEvidence = ({ diagnosis, judgement }: Incident): boolean =>
 /** A consumer that fails at each attempt seems absent, until several of its attempts have been seen. */
 const mayRetry = ({ advice }: Incident): boolean => alertRuleAdvising(advice)?.namesConsumer === true
 
+/** Both give way to a verdict on the member's writes, if they last. */
+const awaitsVerdict = ({ clientWrites }: NodeObservation): boolean =>
+  (clientWrites?.hasOldWrite ?? clientWrites?.isInDoubt) === true
+
 /** The watch outlasts `reading`. */
 async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>, { watchMs, progress }: WatchOptions) {
   const hastened = new Set<string>()
@@ -34,6 +39,7 @@ async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>,
   const read = { atMs: Infinity }
   void Promise.allSettled([reading]).then(() => (read.atMs = performance.now()))
   let last = { state: '', atMs: 0 }
+  let undecidedAtMs = -Infinity
   for (; performance.now() < Math.max(untilMs, read.atMs) + OVERTIME_MS_MAX; await sleep(CHECK_EVERY_MS)) {
     const alerts = await calls.call('health.list', { clusterId, resolvedSinceMs: null, limit: 100 })
     const pending = alerts.filter(
@@ -52,14 +58,19 @@ async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>,
       suspicion.isReading,
       open.map(({ id, judgement }) => [id, judgement.cause?.kind]),
     ])
+    const { observations } = (await calls.call('clusters.view', { clusterId })).moment
     const nowMs = performance.now()
+    if (observations.some(awaitsVerdict)) undecidedAtMs = nowMs
+    // Not every poll catches a slow write, and failures may come seconds apart. An outage explains both.
+    const isUndecided =
+      nowMs - undecidedAtMs < SETTLED_AFTER_MS && open.every(({ judgement }) => judgement.severity !== 'critical')
     if (state !== last.state) last = { state, atMs: nowMs }
     const isSettled = nowMs - last.atMs >= SETTLED_AFTER_MS && !open.some(awaitsEvidence)
     const mayEnd =
       nowMs >= Math.max(untilMs, read.atMs + NEXT_POLL_MS) &&
       isSettled &&
       pending.every(({ severity }) => severity !== 'critical')
-    if (mayEnd && !isSuspect && !suspicion.isReading) return
+    if (mayEnd && !isSuspect && !isUndecided && !suspicion.isReading) return
     progress(
       nowMs < untilMs ? `Watching for another ${Math.ceil((untilMs - nowMs) / 1_000)} s` : 'Reading the evidence',
     )
