@@ -114,6 +114,8 @@ export interface EngineMetric {
     /** A member is meant to reach the limit if this one of its `extras` has the prefix. */
     readonly unless?: { readonly extra: string; readonly prefix: string }
   }
+  /** Activity reports no change of it, since it grows with time alone, or repeats the report's rate of writes. */
+  readonly isUncompared?: true
   /** The anomaly detectors watch it as this kind of metric. */
   readonly watchedAs?: SignalName
   /** The alert rule that applies to it. */

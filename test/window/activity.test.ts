@@ -9,7 +9,7 @@ import { createFakeConsole } from '#renderer/bridge/fake/serve'
 import RelatedActivity from '#renderer/components/activity/RelatedActivity.vue'
 import { provideConsole, useTime } from '#renderer/composables'
 import { pointAt, stackedSeries } from '#renderer/composables/charts/points'
-import { lagPeaks, pointsOf, seriesOf } from '#renderer/features/health/activity/model'
+import { lagPeaks, pointsOf } from '#renderer/features/health/activity/model'
 import Page from '#renderer/features/health/activity/Page.vue'
 import { UiRoot } from '#renderer/ui'
 import { createConsoleClient } from '#wire/client'
@@ -103,8 +103,6 @@ describe('the lines', () => {
     const values = [0, 9_999, 10_000, 29_999, 30_000].map((ms) => pointAt(top, SERIES.fromMs + ms)?.y)
     expect(values).toEqual([2, 2, undefined, 4, undefined])
   })
-  it('are those of members', () =>
-    expect(seriesOf({ ...UNNAMED, members: [{ id: 'n2', name: 'n2' }] })?.lag).toMatchObject([{ nodeId: 'n2' }]))
   it('compare no bytes with seconds', () =>
     expect(lagPeaks(SERIES, PERIOD)).toMatchObject([{ nodeId: 'n3', peak: 38 }]))
 })

@@ -3,11 +3,12 @@ import type { ActivityQuery, ActivityReport } from '#contract/activity'
 import { activityFields } from '#contract/activity-fields'
 import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import type { ActivityBucket } from '#core/activity'
-import { t, toJson, UNIT_MS } from '#core/base'
+import { toJson, UNIT_MS } from '#core/base'
 import type { Sample } from '#core/observe'
 import type { History } from '../../clusters/history'
 import { BLOCK_START as START, blocked, BLOCKER, bucketsFrom, calm } from '../../clusters/history/activity.fixture'
 import { createTempHistory, type TempHistory } from '../../clusters/history/recorded.fixture'
+import { METRICS } from '../../engines/drivers/postgres/metrics'
 import { activityReader } from './handlers'
 import { withoutNames } from './without-names'
 
@@ -43,7 +44,7 @@ const read = (query: Partial<ActivityQuery>, recent: ActivityBucket[] = []) =>
     read: history.read,
     exists: () => true,
     recent: () => recent,
-    metrics: () => [{ name: 'postgres.wal-rate', unit: 'bytes-per-second', title: t`Requests` }],
+    metrics: () => METRICS.filter((each) => typeof each !== 'string'),
     hosts: () => [{ name: 'db1', nodeIds: ['n1'] }],
   })({ clusterId: 'c1', ...PERIOD, ...query })
 
@@ -55,6 +56,8 @@ async function report(query: Partial<ActivityQuery> = {}, recent: ActivityBucket
 test('a period of blocked writes names the blocker, and what else differed', async () => {
   record(bucketsFrom(START, 10 * MIN), bucketsFrom(FROM, 4 * MIN, blocked))
   sample({ nodeId: 'n1', metric: 'postgres.wal-rate' }, 15 * MIN, (atMs) => (atMs < FROM ? 400_000 : 31_000_000))
+  for (const metric of ['postgres.xid-age', 'postgres.writes'] as const)
+    sample({ nodeId: 'n1', metric }, 15 * MIN, (atMs) => (atMs < FROM ? 100 : 9_000))
   sample({ nodeId: 'n1', metric: 'rtt-ms' }, 15 * MIN, (atMs) => (atMs < FROM ? 1 : 3))
   sample({ nodeId: 'db1', metric: 'host-cpu-share' }, 15 * MIN, (atMs) => (atMs < FROM ? 0.1 : 0.9), HOSTS_HISTORY_ID)
   sample({ nodeId: 'db9', metric: 'host-io-ms' }, 15 * MIN, (atMs) => (atMs < FROM ? 1 : 900), HOSTS_HISTORY_ID)
@@ -95,11 +98,13 @@ test.each([
   const isSlow = (atMs: number): boolean => atMs >= slowAtMs && atMs < slowAtMs + 40_000
   record(bucketsFrom(START, forMs, (atMs) => (isSlow(atMs) ? blocked(atMs) : calm(atMs))))
   sample({ nodeId: 'n1', peerId: 'n2', metric: 'lag-seconds' }, forMs, (atMs) => (atMs === slowAtMs ? 38 : 0))
+  sample({ nodeId: 'n1', peerId: 'peer-1f-0', metric: 'lag-seconds' }, 20 * MIN, () => 0)
+  history.recordExpected('c1', START, [{ id: 'n2', name: 'n2' }])
   const { findings, series, writesPerSecond, observedMs } = await report({ toMs: START + forMs, series: true })
 
   expect(findings.filter(({ kind }) => kind === 'slow')).toMatchObject([{ fromMs: slowAtMs, toMs: slowAtMs + 40_000 }])
   expect([Math.round(writesPerSecond.now / 10), observedMs]).toEqual([40, forMs - 10 * MIN])
-  expect(Math.max(...series.lag[0].points)).toBe(38)
+  expect(series.lag.map(({ nodeId, points }) => [nodeId, Math.max(...points)])).toEqual([['n2', 38]])
 })
 
 test('a slowdown that began before the period is not what is usual', async () => {

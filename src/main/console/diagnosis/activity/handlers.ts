@@ -31,7 +31,9 @@ export const activityReader =
       return fail('invalid-input', t`The period must end after it begins.`)
     if (query.toMs - query.fromMs > PERIOD_MS_MAX)
       return fail('invalid-input', t`The period may be at most 31 days long.`)
-    const metrics = sources.metrics(clusterId).map(({ name, title, unit }) => ({ name, title, unit }))
+    const metrics = sources
+      .metrics(clusterId)
+      .flatMap(({ name, title, unit, isUncompared }) => (isUncompared ? [] : { name, title, unit }))
     const hosts = sources.hosts(clusterId).map(({ name, nodeIds = [] }) => ({ name, nodeIds }))
     return sources.read(PAST_ACTIVITY, { ...query, recent: sources.recent(clusterId), metrics, hosts }, signal)
   }

@@ -9,7 +9,7 @@ import { t } from '#core/base'
 import { sshHostOf } from '#core/observe'
 import type { ReadSamples } from './recorded'
 
-export interface ComparedMetric extends Pick<EngineMetric, 'title' | 'unit'> {
+export interface ComparedMetric extends Pick<EngineMetric, 'title' | 'unit' | 'isUncompared'> {
   readonly name: Metric
 }
 

@@ -51,6 +51,7 @@ function reportOf(past: Past, order: ActivityOrder): ActivityReport {
   const now = read(inWholeBuckets(order))
   const before = read({ fromMs: Math.max(0, now.fromMs - beforeMs), toMs: now.fromMs })
   const expected = [fromMs, toMs].flatMap((atMs) => expectedAt(past.observations, clusterId, atMs))
+  const members = [...new Map(expected.map(({ id, name }) => [id, { id, name }])).values()]
   const hosts = [...order.hosts, ...expected.map(({ id, host }) => ({ name: host ?? '', nodeIds: [id] }))]
 
   const slow = slowFindings([...stored.slowdowns(now, before), ...commitSlowdowns(samples, now)].filter(isWanted))
@@ -62,14 +63,16 @@ function reportOf(past: Past, order: ActivityOrder): ActivityReport {
     ...changedMetrics(samples, { metrics: order.metrics, hosts, nodeId }, slow[0] ?? now, before),
   ]
 
+  // Until a replica is known as a member, its lag is recorded under a provisional id.
+  const isMember = (replicaId: string): boolean => members.some(({ id }) => id === replicaId)
   const grid = chartGrid(order.range ?? { fromMs: before.fromMs, toMs })
   return {
     period: { fromMs, toMs },
     before: { fromMs: Math.max(0, fromMs - beforeMs), toMs: fromMs },
-    members: [...new Map(expected.map(({ id, name }) => [id, { id, name }])).values()],
+    members,
     ...summaryOf(now, before, slow),
     findings,
-    ...(order.series && { series: seriesOf(grid, read(grid), lagSeries(samples, grid).filter(isWanted)) }),
+    ...(order.series && { series: seriesOf(grid, read(grid), lagSeries(samples, grid, isMember).filter(isWanted)) }),
   }
 }
 

@@ -27,8 +27,8 @@ const onGrid = (samples: ReadSamples, metrics: readonly Metric[], grid: Grid): r
   samples({ metrics, fromMs: grid.fromMs, toMs: grid.toMs, pointsMax: 1 + (grid.toMs - grid.fromMs) / grid.stepMs })
 
 /** One series for each replica, whichever member reported its lag, all in one unit. */
-export function lagSeries(samples: ReadSamples, grid: Grid): LagSeries[] {
-  const all = onGrid(samples, LAG_METRICS, grid)
+export function lagSeries(samples: ReadSamples, grid: Grid, isMember: (nodeId: string) => boolean): LagSeries[] {
+  const all = onGrid(samples, LAG_METRICS, grid).filter(({ key }) => isMember(key.peerId ?? key.nodeId))
   const replicasIn = (unit: LagSeries['unit']) =>
     Map.groupBy(
       all.filter(({ key }) => key.metric === `lag-${unit}`),

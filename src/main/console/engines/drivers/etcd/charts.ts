@@ -12,6 +12,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
     name: 'etcd.writes',
     unit: 'rate',
     whole: 'sum',
+    isUncompared: true,
     title: t`Client writes`,
     help: t`Successful write requests, excluding canary writes. Based on grpc_server_handled_total.`,
   },

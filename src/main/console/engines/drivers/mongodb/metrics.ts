@@ -3,21 +3,23 @@ import { t } from '#core/base'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 
 export const METRICS: NonNullable<EngineDescription['metrics']> = [
+  {
+    name: 'mongodb.writes',
+    unit: 'rate',
+    whole: 'sum',
+    isUncompared: true,
+    title: t`Writes`,
+    help: t`Inserts, updates and deletes per second (opcounters in serverStatus).`,
+  },
+  {
+    name: 'mongodb.documents-written',
+    unit: 'rate',
+    whole: 'sum',
+    isUncompared: true,
+    title: t`Client writes`,
+    help: t`Documents written, excluding canary writes. Based on metrics.document in serverStatus.`,
+  },
   ...defineBrokerMetrics([
-    [
-      'mongodb.writes',
-      'rate',
-      'sum',
-      t`Writes`,
-      t`Inserts, updates and deletes per second (opcounters in serverStatus).`,
-    ],
-    [
-      'mongodb.documents-written',
-      'rate',
-      'sum',
-      t`Client writes`,
-      t`Documents written, excluding canary writes. Based on metrics.document in serverStatus.`,
-    ],
     ['mongodb.reads', 'rate', 'sum', t`Queries`, t`Queries per second (opcounters.query in serverStatus).`],
     [
       'mongodb.commit-lag',
@@ -26,14 +28,17 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       t`Majority commit lag`,
       t`How far the majority commit point trails the primary's last write. Based on optimes in replSetGetStatus.`,
     ],
-    [
-      'mongodb.oplog-window',
-      'ms',
-      'lowest',
-      t`Oplog window`,
-      t`The time between the first and the last oplog entry (oplog in serverStatus).`,
-      'mongodb.oplog-window',
-    ],
+  ]),
+  {
+    name: 'mongodb.oplog-window',
+    unit: 'ms',
+    whole: 'lowest',
+    rule: 'mongodb.oplog-window',
+    isUncompared: true,
+    title: t`Oplog window`,
+    help: t`The time between the first and the last oplog entry (oplog in serverStatus).`,
+  },
+  ...defineBrokerMetrics([
     [
       'mongodb.connections',
       'count',

@@ -16,6 +16,7 @@ export const metricsIn = (terms: Terms): readonly EngineMetric[] => [
     name: 'mariadb.writes',
     unit: 'rate',
     whole: 'sum',
+    isUncompared: true,
     title: t`Client writes`,
     help: t`Transactions written to the binary log (or rows changed, if that count is unavailable), excluding canary writes.`,
   },

@@ -15,6 +15,7 @@ export const METRICS = [
     name: 'postgres.writes',
     unit: 'rate',
     whole: 'sum',
+    isUncompared: true,
     title: t`Client writes`,
     help: t`Committed write transactions, excluding canary writes. Based on txid_status.`,
   },
@@ -56,6 +57,7 @@ export const METRICS = [
     rule: 'postgres.wraparound',
     // The server stops assigning IDs up to three million before wraparound.
     exhausted: { kind: 'transaction-ids', at: 2 ** 31 - 3_000_000, rule: 'postgres.xids-exhausted' },
+    isUncompared: true,
     title: t`Transaction ID age`,
     help: t`Age of the oldest unfrozen transaction or multixact ID; writes stop near 2.1 billion. Based on pg_database.`,
   },

@@ -8,6 +8,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     name: 'redis.writes',
     unit: 'rate',
     whole: 'sum',
+    isUncompared: true,
     title: t`Client writes`,
     help: t`Changes to keys, excluding canary writes. Based on rdb_changes_since_last_save.`,
   },

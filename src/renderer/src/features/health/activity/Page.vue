@@ -11,7 +11,6 @@ import { useTimeRange } from '#renderer/composables/charts/useTimeRange'
 import { Button, FailureNotice, LoadingState, Segmented, Select } from '#renderer/ui'
 import ActivityCharts from './ActivityCharts.vue'
 import ClientTable from './ClientTable.vue'
-import { seriesOf } from './model'
 import PeriodCard from './PeriodCard.vue'
 import { useAddressedPeriod } from './useAddressedPeriod'
 
@@ -40,7 +39,7 @@ const { report: ofRange, failure: rangeFailure } = useActivityReport(() => {
   // Only the series are used, so the period is the shortest.
   return { ...scope.value, fromMs: toMs - BUCKET_MS, toMs, range: { fromMs, toMs }, series: true }
 })
-const series = computed(() => ofRange.value && seriesOf(ofRange.value))
+const series = computed(() => ofRange.value?.series)
 const problem = computed(() => failure.value ?? rangeFailure.value)
 
 const members = computed(() => [

@@ -1,5 +1,5 @@
 /** Turns the series of a report into lines and figures. Pure. */
-import type { ActivityReport, ActivitySeries, LagSeries } from '#contract/activity'
+import type { ActivitySeries, LagSeries } from '#contract/activity'
 import type { Wait } from '#core/observation'
 import type { ChartPoint } from '#renderer/composables/charts/points'
 import type { TimeRange } from '#renderer/composables/charts/range'
@@ -24,10 +24,6 @@ export const pointsOf = (steps: Steps, values: LagSeries['points']): ChartPoint[
     const [{ fromMs, toMs }, y] = [stepAt(steps, at), value ?? Number.NaN]
     return [fromMs, toMs - 1].map((x) => ({ x, y }))
   })
-
-/** Leaves out the lag that was recorded under the provisional id of a replica, before it was known as a member. */
-export const seriesOf = ({ series, members }: ActivityReport): ActivitySeries | undefined =>
-  series && { ...series, lag: series.lag.filter(({ nodeId }) => members.some(({ id }) => id === nodeId)) }
 
 /** The members whose lag can share an axis: those with the unit of the first, or with seconds if any has them. */
 export function comparableLags({ lag }: ActivitySeries): readonly LagSeries[] {

@@ -6,7 +6,7 @@ import { lagText, latencyText, rateText } from '#contract/activity-fields'
 import type { Text } from '#core/base'
 import { ACTIVITY_LIMITS } from '#core/observation'
 import { useTranslation } from '#renderer/composables'
-import { lagPeaks, seriesOf } from './model'
+import { lagPeaks } from './model'
 
 export interface Figure {
   /** Null if it is unknown. The note then says why. */
@@ -36,7 +36,7 @@ export function useFigures(report: () => ActivityReport, nameOf: (nodeId: string
     return { value: textOf(now), note: earlier === null ? '' : before(textOf(earlier)) }
   }
   function lagOf(read: ActivityReport) {
-    const series = seriesOf(read)
+    const { series } = read
     const [[now], [earlier]] = series ? [lagPeaks(series, read.period), lagPeaks(series, read.before)] : [[], []]
     if (now === undefined) return unknown('lag')
     const notes = [
