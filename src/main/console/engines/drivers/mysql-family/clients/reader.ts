@@ -10,9 +10,11 @@ import { lockWaitsOf, type Sources } from './locks'
 import { applyingOf, AWAITS_STANDBY, clientsOf, isSlowWrite, type Sessions } from './samples'
 import { activeSchema, activeSql, appliersSchema, appliersSql, censusSchema, censusSql } from './session-queries'
 import { sessionListOf, type CensusRow } from './session-queries'
-import { INTERVALS_MS, Tallies, type Rejections } from './tallies'
+import { intervalForMs, Tallies, type Rejections } from './tallies'
 
 const ACCESS_INTERVAL_MS = 9_500
+/** A count of more sessions than this is repeated less often, while their number stays the same. */
+const SESSIONS_PER_INTERVAL = 100
 const PROGRAMS_MAX = 1_000
 
 /** What the rest of the poll has found. */
@@ -69,7 +71,13 @@ export class ActivityReader {
     if (access === null) return {}
     const ownUser = this.#config.auth?.user ?? ''
     const paced = (usualMs: number): number => sideIntervalMs(this.#config, usualMs)
-    const tally = await this.#tallies.read(access, { isReadOnly: server.read_only, applied, ownUser, paced })
+    const tally = await this.#tallies.read(access, {
+      isReadOnly: server.read_only,
+      applied,
+      connections: server.threads_connected,
+      ownUser,
+      paced,
+    })
     const list = sessionListOf(access)
     const sources = list && { reads: this.#reads, access, list }
     const sessions = sources && (await this.#readSessions(sources, polled))
@@ -101,9 +109,10 @@ export class ActivityReader {
     const { reads, list } = sources
     const active = isIdle ? [] : await reads.read('active sessions', activeSchema, activeSql(list))
     if (active === null) return null
+    const isUnchanged = server.threads_connected === this.#countedConnections
+    const intervalMs = intervalForMs(isUnchanged ? server.threads_connected : 0, SESSIONS_PER_INTERVAL)
     // Each read of MariaDB's list creates a temporary table on disk, which an idle server is spared.
-    const isUnchanged = isIdle && server.threads_connected === this.#countedConnections
-    if (!isUnchanged && this.#isDue('census', INTERVALS_MS.usual)) {
+    if (!(isIdle && isUnchanged) && this.#isDue('census', intervalMs)) {
       this.#census = (await reads.read('sessions by client', censusSchema, censusSql(list))) ?? this.#census
       this.#countedConnections = server.threads_connected
     }

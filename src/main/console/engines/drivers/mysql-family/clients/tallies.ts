@@ -3,13 +3,28 @@ import * as v from 'valibot'
 import { ACTIVITY_LIMITS, type ClientCounters, type TimedWrites } from '#core/observation'
 import type { OptionalReads } from '../optional-reads'
 import { FIELDS, rows } from '../responses'
-import type { Access } from './access'
+import { hasSummaries, type Access } from './access'
 import { countersSchema, STATUS_SQL, UnexplainedStatements, type Counters } from './unexplained'
-import { rejectedAmong, risesBetween, usersSchema, usersSql, writersAmong } from './users'
-import type { UserTotals, UserWork } from './users'
+import {
+  rejectedAmong,
+  risesBetween,
+  summariesSql,
+  USER_NAMES_SQL,
+  userNamesSchema,
+  usersSchema,
+  USERSTAT_SQL,
+  writersAmong,
+  type UserTotals,
+  type UserWork,
+} from './users'
 
 /** `soon` holds for a replica's counters, at first, after a change of role, and while writes are rejected. */
 export const INTERVALS_MS = { usual: 9_500, soon: 1_400 } as const
+/** Returns the interval of a read whose cost is `size`: the usual one for each `sizePerInterval`, up to a minute. */
+export const intervalForMs = (size: number, sizePerInterval: number): number =>
+  INTERVALS_MS.usual * Math.min(6, Math.max(1, Math.ceil(size / sizePerInterval)))
+/** The server adds up each user's summaries from all threads, so they cost by users times connections. */
+const SUMMARIES_PER_INTERVAL = 5_000
 const HURRY_MS = { atFirst: 2_000, afterChange: 30_000, afterFailure: 10_000 } as const
 /** Statements that begin to fail this soon after a demotion, and keep failing, are writes. */
 const DEMOTION_MS = 120_000
@@ -32,6 +47,7 @@ export interface Server {
   readonly isReadOnly: boolean
   /** The number of transactions that it has replicated. */
   readonly applied: number
+  readonly connections: number
   readonly ownUser: string
   /** Returns the interval that the pace of polls allows. */
   readonly paced: (usualMs: number) => number
@@ -67,8 +83,8 @@ export class Tallies {
     const { isReadOnly, paced } = server
     const nowMs = performance.now()
     if (isReadOnly !== this.#wasReadOnly) this.#beginRole(isReadOnly, nowMs)
-    const isDue = (part: 'status' | 'users', isSoon: boolean): boolean => {
-      if (nowMs - this.#atMs[part] < paced(isSoon ? INTERVALS_MS.soon : INTERVALS_MS.usual)) return false
+    const isDue = (part: 'status' | 'users', isSoon: boolean, usualMs: number = INTERVALS_MS.usual): boolean => {
+      if (nowMs - this.#atMs[part] < paced(isSoon ? INTERVALS_MS.soon : usualMs)) return false
       this.#atMs[part] = nowMs
       return true
     }
@@ -76,7 +92,9 @@ export class Tallies {
     const { failures, standbyWaits } = await this.#readFailures(access, server)
     this.#failures += failures
     if (isReadOnly && failures > 0) this.#untilMs.hurry = Math.max(this.#untilMs.hurry, nowMs + HURRY_MS.afterFailure)
-    const users = isDue('users', nowMs < this.#untilMs.hurry) ? await this.#readUsers(access, server) : undefined
+    const size = hasSummaries(access) ? (this.#users?.length ?? 0) * server.connections : 0
+    const areUsersDue = isDue('users', nowMs < this.#untilMs.hurry, intervalForMs(size, SUMMARIES_PER_INTERVAL))
+    const users = areUsersDue ? await this.#readUsers(access, server) : undefined
     if (isReadOnly) {
       const isProven = access.tables.has('errors') || Boolean(users?.length) || nowMs < this.#untilMs.proof
       this.rejected[isProven ? 'failedWrites' : 'suspectedWrites'] += failures
@@ -108,8 +126,15 @@ export class Tallies {
     return { failures: this.#unexplained.add({ counters, applied }), ...standbyWaitsBetween(before, counters) }
   }
 
+  /** Resolves to null if the login sees no counts by user. */
+  async #usersSql(access: Access): Promise<string | null> {
+    if (!hasSummaries(access)) return access.hasUserstat && access.hasProcess ? USERSTAT_SQL : null
+    const users = await this.#reads.read('users', userNamesSchema, USER_NAMES_SQL)
+    return users?.length ? summariesSql(users.map(({ name }) => name)) : null
+  }
+
   async #readUsers(access: Access, { isReadOnly, ownUser }: Server): Promise<UserWork[] | undefined> {
-    const sql = usersSql(access)
+    const sql = await this.#usersSql(access)
     const [before, failures] = [this.#users, this.#failures]
     this.#users = (sql && (await this.#reads.read('statements by user', usersSchema, sql))) || undefined
     this.#failures = 0

@@ -2,7 +2,6 @@
 import * as v from 'valibot'
 import type { TimedWrites } from '#core/observation'
 import { FIELDS, rows } from '../responses'
-import { hasSummaries, type Access } from './access'
 
 const amount = v.pipe(v.optional(FIELDS.name, '0'), v.toNumber())
 const TOTALS = {
@@ -31,24 +30,28 @@ const [PREPARED, COMMIT] = [events('com/Execute', 'sql/execute_sql', 'sql/call_p
 const sum = (column: string, ...names: readonly string[]): string =>
   `SUM(IF(EVENT_NAME IN (${names.join(', ')}), ${column}, 0))`
 
-const QUERIES = {
-  // Each row is added up from all threads. With both parts of its key, the server computes only those that are needed.
-  summaries: `SELECT u.USER AS user, ${sum('COUNT_STAR', WRITES)} AS writes,
-      ${sum('SUM_TIMER_WAIT', WRITES, COMMIT)} / 1000000000 AS writesMs, ${sum('SUM_ERRORS', WRITES)} AS failedWrites,
-      ${sum('SUM_ERRORS', PREPARED)} AS failedPrepared, ${sum('SUM_ROWS_AFFECTED', PREPARED)} AS preparedRows
-    FROM performance_schema.users u
-      STRAIGHT_JOIN performance_schema.events_statements_summary_by_user_by_event_name s ON s.USER = u.USER
-    WHERE EVENT_NAME IN (${WRITES}, ${PREPARED}, ${COMMIT}) GROUP BY 1 ORDER BY 2 DESC LIMIT 250`,
-  userstat: `SELECT USER AS user, UPDATE_COMMANDS AS writes, 1000 * BUSY_TIME AS writesMs, SELECT_COMMANDS AS \`reads\`,
-      BYTES_SENT AS bytesSent, BYTES_RECEIVED AS bytesReceived
-    FROM information_schema.USER_STATISTICS WHERE USER NOT LIKE '#%' ORDER BY 2 DESC LIMIT 250`,
-} as const
+const USERS_MAX = 250
 
-/** Returns null if the login sees no counts by user. */
-export function usersSql(access: Access): string | null {
-  if (hasSummaries(access)) return QUERIES.summaries
-  return access.hasUserstat && access.hasProcess ? QUERIES.userstat : null
-}
+/** In hexadecimal, so that a name needs no escaping, whatever the SQL mode. */
+export const USER_NAMES_SQL = `SELECT HEX(USER) AS name FROM performance_schema.users WHERE USER <> ''
+  ORDER BY CURRENT_CONNECTIONS > 0 DESC, TOTAL_CONNECTIONS DESC LIMIT ${USERS_MAX}`
+export const userNamesSchema = rows(v.object({ name: v.pipe(v.string(), v.hexadecimal()) }))
+
+/**
+ * Each row is added up from all threads. Only if both parts of the key are constants does MySQL compute just the rows
+ * that are needed: a join with `users` takes twenty times as long.
+ */
+export const summariesSql = (hexNames: readonly string[]): string =>
+  `SELECT USER AS user, ${sum('COUNT_STAR', WRITES)} AS writes,
+    ${sum('SUM_TIMER_WAIT', WRITES, COMMIT)} / 1000000000 AS writesMs, ${sum('SUM_ERRORS', WRITES)} AS failedWrites,
+    ${sum('SUM_ERRORS', PREPARED)} AS failedPrepared, ${sum('SUM_ROWS_AFFECTED', PREPARED)} AS preparedRows
+  FROM performance_schema.events_statements_summary_by_user_by_event_name
+  WHERE USER IN (${hexNames.map((name) => `_utf8mb4 x'${name}'`).join(', ')})
+    AND EVENT_NAME IN (${WRITES}, ${PREPARED}, ${COMMIT}) GROUP BY 1`
+
+export const USERSTAT_SQL = `SELECT USER AS user, UPDATE_COMMANDS AS writes, 1000 * BUSY_TIME AS writesMs,
+    SELECT_COMMANDS AS \`reads\`, BYTES_SENT AS bytesSent, BYTES_RECEIVED AS bytesReceived
+  FROM information_schema.USER_STATISTICS WHERE USER NOT LIKE '#%' ORDER BY 2 DESC LIMIT ${USERS_MAX}`
 
 /** A user's totals since the previous read. `hasWritten`: ever, on this server. */
 export type UserRise = UserTotals & { readonly hasWritten: boolean }
