@@ -20,7 +20,7 @@ export interface WordedFinding {
 export interface ActivityFields {
   /** Without a full stop. */
   readonly title: Translations
-  /** What the slowest writes waited for. Null unless writes were slow. */
+  /** What the slowest writes waited for, or else who was left behind. Null if neither applies. */
   readonly lead: WordedFinding | null
   /** The other findings, under `ALSO_IN_PERIOD`. */
   readonly also: readonly WordedFinding[]
@@ -46,6 +46,11 @@ const STAGE_PHRASES: Readonly<Record<Stage, Translations>> = {
   applied: t`in applying`,
 }
 
+/** Estimates below this are noise, and two of them would suggest a change. */
+const ESTIMATE_MS_MIN = 20
+/** Of the earlier rate. With fewer writes, their speed is not the news. */
+const FALLEN_SHARE = 2 / 3
+
 const short = (value: number): string => formatCount(value < 10 ? Number(value.toPrecision(2)) : Math.round(value))
 const duration = (ms: number): Translations => compose([], (_words, language) => formatDuration(ms, language))
 
@@ -54,7 +59,11 @@ const preciseDuration = (ms: number): Translations =>
   ms < 1_000 ? t`${short(ms)} ms` : ms < 10_000 ? t`${short(ms / 1_000)} s` : duration(ms)
 
 export const latencyText = (ms: number, basis: ActivityReport['latencyMs']['basis']): Translations =>
-  basis === 'sampled' ? t`about ${preciseDuration(ms)}` : preciseDuration(ms)
+  basis === 'measured'
+    ? preciseDuration(ms)
+    : ms < ESTIMATE_MS_MIN
+      ? t`under ${preciseDuration(ESTIMATE_MS_MIN)}`
+      : t`about ${preciseDuration(ms)}`
 
 export const rateText = (perSecond: number): string => `${short(perSecond)}/s`
 
@@ -123,12 +132,13 @@ function slowText(finding: Finding<'slow'>, context: Context, clock: Clock): Tra
 }
 
 function behindText(finding: Finding<'lag'>, context: Context, clock: Clock): Translations {
-  const { nodeId, value, unit, atMs, stage, table, plan, writers = [] } = finding
+  const { nodeId, value, unit, atMs, stage, table, plan, blocker, writers = [] } = finding
   const work = [table, plan].filter(Boolean).join(', ')
   const phrases = [
     t`${memberName(nodeId, context)} was ${lagText(value, unit)} behind at ${clock(atMs)}`,
     ...(stage ? [STAGE_PHRASES[stage]] : []),
     ...(work ? [t`working on ${work}`] : []),
+    ...(blocker ? [t`held up by ${clientText(blocker, context.clients)}`] : []),
   ]
   const names = listed(writers.map((each) => clientText(each, context.clients)))
   const coincidence = writers.length === 1 ? t`${names} was writing then` : t`${names} were writing then`
@@ -178,20 +188,23 @@ function slowTitle({ latencyMs, usualMs, basis }: Finding<'slow'>): Translations
   return t`Writes were about ${formatCount(Math.round(Number((latencyMs / usualMs).toPrecision(2))))} times slower`
 }
 
-/** Estimates below this are noise. */
-const ESTIMATE_MS_MIN = 20
-
 function usualTitle({ latencyMs: { now, before, basis }, writesPerSecond }: ActivityReport): Translations {
   const isExact = now !== null && (basis === 'measured' || now >= ESTIMATE_MS_MIN)
   if (isExact && before !== null && now > 2 * before)
     return t`Writes took ${latencyText(now, basis)}, against ${preciseDuration(before)} before`
+  const { now: rate, before: earlierRate } = writesPerSecond
+  if (rate !== null && earlierRate !== null && earlierRate >= 1 && rate <= FALLEN_SHARE * earlierRate)
+    return t`Writes fell from ${rateText(earlierRate)} to ${rateText(rate)}`
   if (isExact && before === null) return t`Writes took ${latencyText(now, basis)}`
   return before !== null || writesPerSecond.before ? t`Writes were as fast as before` : t`No slow writes were seen`
 }
 
+const isLeftBehind = (finding: ActivityFinding): boolean => finding.kind === 'follow' && finding.outcome === 'stayed'
+
 export function verdictText(report: ActivityReport): Translations {
   const slow = report.findings.find((each) => each.kind === 'slow')
   if (slow) return slowTitle(slow)
+  if (report.findings.some(isLeftBehind)) return t`A client keeps writing to a member that rejects its writes`
   if (report.verdict === 'usual') return usualTitle(report)
   if (report.verdict === 'no-writes') return t`No writes were counted`
   return report.observedMs === 0 ? t`No activity was recorded in this period` : t`How fast writes were is not known`
@@ -207,6 +220,6 @@ function notesOf({ period, observedMs, lacks }: ActivityReport): Translations[] 
 
 export function activityFields(report: ActivityReport, clock: Clock = formatTimeOfDay): ActivityFields {
   const worded = report.findings.map((each) => wordFinding(each, report, clock))
-  const lead = worded.find(({ kind }) => kind === 'slow') ?? null
+  const lead = worded.find(({ kind }) => kind === 'slow') ?? worded[report.findings.findIndex(isLeftBehind)] ?? null
   return { title: verdictText(report), lead, also: worded.filter((each) => each !== lead), notes: notesOf(report) }
 }

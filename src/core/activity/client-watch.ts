@@ -7,6 +7,7 @@ import {
   errorsIn,
   FAILED_WRITES,
   failsWrites,
+  fallBetween,
   mostTelling,
   PERIODS,
   rateOf,
@@ -20,7 +21,7 @@ import {
 } from './error-surges'
 import { LogReads, type LogRange } from './log-reads'
 import { rounded, sumOf } from './numbers'
-import { failsOneWriter, proofOf, type Evidence, type Proof } from './proof'
+import { minorProofOf, proofOf, type Evidence, type Proof } from './proof'
 import { WriteLevels } from './write-levels'
 import { isNamedBy, writersBefore } from './writers'
 
@@ -110,8 +111,8 @@ export class ClientWatch {
   /** By key: the rate at which an error was seen beside writes. It outlives the periods, as through an idle night. */
   readonly #tolerated = new Map<string, number>()
   readonly #surges: Record<ErrorSource, readonly Surge[]> = { counted: [], logged: [] }
-  /** New failed writes beside which other writes go on. */
-  readonly #minorSurges: Record<ErrorSource, readonly Surge[]> = { counted: [], logged: [] }
+  /** New failed writes in the log, beside which other writes go on. */
+  #minorSurges: readonly Surge[] = []
   #periods: Period[]
   #failure: OpenFailure | undefined
   #isSuspended = false
@@ -186,6 +187,8 @@ export class ClientWatch {
     const silentPeriods = this.verdict?.silence ? periods.length - 1 - periods.findLastIndex(writesIn) : 0
     const reasons = {
       hasCollapsed: this.hasCollapsed,
+      hasFallen: () =>
+        fallBetween(periods.slice(-PERIODS.earlier, -PERIODS.recent), periods.slice(-PERIODS.recent)) > 0,
       isSuspect: this.#isSuspect(silentPeriods),
       needsLog: this.#failure?.surge.source === 'logged',
       isIdleFromStart: isFirst && !this.isFollower && periods.length <= PERIODS.earlier && !periods.some(writesIn),
@@ -223,7 +226,7 @@ export class ClientWatch {
       this.#failure !== undefined ||
       this.verdict?.isInDoubt === true ||
       (silentPeriods > 0 && this.#failingUntilMs > sinceMs) ||
-      this.#minorSurges.counted.some((each) => each.isSustained && each.lacksCommits)
+      this.#minorSurges.some((each) => each.lacksCommits || each.sinceMs > sinceMs)
     )
   }
 
@@ -232,7 +235,8 @@ export class ClientWatch {
     else {
       const surges = surgesIn(this.#periods, source)
       this.#surges[source] = surges.filter((each) => !this.#tolerates(each))
-      this.#minorSurges[source] = surges.filter((each) => each.isTolerated && !each.isUsual && each.kind === 'write')
+      if (source === 'logged')
+        this.#minorSurges = surges.filter((each) => each.isTolerated && !each.isUsual && each.kind === 'write')
       if (!isProven(this.#failure)) this.#findFailure()
     }
     if (this.#inherited && this.#hasOutlived(this.#inherited)) this.#inherited = undefined
@@ -293,12 +297,13 @@ export class ClientWatch {
 
   #findFailure(): void {
     const all = this.#allSurges
-    const minor = this.#minorSurges.logged
+    const minor = this.#minorSurges
     const findings = [
       ...all.filter((each) => failsWrites(each, all)).flatMap((each) => this.#findingsOf(each)),
-      ...minor
-        .filter((each) => each.lacksCommits && failsOneWriter(each, this.#evidenceFor(each, minor)))
-        .map((surge): Finding => ({ surge, proof: 'writer' })),
+      ...minor.flatMap((surge) => {
+        const proof = surge.lacksCommits && minorProofOf(surge, this.#evidenceFor(surge, minor))
+        return proof ? { surge, proof } : []
+      }),
     ]
     const proven = findings.filter(isProven)
     // Other errors may only coincide with the fall of writes.
@@ -336,7 +341,7 @@ export class ClientWatch {
     this.#periods = healthy
     this.#failure = undefined
     this.#surges.counted = this.#surges.logged = []
-    this.#minorSurges.counted = this.#minorSurges.logged = []
+    this.#minorSurges = []
   }
 
   #describe({ surge, code, proof }: OpenFailure): ClientFailure {

@@ -7,7 +7,7 @@ interface Client {
   at?: string
   writes?: number
   errors?: number
-  kind?: ClientErrorKind | 'suspected'
+  kind?: ClientErrorKind | 'suspected' | 'uncounted'
   isBrief?: true
   user?: string
   /** Its writes take this long, and follow one another after `pauseMs`. */
@@ -17,13 +17,14 @@ type Phase = readonly [seconds: number, clients: Record<string, Client>, leader?
 
 const MEMBERS = ['n1', 'n2']
 const POLL_MS = 500
+const COUNTED = ['login', 'other', 'rollback', 'requested', 'ineffective'] as const
 
 function sampleOf(application: string, client: Client, atMs: number): ClientSample[] {
   const { writes = 0, kind, isBrief, slow, user = application } = client
   if (isBrief || kind === 'login') return []
   const { ms = 0, pauseMs = 130, wait = 'cpu', ...work } = slow ?? {}
   const ageMs = atMs % (ms + pauseMs)
-  const isWriter = writes > 0 || kind === 'write' || kind === 'conflict' || kind === 'suspected'
+  const isWriter = writes > 0 || ['write', 'conflict', 'suspected', 'ineffective'].includes(kind)
   return [
     {
       application,
@@ -56,8 +57,17 @@ function play(phases: readonly Phase[], { hasLog = false } = {}) {
         for (const [name, { writes, errors, kind = 'other', user = name }] of own) {
           add(`${nodeId} writes`, writes)
           add(`${nodeId} ${kind === 'conflict' ? 'write' : kind}`, errors)
-          const error = { atMs, key: `${kind} ${user}`, kind: kind === 'suspected' ? 'write' : kind, client: { user } }
-          for (let count = add(`${name} lines`, errors); count > 0 && kind !== 'rollback'; count -= 1)
+          const error = {
+            atMs,
+            key: `${kind} ${user}`,
+            kind: kind === 'suspected' || kind === 'uncounted' ? 'write' : kind,
+            client: { user },
+          }
+          for (
+            let count = add(`${name} lines`, errors);
+            count > 0 && kind !== 'rollback' && kind !== 'requested';
+            count -= 1
+          )
             logs[nodeId]!.push(error)
         }
         const count = (kind: string): number => total(`${nodeId} ${kind}`)
@@ -72,8 +82,8 @@ function play(phases: readonly Phase[], { hasLog = false } = {}) {
             writes: count('writes'),
             failedWrites: count('write'),
             suspectedWrites: count('suspected'),
-            errors: { login: count('login'), other: count('other'), rollback: count('rollback') },
-            kinds: { login: 'login', rollback: 'rollback' },
+            errors: Object.fromEntries(COUNTED.map((kind) => [kind, count(kind)])),
+            kinds: Object.fromEntries(COUNTED.map((kind) => [kind, kind])),
           },
         })
         const readings = (ended?.watch.takeLogRanges() ?? []).map((range) => ({
@@ -171,6 +181,23 @@ test('a minor writer’s failure lasts until its errors end', () => {
   expect(play([before, fault(40), before], { hasLog: true }).n1.failure).toBeUndefined()
 })
 
+test('a minor writer that no poll has seen fails, and no counter shows it', () => {
+  const before: Phase = [60, { shop: { writes: 10 }, billing: { writes: 6, isBrief: true } }]
+  const fault: Phase = [40, { shop: { writes: 10 }, billing: { errors: 6, kind: 'uncounted', isBrief: true } }]
+  expect(play([before, fault], { hasLog: true }).n1.failure).toMatchObject({ errorsPerSecond: 6, writesPerSecond: 10 })
+})
+
+test('the only batch ends as a reader is seen to roll back', () => {
+  const batch: Phase = [70, { batch: { writes: 30 } }]
+  expect(play([batch, [90, { reader: { errors: 10, kind: 'requested' } }]]).seen).toEqual([])
+})
+
+test('inserts that change nothing are a failure only after commits', () => {
+  const ineffective: Phase = [40, { shop: { errors: 0.5, kind: 'ineffective' } }]
+  expect(play([[60, {}], STEADY, ineffective]).seen).toEqual(['failure'])
+  expect(play([ineffective]).seen).toEqual([])
+})
+
 test('new errors on top of a writer’s commits are no failure', () => {
   const before: Phase = [60, { shop: { writes: 40 }, mailer: { writes: 3 } }]
   const erring: Phase = [90, { shop: { writes: 40 }, mailer: { writes: 3, errors: 3, kind: 'write' } }]
@@ -240,6 +267,7 @@ describe('slow writes', () => {
 
   test.each<[string, Phase[]]>([
     ['a distant standby', [slowed(600, { ms: 150, wait: 'standby' })]],
+    ['one long job of the writer', [STEADY, [300, { shop: { writes: 1, slow: { ms: 40_000 } } }]]],
     ['one lock', [STEADY, slowed(9, { ms: 9_000, wait: 'lock', blocker }), STEADY]],
     ['a new job’s long statements', [STEADY, [300, { shop, job: { writes: 1, slow: { ms: 3_000 } } }]]],
     ['workers that contend', [slowed(300, { ms: 900, wait: 'lock', blocker: { application: 'shop', user: 'shop' } })]],

@@ -89,8 +89,10 @@ export class ClusterClients {
 
   /** Undefined while there is nothing to say. */
   verdictOn(nodeId: string): ClientWrites | undefined {
-    const { verdict, isTooEarly } = this.members.get(nodeId)?.watch ?? {}
-    const ofErrors = verdict ?? (isTooEarly ? { isTooEarly } : undefined)
+    const { verdict, isTooEarly, isFollower } = this.members.get(nodeId)?.watch ?? {}
+    // Some clients find the leader by trying each member, so a few rejected writes cast no doubt on the cluster.
+    const ofErrors =
+      isFollower && verdict?.isInDoubt ? undefined : (verdict ?? (isTooEarly ? { isTooEarly } : undefined))
     const ofSpeed = this.#slow.verdictOn(nodeId)
     return ofSpeed ? { ...ofErrors, ...ofSpeed } : ofErrors
   }

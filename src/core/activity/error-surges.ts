@@ -76,6 +76,7 @@ const ONSET = { share: 0.6, max: 3 } as const
 export const BACKGROUND = { rateMax: 2, shareOfErrors: 0.25 } as const
 /** Errors that may be mistyped queries count from this share of the earlier writes on, within these rates. */
 const UNSPECIFIC = { share: 0.125, rateMin: 0.5, rateMax: 2 } as const
+const VAGUE_KINDS: readonly ClientErrorKind[] = ['other', 'rollback', 'requested', 'ineffective']
 
 const secondsOf = ({ fromMs, toMs }: Period): number => (toMs - fromMs) / 1_000
 
@@ -121,7 +122,7 @@ function onsetOf(periods: readonly Period[], errors: (period: Period) => number)
 }
 
 /** Returns by how much writes have fallen per second, or 0 if chance explains that. */
-function fallBetween(before: readonly Period[], after: readonly Period[]): number {
+export function fallBetween(before: readonly Period[], after: readonly Period[]): number {
   if (Math.min(before.length, after.length) < PERIODS.recent) return 0
   const squaredError = (periods: readonly Period[]): number =>
     sumOf(periods, (each) => (rateOf([each], writesIn) - rateOf(periods, writesIn)) ** 2) / periods.length ** 2
@@ -211,7 +212,7 @@ export const alikeAmong = (surges: readonly Surge[], main: Surge): Surge[] =>
 /** Of the surges that are alike, returns the one that says most. */
 export function mostTelling(surges: readonly Surge[], main: Surge): Surge | undefined {
   const alike = alikeAmong(surges, main)
-  return alike.find(({ kind }) => kind !== 'other' && kind !== 'rollback') ?? alike[0]
+  return alike.find(({ kind }) => !VAGUE_KINDS.includes(kind)) ?? alike[0]
 }
 
 /** True if the surge may be of clients that cannot write. `all` are the member's surges. */
@@ -225,6 +226,7 @@ export function failsWrites(surge: Surge, all: readonly Surge[]): boolean {
   if (earlierRate !== undefined)
     return (
       kind === 'write' ||
+      kind === 'ineffective' ||
       kind === 'login' ||
       rate >= Math.min(UNSPECIFIC.rateMax, Math.max(UNSPECIFIC.rateMin, UNSPECIFIC.share * earlierRate))
     )

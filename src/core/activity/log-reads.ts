@@ -2,7 +2,7 @@
 import { PERIODS, type Period } from './error-surges'
 
 /** A suspicion gets `quickCount` reads at the quick interval, and then the slow one. Intervals are in periods. */
-const READS = { quick: 2, quickCount: 10, slow: 40, firstLookBackMs: 3_600_000 } as const
+const READS = { quick: 2, quickCount: 10, afterFall: 10, slow: 40, firstLookBackMs: 3_600_000 } as const
 /** A client that waits is logged only at its timeout, so silence gets reads at these periods after the last write. */
 const IN_SILENCE = [12, 24, 48]
 
@@ -13,6 +13,8 @@ export interface LogRange {
 
 export interface Reasons {
   readonly hasCollapsed: boolean
+  /** By less, as when one of several writers fails. Not every such failure moves a counter. */
+  readonly hasFallen: () => boolean
   readonly isSuspect: boolean
   /** Only the log shows when the open failure ends. */
   readonly needsLog: boolean
@@ -33,10 +35,11 @@ export class LogReads {
 
   /** Returns the ranges to read now, oldest first. `isFirst` adds the hour before. */
   take(periods: readonly Period[], reasons: Reasons, isFirst: boolean): LogRange[] {
-    const { hasCollapsed, isSuspect, needsLog, isIdleFromStart, silentPeriods } = reasons
+    const { hasCollapsed, hasFallen, isSuspect, needsLog, isIdleFromStart, silentPeriods } = reasons
     if (hasCollapsed || !isSuspect) this.#count = 0
     const isDue = this.#periodsAgo >= (this.#count < READS.quickCount || needsLog ? READS.quick : READS.slow)
-    if (!isDue || !(hasCollapsed || isSuspect || isIdleFromStart || IN_SILENCE.includes(silentPeriods))) return []
+    const isWanted = hasCollapsed || isSuspect || isIdleFromStart || IN_SILENCE.includes(silentPeriods)
+    if (isWanted ? !isDue : this.#periodsAgo < READS.afterFall || !hasFallen()) return []
     this.#count += 1
     this.#periodsAgo = 0
     const unread = periods.slice(periods.findLastIndex(({ logged }) => logged) + 1).slice(-READS.slow)

@@ -33,11 +33,16 @@ const kindOf = (surge: Surge, { surges }: Evidence): ClientErrorKind =>
 const isWriteError = (surge: Surge, { surges }: Evidence): boolean =>
   alikeAmong(surges, surge).some(({ kind }) => kind === 'write')
 
-/** For a surge beside which writes go on: one of several writers fails, and its commits are missing from the total. */
-export function failsOneWriter(surge: Surge, evidence: Evidence): boolean {
-  if (surge.kind !== 'write' || isUncoded(surge) || !surge.isSustained || !surge.lacksCommits) return false
+/** For a logged surge beside which writes go on. Null unless its writes are missing from the commits. */
+export function minorProofOf(surge: Surge, evidence: Evidence): Proof | null {
+  if (surge.kind !== 'write' || isUncoded(surge) || !surge.isSustained || !surge.lacksCommits) return null
+  const { writers, lowestRate } = evidence
   const named = namedWriters(surge, evidence) ?? []
-  return named.length > 0 && named.length < evidence.writers.length
+  if (named.length > 0 && named.length < writers.length) return 'writer'
+  // The client is the only writer, or connects for each write.
+  const missing = lowestRate - surge.writeRate
+  const replaces = missing >= REPLACING_SHARE * surge.rate && surge.rate >= REPLACING_SHARE * missing
+  return replaces && !writers.some(({ hasLeft }) => hasLeft) ? 'fall' : null
 }
 
 /** For a surge with which writes have fallen from `earlierRate`. Null: the fall is no fault. */
@@ -55,7 +60,9 @@ export function proofOf(surge: Surge, earlierRate: number, evidence: Evidence): 
   if (isAtLevel) return kind === 'write' && replaces ? 'coincidence' : null
   // A writer that has left may have been a batch, unless writes are below a level that was seen without one.
   const hasWriterLeft = 2 * lowestRate > earlierRate && writers.some(({ hasLeft }) => hasLeft)
-  if (hasWriterLeft && named?.length === 0) return null
+  if (hasWriterLeft && (named?.length === 0 || kind === 'requested')) return null
+  if (kind === 'requested') return 'coincidence'
+  if (kind === 'ineffective') return 'fall'
 
   const mayBeBatch = wasIdle || (hasWriterLeft && writers.some(({ isTrying }) => isTrying))
   if (kind === 'conflict') return mayBeBatch || surge.writeRate > BACKGROUND.rateMax ? 'coincidence' : 'fall'

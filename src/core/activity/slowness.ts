@@ -1,6 +1,6 @@
 /** Whether writes were slower in one period than in the time before, and what they waited for. */
 import type { ClientName, TimedWrites, Work } from '../observation'
-import { HOLDUPS, type ActivityBucket, type CaughtWrites, type ClientBucket, type Holdup } from './bucket'
+import { BUCKET_MS, HOLDUPS, type ActivityBucket, type CaughtWrites, type ClientBucket, type Holdup } from './bucket'
 import { clientKey } from './names'
 import { median, rounded, sumOf } from './numbers'
 
@@ -101,6 +101,9 @@ function workOf(caught: readonly CaughtWrites[]): Work {
 const shareOf = (caught: readonly CaughtWrites[], buckets: readonly ActivityBucket[]): number =>
   sumOf(caught, ({ polls }) => polls) / sumOf(buckets, ({ polls }) => polls)
 
+/** A write that is older than its bucket has been counted in an earlier one. */
+const newWritesIn = ({ count, ageMs }: CaughtWrites): number => (ageMs < BUCKET_MS ? count : count - 1)
+
 const rateIn = (buckets: readonly ActivityBucket[]): number =>
   median(buckets.flatMap(({ writesPerSecond }) => writesPerSecond ?? []))
 
@@ -113,8 +116,7 @@ function sampledSlowness(
   const seen = seenIn(period, (bucket) => clientIn(bucket, name)?.caught?.[holdup])
   const caught = seen.map(({ value }) => value)
   if (caught.length === 0 || shareOf(caught, period) < SHARE_MIN[holdup]) return null
-  if (holdup === 'own' && (sumOf(caught, ({ count }) => count) < WRITES_MIN || !mayHaveWritten(name, before)))
-    return null
+  if (holdup === 'own' && (sumOf(caught, newWritesIn) < WRITES_MIN || !mayHaveWritten(name, before))) return null
   // Every client's commits wait for the same standbys.
   const waiterIn = (bucket: ActivityBucket): ClientBucket | undefined =>
     holdup === 'standby' ? bucket.clients.find((each) => each.caught?.standby) : clientIn(bucket, name)

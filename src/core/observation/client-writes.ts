@@ -1,11 +1,22 @@
 /** What a member counts of its clients' writes and errors, and what the console concludes from that. */
 
 /**
- * `write`: a write has failed. `conflict`: a duplicate key or a deadlock, which healthy applications cause too.
- * `disconnect`: a session has broken off. `rollback`: the client may have asked for it. `other`: the engine does not
- * say what the client wanted.
+ * - `write`: a write has failed.
+ * - `ineffective`: a write that had to change a row has changed none here. One to a foreign table looks the same.
+ * - `conflict`: a duplicate key or a deadlock, which healthy applications cause too.
+ * - `disconnect`: a session has broken off.
+ * - `rollback`: the client may have asked for it. `requested`: readers are seen to ask for such rollbacks.
+ * - `other`: the engine does not say what the client wanted.
  */
-export type ClientErrorKind = 'write' | 'login' | 'conflict' | 'disconnect' | 'rollback' | 'other'
+export type ClientErrorKind =
+  | 'write'
+  | 'ineffective'
+  | 'login'
+  | 'conflict'
+  | 'disconnect'
+  | 'rollback'
+  | 'requested'
+  | 'other'
 
 /**
  * Only the rise of a counter matters, and one that falls was reset. A follower counts the writes that it rejects, and

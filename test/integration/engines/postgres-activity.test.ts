@@ -88,6 +88,31 @@ describe.skipIf(!installed('postgresql', program('postgres')))('the activity of 
     expect([client?.writers, client?.writes?.length]).toEqual([count, count])
   })
 
+  test.each([
+    ['begin; select from jobs for update', 'select from jobs for update'],
+    ['begin; lock jobs in share mode', 'select touch()'],
+  ])('behind %j, %j is a write that waits', async (held, waiting) => {
+    await cluster.sql('p1', `create or replace function touch() returns void language sql as 'update jobs set id = 1'`)
+    await (await open('holder')).query(held)
+    const waited = attempt(await open('shop'), waiting)
+    const facts = await pollUntil('p1', (each) => clientIn(each, 'shop')?.writes?.[0]?.blocker)
+    expect(clientIn(facts, 'shop')?.writes).toMatchObject([{ wait: 'lock', blocker: { application: 'holder' } }])
+    await sessions[0]?.query('rollback')
+    await waited
+  })
+
+  test.each([
+    ['insert into missing values (1)', 1],
+    [`insert into notes values ('')`, 0],
+    ['insert into jobs values (1) on conflict do nothing', 0],
+  ])('%j is %i INSERTs without effect', async (text, count) => {
+    const shop = await open('shop')
+    await poll()
+    await attempt(shop, text)
+    await poll()
+    expect((await poll()).clients?.errors['INSERT']).toBe(count)
+  })
+
   test('a COMMIT is a write of a client that was seen to write', async () => {
     const [shop, reader] = [await open('shop'), await open('reader')]
     await shop.query(`begin; insert into notes values ('')`)

@@ -28,7 +28,7 @@ export const CLIENT_RULES = [
     messages: {
       'issue.client-writes.fallen': t`Client writes are failing on {name}: {errorsKey}, and writes fell from {earlier}/s to {writes}/s.`,
       'issue.client-writes.failing': t`Client writes are failing on {name}: {errorsKey}, while {writes} writes/s are succeeding.`,
-      'issue.client-writes.misdirected': t`Clients keep sending writes to {name}, which is not the leader and rejects them: {errorsKey}.`,
+      'issue.client-writes.misdirected': t`Clients keep sending writes to {name}, which is not the leader and rejects them: at least {errorsKey}.`,
       'cause.client-writes.misdirected': t`These clients connect to a member that does not take writes.`,
       'advice.client-writes.misdirected': t`Point these clients at the current leader, or restart them if they only keep old connections. Activity shows which they are.`,
       'client-errors.coded': t`{errors} errors/s ({code})`,

@@ -67,6 +67,9 @@ export function clientChanges(now: Period, before: Period, slow: readonly SlowFi
   )
   const observedMs = (isWithin: (bucket: MergedBucket) => boolean): number =>
     BUCKET_MS * lengthOf(listed.filter(isWithin))
+  const strays = now.buckets
+    .flatMap(({ takesWrites, clients }) => (takesWrites ? [] : clients))
+    .filter(({ writing }) => writing)
   const changes: ActivityFinding[] = []
   const writers = [...Map.groupBy(sightings, ({ client }) => clientKey(client)).values()]
   for (const own of writers.sort((one, other) => other.length - one.length).slice(0, 10 * CHANGES_MAX)) {
@@ -76,6 +79,7 @@ export function clientChanges(now: Period, before: Period, slow: readonly SlowFi
     const isSteady = 2 * BUCKET_MS * sumOf(own, ({ bucket }) => weightOf(bucket)) >= last.toMs - first.fromMs
     // Slowness alone makes a client with brief sessions visible.
     if (!isSteady || slow.some((each) => isSame(each.client, client))) continue
+    if (strays.some((each) => isSame(each, client))) continue
     const absenceMs = ABSENCE_MS_MIN * Math.max(weightOf(first.bucket), weightOf(last.bucket))
     if (first.fromMs >= now.fromMs && observedMs((each) => each.fromMs < first.bucket.fromMs) >= absenceMs)
       changes.push({ kind: 'began', client, atMs: first.fromMs })

@@ -22,7 +22,7 @@ const showsSpeed = (period: Period): boolean =>
 
 function verdictOf(now: Period, before: Period, slow: readonly SlowFinding[]): ActivityReport['verdict'] {
   if (slow.length > 0) return 'slow'
-  if (writesPerSecondIn(now.buckets) === 0 && !now.buckets.some(hasWrites)) return 'no-writes'
+  if (writesPerSecondIn(now.buckets) === 0) return 'no-writes'
   const isFast = (latencyOf(now)?.latencyMs ?? 0) < SLOW_MS
   return showsSpeed(now) && (isFast || showsSpeed(before)) ? 'usual' : 'unknown'
 }

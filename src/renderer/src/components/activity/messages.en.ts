@@ -20,7 +20,6 @@ export default {
     time: 'Time',
     steps: 'Activity over time',
     before: '{value} before',
-    under: 'under {value}',
     peak: '{name} at the peak',
     sources: {
       writes: 'Writes per second, as the engine counts them.',

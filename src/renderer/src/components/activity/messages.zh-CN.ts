@@ -23,7 +23,6 @@ export default {
     time: '时间',
     steps: '各时段的活动',
     before: '此前：{value}',
-    under: '不到 {value}',
     peak: '{name} 的峰值',
     sources: {
       writes: '引擎统计的每秒写入数。',

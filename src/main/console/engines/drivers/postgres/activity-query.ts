@@ -5,7 +5,7 @@ import { ACTIVITY_LIMITS, WAITS } from '#core/observation'
 import { name, number, rowAsJson, rows, rowsAsJson, text } from './columns'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so few queues are followed, and not far. */
-const MAX = { details: 8, queueDepth: 4, readers: 8, writes: 64 } as const
+const MAX = { details: 8, inserts: 4, queueDepth: 4, readers: 8, writes: 64 } as const
 
 /** Comments, and the statements that open a transaction in the same request. */
 const PREAMBLE = String.raw`^(\s|/\*([^*]|\*+[^*/])*\*+/|--[^\n]*\n|(begin|start|set|savepoint)\M[^;]*;)*`
@@ -31,11 +31,16 @@ const WAIT = `case when state like 'idle in%' then 'client' when state in ('idle
 /** A procedure or a function, which writes if it has a transaction ID. */
 const IS_CALL = String.raw`left(query, 256) collate "C" ~* $$${PREAMBLE}((call|do|execute)\M|select\s+(\*\s+from\s+)?(?!pg_)[\w."]+\s*\([^()]*(\)[\s;]*)?$)$$`
 
+/** Whatever its statement, only a session that is about to write waits for a row, or for a table in these modes. */
+const AWAITS_WRITE_LOCK = `wait_event in ('tuple', 'transactionid') or wait_event = 'relation' and verb is null
+  and pid in (select pid from pg_locks where not granted and mode in ('RowExclusiveLock', 'RowShareLock'))`
+
 /**
  * A transaction ID alone proves no write: SELECT FOR UPDATE has one, and so has a report with a temporary table. A
  * write that waits for a table has none yet.
  */
 const IS_WRITING = `case when wait is null then false when wait = 'standby' then true
+  when wait = 'lock' and (${AWAITS_WRITE_LOCK}) then true
   when backend_xid is null then verb = 'write' and state = 'active'
   else verb in ('write', 'commit') or wait_event = 'relation' or state = 'active' and ${IS_CALL} end`
 
@@ -101,9 +106,16 @@ const READERS = `select * from (select ${HOLDER} from pg_stat_activity
       and (wait_event_type = 'Lock' or wait_event = 'RecoveryConflictSnapshot'))
   order by age(backend_xmin) desc nulls last, xact_start limit ${MAX.readers}) oldest`
 
+/** When the latest INSERTs began that are over, if each must add a row. A text that was cut may end in ON CONFLICT. */
+const INSERTS = String.raw`select date_part('epoch', query_start) * 1000 as "atMs"
+  from (select query, query_start from pg_stat_activity
+    where state in ('idle', 'idle in transaction (aborted)') and state_change between now() - interval '3 s' and now()
+      and ${FIRST_LETTERS} = 'insert' order by query_start desc limit ${MAX.inserts}) latest
+  where octet_length(query) < 1000 and query collate "C" ~* $$\mvalues\M$$ and query collate "C" !~* $$\m(conflict|select)\M$$`
+
 export const ACTIVITY = `with sessions as materialized (${SESSIONS})
   select current_setting('track_activities')::bool as "isTracked", ${rowsAsJson(CLIENTS)} as clients,
-    ${rowsAsJson(WRITES)} as writes, ${rowsAsJson(READERS)} as readers`
+    ${rowsAsJson(WRITES)} as writes, ${rowsAsJson(READERS)} as readers, ${rowsAsJson(INSERTS)} as inserts`
 
 /** The server may have cut it within a literal, which then counts as one up to the end. */
 const statement = v.nullable(
@@ -149,5 +161,6 @@ export const activitySchema = v.object({
     }),
   ),
   readers: rows(holder),
+  inserts: rows(v.object({ atMs: number })),
 })
 export type Activity = v.InferOutput<typeof activitySchema>

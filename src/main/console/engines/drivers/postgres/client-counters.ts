@@ -2,7 +2,7 @@
 import type { ClientCounters } from '#core/observation'
 import type { Status } from './queries'
 
-const KINDS = { xact_rollback: 'rollback', deadlocks: 'conflict' } as const
+const KINDS = { xact_rollback: 'rollback', deadlocks: 'conflict', INSERT: 'ineffective' } as const
 
 const latestIdOf = ({ transactions }: Status): number =>
   Math.max(Number(transactions?.committed ?? 0), Number(transactions?.aborted ?? 0)) || NaN
@@ -38,23 +38,26 @@ export function countClients(
 ): ClientCounters | undefined {
   const { primary, transactions, counters } = now
   const rollbacks = doReadersRollBack ? 0 : rollbacksBesideWrites(before, now)
+  const kinds = doReadersRollBack ? ({ ...KINDS, xact_rollback: 'requested' } as const) : KINDS
   if (primary === null) {
     // A standby rejects every write.
     const failedWrites = (last?.failedWrites ?? 0) + Math.max(rollbacks, newWriteStatements(before, now))
-    return counters && { writes: 0, failedWrites, errors: errorsOf(now), kinds: KINDS }
+    return counters && { writes: 0, failedWrites, errors: errorsOf(now), kinds }
   }
   if (!transactions?.outcomes) return undefined
   const ended = Math.max(0, latestIdOf(now) - latestIdOf(before)) || 0
   // On a busy server, the latest outcomes are a sample of all.
   const sample = transactions.outcomes.slice(0, ended)
   const committed = ended === 0 ? 0 : (ended * sample.replaceAll('a', '').length) / sample.length
+  // A session whose statements fail before they touch a table reports no statistics, not even its rollbacks.
+  const inserts = ended > 0 ? [] : (now.activity?.inserts.filter(({ atMs }) => atMs > before.nowMs) ?? [])
   return {
     chart: 'postgres.writes',
     writes: (last?.writes ?? 0) + committed,
     failedWrites: (last?.failedWrites ?? 0) + ended - committed,
     suspectedWrites: (last?.suspectedWrites ?? 0) + rollbacks,
     lifetimeWrites: Math.min(primary.xidAge, (counters?.transactions ?? 0) - (counters?.rollbacks ?? 0)),
-    errors: errorsOf(now),
-    kinds: KINDS,
+    errors: { ...errorsOf(now), INSERT: (last?.errors['INSERT'] ?? 0) + inserts.length },
+    kinds,
   }
 }

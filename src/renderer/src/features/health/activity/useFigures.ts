@@ -4,7 +4,6 @@ import { useI18n } from 'vue-i18n'
 import type { ActivityReport } from '#contract/activity'
 import { lagText, latencyText, rateText } from '#contract/activity-fields'
 import type { Text } from '#core/base'
-import { ACTIVITY_LIMITS } from '#core/observation'
 import { useTranslation } from '#renderer/composables'
 import { lagPeaks } from './model'
 
@@ -28,11 +27,7 @@ export function useFigures(report: () => ActivityReport, nameOf: (nodeId: string
   function latencyOf({ latencyMs: { now, before: earlier, basis }, observedMs, verdict }: ActivityReport) {
     const reason = { 'no-writes': 'idle', usual: 'uncaught', slow: 'latency', unknown: 'latency' }[verdict]
     if (now === null) return unknown(observedMs === 0 ? 'unrecorded' : reason)
-    // Smaller estimates are noise, and two of them would suggest a change.
-    const textOf = (ms: number): string =>
-      basis === 'sampled' && ms < ACTIVITY_LIMITS.slowWriteMs
-        ? t('activity.under', { value: translate(latencyText(ACTIVITY_LIMITS.slowWriteMs, 'measured')) })
-        : translate(latencyText(ms, basis))
+    const textOf = (ms: number): string => translate(latencyText(ms, basis))
     return { value: textOf(now), note: earlier === null ? '' : before(textOf(earlier)) }
   }
   function lagOf(read: ActivityReport) {
