@@ -20,7 +20,7 @@ export interface WordedFinding {
 export interface ActivityFields {
   /** Without a full stop. */
   readonly title: Translations
-  /** What the slowest writes waited for, or else who was left behind. Null if neither applies. */
+  /** What the slowest writes waited for, or else whose writes failed. Null if neither applies. */
   readonly lead: WordedFinding | null
   /** The other findings, under `ALSO_IN_PERIOD`. */
   readonly also: readonly WordedFinding[]
@@ -171,6 +171,8 @@ function findingText(finding: ActivityFinding, context: Context, clock: Clock): 
   if (finding.kind === 'lag') return behindText(finding, context, clock)
   if (finding.kind === 'follow') return followText(finding, context)
   if (finding.kind === 'metric') return metricText(finding, context)
+  if (finding.kind === 'failing')
+    return t`Client writes were failing on ${memberName(finding.nodeId, context)} from ${clock(finding.sinceMs)} on: at least ${short(finding.errorsPerSecond)} errors/s.`
   const who = clientText(finding.client, context.clients)
   return finding.kind === 'began'
     ? t`${who} began to write at ${clock(finding.atMs)}.`
@@ -199,12 +201,13 @@ function usualTitle({ latencyMs: { now, before, basis }, writesPerSecond }: Acti
   return before !== null || writesPerSecond.before ? t`Writes were as fast as before` : t`No slow writes were seen`
 }
 
-const isLeftBehind = (finding: ActivityFinding): boolean => finding.kind === 'follow' && finding.outcome === 'stayed'
+const isFailure = (finding: ActivityFinding): boolean =>
+  finding.kind === 'failing' || (finding.kind === 'follow' && finding.outcome === 'stayed')
 
 export function verdictText(report: ActivityReport): Translations {
   const slow = report.findings.find((each) => each.kind === 'slow')
   if (slow) return slowTitle(slow)
-  if (report.findings.some(isLeftBehind)) return t`A client keeps writing to a member that rejects its writes`
+  if (report.findings.some(isFailure)) return t`Writes of clients were failing`
   if (report.verdict === 'usual') return usualTitle(report)
   if (report.verdict === 'no-writes') return t`No writes were counted`
   return report.observedMs === 0 ? t`No activity was recorded in this period` : t`How fast writes were is not known`
@@ -220,6 +223,6 @@ function notesOf({ period, observedMs, lacks }: ActivityReport): Translations[] 
 
 export function activityFields(report: ActivityReport, clock: Clock = formatTimeOfDay): ActivityFields {
   const worded = report.findings.map((each) => wordFinding(each, report, clock))
-  const lead = worded.find(({ kind }) => kind === 'slow') ?? worded[report.findings.findIndex(isLeftBehind)] ?? null
+  const lead = worded.find(({ kind }) => kind === 'slow') ?? worded[report.findings.findIndex(isFailure)] ?? null
   return { title: verdictText(report), lead, also: worded.filter((each) => each !== lead), notes: notesOf(report) }
 }

@@ -61,6 +61,8 @@ export type ActivityFinding =
       /** From the change of leader to its first write on the new one. */
       readonly afterMs?: number
     }
+  /** The console found errors in place of writes. */
+  | { readonly kind: 'failing'; readonly nodeId: string; readonly sinceMs: number; readonly errorsPerSecond: number }
   | { readonly kind: 'began' | 'ended'; readonly client?: ClientName; readonly atMs: number }
   | {
       /** A recorded metric that differed from the time before. */

@@ -154,7 +154,9 @@ function measuredSlowness(
   const usualMs = earlier.length >= BASELINE_MIN ? median(earlier) : undefined
   // A new job's long statements are no slowdown.
   if (name && usualMs === undefined && before.length >= BASELINE_MIN) return null
-  const leastMs = usualMs === undefined ? NEVER_USUAL_MS : FACTOR[holdup] * usualMs
+  // Some drivers report waits for standbys only while they are slow.
+  const wasFast = isStandby && before.length >= BASELINE_MIN
+  const leastMs = usualMs === undefined ? (wasFast ? SLOW_MS : NEVER_USUAL_MS) : FACTOR[holdup] * usualMs
   const latencyMs = meanMs(timed)
   if (latencyMs < leastMs) return null
   const slow = seen.filter(({ value }) => meanMs([value]) >= leastMs / 2)

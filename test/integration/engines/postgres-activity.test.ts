@@ -113,6 +113,12 @@ describe.skipIf(!installed('postgresql', program('postgres')))('the activity of 
     expect((await poll()).clients?.errors['INSERT']).toBe(count)
   })
 
+  test('a reader that rolls back within its request explains the rollbacks', async () => {
+    await (await open('reader')).query('begin; select 1; rollback;')
+    await poll()
+    expect((await poll()).clients?.kinds?.['xact_rollback']).toBe('requested')
+  })
+
   test('a COMMIT is a write of a client that was seen to write', async () => {
     const [shop, reader] = [await open('shop'), await open('reader')]
     await shop.query(`begin; insert into notes values ('')`)

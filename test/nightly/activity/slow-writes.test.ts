@@ -4,6 +4,7 @@ import { test } from 'vitest'
 import { formatInEnglish } from '#console/engines/messages'
 import { canRun, mariadb, mongodb, mysql, postgres, redis } from '../../bed'
 import { prepare } from '../../bed/causes/prepare'
+import { CLUSTER } from '../../bed/console'
 import type { Engine } from '../../bed/engine'
 import type { Site } from '../../bed/site'
 import { until } from '../../integration/support/until'
@@ -59,7 +60,7 @@ const SUBJECTS: readonly Subject[] = [
   ofMysql(
     mysql,
     ['plugin-load-add=semisync_source.so;semisync_replica.so', 'rpl_semi_sync_replica_enabled=1'],
-    ['SET GLOBAL rpl_semi_sync_source_enabled = 1'],
+    ['SET GLOBAL rpl_semi_sync_source_enabled = 1', 'GRANT SELECT ON performance_schema.* TO quorate'],
   ),
   {
     engine: mongodb,
@@ -126,7 +127,8 @@ for (const subject of SUBJECTS)
         .soft(Math.abs(Math.log2(Number(alert?.sentence.parameters['latencyMs']) / measuredMs)), name)
         .toBeLessThan(1)
       expect.soft((await site.quorate.cli('status')).code, name).toBe(0)
-      console.log((await site.quorate.cli('activity', 'db', '--since', '30s')).stdout)
+      const report = await site.quorate.cli('activity', CLUSTER, '--since', '30s', '--json')
+      expect.soft(JSON.parse(report.stdout).verdict, name).toBe('slow')
       await heal()
       await until('its end', 90_000, async () => (await find())?.phase !== 'firing')
       expect

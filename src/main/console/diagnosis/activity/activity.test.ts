@@ -5,6 +5,7 @@ import { HOSTS_HISTORY_ID } from '#contract/hosts'
 import type { ActivityBucket } from '#core/activity'
 import { toJson, UNIT_MS } from '#core/base'
 import type { Sample } from '#core/observe'
+import { leader } from '#core/observe/cluster.fixture'
 import type { History } from '../../clusters/history'
 import { BLOCK_START as START, blocked, BLOCKER, bucketsFrom, calm } from '../../clusters/history/activity.fixture'
 import { createTempHistory, type TempHistory } from '../../clusters/history/recorded.fixture'
@@ -52,6 +53,14 @@ async function report(query: Partial<ActivityQuery> = {}, recent: ActivityBucket
   const result = await read(query, recent)
   return result.ok ? result.value : null
 }
+
+test('a failure of writes leads the report, although the others are as fast as before', async () => {
+  const failure = { sinceMs: FROM, errorsPerSecond: 6, writesPerSecond: 400 }
+  history.recordExpected('c1', START, [{ id: 'n1', name: 'n1', endpoint: 'n1:1', voter: true }])
+  history.record({ ...leader('n1'), clusterId: 'c1', atMs: PERIOD.toMs - 1_000, clientWrites: { failure } })
+  record(bucketsFrom(START, 15 * MIN))
+  expect(activityFields(withoutNames(await report())).lead?.kind).toBe('failing')
+})
 
 test('a period of blocked writes names the blocker, and what else differed', async () => {
   record(bucketsFrom(START, 10 * MIN), bucketsFrom(FROM, 4 * MIN, blocked))

@@ -8,6 +8,7 @@ import { BLOCK_MS } from '../../clusters/history/activity-store'
 import { expectedAt } from '../../clusters/history/observation-reader'
 import type { Past, PastRead } from '../../clusters/history/reading/past'
 import { clientChanges } from './clients'
+import { failureFindings } from './failures'
 import { changedMetrics, type ComparedMetric, type MemberHost } from './metrics'
 import type { Period } from './period'
 import { commitBuckets, commitSlowdowns, lagSeries, type ReadSamples } from './recorded'
@@ -58,6 +59,7 @@ function reportOf(past: Past, order: ActivityOrder): ActivityReport {
   const findings = [
     ...slow,
     ...followFindings(past, order, (span) => read(span).buckets),
+    ...failureFindings(past, order),
     ...lagFindings(past, order, before, (span) => read(span).buckets),
     ...clientChanges(now, before, slow),
     ...changedMetrics(samples, { metrics: order.metrics, hosts, nodeId }, slow[0] ?? now, before),

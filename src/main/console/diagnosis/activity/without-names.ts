@@ -13,6 +13,7 @@ const FINDING_FIELDS: { readonly [Kind in ActivityFinding['kind']]: readonly (ke
   slow: ['holdup', 'nodeId', 'basis', 'latencyMs', 'usualMs', 'standbyIds', 'fromMs', 'toMs'],
   lag: ['nodeId', 'atMs', 'value', 'unit', 'stage'],
   follow: ['formerId', 'leaderId', 'outcome', 'afterMs'],
+  failing: ['nodeId', 'sinceMs', 'errorsPerSecond'],
   began: ['atMs'],
   ended: ['atMs'],
   metric: ['metric', 'title', 'unit', 'nodeId', 'now', 'before'],

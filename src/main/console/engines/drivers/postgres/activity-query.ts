@@ -21,7 +21,8 @@ const MAY_WRITE = `lower(query collate "C") like any (array['%insert%into%', '%u
 const VERB = `case ${FIRST_LETTERS} when 'select' then null
   when 'insert' then 'write' when 'update' then 'write' when 'delete' then 'write'
   when 'commit' then 'commit' when 'end' then 'commit' when 'end;' then 'commit' when 'rollba' then 'rollback'
-  else case when ${MAY_WRITE} and left(query, 1024) collate "C" ~* $$${PREAMBLE}${WRITE}$$ then 'write' end end`
+  else case when ${MAY_WRITE} and left(query, 1024) collate "C" ~* $$${PREAMBLE}${WRITE}$$ then 'write'
+    when lower(right(query, 12) collate "C") like '%rollback%' then 'rollback' end end`
 
 const WAIT = `case when state like 'idle in%' then 'client' when state in ('idle', 'disabled') then null
   when wait_event is null then 'cpu' when wait_event = 'SyncRep' then 'standby'

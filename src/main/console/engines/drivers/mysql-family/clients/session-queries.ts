@@ -22,9 +22,14 @@ export interface SessionList {
   readonly isCoarse: boolean
 }
 
-/** Seconds are a difference of two truncated times. This is the least age that they prove. */
-const leastAgeMs = (seconds: string): string =>
-  `GREATEST(0, 1000 * (${seconds} - 1) + MICROSECOND(SYSDATE(3)) DIV 1000)`
+/**
+ * Seconds are a difference of two truncated times, which proves a least age. The real one is up to a second more, and
+ * likely about twice as much while it is short.
+ */
+function coarseAgeMs(seconds: string): string {
+  const leastMs = `GREATEST(0, 1000 * (${seconds} - 1) + MICROSECOND(SYSDATE(3)) DIV 1000)`
+  return `(${leastMs} + LEAST(500, ${leastMs}))`
+}
 
 const processList = (table: string): Omit<SessionList, 'ageMs' | 'isCoarse'> => ({
   table,
@@ -53,9 +58,9 @@ export function sessionListOf({ engineId, hasProcess, hasPerformanceSchema, tabl
       : null
   if (!tables.has('threads'))
     return hasProcess && hasPerformanceSchema
-      ? { ...processList('performance_schema.processlist'), ageMs: leastAgeMs('TIME'), isCoarse: true }
+      ? { ...processList('performance_schema.processlist'), ageMs: coarseAgeMs('TIME'), isCoarse: true }
       : null
-  const coarseMs = leastAgeMs('PROCESSLIST_TIME')
+  const coarseMs = coarseAgeMs('PROCESSLIST_TIME')
   return {
     table: 'performance_schema.threads t',
     id: 'PROCESSLIST_ID',
