@@ -30,7 +30,7 @@ export function slowIssuesOf(
         name,
         speedKey: `write-speed.${usualMs === undefined ? 'plain' : 'compared'}`,
         latencyMs,
-        ...(usualMs !== undefined && { usualMs }),
+        ...(usualMs !== undefined && { usualMs: Math.ceil(usualMs) }),
         ...(standbys.length > 0 && { standbys: formatNames(standbys) }),
       }),
       cause: `cause.${topic}`,
