@@ -139,7 +139,8 @@ export class Watching {
       maintenance: () => this.maintenance,
       onPlanned: (id) => this.live.markPlannedChange(id),
     })
-    const reports = reportHandlers({ ...shared, recorder, incidents: evaluator.incidents, engineMetrics })
+    const readActivity = () => Promise.resolve(fail('unavailable', 'No activity is recorded.'))
+    const reports = reportHandlers({ ...shared, recorder, incidents: evaluator.incidents, engineMetrics, readActivity })
     const live = createLive({
       nowMs,
       delayMs: () => 0,

@@ -30,7 +30,7 @@ export const CLIENT_RULES = [
       'issue.client-writes.failing': t`Client writes are failing on {name}: {errorsKey}, while {writes} writes/s are succeeding.`,
       'issue.client-writes.misdirected': t`Clients keep sending writes to {name}, which is not the leader and rejects them: at least {errorsKey}.`,
       'cause.client-writes.misdirected': t`These clients connect to a member that does not take writes.`,
-      'advice.client-writes.misdirected': t`Point these clients at the current leader, or restart them if they only keep old connections. Activity shows which they are.`,
+      'advice.client-writes.misdirected': t`Point these clients at the current leader, and have them reconnect. Activity shows which they are.`,
       'client-errors.coded': t`{errors} errors/s ({code})`,
       'client-errors.uncoded': t`{errors} errors/s`,
       'cause.client-writes': t`The member is responding, but returning errors to these clients.`,
