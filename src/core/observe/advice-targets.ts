@@ -25,7 +25,7 @@ export const ADVICE_TARGETS = {
     'advice.steady-leader',
     'advice.writes-slow',
     'advice.client-errors-rose',
-    'advice.client-writes.misdirected',
+    'advice.misdirected-writes',
   ],
   replication: ['advice.check-follower', 'advice.compare-standbys', 'advice.ineligible.lag', 'advice.lag'],
   consumers: [],

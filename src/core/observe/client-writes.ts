@@ -61,7 +61,7 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
   const nodeIds = all.map(({ nodeId }) => nodeId)
   const earlier = total('earlierPerSecond')
   const hasFallen = !isMisdirected && earlier > total('writesPerSecond')
-  const variant = isMisdirected ? '.misdirected' : ''
+  const topic = isMisdirected ? 'misdirected-writes' : 'client-writes'
   return {
     key: CLIENT_WRITES_FAILING,
     code: CLIENT_WRITES_FAILING,
@@ -76,8 +76,8 @@ function issueOf(first: Failing, all: readonly Failing[], { writeDropShare }: Th
       writes: total('writesPerSecond'),
       ...(hasFallen && { earlier }),
     }),
-    cause: `cause.client-writes${variant}`,
-    advice: `advice.client-writes${variant}`,
+    cause: `cause.${topic}`,
+    advice: `advice.${topic}`,
     clientsFailSinceMs: Math.min(...all.map(({ failure }) => failure.sinceMs)),
   }
 }

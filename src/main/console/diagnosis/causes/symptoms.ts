@@ -8,7 +8,7 @@ export const explainsItself = (code: string): boolean => traitsOf(code)?.needsNo
 
 /** Clients write to a follower, which rightly rejects that. Its log would only suggest a fault of its own. */
 export const isMisdirected = ({ advice }: { readonly advice: string }): boolean =>
-  advice === 'advice.client-writes.misdirected'
+  advice === 'advice.misdirected-writes'
 
 /** Such an alert is about a consumer outside the cluster, whose own log has the reason. */
 export const isAboutConsumer = (code: string): boolean =>

@@ -17,7 +17,7 @@ function sampleOf({ entries }: MemberDigest): MemberDigest['entries'] {
 }
 
 async function scoreOf(sample: MemberDigest, engine: Engine): Promise<number> {
-  const { parsers = [] } = (await engine.loadLogs?.())?.LOGS ?? {}
+  const { parsers = [], pooler } = (await engine.loadLogs?.())?.LOGS ?? {}
   const table = (await engine.loadCauses?.())?.CAUSES
   const parsed = sample.entries.filter(
     ({ text }) => !structured(text)?.severity && parsers.some((parse) => parse(text)?.severity),
@@ -31,7 +31,8 @@ async function scoreOf(sample: MemberDigest, engine: Engine): Promise<number> {
   )
   const score = evidence + WEIGHTS.named * Number(isNamed)
   // A manager's driver also reads its server's lines, so a tie goes to the driver with fewer formats.
-  return score === 0 ? 0 : score + 1 / (2 + parsers.length)
+  const formats = parsers.filter((each) => each !== pooler?.parse)
+  return score === 0 ? 0 : score + 1 / (2 + formats.length)
 }
 
 /** Returns the engines that may have written the log with their scores, the likeliest first. */
