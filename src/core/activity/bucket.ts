@@ -95,6 +95,8 @@ function bucketOfTally({ catches, addresses, active, ...client }: Tally, polls: 
 export class OpenBucket {
   readonly #about: Pick<ActivityBucket, 'nodeId' | 'fromMs' | 'takesWrites'>
   readonly #clients = new Map<string, Tally>()
+  /** By the name as polls repeat it, which is costly to bound. */
+  readonly #reported = new Map<string, Tally>()
   readonly #ofMember: { -readonly [Part in 'timed' | 'standbyIds' | 'applying' | 'lacks']?: ActivityBucket[Part] } = {}
   readonly #writes = { count: 0, ms: 0 }
   #polls = 0
@@ -150,10 +152,13 @@ export class OpenBucket {
   }
 
   #addClient(client: ClientSample, atMs: number): void {
-    const tally = this.#tallyOf(client)
+    const key = clientKey(client)
+    const tally = this.#reported.get(key) ?? this.#tallyOf(client)
+    if (tally.application !== '' || tally.user !== '') this.#reported.set(key, tally)
     const { addresses = [], connections, active, writers, writes = [], timed } = client
     for (const address of addresses)
-      if (tally.addresses.size < ACTIVITY_LIMITS.addresses) tally.addresses.add(boundedText(address))
+      if (tally.addresses.size < ACTIVITY_LIMITS.addresses && !tally.addresses.has(address))
+        tally.addresses.add(boundedText(address))
     tally.connections = Math.max(tally.connections, connections)
     for (const wait of WAITS) if (active?.[wait]) tally.active[wait] = (tally.active[wait] ?? 0) + active[wait]
     if (timed && timed.count > 0) tally.timed = sumOfTimed(tally.timed, timed)
