@@ -24,6 +24,8 @@ export interface LogFiles {
   readonly engine: Engine
   /** The times of two members can be compared only within a set. */
   readonly sets: readonly (readonly FileMember[])[]
+  /** The logs of other engines, such as a manager's store. They are on the clock of the first set. */
+  readonly neighbours: readonly { readonly engine: Engine; readonly members: readonly FileMember[] }[]
   readonly about: Omit<LogFilesReport, 'incidents' | 'unexplainedStarts'>
 }
 
@@ -155,5 +157,5 @@ export async function readLogFiles(
     shiftedMembers: correctedNames,
     unalignedMembers: sets.slice(1).flatMap((logs) => logs.map(({ name }) => name)),
   }
-  return ok({ engine, sets: sets.map((logs) => membersOf(logs, table)), about })
+  return ok({ engine, sets: sets.map((logs) => membersOf(logs, table)), neighbours: [], about })
 }

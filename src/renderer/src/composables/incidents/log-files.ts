@@ -1,5 +1,10 @@
 import { defineStore } from 'pinia'
-import { shallowRef } from 'vue'
+import { ref, shallowRef } from 'vue'
 
-/** The log files that were last dropped on the window, or chosen. */
-export const useLogFiles = defineStore('logFiles', () => ({ files: shallowRef<readonly File[]>([]) }))
+/** The log files that were last dropped on the window, or chosen, and how they are read. */
+export const useLogFiles = defineStore('logFiles', () => ({
+  files: shallowRef<readonly File[]>([]),
+  /** Empty: detected. */
+  engine: ref(''),
+  timeZone: ref(new Intl.DateTimeFormat().resolvedOptions().timeZone),
+}))

@@ -1,67 +1,27 @@
 <script setup lang="ts">
 /** The incidents in log files, for somebody who cannot attach the cluster. */
-import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { FileText } from 'lucide-vue-next'
-import { caveatsOf, LOG_FILE_LIMITS } from '#contract/log-files'
+import { caveatsOf } from '#contract/log-files'
 import { textOf } from '#core/base'
-import { useConsole, useEngines, useFormat, useRequest } from '#renderer/composables'
-import { useLogFiles } from '#renderer/composables/incidents/log-files'
+import { useFormat } from '#renderer/composables'
 import { useTranslation } from '#renderer/composables/message/useTranslation'
-import { Button, EmptyState, Notice, Panel, Progress, Select } from '#renderer/ui'
+import { EmptyState, Notice, Panel, Progress } from '#renderer/ui'
 import LoggedIncident from './LoggedIncident.vue'
-import { readFiles } from './read-files'
+import LogInputs from './LogInputs.vue'
+import { useLogReport } from './useLogReport'
 
 const { t } = useI18n()
-const client = useConsole()
-const engines = useEngines()
 const format = useFormat()
 const translate = useTranslation()
-const chosen = useLogFiles()
-const picker = useTemplateRef<HTMLInputElement>('picker')
-
-const engine = ref('')
-const engineOptions = computed(() => [
-  { value: '', text: t('logFiles.detect') },
-  ...engines.value.map(({ id, name }) => ({ value: id, text: name })),
-])
-const timeZone = ref(new Intl.DateTimeFormat().resolvedOptions().timeZone)
-const zones = [...new Set([timeZone.value, 'UTC', ...Intl.supportedValuesOf('timeZone')])].map((value) => ({
-  value,
-  text: value,
-}))
-
-const readBytes = ref(0)
-const totalBytes = computed(() => chosen.files.reduce((sum, { size }) => sum + size, 0))
-const {
-  run,
-  busy,
-  failure,
-  value: report,
-} = useRequest(async (signal) => {
-  readBytes.value = 0
-  const digests = await readFiles(chosen.files, signal, (bytes) => (readBytes.value += bytes))
-  if (!digests.ok) return digests
-  const input = { digests: digests.value, timeZone: timeZone.value, ...(engine.value && { engine: engine.value }) }
-  return client.call('logs.diagnose', input, { signal, timeoutMs: LOG_FILE_LIMITS.timeoutMs })
-})
-watch([() => chosen.files, engine, timeZone], () => chosen.files.length > 0 && run(), { immediate: true })
-
-function onPicked(): void {
-  if (!picker.value?.files?.length) return
-  chosen.files = Array.from(picker.value.files)
-  picker.value.value = ''
-}
+const { busy, failure, report, readBytes, totalBytes } = useLogReport()
 </script>
 
 <template>
   <div class="q-page q-stack">
     <div class="q-row">
       <h1 class="q-grow">{{ t('logFiles.title') }}</h1>
-      <Select v-model="engine" class="choice" :label="t('logFiles.engine')" :options="engineOptions" />
-      <Select v-model="timeZone" class="choice" :label="t('logFiles.zone')" :options="zones" />
-      <Button variant="primary" @press="picker?.click()">{{ t('logFiles.choose') }}</Button>
-      <input ref="picker" type="file" multiple hidden :aria-label="t('logFiles.choose')" @change="onPicked" />
+      <LogInputs :report="report" />
     </div>
     <Progress v-if="busy" :label="t('logFiles.reading')" :value="readBytes" :max="totalBytes || 1" />
     <Notice v-else-if="failure" severity="critical" :title="translate(textOf(failure, 'message'))">{{
@@ -81,9 +41,3 @@ function onPicked(): void {
     <EmptyState v-else :icon="FileText" :title="t('logFiles.drop')" :text="t('logFiles.formats')" />
   </div>
 </template>
-
-<style scoped>
-.choice {
-  width: 180px;
-}
-</style>
