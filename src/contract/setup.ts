@@ -82,6 +82,8 @@ export interface GrantsPlan {
   readonly steps: readonly { readonly title: Translations; readonly command: string }[]
   /** The usual name of an administrator. Null if Quorate has nothing that it can run. */
   readonly administrator: string | null
+  /** The administrator that is used unless another is given: the user has allowed the containers' passwords. */
+  readonly containerAdministrator?: string
   /** The hosts on which root must run the script. */
   readonly hosts: readonly string[]
 }

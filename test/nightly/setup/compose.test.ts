@@ -1,7 +1,4 @@
-import { writeFileSync } from 'node:fs'
-import path from 'node:path'
 import { expect, test } from 'vitest'
-import { PASSWORD } from '../../bed'
 import { canRunDocker, DockerBed, postgresStack } from '../../bed/docker'
 import { LONG } from './support'
 
@@ -17,10 +14,7 @@ test.skipIf(!canRunDocker())(
     expect(await setUp()).toMatchObject({ code: 5, stdout: expect.stringContaining('--env-passwords') })
     expect(await quorate.call('clusters.list', {})).toEqual([])
 
-    const file = path.join(docker.bed.directory, 'admin.txt')
-    writeFileSync(file, PASSWORD, { mode: 0o600 })
-    const admin = ['--admin-password-file', file]
-    const { code, json, stdout } = await setUp('--env-passwords', '--operations', '--canary', ...admin)
+    const { code, json, stdout } = await setUp('--env-passwords', '--operations', '--canary')
     expect(code, stdout).toBe(0)
     expect(json).toMatchObject({
       checklist: ['members', 'logs', 'commands', 'operations', 'canary'].map((id) => ({ id, state: 'done' })),

@@ -112,11 +112,12 @@ class SetupRun {
     const { setupId, checklist, operated } = setup
     const plan = await call('setup.plan', { setupId, wishes: this.#wishes })
     const admin = await this.#administrator(plan, adminPassword)
+    const runsAs = admin?.user ?? plan.containerAdministrator
     const turnsOn = (id: 'operations' | 'canary'): boolean =>
       this.#wishes[id] && checklist.some((each) => each.id === id && each.state === 'off')
     const changes = paragraphs(
       formatFindings(setup),
-      admin !== null && `As ${admin.user}:\n${formatSteps(plan.steps)}`,
+      runsAs !== undefined && `As ${runsAs}:\n${formatSteps(plan.steps)}`,
       turnsOn('operations') && `Operations will be allowed on ${operated.join(' and ')}.`,
       turnsOn('canary') && 'The canary will write every 5 seconds.',
     )
@@ -170,10 +171,12 @@ class SetupRun {
     )
   }
 
-  async #administrator({ administrator }: GrantsPlan, fromFile: string | undefined): Promise<Login | null> {
+  async #administrator(plan: GrantsPlan, fromFile: string | undefined): Promise<Login | null> {
+    const { administrator, containerAdministrator } = plan
     if (administrator === null) return null
     if (this.#admin !== undefined) return this.#admin
     const { adminUser } = this.#context.flags
+    if (containerAdministrator !== undefined && (adminUser ?? fromFile) === undefined) return null
     const user = adminUser ?? administrator
     const password =
       fromFile ?? (await this.#prompt(`Password for ${user}, to create logins (not stored; Enter skips): `, false))

@@ -1,5 +1,6 @@
 /** The clusters of a Compose project. All are attached, and the setup continues with one of them. */
 import type { AttachedProject, ProjectRequest } from '#contract/containers'
+import type { Target } from '#contract/engines'
 import { fail, ok, t, textOf, type Result } from '#core/base'
 import { engineOf } from '../engines'
 import { identityOf } from '../engines/attach/cluster-identity'
@@ -59,4 +60,13 @@ export async function connectInContainers(step: Step, wanted: Unattached, login:
   return hasUnusedPassword
     ? fail(failure.code, textOf(failure, 'message'), t`Correct the login, or use the containers’ passwords.`)
     : { ok: false, error: failure }
+}
+
+/** The login that the containers were given is their administrator's. Null without the consent of this setup. */
+export function containerAdministrator({ session, engines }: Step): Target['auth'] {
+  const cluster = engines.engines.attachment(session.clusterId ?? '')
+  if (!session.usesContainerPasswords || !cluster?.target) return null
+  const { compose, auth, dbAuth = null } = cluster.target
+  if (cluster.engine.takesDbAuth) return compose?.passwords?.dbPassword ? dbAuth : null
+  return compose?.passwords?.password ? auth : null
 }

@@ -8,7 +8,7 @@ import { splitAddress } from '../hosts/detection/probe'
 import { apply as applyWishes, operatedClusters, saveDatabaseLogin } from './apply'
 import { checklistOf } from './checklist'
 import { connectAs, connectAsGiven, connectWithNewLogin, needsLogin } from './connect'
-import { connectInContainers } from './containers'
+import { connectInContainers, containerAdministrator } from './containers'
 import { findCandidates } from './find'
 import { approveHosts, findingsOf, hostProblems, hostsToApprove, readApprovedHosts } from './host-access'
 import { planOf } from './plan'
@@ -125,6 +125,7 @@ function connect(step: Step, chosen: Candidate, { wishes, existing, admin, usePa
 export async function logIn(step: Step, input: Input<'setup.logIn'>): Promise<Result<Setup>> {
   const { chosen, problems } = step.session
   if (chosen === null || !needsLogin(step)) return OUT_OF_TURN
+  step.session.usesContainerPasswords ||= input.usePasswords === true
   problems.login = failuresOf(await connect(step, chosen, input))
   return explore(step)
 }
@@ -145,7 +146,8 @@ export async function apply(step: Step, { wishes, admin }: Input<'setup.apply'>)
   const { session } = step
   const cluster = attachmentOf(step)
   if (cluster === undefined || !['review', 'done'].includes(stageOf(step))) return OUT_OF_TURN
-  session.problems.apply = await applyWishes(step, cluster, wishes, admin)
+  const fromContainers = (await planOf(step, wishes)).containerAdministrator ? containerAdministrator(step) : null
+  session.problems.apply = await applyWishes(step, cluster, wishes, admin ?? fromContainers)
   session.isApplied = true
   return describe(step)
 }

@@ -81,6 +81,7 @@ export class SetupModule implements Module {
       readings: [],
       problems: { login: [], members: [], store: [], apply: [] },
       appliedOptions: new Set(),
+      usesContainerPasswords: request.containers?.usePasswords === true,
       isApplied: false,
     })
     for (const oldest of [...this.#sessions.keys()].slice(0, -SESSIONS_MAX)) this.#sessions.delete(oldest)

@@ -5,6 +5,7 @@ import { LOGIN_ROLES, type GrantsPlan, type LoginRole, type SetupWishes } from '
 import { t } from '#core/base'
 import type { EngineSetup } from '../engines/engine'
 import { loginsOf, statementsOf, type Grant, type SetupLogins } from '../engines/setup'
+import { containerAdministrator } from './containers'
 import { wantedOffers, type Offer } from './options'
 import { permissionCommands } from './permissions'
 import { grantsScript } from './script'
@@ -113,11 +114,14 @@ export async function planOf(step: Step, wishes: SetupWishes): Promise<GrantsPla
     lines: (unused && setup.script([grant], unused, options)) ?? [],
   }))
   const steps = [...(wanted === null ? [] : stepsOf(wanted, wishes.prefix)), ...offers.map(stepOf)]
+  const administrator = setup && steps.length > 0 ? (administratorOf(step, { setup })?.usualName ?? null) : null
+  const fromContainers = administrator && containerAdministrator(step)
   return {
     script: grantsScript({ database, options: parts, hosts, isPerMember: wanted?.setup.perMember !== undefined }),
     logins: wanted?.roles.map((role) => ({ role, ...wanted.logins[role] })) ?? [],
     steps,
-    administrator: setup && steps.length > 0 ? (administratorOf(step, { setup })?.usualName ?? null) : null,
+    administrator,
+    ...(fromContainers && { containerAdministrator: fromContainers.user }),
     hosts: [...hosts.keys()],
   }
 }

@@ -83,6 +83,8 @@ export interface Session {
   /** Of the latest attempt at each. */
   readonly problems: Record<'login' | 'members' | 'store' | 'apply', readonly Failure[]>
   readonly appliedOptions: Set<SetupOptionId>
+  /** The user has allowed the passwords that the containers were given. */
+  usesContainerPasswords: boolean
   isApplied: boolean
 }
 

@@ -55,6 +55,7 @@ export default {
       title: 'Grants',
       logins: 'These logins will be created with generated passwords: {names}.',
       either: 'Enter an administrator’s login to let Quorate create the logins, or run the script yourself.',
+      fromContainers: 'If you enter none, Quorate creates them as {user}, with the containers’ password.',
       hosts: 'The SSH user lacks permissions on {hosts}. Run the script there as root.',
       admin: 'Administrator',
       password: 'Administrator’s password',

@@ -52,6 +52,7 @@ export default {
       title: '授权',
       logins: '新账号（密码自动生成）：{names}。',
       either: '输入管理员账号由 Quorate 创建，或自行运行脚本。',
+      fromContainers: '如果不输入，Quorate 会使用容器中的密码，以 {user} 的身份创建。',
       hosts: 'SSH 用户在 {hosts} 上缺少权限。请在这些主机上以 root 运行脚本。',
       admin: '管理员',
       password: '管理员密码',

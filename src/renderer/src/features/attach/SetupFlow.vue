@@ -70,7 +70,12 @@ const next = computed(() => {
   if (stage.value === 'hosts') return { text: t('setup.hosts.approve'), run: flow.readHosts }
   if (current === undefined) return null
   return hasWork.value
-    ? { text: t(adminLogin.value ? 'setup.findings.run' : 'setup.findings.approve'), run: flow.apply }
+    ? {
+        text: t(
+          adminLogin.value || plan.value?.containerAdministrator ? 'setup.findings.run' : 'setup.findings.approve',
+        ),
+        run: flow.apply,
+      }
     : { text: t('setup.open', { name: current.name }), run: () => firstIncident.open(current) }
 })
 

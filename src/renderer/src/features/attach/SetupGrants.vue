@@ -27,6 +27,9 @@ const system = useSystem()
       </p>
       <p v-if="plan.hosts.length > 0">{{ t('setup.grants.hosts', { hosts: translate(listed(plan.hosts)) }) }}</p>
       <template v-if="plan.administrator">
+        <p v-if="plan.containerAdministrator">
+          {{ t('setup.grants.fromContainers', { user: plan.containerAdministrator }) }}
+        </p>
         <div class="q-columns">
           <Field :label="t('setup.grants.admin')"
             ><TextInput v-model="user" :placeholder="plan.administrator" :maxlength="256"
