@@ -72,6 +72,8 @@ export interface LogSource {
   readonly problem: LogProblem | null
   /** A limit left out older entries of the range. */
   readonly isTruncated: boolean
+  /** The server has named this file as its current log. */
+  readonly isCurrent?: true
 }
 
 export interface LogExcerpt {

@@ -73,6 +73,13 @@ export const serviceSchema = marked(
   }),
   'local',
 )
+
+const { dataDir, configFile, logFiles } = serviceSchema.entries
+/** What a running server has said about its files. */
+export const reportedFilesSchema = v.object({ dataDir, configFile, logFiles })
+export type ReportedFiles = v.InferOutput<typeof reportedFilesSchema>
+
+/** `memberFacts` decides among its paths. */
 export type Service = v.InferOutput<typeof serviceSchema> & {
   /**
    * Set if the member is reached through its Docker daemon. `host` is then the address of its container. Such a service
@@ -81,6 +88,8 @@ export type Service = v.InferOutput<typeof serviceSchema> & {
   readonly daemon?: string
   /** Only in the snapshot of a plan, for such a member that has a container. */
   readonly deployment?: Deployment
+  /** Only in the snapshot of a plan, and in the member's place. */
+  readonly reported?: ReportedFiles
 }
 export type ControlledService = Service & { readonly stop: string; readonly start: string }
 

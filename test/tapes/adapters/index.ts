@@ -40,6 +40,8 @@ const ADAPTERS: Record<string, Adapter> = {
   'host-metrics': hostMetrics,
   'host-script': hostScript,
   'kafka-login': resultOf('login', false),
+  // Tapes name their members' files in the host access settings.
+  'member-files': () => Promise.resolve(null),
   'mongodb-login': resultOf('login', null),
   // On a tape, a silent member is never another engine.
   'other-engine': () => null,

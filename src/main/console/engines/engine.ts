@@ -10,6 +10,7 @@ import type { Text } from '#core/base'
 import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
 import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
+import type { FactSources } from '../hosts/reported-files'
 import type { LaunchReader } from '../operations/deployment'
 import type { FilesReader, RestartHook, StartReader, StartReading } from '../operations/restart/hook'
 import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
@@ -299,6 +300,7 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   readFiles?(this: void, ...args: Parameters<FilesReader<Control>>): ReturnType<FilesReader<Control>>
   /** For a member in a container. */
   readonly readLaunch?: LaunchReader
+  readonly facts?: FactSources<Control>
   readonly repairHook?: RepairHook<Control>
   /** What must hold, beyond what polls show, before the host of these members goes into maintenance. */
   maintenanceConditions?(cluster: ClusterSnapshot, memberIds: readonly string[]): readonly Condition<Control>[]

@@ -72,6 +72,11 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
     )
   }
 
+  async function askForFiles(clusterId: string, nodeId: string): Promise<void> {
+    const report = clusters.live.view(clusterId).moment.observations.find((each) => each.nodeId === nodeId)
+    if (report) await hosts.reported.ask(report)
+  }
+
   return {
     'hosts.members': async () => {
       await clusters.polled()
@@ -149,6 +154,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
         const [connected, configFile] = await Promise.all([
           hosts.members.connect(service),
           reportedConfigFile(clusterId, nodeId),
+          askForFiles(clusterId, nodeId),
         ])
         return hosts.processes.inTurn(host.host, async () => {
           const examined = connected.ok
@@ -165,7 +171,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
             return read.ok ? read.value.output : ''
           }
           const whole = await withStoppedServer(run, examined.value, engines.engineOf(clusterId)?.defaultPort ?? 0)
-          return { nodeId, ...(await propose(hosts.members, service, whole)) }
+          return { nodeId, ...(await propose(hosts.members, service, whole, hosts.reported.of(clusterId, nodeId))) }
         })
       }
       const proposals = await Promise.all(wanted.map(detect))

@@ -40,6 +40,8 @@ interface Needs {
   readonly lifecycle: Lifecycle
 }
 
+const ASK_FILES_TIMEOUT_MS = 5_000
+
 export class EnginesModule implements Module {
   readonly hooks = { isOperating: createHook<(clusterId: string) => boolean>() }
   readonly annotators: Annotator[] = []
@@ -301,6 +303,12 @@ export class EnginesModule implements Module {
     operations.hooks.impliedServices.register((clusterId) =>
       containerServices(this.engines.targetOf(clusterId), this.engines.attachment(clusterId)?.observed.expected ?? []),
     )
+    hosts.hooks.askFiles.register(async (report) => {
+      const { clusterId, nodeId } = report
+      const ask = (await this.engineOf(clusterId)?.loadOperations?.())?.OPERATIONS.facts?.ask
+      const signal = AbortSignal.timeout(ASK_FILES_TIMEOUT_MS)
+      return ask ? this.inspect(clusterId, nodeId, signal, (control: never) => ask(control, report)) : null
+    })
     hosts.hooks.signatureOf.register(
       async (clusterId) => (await this.engineOf(clusterId)?.loadDiscovery?.())?.DISCOVERY.traces,
     )

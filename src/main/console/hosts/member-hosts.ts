@@ -1,5 +1,5 @@
 /** The approved host of each member of an attached cluster, and the one way to read from it. */
-import type { Service } from '#contract/operation-settings'
+import type { ReportedFiles, Service } from '#contract/operation-settings'
 import { errorText, fail, mapText, parseContainerAddress, redactMessage, t, type Result } from '#core/base'
 import type { MemberHostState } from '#core/host'
 import type { ExpectedMember } from '#core/observation'
@@ -33,6 +33,7 @@ export interface ReadOptions {
 export interface MemberHostsPorts {
   readonly clusterIds: () => readonly string[]
   readonly servicesOf: (clusterId: string) => Readonly<Record<string, Service>>
+  readonly reportedOf: (clusterId: string, nodeId: string) => ReportedFiles | undefined
   readonly state: (clusterId: string, nodeId: string, signal?: AbortSignal) => Promise<Result<MemberHostState>>
   readonly podOf: (clusterId: string, nodeId: string) => MemberPod | null
   readonly daemons: Pick<Daemons, 'project'>
@@ -58,13 +59,22 @@ export class MemberHosts {
   placesOf(clusterId: string, nodeId: string): Place[] {
     const service = this.serviceOf(clusterId, nodeId)
     const pod = this.#ports.podOf(clusterId, nodeId)
-    return [...(service ? [this.placeAt(service)] : []), ...(pod ? [podPlace(pod)] : [])]
+    return [
+      ...(service ? [this.placeAt(this.withReport({ clusterId, nodeId, service }))] : []),
+      ...(pod ? [podPlace(pod)] : []),
+    ]
   }
 
   /** Reads the member's process and volumes now. Fails without host access, or if the host does not respond. */
   readonly state: MemberHostsPorts['state'] = async (clusterId, nodeId, signal) =>
     this.placesOf(clusterId, nodeId)[0]?.state(clusterId, nodeId, signal) ??
     fail('no-host-access', t`Host access is not set up for this member.`)
+
+  /** Adds what the member's server has said about its files. */
+  withReport<Own extends Service>({ clusterId, nodeId, service }: HostedMember & { readonly service: Own }): Own {
+    const reported = this.#ports.reportedOf(clusterId, nodeId)
+    return reported ? { ...service, reported } : service
+  }
 
   /** Null without host access. */
   serviceOf(clusterId: string, nodeId: string): Service | null {

@@ -18,6 +18,7 @@ import { MemberProcesses, type ProcessPorts } from './detection/processes'
 import { hostHandlers } from './handlers'
 import { MemberHosts, type MemberHostsPorts } from './member-hosts'
 import { createPromptBroker, type PromptBroker } from './prompts'
+import { ReportedFilesStore, type ReportPorts } from './reported-files'
 import { openSavedSecrets } from './saved-secrets'
 import { ThisMachine, type HostShells } from './this-machine'
 import { UsedHosts, type UsedHostsOptions } from './used-hosts'
@@ -30,6 +31,7 @@ interface Needs {
 export class HostsModule implements Module {
   readonly hooks = {
     servicesOf: createHook<MemberHostsPorts['servicesOf']>(),
+    askFiles: createHook<ReportPorts['ask']>(),
     podOf: createHook<MemberHostsPorts['podOf']>(),
     signatureOf: createHook<ProcessPorts['signatureOf']>(),
     targetOf: createHook<UsedHostsOptions['targetOf']>(),
@@ -38,6 +40,7 @@ export class HostsModule implements Module {
   readonly prompts: PromptBroker
   readonly hosts: Hosts
   readonly members: MemberHosts
+  readonly reported: ReportedFilesStore
   readonly thisMachine: ThisMachine
   readonly processes: MemberProcesses
   readonly used: UsedHosts
@@ -48,6 +51,7 @@ export class HostsModule implements Module {
   readonly daemons = new Daemons({ isAllowed: (name) => this.daemonConsent.isAllowed(name), tunnels: this.tunnels })
   readonly #traces = createConnectionTraces()
   readonly #roaming: Roaming
+  readonly #isWatching: boolean
 
   constructor(modules: Needs) {
     const { options, directory, document, settings } = modules.platform
@@ -75,7 +79,13 @@ export class HostsModule implements Module {
       confirm: options.mayRun,
     })
     const shells = (sshConfig: string | null): HostShells => this.thisMachine.among(this.network(sshConfig))
+    this.#isWatching = !runsForCommand(options.mode)
+    this.reported = new ReportedFilesStore(document, {
+      hasAccess: (clusterId, nodeId) => this.members.serviceOf(clusterId, nodeId) !== null,
+      ask: this.hooks.askFiles,
+    })
     this.members = new MemberHosts({
+      reportedOf: (clusterId, nodeId) => this.reported.of(clusterId, nodeId),
       clusterIds: () => modules.clusters.registry.list().map(({ id }) => id),
       state: (...args) => this.processes.state(...args),
       servicesOf: this.hooks.servicesOf,
@@ -93,8 +103,7 @@ export class HostsModule implements Module {
     this.used = new UsedHosts({
       attached: {
         placed,
-        hosted: (clusterId) =>
-          runsForCommand(options.mode) ? [] : this.members.residents(clusterId, placed(clusterId)),
+        hosted: (clusterId) => (this.#isWatching ? this.members.residents(clusterId, placed(clusterId)) : []),
         pathsOf: (member) => Object.values(this.processes.directoriesOf(member)).flat(),
         onHostResponse: (member) => {
           const observations = modules.clusters.live.lastPublishedView(member.clusterId)?.moment.observations
@@ -127,11 +136,15 @@ export class HostsModule implements Module {
   }
 
   onUpdate({ observations }: ClusterUpdate): void {
-    for (const observation of observations) this.processes.observe(observation)
+    for (const observation of observations) {
+      this.processes.observe(observation)
+      if (this.#isWatching) this.reported.observe(observation)
+    }
   }
 
   forget(clusterId: string): void {
     this.processes.forget(clusterId)
+    this.reported.forget(clusterId)
   }
 
   resume(): void {

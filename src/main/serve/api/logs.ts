@@ -49,6 +49,7 @@ export const LOGS_ROUTE = route({
         name: v.string(),
         problem: v.nullable(v.looseObject({ code: v.string(), message: v.string() })),
         isTruncated: v.boolean(),
+        isCurrent: v.exactOptional(v.literal(true)),
       }),
     ),
   },

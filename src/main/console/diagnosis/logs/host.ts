@@ -1,4 +1,5 @@
 /** The logs on a member's host: files, the journal, a container's output and the kernel's messages. */
+import { posix } from 'node:path'
 import type { LogProblem, LogSourceKind } from '#contract/logs'
 import type { Service } from '#contract/operation-settings'
 import { fail, localize, ok, t, type Failure, type Result } from '#core/base'
@@ -6,7 +7,8 @@ import { missingPermission } from '#main/ssh/shell'
 import { intercept } from '../../platform/seam'
 import type { LogLine, PoolerLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
-import { hostScript, POOLER } from './host-script'
+import { findCurrentLogs, type CurrentLogs } from '../../hosts/places/current-logs'
+import { hostScript, POOLER, rotationPattern } from './host-script'
 import {
   LINE_BYTES_MAX,
   shifted,
@@ -88,6 +90,32 @@ function parseSection(section: string, offsetMs: number): RawLog {
   }
 }
 
+/** Adds the current logs. One replaces the earlier names of its own series, whose files are read with it. */
+function withCurrentLogs(service: Service, { own }: CurrentLogs): Service {
+  const isReplaced = (file: string): boolean =>
+    own.some(
+      (each) =>
+        posix.dirname(each) === posix.dirname(file) &&
+        rotationPattern(posix.basename(each)) === rotationPattern(posix.basename(file)),
+    )
+  const others = (service.logFiles ?? []).filter((file) => !isReplaced(file))
+  return own.length === 0 ? service : { ...service, logFiles: [...others, ...own] }
+}
+
+const foreignLog = (file: string): RawLog =>
+  unreadable('file', file, {
+    code: 'permission',
+    ...localize({
+      message: t`The server says that it logs to ${file}, but that file does not belong to the owner of its data.`,
+      hint: t`If that is its log, add it to the member’s host access settings.`,
+    }),
+  })
+
+export interface HostLogFormat {
+  readonly pooler?: PoolerLogs | undefined
+  readonly loadLogList?: () => Promise<string | undefined>
+}
+
 /** Serves one query. The members of a host take turns, since an SSH server allows few sessions on a connection. */
 export class HostReader {
   readonly #hosts: Pick<MemberHosts, 'read'>
@@ -102,30 +130,41 @@ export class HostReader {
     this.#signal = signal
   }
 
-  read(service: Service, selection: Selection, pooler?: PoolerLogs): Promise<RawLog[]> {
+  read(service: Service, selection: Selection, { pooler, loadLogList }: HostLogFormat = {}): Promise<RawLog[]> {
     const key = JSON.stringify([service.host, service.sshConfig])
     const lost = (error: Failure): RawLog[] => [unreadable('host', service.host, { ...error, code: 'unreachable' })]
     const turn = this.#turns.get(key) ?? this.#measureOffset(service)
     const logs = turn.then(async (offset) => {
       if (!offset.ok) return lost(offset.error)
       const onHost = shifted(selection, offset.value)
-      const ran = await intercept('host-logs', { service, selection: onHost }, () =>
-        this.#hosts.read(service, hostScript(service, onHost, pooler), {
+      let current: CurrentLogs = { own: [], foreign: [] }
+      const ran = await intercept('host-logs', { service, selection: onHost }, async () => {
+        current = await findCurrentLogs((script) => this.#outputOf(service, script), service, await loadLogList?.())
+        const whole = withCurrentLogs(service, current)
+        return this.#hosts.read(service, hostScript(whole, onHost, pooler), {
           signal: this.#signal,
           timeoutMs: SCRIPT_TIMEOUT_MS,
-          charactersMax: selection.bytesMax * ((service.logFiles?.length ?? 0) + 5),
-        }),
-      )
+          charactersMax: selection.bytesMax * ((whole.logFiles?.length ?? 0) + 5),
+        })
+      })
       if (!ran.ok) return lost(ran.error)
       // Not `^` with the flag m, which also matches after a carriage return within a log's line.
       const sections = `\n${ran.value.output}`.split('\n@source ').slice(1)
-      return sections.map((section) => parseSection(section, offset.value))
+      const read = sections
+        .map((section) => parseSection(section, offset.value))
+        .map((log): RawLog => (current.own.includes(log.name) ? { ...log, isCurrent: true } : log))
+      return [...read, ...current.foreign.map(foreignLog)]
     })
     this.#turns.set(
       key,
       logs.then(() => turn),
     )
     return logs
+  }
+
+  async #outputOf(service: Service, script: string): Promise<string> {
+    const ran = await this.#hosts.read(service, script, { signal: this.#signal })
+    return ran.ok ? ran.value.output : ''
   }
 
   /** An offset that the round trip can explain counts as none: synchronised clocks are better than this measurement. */

@@ -65,7 +65,7 @@ export interface LogsPorts {
   readonly membersOf: (clusterId: string) => readonly { readonly id: string; readonly name: string }[]
   readonly nameOf: (clusterId: string) => string
   readonly storeOf: (clusterId: string) => string | null
-  readonly engineOf: (clusterId: string) => Pick<Engine, 'id' | 'loadLogs'> | null
+  readonly engineOf: (clusterId: string) => Pick<Engine, 'id' | 'loadLogs' | 'loadOperations'> | null
   /** The users as which Quorate polls the cluster. */
   readonly loginsOf?: (clusterId: string) => readonly string[]
   /** As its polls measure it, or else 0. */
@@ -90,11 +90,12 @@ interface Part {
 
 const printable = (text: string): string => oneLine(redactMessage(truncate(text, 600)))
 
-const sourceOf = (member: Member, { kind, name, problem, isTruncated }: RawLog): LogSource => ({
+const sourceOf = (member: Member, { kind, name, problem, isTruncated, isCurrent }: RawLog): LogSource => ({
   ...member,
   kind,
   name: printable(name),
   isTruncated,
+  ...(isCurrent && { isCurrent }),
   problem: problem && {
     code: problem.code,
     ...localize({
@@ -189,11 +190,12 @@ export class Logs {
       ),
     })
     const places = hosts.placesOf(clusterId, nodeId)
+    const loadLogList = async () => (await engine.loadOperations?.())?.OPERATIONS.facts?.logList
     const request: LogRequest = {
       selection,
       signal,
       offsetMs: clockOffsetMs(clusterId, nodeId),
-      readOnHost: (service) => reader.read(service, selection, format.pooler),
+      readOnHost: (service) => reader.read(service, selection, { pooler: format.pooler, loadLogList }),
     }
     const found = (await Promise.all(places.map((place) => place.readLogs(request)))).flat()
     const logs = found.filter(({ isOfPooler }) => !isOfPooler)

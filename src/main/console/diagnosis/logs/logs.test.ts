@@ -64,6 +64,35 @@ function member(engine: string, service: Partial<Service> = {}, ports: Partial<L
   return { at, write, program, read, messages }
 }
 
+describe.runIf(process.platform === 'linux')('a server that names its log', () => {
+  const line = (text: string): string => `2025-07-01 12:00:01.000 UTC [7] LOG:  ${text}\n`
+
+  test('is followed through a rotation to any name', async () => {
+    const service: { dataDir?: string } = {}
+    const { at, write, read, messages } = member('postgres', service)
+    service.dataDir = at('.')
+    write('db.log', line('ending log output to stderr'))
+    for (const name of ['one', 'two']) {
+      write(`${name}.log`, line(name))
+      write('current_logfiles', `stderr ${name}.log\n`)
+      expect(await messages()).toEqual(['ending log output to stderr', name])
+      expect((await read()).sources.filter(({ isCurrent }) => isCurrent)).toMatchObject([{ name: at(`${name}.log`) }])
+    }
+  })
+
+  test.each([
+    [undefined, ['own'], null],
+    ['someone-else', [], { code: 'permission' }],
+  ])('is believed only for a file of the data’s owner (%s)', async (runAs, expected, problem) => {
+    const service: Partial<Service> = { logFiles: [], runAs }
+    const { at, write, read, messages } = member('postgres', service)
+    Object.assign(service, { reported: { dataDir: at('.'), logFiles: [at('own.log')] } })
+    write('own.log', line('own'))
+    expect(await messages()).toEqual(expected)
+    expect((await read()).sources.find(({ kind }) => kind === 'file')).toMatchObject({ problem })
+  })
+})
+
 describe.runIf(process.platform === 'linux')('on a host', () => {
   test.each([
     ['postgres', '2025-07-01 21:00:01.000 JST [7] app@shop WARNUNG:  hello'],

@@ -21,7 +21,7 @@ export interface Layout {
   readonly control: { readonly user: string; readonly words: (action: string) => string[] } | null
 }
 
-const LOG_NAME = /\.(log|err|out)$|log\w*\/[^/]+\.(csv|json)$/
+const LOG_NAME = /\.(log|err|out)$|log.*\/[^/]+\.(csv|json)$/
 /** Logs of statements, of a garbage collector and of a storage engine. */
 const OTHER_LOG = /(^|[-_.])(slow|general|audit|query|queries|gc|upgrade)[-_.]|^(\d+|tc|ddl_recovery.*)\.log$/
 

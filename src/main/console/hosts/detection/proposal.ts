@@ -1,9 +1,10 @@
 /** Turns a member's process into the service to approve, and names the permissions that the SSH user lacks. */
 import type { ServiceProposal } from '#contract/hosts'
-import { isControlled, LOG_FILES_MAX, type Service } from '#contract/operation-settings'
+import { isControlled, LOG_FILES_MAX, type ReportedFiles, type Service } from '#contract/operation-settings'
 import { fail, t, type Failure, type Text } from '#core/base'
 import { missingPermission, shellQuote } from '#main/ssh'
 import type { MemberHosts } from '../member-hosts'
+import { isNamedLikeLog } from '../places/current-logs'
 import type { Layout } from './layout'
 import type { HostProcess } from './probe'
 import type { Examined } from './processes'
@@ -81,13 +82,19 @@ export async function propose(
   hosts: Pick<MemberHosts, 'read'>,
   before: Service,
   examined: Examined,
+  reported: ReportedFiles = {},
 ): Promise<Proposed> {
   const { probe, layout, finding } = examined
   // What was saved while the member ran is better evidence than its remains.
   const isKnown = (before.unit ?? before.container ?? before.logFiles) !== undefined
   if (layout === null || (finding.kind !== 'found' && isKnown)) return withoutProcess(before, examined)
   const { dataDir, ...fields } = layout.fields
-  const logFiles = [...new Set([...(fields.logFiles ?? []), ...(before.logFiles ?? [])])].slice(0, LOG_FILES_MAX)
+  const isOnHost = finding.kind === 'found' && finding.main.facts('contained').length === 0
+  const current = isOnHost ? (reported.logFiles ?? []).filter(isNamedLikeLog) : []
+  const logFiles = [...new Set([...(fields.logFiles ?? []), ...current, ...(before.logFiles ?? [])])].slice(
+    0,
+    LOG_FILES_MAX,
+  )
   let service: Service = {
     ...before,
     ...fields,

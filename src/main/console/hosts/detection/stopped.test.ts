@@ -54,6 +54,28 @@ describe.runIf(process.platform === 'linux')('a member that is not running', () 
     })
   })
 
+  it('gets the usual configuration file without a unit, if no other has its port', async () => {
+    const files = {
+      'etc/1/main/db.conf': 'port 7000\ndir ~/data',
+      'etc/1/other/db.conf': 'port 7001\ndir ~/other',
+      'etc/1/portless/db.conf': 'dir ~/third',
+      'data/log/server.log': '',
+    }
+    expect(await detect(files)).toEqual({
+      configFile: '~/etc/1/main/db.conf',
+      dataDir: '~/data',
+      logFiles: ['~/data/log/server.log'],
+    })
+    expect(await detect(files, 7070)).toBeNull()
+    expect(await detect({ ...files, 'etc/1/copy/db.conf': 'port 7000\ndir ~/copy' })).toBeNull()
+  })
+
+  it('does not get the usual configuration file if a server has run elsewhere', async () => {
+    const usual = { 'etc/1/main/db.conf': 'port 7000\ndir ~/packaged' }
+    expect(await detect({ ...usual, 'data/control': '' })).toEqual({ dataDir: '~/data' })
+    expect(await detect({ ...usual, 'out/shopdb.log': '' })).toEqual({ logFiles: ['~/out/shopdb.log'] })
+  })
+
   it('gets the container that publishes its port, and the data on its volume', async () => {
     const container = (name: string, port: number) =>
       `container /${name} shopdb:1 bridge 2026-01-01T00:00:00Z\nports {"HostPort":"${port}"}\nvariable DATA=/in/data\nmount /in:~/${name}\n`

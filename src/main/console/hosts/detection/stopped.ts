@@ -86,6 +86,19 @@ async function inUnit(search: Search, units: readonly Unit[], usual: readonly st
   return only(matching)
 }
 
+/** Without a unit, nothing says which of the usual files a server reads, so only the port can single one out. */
+async function inUsualFile(search: Search, usual: readonly string[]): Promise<Installation | undefined> {
+  const matching: Installation[] = []
+  for (const configFile of usual.slice(0, CANDIDATES_MAX)) {
+    const read = await readSettings(search.run, [configFile])
+    const settings = ` config_file=${configFile}\n${read}`
+    if (read !== '' && usesPort(search, settings))
+      matching.push({ settings, fields: validFields({ configFile, dataDir: dataDirIn(search, settings) }) })
+  }
+  const explicit = matching.filter(({ settings }) => valuesIn(settings, search.signature.port).length > 0)
+  return only(explicit.length > 0 ? explicit : matching)
+}
+
 const settingsInData = ({ run, server }: Search, dataDir: string): Promise<string> =>
   readSettings(run, server.filesInData?.map((name) => `${dataDir}/${name}`) ?? [])
 
@@ -132,6 +145,22 @@ function namesakeLog(search: Search, recent: readonly HostFile[], known: readonl
   return (only(withPort) ?? (search.isDefaultPort ? only(latest) : undefined))?.path
 }
 
+/** A package's file stays where a server runs with another, so traces of a later installation rule it out. */
+async function usualInstallation(
+  search: Search,
+  usual: readonly string[],
+  recentDataDir: string | undefined,
+  recent: readonly HostFile[],
+): Promise<Installation | undefined> {
+  const found = await inUsualFile(search, usual)
+  if (found === undefined || (recentDataDir ?? found.fields.dataDir) !== (found.fields.dataDir ?? recentDataDir))
+    return undefined
+  const logs = await configuredLogs(search, found)
+  const rival = namesakeLog(search, recent, logs)
+  const latest = recent.find(({ path }) => path === rival || logs.includes(path))
+  return rival !== undefined && latest?.path === rival ? undefined : found
+}
+
 const withLogs = (fields: Layout['fields'], found: readonly string[]): Layout['fields'] => {
   const logFiles = [...new Set([...(fields.logFiles ?? []), ...found])].slice(0, LOG_FILES_MAX)
   return { ...fields, ...(logFiles.length > 0 && validFields({ logFiles })) }
@@ -143,9 +172,10 @@ async function stoppedLayout(search: Search): Promise<Layout | null> {
   const found = (await inContainer(search, containers)) ?? (await inUnit(search, units, usualFiles))
   const recent = found?.fields.container ? [] : await searchFiles(run, server.dataMarker)
   const data = found?.fields.dataDir ? {} : await soleDataDirectory(search, recent)
-  const installation = { settings: '', ...found, fields: { ...data, ...found?.fields } }
+  const known = found ?? (await usualInstallation(search, usualFiles, data.dataDir, recent))
+  const installation = { settings: '', ...known, fields: { ...data, ...known?.fields } }
   const logs = await configuredLogs(search, installation)
-  const namesake = found && logs.length > 0 ? undefined : namesakeLog(search, recent, logs)
+  const namesake = known && logs.length > 0 ? undefined : namesakeLog(search, recent, logs)
   const fields = withLogs(installation.fields, namesake ? [...logs, namesake] : logs)
   if (Object.keys(fields).length === 0) return null
   const socketUnits = fields.unit ? await readSocketUnits(run, fields.unit) : []

@@ -17,6 +17,7 @@ const WITHOUT_OWN_MESSAGE = [
   'operation-settings',
   'outboxes',
   'planned-stops',
+  'reported-files',
   'sites',
   'ssh-secrets',
   'vetoes',

@@ -2,6 +2,7 @@ import type { EngineOperations } from '#console/engines/engine'
 import { ADD, PROMOTE } from './add'
 import { BACKUP } from './save-snapshot'
 import { EtcdControl } from './control'
+import { FACTS } from './facts'
 import { DEFRAGMENT } from './defragment'
 import { FREE_SPACE } from './free-space'
 import { REMOVE } from './remove'
@@ -11,6 +12,7 @@ import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<EtcdControl> = {
   openControl: (endpoint, access) => new EtcdControl(endpoint, access),
+  facts: FACTS,
   repairHook,
   readStart,
   readLaunch,

@@ -1,5 +1,6 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { SqlControl } from '../../mysql-family/operations/control'
+import { FACTS } from '../../mysql-family/operations/facts'
 import { MARIADB_COPIER } from './copier/mariadb-copier'
 import { failoverOf } from '../../mysql-family/operations/failover'
 import { BOOTSTRAP } from './galera-bootstrap'
@@ -16,6 +17,7 @@ import { switchoverOf } from '../../mysql-family/operations/switchover'
 
 export const OPERATIONS: EngineOperations<SqlControl> = {
   openControl: (endpoint, access) => new SqlControl(endpoint, access),
+  facts: FACTS,
   verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION), BOOTSTRAP],
   repairHook: withUnpolledMembers(MARIADB_REPAIR, (dialect) => repairHookOf(dialect, MARIADB_COPIER)),
   readFiles: filesReaderOf(MARIADB_REPAIR),

@@ -1,5 +1,6 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { SqlControl } from '../../mysql-family/operations/control'
+import { FACTS } from '../../mysql-family/operations/facts'
 import { filesReaderOf } from '../../mysql-family/operations/files-reading'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
@@ -14,6 +15,7 @@ import { FAILOVER, SWITCHOVER } from './verbs'
 
 export const OPERATIONS: EngineOperations<SqlControl> = {
   openControl: (endpoint, access) => new SqlControl(endpoint, access, DIALECT),
+  facts: FACTS,
   verbs: [SWITCHOVER, FAILOVER, BOOTSTRAP],
   repairHook: withUnpolledMembers(MYSQL_REPAIR, (dialect) => repairHookOf(dialect, MYSQL_COPIER)),
   restartHook,

@@ -1,6 +1,7 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { filesReaderOf } from '../../postgres/operations/files-reading'
 import { openControl, type PatroniControl } from './control'
+import { FACTS } from './facts'
 import { configuredDirectory, portTest } from './files'
 import { readLaunch } from './launch'
 import { PAUSE, RESUME } from './pause'
@@ -11,6 +12,7 @@ import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<PatroniControl> = {
   openControl,
+  facts: FACTS,
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
   repairHook,
   readFiles: filesReaderOf({ findDirectory: configuredDirectory, portTest, isUnderPatroni: true }),

@@ -1,5 +1,6 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { PostgresControl } from './control'
+import { FACTS } from './facts'
 import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'
 import { readFiles } from './files-reading'
@@ -11,6 +12,7 @@ import { adaptVerbs } from '../cloudnativepg/verbs'
 
 export const OPERATIONS: EngineOperations<PostgresControl> = {
   openControl: (endpoint, access) => new PostgresControl(endpoint, access),
+  facts: FACTS,
   verbs: [SWITCHOVER, FAILOVER, DROP_SLOT],
   adaptVerbs,
   restartHook,

@@ -1,5 +1,6 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { RedisControl } from './control'
+import { FACTS } from './facts'
 import { FAILOVER } from './failover'
 import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
@@ -10,6 +11,7 @@ import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<RedisControl> = {
   openControl: (endpoint, access) => new RedisControl(endpoint, access),
+  facts: FACTS,
   verbs: [SWITCHOVER, FAILOVER],
   restartHook,
   repairHook,
