@@ -1,5 +1,6 @@
 /** The form of a driver's table of the lines and counters that explain. `diagnosis/causes/` decides when they count. */
 import type { Discarded } from '#core/leadership'
+import type { EventKind } from '#contract/log-timeline'
 import type { LogEntry, LogSeverity } from '#contract/logs'
 import type { NodeObservation } from '#core/observation'
 import type { Fault, LoggedKind } from '#core/observe/causes'
@@ -23,6 +24,8 @@ export interface LineOptions {
   readonly isTimeout?: true
   /** For `peer-lost`: a replica has failed to open a connection to its source. */
   readonly isOfSource?: true
+  /** For `quorum-lost`: the group has no leader, so nobody has stepped down. */
+  readonly isLeaderless?: true
   /** The failover manager that did this. It stops a server to demote it. */
   readonly by?: string
   /** It is about one of the server's child processes. */
@@ -65,10 +68,17 @@ export type CounterRule = (source: CounterSource) => readonly Counter[] | Promis
 
 export type { Discarded }
 
+/** The pattern sees the message, and then the fields as `name=value`. Its named groups are the event's parameters. */
+export type EventRule = readonly [kind: EventKind, match: RegExp]
+
 /** The lines that stand in for polls in unobserved time. Each pattern begins with `^`, since the rest may quote. */
 export interface PastLines {
   /** Lower-case phrases, of which each line about a start, an end, a role or a lasting fault contains one. */
-  readonly landmarks: readonly string[]
+  readonly landmarks?: readonly string[]
+  /** What a timeline shows beyond the kinds of `lines`, or more exactly. The first match counts. */
+  readonly events?: readonly EventRule[]
+  /** The engine calls its leader the primary. */
+  readonly hasPrimary?: true
   /** Only a leader that accepts writes logs this. */
   readonly leads?: RegExp
   /** Only a replica logs this. */

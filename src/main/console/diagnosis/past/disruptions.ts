@@ -73,8 +73,9 @@ const lastProofOf = (sinceMs: number, { members }: Group): number | null =>
 /** A leader also loses its quorum while the whole cluster is restarted. */
 const stepDownIn = (lines: readonly Line[], { absences }: Group): Line | undefined =>
   lines.find(
-    ({ kind, atMs, nodeId }) =>
+    ({ kind, atMs, nodeId, isLeaderless }) =>
       (kind === 'quorum-lost' || kind === 'demoted') &&
+      !isLeaderless &&
       !absences.some(
         (each) =>
           each.member.nodeId !== nodeId &&

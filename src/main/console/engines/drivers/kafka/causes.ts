@@ -1,4 +1,5 @@
 import type { CauseTable } from '../../cause-table'
+import { PAST } from './past'
 
 /** Matches an exception, whether it was logged with a message or by itself. */
 const thrown = (rest: string): RegExp =>
@@ -7,6 +8,7 @@ const thrown = (rest: string): RegExp =>
 /** "Shrinking ISR" proves nothing: an isolated leader logs it too. */
 export const CAUSES: CauseTable = {
   processes: /^java$/,
+  past: PAST,
   lines: [
     ['stopped', /Terminating process due to signal SIG(TERM|INT)/],
     ['no-memory', thrown('OutOfMemoryError')],

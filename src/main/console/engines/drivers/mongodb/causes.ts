@@ -8,7 +8,8 @@ export const CAUSES: CauseTable = {
   past: PAST,
   lines: [
     ['stopped', ['23377'], { field: /^signal=(1|2|15)$/ }],
-    ['stopped', /Terminating via shutdown command/],
+    ['stopped', /(Terminating via shutdown command|terminating, shutdown command received|got signal (1|2|15) )/],
+    ['stopped', /(shutting down with code:0$|dbexit: really exiting now)/, { isDetail: true, isLast: true }],
     ['stopped', ['23378'], { isDetail: true }],
     [
       'bad-setting',
@@ -32,11 +33,13 @@ export const CAUSES: CauseTable = {
     ],
     ['peer-lost', /Heartbeat failed after max retries/],
     ['quorum-lost', ['21809']],
+    ['quorum-lost', /(replSet )?can't see a majority of the set, relinquishing primary/],
     ['promoted', ['21450']],
+    ['promoted', /election succeeded, assuming primary role/],
     ['promoted', ['4615652'], { isDetail: true }],
     ['recovery', /Detected unclean shutdown/],
     ['routine', /mongod startup complete/, { field: /from clean shutdown\?=true$/, followsCleanStop: true }],
     ['starting', /MongoDB starting/],
-    ['ready', /Waiting for connections/],
+    ['ready', /[Ww]aiting for connections/],
   ],
 }

@@ -1,5 +1,6 @@
 import type { CauseTable, CounterRule, LineRule } from '../../cause-table'
 import { reported } from '../../counters'
+import { GALERA_LINES } from './galera-lines'
 import { PAST } from './past'
 
 const RECEIVER_ERRORS = [
@@ -12,6 +13,8 @@ const APPLIER_ERROR = /(Could not execute|Error '|Worker \d+ failed executing)/
 
 /** The lines that MySQL has too. */
 export const SHARED_LINES: readonly LineRule[] = [
+  ['stopped', /\S+( \(initiated by: .*\))?: Normal shutdown/],
+  ['stopped', /\S+: Shutdown complete\b/, { isDetail: true, isLast: true }],
   ['crashed', /(\S+ UTC - )?\S*(mysqld|mariadbd) got (signal|exception) /],
   ['crashed', /(InnoDB: )?Assertion failure/],
   [
@@ -31,7 +34,9 @@ export const SHARED_LINES: readonly LineRule[] = [
   ['apply-failed', new RegExp(`(Slave|Replica) SQL[^:]*: ${APPLIER_ERROR.source}`)],
   ['peer-lost', /((Slave|Replica) I\/O[^:]*: [Ee]rror (re)?connecting|Error reading packet from server)/],
   ['routine', /(Slave|Replica) (I\/O|receiver) thread.*: connected to /, { clears: 'log-removed' }],
+  ...GALERA_LINES,
   ['exited', /Aborting$/],
+  ['starting', /\S+ \((mysqld|server) [^)]*\) starting as process/],
   ['ready', /\S+: ready for connections/],
 ]
 
@@ -71,11 +76,7 @@ export const CAUSES: CauseTable = {
   counters: [...sharedCounters('mariadb'), flowControl, reported('same-id', 'mariadb.same-server-id')],
   past: PAST,
   lines: [
-    ['stopped', /\S+( \(initiated by: .*\))?: Normal shutdown/],
-    ['stopped', /\S+: Shutdown complete/, { isDetail: true, isLast: true }],
     ...SHARED_LINES,
-    ['peer-lost', /WSREP: .*(suspecting node|timed out, no messages seen)/, { isTimeout: true }],
-    ['quorum-lost', /WSREP: Received NON-PRIMARY/],
     ['recovery', /(InnoDB: Starting crash recovery|Recovering after a crash)/],
     ['starting', /Starting MariaDB /],
   ],

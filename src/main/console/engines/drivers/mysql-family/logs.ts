@@ -24,7 +24,7 @@ export const withUser =
 
 export const LOGS: EngineLogs = {
   parsers: [
-    withUser(prefixed(/^(?:[\d-]{10}|\d{6})[ T]+\d\S+ (?:\d+ )?\[(?<level>\w+)\] /)),
+    withUser(prefixed(/^(?:[\d-]{10}|\d{6}) +\d\S+ (?:\d+ )?\[(?<level>\w+)\] (?!\[MY-)/)),
     prefixed(/^\d{6} +[\d:]+ (?=\w+[-_]safe )/),
   ],
   quoting: 'backslash',

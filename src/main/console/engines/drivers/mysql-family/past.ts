@@ -1,4 +1,5 @@
 import type { PastLines } from '../../cause-table'
+import { GALERA_EVENTS } from './galera-lines'
 
 export const PAST: PastLines = {
   landmarks: [
@@ -12,6 +13,17 @@ export const PAST: PastLines = {
     'thread: connected',
     'primary',
     'majority',
+  ],
+  hasPrimary: true,
+  events: [
+    ...GALERA_EVENTS,
+    ['replication-stopped', /^(Slave|Replica) (I\/O|SQL) thread (exiting|killed|stopped)/],
+    ['follows', /^Plugin group_replication reported: 'This server is working as secondary/],
+    ['peer-left', /^Plugin group_replication reported: 'Members removed from the group: (?<peer>[^']+)/],
+    [
+      'transfer-receiving',
+      /^Plugin group_replication reported: '(This server will start distributed|Distributed) recovery (using|will transfer)/,
+    ],
   ],
   follows:
     /^((Slave|Replica) (I\/O|SQL|receiver)|Error reading packet from server|Plugin group_replication reported: 'This server is working as secondary)/,

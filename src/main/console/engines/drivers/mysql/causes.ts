@@ -11,6 +11,7 @@ export const CAUSES: CauseTable = {
   past: PAST,
   lines: [
     ['stopped', ['MY-013172']],
+    ['stopped', /WSREP: Received shutdown signal/],
     ['stopped', ['MY-010910'], { isDetail: true, isLast: true }],
     ['bad-setting', ['MY-000067', 'MY-000068', 'MY-000077']],
     ...SHARED_LINES,
@@ -25,6 +26,7 @@ export const CAUSES: CauseTable = {
     ],
     ['promoted', /Plugin group_replication reported: 'This server is working as primary member/],
     ['recovery', ['MY-010229']],
+    ['recovery', /InnoDB: Database was not shutdown normally/],
     ['starting', ['MY-010116', 'MY-015015']],
   ],
 }

@@ -9,7 +9,9 @@ const rowsSchema = v.array(v.object({ seconds: v.string(), line: v.string() }))
 export const LOGS: EngineLogs<SqlControl> = {
   ...MARIADB,
   parsers: [
-    withUser(prefixed(/^(?:[\d-]{10}T\S+ \d+ )?\[(?<level>\w+)\] \[(?<code>MY-\d+)?\] \[(?<subsystem>\w*)\] /)),
+    withUser(prefixed(/^(?:[\d-]{10}[T ]\S+ \d+ )?\[(?<level>\w+)\] \[(?<code>MY-\d+)?\] \[(?<subsystem>[\w-]*)\] /)),
+    // Up to 5.7.
+    withUser(prefixed(/^[\d-]{10}T\d\S+ (?:\d+ )?\[(?<level>\w+)\] /)),
     ...MARIADB.parsers,
   ],
   // Entries with a code have their line breaks replaced.

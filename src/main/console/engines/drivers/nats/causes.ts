@@ -1,9 +1,11 @@
 import type { CauseTable } from '../../cause-table'
 import { reported } from '../../counters'
+import { PAST } from './past'
 
 export const CAUSES: CauseTable = {
   processes: /^nats-server$/,
   counters: [reported('quota', 'nats.file-store-full'), reported('memory-limit', 'nats.memory-store-full')],
+  past: PAST,
   lines: [
     ['stopped', /(Initiating Shutdown|Entering lame duck mode)/],
     ['stopped', /Server Exiting/, { isDetail: true, isLast: true }],

@@ -1,5 +1,6 @@
 import type { CauseTable, CounterRule } from '../../cause-table'
 import { metricAtLeast, secondsSpent } from '../../counters'
+import { PAST } from './past'
 
 const garbageCollection: CounterRule = (source) => {
   const [seconds, atMs] = [secondsSpent(source, 'gc_seconds'), Math.max(source.fromMs, source.beforeSilence?.atMs ?? 0)]
@@ -12,6 +13,7 @@ export const CAUSES: CauseTable = {
     metricAtLeast('disk-full', 'opensearch.flood-share', 1),
     metricAtLeast('overload', 'opensearch.rejections', 1),
   ],
+  past: PAST,
   lines: [
     ['stopped', /stopping \.\.\./],
     ['stopped', /closed$/, { isDetail: true, isLast: true }],

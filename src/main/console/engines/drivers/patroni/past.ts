@@ -18,6 +18,17 @@ export const PAST: PastLines = {
   ...POSTGRES,
   landmarks: [...POSTGRES.landmarks, 'promoted self', 'demot', 'crash recovery', 'local timeline', 'servers diverged'],
   leads: new RegExp(String.raw`^no action\. I am \(\S+\),? the leader with the lock|${POSTGRES.leads.source}`),
+  events: [
+    ['lock-taken', /^(acquired session lock as a leader|promoted self to leader by acquiring session lock)/],
+    ['lock-released', /^Leader key released/],
+    ['no-leader', /^Lock owner: None(;|$)/],
+    ['leader-known', /^Lock owner: (?<leader>[^;\s]+)/],
+    ['follows', /^no action\. I am \(\S+\),? a secondary,? and following a (standby )?leader \((?<leader>[^)\s]+)\)/],
+    ['transfer-receiving', /^trying to bootstrap from (leader|replica) /],
+    ['transfer-received', /^replica has been created using (?<method>\w+)/],
+    ['transfer-failed', /^failed to bootstrap from (leader|replica) /],
+    ['rewind', /^running pg_rewind from /],
+  ],
   discards: new RegExp(`${OWN_END.source}|${FORK.source}`),
   countDiscarded(lines) {
     const rewind = lines.findIndex(({ message }) => FORK.test(message))

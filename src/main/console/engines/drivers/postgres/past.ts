@@ -14,6 +14,7 @@ export const PAST = {
     'started streaming',
     'insufficient parameter',
   ],
+  hasPrimary: true,
   leads: /^database system is ready to accept connections/,
   follows:
     /^(database system is ready to accept read.only|started streaming WAL|could not receive data from WAL stream|replication terminated by primary|restartpoint )/,
