@@ -75,7 +75,7 @@ export interface Setup {
 }
 
 export interface GrantsPlan {
-  /** A shell script with the generated passwords. Empty if nothing is missing. */
+  /** A shell script with the generated passwords, as hashes where the engine takes them. Empty if nothing is missing. */
   readonly script: string
   readonly logins: readonly { readonly role: LoginRole; readonly user: string; readonly password: string }[]
   /** The database part, without passwords. */
@@ -147,7 +147,7 @@ const step = <Schema extends v.GenericSchema>(input: Schema) =>
   call<Setup>('admin', { scope: 'console' })(input, errors, SETUP_TIMEOUT_MS)
 
 export const setupContract = notForwarded({
-  /** Derived from the present state. Connects to nothing. */
+  /** Derived from the present state, and from recent checks of the logins. */
   'setup.checklist': call<readonly ChecklistItem[]>('read')(v.object({ clusterId }), []),
   /** Finds and attaches the cluster and its store. Logs in only to hosts that the user has named or approved. */
   'setup.start': step(requestSchema),

@@ -14,12 +14,14 @@ export async function documentedGrants(engine: Engine): Promise<readonly Grant[]
 }
 
 export function withGrants(page: string, grants: readonly Grant[]): string {
-  const left = [...grants]
+  const left: string[][] = []
+  for (const { statements, continuesBlock } of grants)
+    left.push([...(continuesBlock ? (left.pop() ?? []) : []), ...statements])
   const filled = page.replace(/^## Grants\n[^]*?(?=^## )/m, (section) =>
     section.replace(/(?<=^```\w+\n)[^]*?(?=\n```)/gm, () =>
-      present(left.shift(), 'each code block has a grant').statements.join('\n'),
+      present(left.shift(), 'each code block has a grant').join('\n'),
     ),
   )
-  if (left.length > 0) throw new Error(`The page needs a code block for: ${left[0]?.statements.join(' ')}`)
+  if (left.length > 0) throw new Error(`The page needs a code block for: ${left[0]?.join(' ')}`)
   return filled
 }

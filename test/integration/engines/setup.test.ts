@@ -32,6 +32,7 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
   )
   expect(partial.code).toBe(1)
   expect(rulesOf('quorate-canary')?.match(/#|\+get/g)).toEqual(['#', '+get'])
+  expect(rulesOf('quorate-canary')).not.toContain('+set')
   expect(rulesOf('quorate-operator')).toBeUndefined()
 
   // The generated password outlasts a console that has no secret store.

@@ -1,16 +1,25 @@
 /** What the setup needs of an engine. Its grants are the one source of the script, the engine's page and the tests. */
 import type { Login, Target } from '#contract/engines'
 import type { LoginRole, SetupOptionId } from '#contract/setup'
-import type { Translations } from '#core/base'
+import { english, t, type Translations } from '#core/base'
 import type { NodeObservation } from '#core/observation'
+import { shellQuote } from '#main/ssh/shell'
 
 export type SetupLogins = Readonly<Record<LoginRole, Login>>
 
-/** One code block under "Grants" on the engine's page. */
+/** A code block under "Grants" on the engine's page. */
 export interface Grant {
   readonly role: LoginRole
-  /** As they are typed for a new login. */
+  /** As they are typed for a new login. The one that creates the login is never sent as it stands. */
   readonly statements: readonly string[]
+  /** Set if it is optional: the only thing that is lost without it. It completes "the grants for …". */
+  readonly buys?: Translations
+  /** Set if the server's version cannot grant it: what to do instead. */
+  readonly instead?: Translations
+  /** What the driver's `holds` looks for, if it cannot tell that from the statements. */
+  readonly proof?: string
+  /** The page lists it in the code block of the previous one. */
+  readonly continuesBlock?: true
   /** For each statement, the kind of member that takes it. Default: any. */
   readonly kinds?: readonly string[]
   /** The page lists it, but the setup leaves it out. */
@@ -33,9 +42,25 @@ export interface SetupOption {
   readonly grant: (user: string) => Grant
 }
 
+export interface LoginGrants {
+  readonly role: LoginRole
+  readonly login: Login
+  /** Quorate logs in with it already, so it only lacks grants. */
+  readonly isInUse: boolean
+  readonly grants: readonly Grant[]
+}
+
+/** The server gets a password's hash where it can take one. */
 export interface GrantConnection {
-  /** Leaves the password of an existing login as it is, and removes nothing. */
-  run(grant: Grant, login: Login): Promise<void>
+  /** Creates the login without any right. `unneeded`: none of its grants is for this kind of member. */
+  create(wanted: LoginGrants): Promise<'created' | 'exists' | 'unneeded'>
+  /** Only for a login that `create` has just created. */
+  drop(user: string): Promise<unknown>
+  run(grant: Grant, user: string): Promise<void>
+  /** For members that forget their logins at a restart. */
+  save?(): Promise<void>
+  /** Whether this connection's own login holds the grant. Changes nothing, and is not asked about the canary's. */
+  holds?(grant: Grant): Promise<boolean>
   close(): void
 }
 
@@ -47,10 +72,14 @@ export interface MemberAddress {
 export interface SetupWith<Access> {
   /** Between the prefix and the role in a login's name. */
   readonly separator: '_' | '-'
-  readonly grants: (logins: SetupLogins) => readonly Grant[]
+  /** `major` is the servers' lowest major version, if that is known. */
+  readonly grants: (logins: SetupLogins, major?: number) => readonly Grant[]
   readonly options?: readonly SetupOption[]
-  /** Lines of a shell script that does what `GrantConnection.run` does. "$@" holds the client's options. */
-  readonly script: (grants: readonly Grant[], logins: SetupLogins, options: Target['options']) => readonly string[]
+  /**
+   * Lines of a shell script. "$@" holds the client's options. It cannot test a login, so it grants only to those that
+   * it creates or that are in use. If a required grant fails, it keeps no new login, sets `status` to 1, and goes on.
+   */
+  readonly script: (wanted: readonly LoginGrants[], options: Target['options']) => readonly string[]
   /** Omitted if only the script can create the logins. */
   readonly administrator?: {
     readonly usualName: string
@@ -63,6 +92,8 @@ export interface SetupWith<Access> {
   readonly mayBeOpen?: true
   /** What operations may need besides the grants. */
   readonly operationsNote?: Translations
+  /** The login for changes may belong to the manager's API, so a database that rejects it proves nothing. */
+  readonly hasApiOperator?: true
   /** The addresses at which a member presumes others, which polls do not try. */
   readonly presumedMembers?: (observation: NodeObservation) => readonly string[]
   /** How a member's configuration file names its coordination store. */
@@ -97,12 +128,25 @@ export function loginsOf(
   }
 }
 
-/** Passes lines on standard input, which keeps their passwords out of the process list. */
-export const withInput = (command: string, lines: readonly string[]): string[] => [
-  `${command} <<'END'`,
+/** Passes lines on standard input, which keeps them out of the process list. `otherwise` runs if the command fails. */
+export const withInput = (command: string, lines: readonly string[], otherwise?: string): string[] => [
+  `${command} <<'END'${otherwise === undefined ? '' : ` || ${otherwise}`}`,
   ...lines,
   'END',
 ]
+
+export const warn = (message: string): string => `echo ${shellQuote(message)} >&2`
+export const existsMessage = (user: string): string => `${user} exists, so it was left as it is.`
+export const skippedMessage = (buys: Translations): string => `Skipped the optional grants for ${english(buys)}`
+
+export const requiredOf = (grants: readonly Grant[]): Grant[] => grants.filter(({ buys }) => buys === undefined)
+
+/** Features that several engines' grants buy. */
+export const FEATURES = {
+  primary: t`switching or failing over`,
+  sessions: t`ending sessions`,
+  copies: t`copying members`,
+} as const
 
 export const statementsOf = (grants: readonly Grant[]): string[] => grants.flatMap(({ statements }) => statements)
 

@@ -8,7 +8,8 @@ import { passwordFilesOf } from '../engines/attach/stored-record'
 import { runGrants, runOffer, testLogin } from './grants'
 import { saveFindings } from './host-access'
 import { wantedOffers } from './options'
-import { hostCommands, isCanaryOn, wantedGrants, type Wanted } from './plan'
+import { permissionCommands } from './permissions'
+import { isCanaryOn, operates, wantedGrants, type Wanted } from './plan'
 import { clustersOf, failuresOf, type Step } from './session'
 
 /** A store that was attached before may serve other clusters, so its mode stays as it is. */
@@ -48,15 +49,30 @@ async function setUpLogins(
   if (!ran.ok) return [ran.error]
   const failures = [...ran.value.values()]
   // Saving the monitoring login replaces `cluster`, so that comes last.
-  for (const role of wanted.roles.toReversed().filter((each) => !ran.value.has(each))) {
-    const tested = await testLogin(cluster, wanted, role, Boolean(admin))
+  for (const each of wanted.logins.toReversed()) {
+    const { role, login, isInUse } = each
+    if (isInUse) step.session.grantedRoles.add(role)
+    if (isInUse || ran.value.has(role)) continue
+    const tested = await testLogin(cluster, wanted.setup, each, Boolean(admin))
     const file = wishes.passwords?.[role]?.passwordFile
-    failures.unshift(
-      ...failuresOf(tested.ok ? await saveLogin(step, cluster, role, wanted.logins[role], file) : tested),
-    )
+    failures.unshift(...failuresOf(tested.ok ? await saveLogin(step, cluster, role, login, file) : tested))
   }
   return failures
 }
+
+/** Detection reports the permissions that it misses itself, but not those that only repairs need. */
+function unpreparedHosts({ session: { readings } }: Step): Failure[] {
+  const hosts = readings.flatMap(({ host, permissions, problems }) => {
+    const isReported = problems.some(({ code }) => code === 'no-permission')
+    return isReported || permissions === null || permissionCommands(permissions, true).length === 0 ? [] : host
+  })
+  const message = t`On ${listed([...new Set(hosts)])}, repairs lack a permission, or the directory in which they save lost writes.`
+  const hint = t`Run the host section of the grants script as root, then check again.`
+  return hosts.length === 0 ? [] : [fail('no-permission', message, hint).error]
+}
+
+const isMissing = (wanted: Wanted | null, role: LoginRole): boolean =>
+  wanted?.logins.some((each) => each.role === role && !each.isInUse) === true
 
 export async function apply(
   step: Step,
@@ -75,19 +91,12 @@ export async function apply(
   const wanted = await wantedGrants(step, wishes)
   if (wanted !== null) failures.push(...(await setUpLogins(step, cluster, wanted, wishes, admin)))
   // Without their own login, operations would use the monitoring login, which the user has not chosen for them.
-  const lacksOperator = (await wantedGrants(step, wishes))?.roles.includes('operator')
+  const lacksOperator = isMissing(await wantedGrants(step, wishes), 'operator')
   for (const { id } of wishes.operations && !lacksOperator ? operatedClusters(step) : [])
     if (operations.settings.settings(id).mode !== 'operate')
       failures.push(...failuresOf(await call('operations.setMode', { clusterId: id, mode: 'operate' })))
-  if (wishes.canary && !wanted?.roles.includes('canary') && !isCanaryOn(step, clusterId))
+  if (wishes.canary && !isMissing(wanted, 'canary') && !isCanaryOn(step, clusterId))
     failures.push(...failuresOf(await call('canary.start', { clusterId, auth: null })))
-  const reported = hostCommands(step, false)
-  const unprepared = [...hostCommands(step, wishes.operations).keys()].filter((host) => !reported.has(host))
-  if (unprepared.length > 0) {
-    const message = t`On ${listed(unprepared)}, repairs cannot create the directory in which they save lost writes.`
-    failures.push(
-      fail('no-permission', message, t`Run the host section of the grants script as root, then check again.`).error,
-    )
-  }
-  return failures
+  step.session.watchesOnly = !operates(step, wishes)
+  return [...failures, ...(wishes.operations ? unpreparedHosts(step) : [])]
 }

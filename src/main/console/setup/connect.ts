@@ -5,11 +5,11 @@ import { fail, joined, ok, t, textOf, type Result } from '#core/base'
 import { retry } from '../platform/time/wait'
 import { attach, attachedAt, freeName, withAllMembers } from './attach'
 import { KEPT_PASSWORD, REPLICATION_WAIT, RUN_THE_SCRIPT, runGrants } from './grants'
+import type { Credentials } from './member-access'
 import { wantedGrants, type Wanted } from './plan'
 import { bestWay, type Trial } from './routes'
 import { failuresOf, type Candidate, type Step } from './session'
 
-type Credentials = NonNullable<Target['auth']>
 interface Secrets {
   readonly held?: string
   readonly passwordFiles?: PasswordFiles
@@ -92,7 +92,8 @@ export async function connectWithNewLogin(
   admin: Credentials | undefined,
 ): Promise<Result<unknown>> {
   const wanted = await wantedGrants(step, { ...wishes, operations: false, canary: false })
-  if (wanted === null)
+  const login = wanted?.logins[0]?.login
+  if (wanted === null || login === undefined)
     return fail(
       'auth-failed',
       t`The cluster needs a monitoring login.`,
@@ -101,7 +102,7 @@ export async function connectWithNewLogin(
   const created = admin ? await createLogins(step, chosen, wanted, admin) : ok()
   if (!created.ok) return created
   const trial = await retry(
-    () => bestWay(step, waysOf(step, chosen, wanted.logins.monitoring)),
+    () => bestWay(step, waysOf(step, chosen, login)),
     ({ isRejected }) => isRejected && admin !== undefined,
     REPLICATION_WAIT,
   )

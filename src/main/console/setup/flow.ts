@@ -3,7 +3,7 @@ import { declaredError } from '#contract/declared'
 import type { InputOf } from '#contract/define'
 import { addressOf } from '#contract/engines'
 import type { Setup, setupContract } from '#contract/setup'
-import { fail, listed, ok, t, type Result, type Translations } from '#core/base'
+import { fail, listed, ok, t, type Failure, type Result, type Translations } from '#core/base'
 import { splitAddress } from '../hosts/detection/probe'
 import { apply as applyWishes, operatedClusters, saveDatabaseLogin } from './apply'
 import { checklistOf } from './checklist'
@@ -11,6 +11,8 @@ import { connectAs, connectAsGiven, connectWithNewLogin, needsLogin } from './co
 import { connectInContainers, containerAdministrator } from './containers'
 import { findCandidates } from './find'
 import { approveHosts, findingsOf, hostProblems, hostsToApprove, readApprovedHosts } from './host-access'
+import { checkLogins, withChecks } from './login-checks'
+import { forWatching } from './permissions'
 import { planOf } from './plan'
 import { bestWay } from './routes'
 import { clustersOf, failuresOf, type Candidate, type Step } from './session'
@@ -48,8 +50,16 @@ function stageOf(step: Step): Setup['stage'] {
   return isApplied ? 'done' : 'review'
 }
 
+function problemsOnHosts(step: Step): Failure[] {
+  const { session } = step
+  const readings = session.watchesOnly ? session.readings.map(forWatching) : session.readings
+  return hostProblems({ ...step, session: { ...session, readings } })
+}
+
 async function describe(step: Step): Promise<Result<Setup>> {
-  const { id, candidates, chosen, clusterId, asked, problems } = step.session
+  const { id, candidates, chosen, clusterId, asked, problems, appliedOptions, skippedGrants, unsavedLogin } =
+    step.session
+  const items = await checklistOf(step, clusterId ?? '', appliedOptions)
   return ok({
     setupId: id,
     stage: stageOf(step),
@@ -57,12 +67,12 @@ async function describe(step: Step): Promise<Result<Setup>> {
     engine: chosen?.engine.id ?? null,
     hasContainerPassword: clusterId === null && chosen?.unattached?.hasUnusedPassword === true,
     clusters: clustersOf(step),
-    checklist: await checklistOf(step, clusterId ?? '', step.session.appliedOptions),
+    checklist: withChecks(items, await checkLogins(step, clusterId ?? '', 0), unsavedLogin),
     hosts: asked,
     findings: findingsOf(step),
     operated: operatedClusters(step).map(({ name }) => name),
-    notes: notesOf(step),
-    problems: [...Object.values(problems).flat(), ...hostProblems(step)],
+    notes: [...notesOf(step), ...skippedGrants.values()],
+    problems: [...Object.values(problems).flat(), ...problemsOnHosts(step)],
   })
 }
 

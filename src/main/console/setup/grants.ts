@@ -1,36 +1,16 @@
 /** Runs the database part of the plan, and tests its logins. The administrator's login lasts for one call. */
-import type { Login, Target } from '#contract/engines'
 import type { LoginRole } from '#contract/setup'
-import {
-  asSentence,
-  bySurface,
-  errorText,
-  fail,
-  mapText,
-  ok,
-  redactMessage,
-  t,
-  TextError,
-  textOf,
-  type Failure,
-  type Result,
-  type Text,
-} from '#core/base'
+import { bySurface, fail, joined, ok, t, type Failure, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
-import { derive } from '#core/observe'
 import type { Attachment } from '../engines/attach/attachment'
-import { writableLeader } from '../engines/canary/leader'
-import type { ConnectionConfig } from '../engines/engine'
-import type { MemberAddress } from '../engines/setup'
+import type { EngineSetup } from '../engines/engine'
+import type { Grant, LoginGrants } from '../engines/setup'
 import { retry } from '../platform/time/wait'
-import { withTimeoutOr } from '../platform/time/with-timeout'
+import { lackedBy, onMember, reasonOf, recipientsOf, type Credentials } from './member-access'
 import type { Offer } from './options'
 import { administratorOf, type Wanted } from './plan'
 import { setupOf, type Step } from './session'
 
-type Credentials = NonNullable<Target['auth']>
-
-const MEMBER_TIMEOUT_MS = 20_000
 /** How long replicas get to apply a new login. */
 export const REPLICATION_WAIT = { timeoutMs: 5_000, intervalMs: 1_000 }
 
@@ -44,67 +24,96 @@ export const KEPT_PASSWORD = bySurface(
   t`One of the logins already existed, and its password was not changed. Enter that login’s credentials yourself, or choose another prefix for the login names.`,
 )
 
-/** Opens a connection to a member, works on it, and closes it. The failure has only the reason. */
-async function onMember<Connection extends { close(): void }>(
-  { observed }: Attachment,
-  { source: { endpoint }, clientAddress }: NodeObservation,
-  login: Credentials,
-  open: (member: MemberAddress, access: ConnectionConfig) => Promise<Connection>,
-  work?: (connection: Connection) => Promise<void>,
-): Promise<Result<unknown>> {
-  const access = observed.connectionConfigFor(endpoint, login)
-  if (access === null)
-    return fail(
-      'no-rights',
-      t`Quorate will not send the password to ${endpoint} until you add that address to the cluster’s addresses.`,
-    )
-  const opening = open({ endpoint, clientAddress }, access)
-  const inTime = async <Value>(promise: Promise<Value>): Promise<Value> => {
-    const value = await withTimeoutOr<Value | null>(promise, MEMBER_TIMEOUT_MS, null)
-    if (value === null) throw new TextError(t`The member did not respond in time.`)
-    return value
-  }
-  try {
-    const connection = await inTime(opening)
-    if (work) await inTime(work(connection))
-    return ok()
-  } catch (error) {
-    return fail('no-rights', errorText(error))
-  } finally {
-    opening.then((connection) => connection.close()).catch(() => undefined)
-    access.tunnel?.close()
-  }
+const FIX_AND_REPEAT = t`Fix the cause, and repeat the setup.`
+const CANCELLED = fail('cancelled', t`The call was cancelled.`)
+
+const NEEDS_RIGHTS = bySurface(
+  t`Repeat the setup with an administrator that has these rights, or give Quorate an existing login with --user, \`cluster operator\` or \`cluster canary\`.`,
+  t`Repeat the setup with an administrator that has these rights, or enter an existing login.`,
+)
+
+interface Run {
+  readonly step: Step
+  readonly cluster: Attachment
+  readonly admin: Credentials
+  readonly connect: NonNullable<EngineSetup['administrator']>['connect']
+  /** The members on which this run has created the login. */
+  readonly createdOn: NodeObservation[]
 }
 
-/** A server may quote the statement that it rejects. */
-function reasonOf(failure: Failure, logins: readonly Login[]): Text {
-  const secrets = logins.map(({ password }) => password).filter(Boolean)
-  return mapText(textOf(failure, 'message'), (text) =>
-    asSentence(redactMessage(secrets.reduce((rest, secret) => rest.replaceAll(secret, '…'), text))),
+const justLogIn = (): void => undefined
+
+function refusal({ admin }: Run, { login }: LoginGrants, { name }: NodeObservation, error: Failure): Result<never> {
+  const message = t`The grants for ${login.user} failed on ${name}: ${reasonOf(error, [login, admin])}`
+  return fail('no-rights', message, NEEDS_RIGHTS)
+}
+
+/** Creates the login unless it exists, and logs in with it. Returns the grants that it still needs on this member. */
+async function claimLogin(run: Run, wanted: LoginGrants, member: NodeObservation): Promise<Result<readonly Grant[]>> {
+  const { cluster, admin, connect } = run
+  const { role, login, isInUse, grants } = wanted
+  const created = isInUse
+    ? ok('exists')
+    : await onMember(cluster, member, admin, connect, (connection) => connection.create(wanted))
+  if (created.ok && created.value === 'unneeded') return ok([])
+  if (created.ok && created.value === 'created') run.createdOn.push(member)
+  const tested = await onMember(cluster, member, login, connect, (connection) =>
+    role === 'canary' ? null : lackedBy(connection, grants),
   )
+  // An administrator may be unable to create a login that is there already.
+  if (tested.ok) return ok(tested.value ?? grants)
+  if (!created.ok) return refusal(run, wanted, member, created.error)
+  const message = t`${login.user} could not log in to ${member.name}: ${reasonOf(tested.error, [login])}`
+  const hint = created.value === 'exists' ? KEPT_PASSWORD : FIX_AND_REPEAT
+  return fail('auth-failed', joined(message, t`Nothing was granted to it.`), hint)
 }
 
-/** The members that take the statements. */
-function recipientsOf({ observed }: Attachment, isPerMember: boolean): Result<readonly NodeObservation[]> {
-  const moment = observed.moment()
-  if (isPerMember) {
-    const silent = moment.observations.find(({ reachability }) => reachability !== 'ok')
-    return silent === undefined
-      ? ok(moment.observations)
-      : fail(
-          'unreachable',
-          t`The logins must exist on every member, but ${silent.name} cannot be polled.`,
-          textOf(silent, 'reason'),
-        )
+/** An optional grant that fails is noted in the session, and so is a login that the member cannot save. */
+async function giveGrants(run: Run, wanted: LoginGrants, member: NodeObservation): Promise<Result<unknown>> {
+  const { step, cluster, admin, connect } = run
+  const { user } = wanted.login
+  for (const grant of wanted.grants) {
+    if (step.signal.aborted) return CANCELLED
+    const ran = await onMember(cluster, member, admin, connect, (connection) => connection.run(grant, user))
+    if (ran.ok) continue
+    if (grant.buys === undefined) return refusal(run, wanted, member, ran.error)
+    const note = t`${admin.user} could not give the optional grants for ${grant.buys}: ${reasonOf(ran.error, [admin])}`
+    step.session.skippedGrants.set(grant.statements.join(), note)
   }
-  const leader = writableLeader({ moment, derivation: derive(moment, moment.atMs) }, observed.canaryGroupId)
-  return leader === null
-    ? fail(
-        'unreachable',
-        t`Quorate cannot find a primary that accepts writes.`,
-        t`Repeat the setup once a primary accepts writes.`,
-      )
-    : ok([leader])
+  const saved = await onMember(cluster, member, admin, connect, (connection) => connection.save?.())
+  if (saved.ok) return saved
+  if (wanted.role !== 'monitoring') return refusal(run, wanted, member, saved.error)
+  step.session.unsavedLogin = t`${user} is not saved on ${member.name}: ${reasonOf(saved.error, [admin])}`
+  return ok()
+}
+
+/** Grants nothing until the login has worked on each member. */
+async function setUpLogin(
+  run: Run,
+  wanted: LoginGrants,
+  members: readonly NodeObservation[],
+): Promise<Result<unknown>> {
+  const needed = new Map<NodeObservation, readonly Grant[]>()
+  for (const member of members) {
+    if (run.step.signal.aborted) return CANCELLED
+    const claimed = await claimLogin(run, wanted, member)
+    if (!claimed.ok) return claimed
+    if (claimed.value.length > 0) needed.set(member, claimed.value)
+  }
+  for (const [member, grants] of needed) {
+    const given = await giveGrants(run, { ...wanted, grants }, member)
+    if (!given.ok) return given
+  }
+  return ok()
+}
+
+/** Its password may be gone by the next setup, which would then take the login for somebody else's. */
+async function dropNewLogin({ cluster, admin, connect, createdOn }: Run, user: string): Promise<void> {
+  for (const member of createdOn)
+    await onMember(cluster, member, admin, connect, async (connection) => {
+      await connection.drop(user)
+      await connection.save?.()
+    })
 }
 
 /** Fails if nothing was run. Otherwise returns the roles that failed, which do not hold up the others. */
@@ -114,15 +123,14 @@ export async function runGrants(
   wanted: Wanted,
   admin: Credentials,
 ): Promise<Result<ReadonlyMap<LoginRole, Failure>>> {
-  const { setup, logins, roles, grants } = wanted
   const connect = administratorOf(step, wanted)?.connect
   if (connect === undefined)
     return fail('forbidden', t`Quorate cannot create the logins for this cluster.`, t`Run the grants script instead.`)
   await cluster.observed.observeAll()
-  const members = recipientsOf(cluster, setup.perMember !== undefined)
+  const members = recipientsOf(cluster, wanted.setup.perMember !== undefined)
   if (!members.ok) return members
   for (const member of members.value) {
-    const loggedIn = await onMember(cluster, member, admin, connect)
+    const loggedIn = await onMember(cluster, member, admin, connect, justLogIn)
     if (!loggedIn.ok)
       return fail(
         'auth-failed',
@@ -131,17 +139,15 @@ export async function runGrants(
       )
   }
   const failures = new Map<LoginRole, Failure>()
-  for (const role of roles)
-    for (const member of members.value) {
-      if (step.signal.aborted) return fail('cancelled', t`The call was cancelled.`)
-      const ran = await onMember(cluster, member, admin, connect, async (connection) => {
-        for (const grant of grants) if (grant.role === role) await connection.run(grant, logins[role])
-      })
-      if (ran.ok) continue
-      const message = t`The grants for ${logins[role].user} failed on ${member.name}: ${reasonOf(ran.error, [logins[role]])}`
-      failures.set(role, fail('no-rights', message, t`Fix the cause, and repeat the setup.`).error)
-      break
+  for (const each of wanted.logins) {
+    const run = { step, cluster, admin, connect, createdOn: [] }
+    const done = await setUpLogin(run, each, members.value)
+    if (done.ok) step.session.grantedRoles.add(each.role)
+    else {
+      await dropNewLogin(run, each.login.user)
+      failures.set(each.role, done.error)
     }
+  }
   return ok(failures)
 }
 
@@ -149,7 +155,7 @@ export async function runGrants(
 export async function runOffer(
   step: Step,
   cluster: Attachment,
-  { title, grant }: Offer,
+  { title, grant, user }: Offer,
   admin: Credentials | null | undefined,
 ): Promise<Failure[]> {
   const setup = await setupOf(cluster.engine)
@@ -160,11 +166,11 @@ export async function runOffer(
   if (!members.ok) return [members.error]
   const failures: Failure[] = []
   for (const member of members.value) {
-    if (step.signal.aborted) return [fail('cancelled', t`The call was cancelled.`).error]
-    const ran = await onMember(cluster, member, admin, connect, (connection) => connection.run(grant, admin))
+    if (step.signal.aborted) return [CANCELLED.error]
+    const ran = await onMember(cluster, member, admin, connect, (connection) => connection.run(grant, user))
     if (ran.ok) continue
     const message = t`${title} could not be set up on ${member.name}: ${reasonOf(ran.error, [admin])}`
-    failures.push(fail('no-rights', message, t`Fix the cause, and repeat the setup.`).error)
+    failures.push(fail('no-rights', message, FIX_AND_REPEAT).error)
   }
   return failures
 }
@@ -172,20 +178,20 @@ export async function runOffer(
 /** Logs in, without writing, on the members that take the statements. `isNew`: it has just been created. */
 export async function testLogin(
   cluster: Attachment,
-  { setup, logins }: Wanted,
-  role: LoginRole,
+  setup: EngineSetup,
+  { role, login }: LoginGrants,
   isNew: boolean,
 ): Promise<Result<unknown>> {
   const { openCanary } = await cluster.engine.driver()
   const members = recipientsOf(cluster, setup.perMember !== undefined && role !== 'canary')
   if (!members.ok || openCanary === undefined) return members
-  const logIn = (member: NodeObservation) => onMember(cluster, member, logins[role], openCanary)
+  const logIn = (member: NodeObservation) => onMember(cluster, member, login, openCanary, justLogIn)
   for (const member of members.value) {
     const tested = await logIn(member)
     if (!tested.ok)
       return fail(
         'auth-failed',
-        t`${logins[role].user} could not log in to ${member.name}: ${reasonOf(tested.error, [logins[role]])}`,
+        t`${login.user} could not log in to ${member.name}: ${reasonOf(tested.error, [login])}`,
         isNew ? KEPT_PASSWORD : RUN_THE_SCRIPT,
       )
   }

@@ -49,7 +49,8 @@ export class SetupModule implements Module {
     return {
       'setup.checklist': async ({ clusterId }) => {
         await this.#modules.engines.loaded()
-        return ok(await checklistOf(this.#modules, clusterId))
+        const items = await checklistOf(this.#modules, clusterId)
+        return ok(await (await import('./login-checks')).withRecentChecks(this.#modules, clusterId, items))
       },
       'setup.start': (request, context) => run(this.#open(request, context), context, ({ start }, step) => start(step)),
       'setup.choose': (input, context) => run(input.setupId, context, ({ choose }, step) => choose(step, input)),
@@ -81,7 +82,11 @@ export class SetupModule implements Module {
       readings: [],
       problems: { login: [], members: [], store: [], apply: [] },
       appliedOptions: new Set(),
+      grantedRoles: new Set(),
+      skippedGrants: new Map(),
+      unsavedLogin: null,
       usesContainerPasswords: request.containers?.usePasswords === true,
+      watchesOnly: false,
       isApplied: false,
     })
     for (const oldest of [...this.#sessions.keys()].slice(0, -SESSIONS_MAX)) this.#sessions.delete(oldest)

@@ -6,6 +6,8 @@ import { setupOf, type Needs, type Step } from './session'
 
 export interface Offer extends Omit<SetupOption, 'grant'> {
   readonly grant: Grant
+  /** The monitoring login. */
+  readonly user: string
   readonly isInPlace: boolean
 }
 
@@ -25,6 +27,7 @@ export async function offersFor(
   return ((await setupOf(cluster?.engine))?.options ?? []).map((option) => ({
     ...option,
     grant: option.grant(user),
+    user,
     isInPlace: applied?.has(option.id) === true || (isKnown && !lacks.some((each) => option.supplies.test(each))),
   }))
 }

@@ -3,20 +3,22 @@ import { dataDirectoryOf, isControlled } from '#contract/operation-settings'
 import { shellQuote } from '#main/ssh/shell'
 import { factsOf } from '../hosts/detection/probe'
 import type { HostedMember } from '../hosts/member-hosts'
-import type { Permissions, Step } from './session'
+import type { Permissions, Reading, Step } from './session'
 
 const JOURNAL_GROUP = 'systemd-journal'
 const SUDOERS_FILE = '/etc/sudoers.d/quorate'
 /** A host's output must not add a command or a wildcard to a line of sudoers. */
 const PLAIN_WORD = /^[\w@./-]+$/
 
-/** Prints `lacks WHAT` for each permission that is missing. Needs $owner, $unit, $directory and $program. */
+/** Prints `lacks WHAT` for each permission that is missing. Needs $owner, $unit, $directory, $program, and the logs in "$@". */
 const SCRIPT = String.raw`exec 2>/dev/null
 echo "login $(id -un)"
 echo "program $(command -v "$program")"
 echo "readers $(command -v readlink) $(command -v ls)"
 [ "$(id -u)" != 0 ] || exit 0
 as_user "$owner" true || echo 'lacks owner'
+as_user "$owner" readlink /proc/self >/dev/null || echo 'lacks names'
+for log; do as_reader "$log" head -c 0 "$log" || printf 'unread %s\n' "$log"; done
 if [ -n "$unit" ]; then
   id -Gn | grep -qwE 'adm|wheel|${JOURNAL_GROUP}' || may_sudo root journalctl || echo 'lacks journal'
   ! systemctl show -p PrivateUsers -p AmbientCapabilities -- "$unit" | grep -qE '=(yes|cap_)' ||
@@ -27,6 +29,8 @@ fi
 
 const createDirectory = (quotedPath: string, owner: string): string =>
   `[ -e ${quotedPath} ] || install -d -m 700 -o ${owner} ${quotedPath}`
+
+const allow = (line: string): string => `allow ${shellQuote(line)}`
 
 /** Root can see the data directory that is still hidden from the SSH user. */
 const createBesideUnit = (unit: string, owner: string): string =>
@@ -50,7 +54,9 @@ export async function missingPermissions(
   const directory = data ? `${data}.quorate` : ''
   const variables = { owner, directory, unit: service.unit ?? '', program: control?.words('')[0] ?? '' }
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}`)
-  const read = await hosts.members.read(service, [...assignments, SCRIPT].join('\n'), { signal })
+  const logFiles = service.logFiles ?? []
+  const script = [...assignments, ['set --', ...logFiles.map(shellQuote)].join(' '), SCRIPT].join('\n')
+  const read = await hosts.members.read(service, script, { signal })
   const facts = factsOf(read.ok ? read.value.output : '')
   const [login = ''] = facts('login')
   if (!PLAIN_WORD.test(login) || !PLAIN_WORD.test(owner)) return null
@@ -63,12 +69,17 @@ export async function missingPermissions(
   const commands = ['stop', 'start'].map((action) => control?.words(action).with(0, facts('program')[0] ?? '') ?? [])
   const worksInData = examined?.ok && examined.value.sought.signature.layout?.worksInData
   const hiddenUnit = isRepairable && !data && worksInData ? service.unit : undefined
+  const rootReaders = lacks('readers') ? line('root', readers) : []
+  const sharing = logFiles
+    .filter((file) => facts('unread').includes(file))
+    .map((file) => `share ${login} ${owner} ${shellQuote(file)} ${shellQuote(dataDirectoryOf(service) ?? '')}`)
   return {
     login,
+    readingCommands: [...[...(lacks('names') ? line(owner, readers) : []), ...rootReaders].map(allow), ...sharing],
     sudoers: [
       // For a server that runs as root, this line would grant everything.
       ...(lacks('owner') && owner !== 'root' ? line(owner, [['ALL']]) : []),
-      ...(lacks('readers') ? line('root', readers) : []),
+      ...rootReaders,
       ...(control === null ? [] : line('root', commands)),
     ],
     groups: lacks('journal') ? [JOURNAL_GROUP] : [],
@@ -80,20 +91,53 @@ export async function missingPermissions(
   }
 }
 
-/** `allow LINE` adds a line once, and only if sudo can parse it. */
-export const ALLOW_FUNCTION = String.raw`allow() {
-  printf '%s\n' "$1" | visudo -cqf -
+/**
+ * `allow LINE` adds a line once, and only if sudo can parse it. sudo-rs before 0.2.11 checks no standard input.
+ *
+ * `share LOGIN OWNER LOG DATA` lets a user read a log: through a group for logs, or else through ACLs. The owner sets
+ * those, so that a symbolic link leads to nothing of root's. In the data directory they would open the data.
+ */
+export const HOST_FUNCTIONS = String.raw`allow() {
+  draft=$(mktemp)
+  printf '%s\n' "$1" >"$draft"
+  visudo -cqf "$draft" || { rm -f "$draft"; echo "sudo does not accept: $1" >&2; exit 1; }
+  rm -f "$draft"
   grep -qsxF -- "$1" ${SUDOERS_FILE} || (umask 337; printf '\n%s\n' "$1" >>${SUDOERS_FILE})
+}
+share() {
+  case $(stat -Lc '%G %A' -- "$3") in
+    'adm '????r*) usermod -aG adm "$1"; echo "$1 has joined adm. Restart Quorate to use that." >&2; return ;;
+  esac
+  folder=$(dirname -- "$(realpath -m -- "$3")")
+  case $folder/ in "$([ -z "$4" ] || realpath -m -- "$4")"/*) is_apart=false ;; *) is_apart=true ;; esac
+  if $is_apart && runuser -u "$2" -- setfacl -m "u:$1:r" -- "$3"; then
+    [ "$(stat -Lc %U -- "$folder")" != "$2" ] || runuser -u "$2" -- setfacl -m "u:$1:rx,d:u:$1:r" -- "$folder"
+    while folder=$(dirname -- "$folder"); [ "$folder" != / ]; do
+      runuser -u "$1" -- test -x "$folder" || [ "$(stat -Lc %U -- "$folder")" != "$2" ] ||
+        runuser -u "$2" -- setfacl -m "u:$1:x" -- "$folder"
+    done
+    echo "$1 can read $3, and new files beside it if they are created with mode 0640." >&2
+  else
+    echo "$1 cannot be given $3 alone. That needs setfacl, and a log outside a data directory that the setup has found." >&2
+  fi
 }`
 
 /** Returns shell commands for root, each of which can be repeated. Pure. */
-export function permissionCommands(
-  { login, sudoers, groups, directoryCommand }: Permissions,
-  repairs: boolean,
-): string[] {
+export function permissionCommands(permissions: Permissions, operates: boolean): string[] {
+  const { login, sudoers, groups, directoryCommand, readingCommands } = permissions
+  const explained = (line: string): string =>
+    line.endsWith(': ALL') ? `${allow(line)} # for repairs: any command as that user, who owns all data` : allow(line)
   return [
-    ...sudoers.map((line) => `allow ${shellQuote(line)}`),
+    ...(operates ? sudoers.map(explained) : readingCommands),
     ...groups.map((group) => `usermod -aG ${group} ${login} # applies once Quorate has been restarted`),
-    ...(repairs && directoryCommand !== null ? [directoryCommand] : []),
+    ...(operates && directoryCommand !== null ? [directoryCommand] : []),
   ]
+}
+
+/** Leaves out the problems that only operations would have. Pure. */
+export function forWatching(reading: Reading): Reading {
+  const { permissions, problems } = reading
+  return permissions === null || permissionCommands(permissions, false).length > 0
+    ? reading
+    : { ...reading, problems: problems.filter(({ code }) => code !== 'no-permission') }
 }

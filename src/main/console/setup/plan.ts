@@ -2,10 +2,11 @@
 import { needsApproval } from '#contract/approvals'
 import { MASK } from '#contract/attaching'
 import { LOGIN_ROLES, type GrantsPlan, type LoginRole, type SetupWishes } from '#contract/setup'
-import { t } from '#core/base'
+import { english, t, type Translations } from '#core/base'
 import type { EngineSetup } from '../engines/engine'
-import { loginsOf, statementsOf, type Grant, type SetupLogins } from '../engines/setup'
+import { loginsOf, type Grant, type LoginGrants } from '../engines/setup'
 import { containerAdministrator } from './containers'
+import { checkLogins, grantsFor } from './login-checks'
 import { wantedOffers, type Offer } from './options'
 import { permissionCommands } from './permissions'
 import { grantsScript } from './script'
@@ -13,9 +14,8 @@ import { clustersOf, setupOf, type Step } from './session'
 
 export interface Wanted {
   readonly setup: EngineSetup
-  readonly logins: SetupLogins
-  readonly roles: readonly LoginRole[]
-  readonly grants: readonly Grant[]
+  /** Never empty. */
+  readonly logins: readonly LoginGrants[]
 }
 
 export function isCanaryOn({ engines }: Step, clusterId: string): boolean {
@@ -37,24 +37,30 @@ function missingRoles(step: Step, { mayBeOpen }: EngineSetup): Readonly<Partial<
   }
 }
 
-const grantsFor = (setup: EngineSetup, logins: SetupLogins, roles: readonly LoginRole[]): Grant[] =>
-  setup.grants(logins).filter(({ role, isExtra }) => !isExtra && roles.includes(role))
+const isGrantable = ({ instead }: Grant): boolean => instead === undefined
 
-/** Null if the engine has no script, or no login is missing. */
+/**
+ * The missing logins, and the missing grants of those in use that have the setup's names. Any other login is the user's
+ * own, and gets nothing. Null if the engine has no script, or nothing is missing.
+ */
 export async function wantedGrants(step: Step, wishes: SetupWishes): Promise<Wanted | null> {
-  const { chosen, clusterId } = step.session
+  const { chosen, clusterId, grantedRoles } = step.session
   const setup = await setupOf(chosen?.engine)
   if (setup === undefined || (chosen?.unattached && clusterId === null)) return null
   const { operations, canary, prefix, passwords } = wishes
+  const cluster = step.engines.engines.attachment(clusterId ?? '')
   const missing = missingRoles(step, setup)
+  const checks = await checkLogins(step, clusterId ?? '')
   const ticked = { monitoring: true, canary, operator: operations, replication: operations }
-  const logins = loginsOf(setup, prefix, (role, user) => passwords?.[role]?.password ?? step.generatedPassword(user))
-  const grants = grantsFor(
-    setup,
-    logins,
-    LOGIN_ROLES.filter((role) => ticked[role] && missing[role]),
-  )
-  return grants.length === 0 ? null : { setup, logins, grants, roles: [...new Set(grants.map(({ role }) => role))] }
+  const named = loginsOf(setup, prefix, (role, user) => passwords?.[role]?.password ?? step.generatedPassword(user))
+  const logins = LOGIN_ROLES.filter((role) => ticked[role]).flatMap((role): LoginGrants[] => {
+    const { user } = named[role]
+    const inUse = missing[role] ? undefined : checks.find((each) => each.role === role && each.login.user === user)
+    const lacked = grantedRoles.has(role) ? [] : (inUse?.lacked ?? [])
+    const grants = (missing[role] ? grantsFor(setup, cluster, role, user) : lacked).filter(isGrantable)
+    return grants.length === 0 ? [] : [{ role, login: inUse?.login ?? named[role], isInUse: !missing[role], grants }]
+  })
+  return logins.length === 0 ? null : { setup, logins }
 }
 
 /** Undefined where Quorate cannot run the grants. They would bypass a second person's approval. */
@@ -63,22 +69,34 @@ export function administratorOf(step: Step, { setup }: Pick<Wanted, 'setup'>): E
   return cluster !== undefined && needsApproval(cluster) ? undefined : setup.administrator
 }
 
+export const operates = ({ session, operations }: Step, wishes: SetupWishes): boolean =>
+  wishes.operations || operations.settings.settings(session.clusterId ?? '').mode === 'operate'
+
 /** By host, the commands that root must run there. */
-export function hostCommands({ session }: Step, repairs: boolean): Map<string, string[]> {
+function hostCommands(step: Step, wishes: SetupWishes): Map<string, string[]> {
   const commands = new Map<string, string[]>()
-  for (const { host, permissions } of session.readings)
-    for (const command of permissions === null ? [] : permissionCommands(permissions, repairs))
+  for (const { host, permissions } of step.session.readings)
+    for (const command of permissions === null ? [] : permissionCommands(permissions, operates(step, wishes)))
       commands.set(host, [...new Set([...(commands.get(host) ?? []), command])])
   return commands
 }
 
-function stepsOf({ setup, roles }: Wanted, prefix: string): GrantsPlan['steps'] {
-  const masked = loginsOf(setup, prefix, () => MASK)
-  const steps = roles.map((role) => ({
-    title: setup.perMember
-      ? t`On every member, create ${masked[role].user} unless it exists, and add its grants`
-      : t`On the primary, create ${masked[role].user} unless it exists, and add its grants`,
-    command: statementsOf(grantsFor(setup, masked, [role])).join('\n'),
+function titleOf({ perMember }: EngineSetup, { login: { user }, isInUse }: LoginGrants): Translations {
+  if (isInUse) return t`On the primary, add the grants that ${user} lacks`
+  return perMember
+    ? t`On every member, create ${user} unless it exists, and add its grants if Quorate can log in with it`
+    : t`On the primary, create ${user} unless it exists, and add its grants if Quorate can log in with it`
+}
+
+const commandOf = ({ buys, statements }: Grant): string[] => [
+  ...(buys === undefined ? [] : [`-- Optional, for ${english(buys)}`]),
+  ...statements,
+]
+
+function stepsOf({ setup, logins }: Wanted): GrantsPlan['steps'] {
+  const steps = logins.map((each) => ({
+    title: titleOf(setup, each),
+    command: each.grants.flatMap(commandOf).join('\n'),
   }))
   const saving = setup.perMember?.saving
   return saving
@@ -102,23 +120,24 @@ const stepOf = ({ grant }: Offer): GrantsPlan['steps'][number] => ({
 export async function planOf(step: Step, wishes: SetupWishes): Promise<GrantsPlan> {
   const { clusterId, request } = step.session
   const wanted = await wantedGrants(step, wishes)
-  const hosts = hostCommands(step, wishes.operations)
+  const hosts = hostCommands(step, wishes)
   const { options } = step.engines.engines.targetOf(clusterId ?? '') ?? request.target
-  const database = wanted?.setup.script(wanted.grants, wanted.logins, options) ?? []
+  const database = wanted?.setup.script(wanted.logins, options) ?? []
   const setup = await setupOf(step.session.chosen?.engine)
   const offers = await wantedOffers(step, wishes)
-  const unused = setup && loginsOf(setup, wishes.prefix, () => MASK)
-  const parts = offers.map(({ id, grant }) => ({
+  const parts = offers.map(({ id, grant, user }) => ({
     id,
     isPerMember: grant.isSetting === true,
-    lines: (unused && setup.script([grant], unused, options)) ?? [],
+    lines:
+      setup?.script([{ role: grant.role, login: { user, password: MASK }, isInUse: true, grants: [grant] }], options) ??
+      [],
   }))
-  const steps = [...(wanted === null ? [] : stepsOf(wanted, wishes.prefix)), ...offers.map(stepOf)]
+  const steps = [...(wanted === null ? [] : stepsOf(wanted)), ...offers.map(stepOf)]
   const administrator = setup && steps.length > 0 ? (administratorOf(step, { setup })?.usualName ?? null) : null
   const fromContainers = administrator && containerAdministrator(step)
   return {
     script: grantsScript({ database, options: parts, hosts, isPerMember: wanted?.setup.perMember !== undefined }),
-    logins: wanted?.roles.map((role) => ({ role, ...wanted.logins[role] })) ?? [],
+    logins: wanted?.logins.flatMap(({ role, login, isInUse }) => (isInUse ? [] : { role, ...login })) ?? [],
     steps,
     administrator,
     ...(fromContainers && { containerAdministrator: fromContainers.user }),

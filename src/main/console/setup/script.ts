@@ -1,6 +1,6 @@
 /** Writes the grants script. Pure. */
 import { shellQuote } from '#main/ssh/shell'
-import { ALLOW_FUNCTION } from './permissions'
+import { HOST_FUNCTIONS } from './permissions'
 
 export interface ScriptParts {
   /** Empty if no login is missing. */
@@ -27,7 +27,7 @@ export function grantsScript({ database, isPerMember, options, hosts }: ScriptPa
       usage: 'sudo sh grants.sh host NAME   on each host that is named below',
       lines: [
         'host)',
-        ALLOW_FUNCTION,
+        HOST_FUNCTIONS,
         'case $2 in',
         ...Array.from(
           alike,
@@ -42,13 +42,15 @@ export function grantsScript({ database, isPerMember, options, hosts }: ScriptPa
   if (parts.length === 0) return ''
   return [
     '#!/bin/sh',
-    '# Grants for Quorate. Safe to repeat: existing logins keep their passwords and grants.',
+    '# Grants for Quorate. Safe to repeat: a login that exists is left as it is, unless Quorate uses it.',
     ...parts.map(({ usage }) => `#   ${usage}`),
     'set -ef',
+    'status=0',
     'case $1 in',
     ...parts.flatMap(({ lines }) => lines),
     `*) grep '^# ' "$0" >&2; exit 2 ;;`,
     'esac',
+    'exit $status',
     '',
   ].join('\n')
 }

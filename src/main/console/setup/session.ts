@@ -4,8 +4,8 @@ import type { AttachedProject } from '#contract/containers'
 import type { CallName, InputOf, OutputOf } from '#contract/define'
 import type { Target } from '#contract/engines'
 import type { ServiceProposal } from '#contract/hosts'
-import type { SetupChoice, SetupHost, SetupOptionId, SetupRequest } from '#contract/setup'
-import type { Failure, Result } from '#core/base'
+import type { LoginRole, SetupChoice, SetupHost, SetupOptionId, SetupRequest } from '#contract/setup'
+import type { Failure, Result, Translations } from '#core/base'
 import type { CallContext } from '#wire/handlers'
 import type { ClustersModule } from '../clusters/module'
 import type { DiagnosisModule } from '../diagnosis/module'
@@ -52,10 +52,13 @@ export interface Candidate extends SetupChoice {
 /** What root must change on a host. */
 export interface Permissions {
   readonly login: string
+  /** All lines that are missing, also those for operations. */
   readonly sudoers: readonly string[]
   readonly groups: readonly string[]
   /** Creates the directory in which repairs save lost writes, if its owner may be unable to. */
   readonly directoryCommand: string | null
+  /** The commands that let the SSH user find and read the logs, without any right to run something else. */
+  readonly readingCommands: readonly string[]
 }
 
 export interface Reading extends ServiceProposal {
@@ -83,8 +86,16 @@ export interface Session {
   /** Of the latest attempt at each. */
   readonly problems: Record<'login' | 'members' | 'store' | 'apply', readonly Failure[]>
   readonly appliedOptions: Set<SetupOptionId>
+  /** Their optional grants have been tried, and are not planned again. */
+  readonly grantedRoles: Set<LoginRole>
+  /** Why optional grants failed, by their statements. */
+  readonly skippedGrants: Map<string, Translations>
+  /** Why the new monitoring login will not outlast a restart of its server. */
+  unsavedLogin: Translations | null
   /** The user has allowed the passwords that the containers were given. */
   usesContainerPasswords: boolean
+  /** The latest plan that was applied left operations off. */
+  watchesOnly: boolean
   isApplied: boolean
 }
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { inRoot } from '#scripts/setup/places.mjs'
 
-const STATEMENT = /^(ACL |CREATE |GRANT |db\.|etcdctl |kafka-acls|permissions: )/
+const STATEMENT = /^(ACL |ALTER ROLE |CREATE |GRANT |db\.|etcdctl |kafka-acls|permissions: )/
 
 function sectionsOf(engine: string): { monitoring: string; changes: string } {
   const page = readFileSync(inRoot(`docs/reference/engines/${engine}.md`), 'utf8')

@@ -1,14 +1,27 @@
 /** The users that Quorate needs once authentication is enabled. */
-import type { Login } from '#contract/engines'
 import type { EngineSetup } from '../../engine'
+import { existsMessage, statementsOf, warn, type LoginGrants } from '../../setup'
 import { CANARY_KEY } from './constants'
 
-function repeatable(statement: string, { password }: Login): string {
-  const etcdctl = 'etcdctl "$@"'
+const ETCDCTL = 'etcdctl "$@"'
+
+/** What is left of a statement once the user exists. */
+function forExistingUser(statement: string): string[] {
   const [, kind, name] = /^etcdctl (user|role) add ([\w-]+)/.exec(statement) ?? []
-  if (kind === undefined) return etcdctl + statement.slice('etcdctl'.length)
-  const add = `${etcdctl} ${kind} add ${name}`
-  return `${etcdctl} ${kind} get ${name} >/dev/null 2>&1 || ${kind === 'user' ? `echo ${password} | ${add} --interactive=false` : add}`
+  if (kind === 'user') return []
+  const command = ETCDCTL + statement.slice('etcdctl'.length)
+  return [kind === 'role' ? `{ ${ETCDCTL} role get ${name} >/dev/null 2>&1 || ${command}; }` : command]
+}
+
+/** etcdctl cannot send a hash. */
+function scriptOf({ login: { user, password }, grants }: LoginGrants): string[] {
+  const granting = ['true', ...statementsOf(grants).flatMap(forExistingUser)].join(' &&\n    ')
+  return [
+    `if ${ETCDCTL} user get ${user} >/dev/null 2>&1; then ${warn(existsMessage(user))}`,
+    `elif echo ${password} | ${ETCDCTL} user add ${user} --interactive=false; then`,
+    `  ${granting} || { status=1; ${ETCDCTL} user delete ${user} || :; }`,
+    'else status=1; fi',
+  ]
 }
 
 export const SETUP: EngineSetup = {
@@ -33,6 +46,5 @@ export const SETUP: EngineSetup = {
       ],
     },
   ],
-  script: (wanted, logins) =>
-    wanted.flatMap(({ role, statements }) => statements.map((each) => repeatable(each, logins[role]))),
+  script: (wanted) => wanted.flatMap(scriptOf),
 }

@@ -1,6 +1,6 @@
 /** The accounts that Quorate uses. */
 import { t } from '#core/base'
-import type { Grant, SetupLogins, SetupOption } from '../../setup'
+import { FEATURES, type Grant, type SetupLogins, type SetupOption } from '../../setup'
 import { MARIADB_DIALECT } from '../mysql-family/dialect'
 import { ACTIVITY_OFFER, canaryGrant, createUser, grantTo, replicationGrant, setupOf } from '../mysql-family/setup'
 
@@ -9,11 +9,7 @@ const OPTIONS: readonly SetupOption[] = [
     ...ACTIVITY_OFFER,
     note: t`A new grant of PROCESS takes effect when Quorate next logs in.`,
     supplies: /^PROCESS$/,
-    // In another mode, a grant to an account that does not exist creates one without a password.
-    grant: (user) => ({
-      role: 'monitoring',
-      statements: ["SET SESSION sql_mode = 'NO_AUTO_CREATE_USER';", `GRANT PROCESS ON *.* TO '${user}';`],
-    }),
+    grant: (user) => ({ role: 'monitoring', statements: [`GRANT PROCESS ON *.* TO '${user}';`] }),
   },
   {
     id: 'userstat',
@@ -30,20 +26,40 @@ function grants(logins: SetupLogins): Grant[] {
   return [
     { role: 'monitoring', statements: [createUser(monitoring)] },
     { role: 'monitoring', statements: grantTo(monitoring, 'SLAVE MONITOR ON *.*') },
-    { role: 'monitoring', statements: grantTo(monitoring, 'REPLICATION MASTER ADMIN ON *.*', 'PROCESS ON *.*') },
+    {
+      role: 'monitoring',
+      buys: t`discovering replicas`,
+      statements: grantTo(monitoring, 'REPLICATION MASTER ADMIN ON *.*'),
+    },
+    {
+      role: 'monitoring',
+      continuesBlock: true,
+      buys: t`showing sessions`,
+      statements: grantTo(monitoring, 'PROCESS ON *.*'),
+    },
     canaryGrant(logins),
+    { role: 'operator', statements: [createUser(operator)] },
     {
       role: 'operator',
-      statements: [
-        createUser(operator),
-        ...grantTo(
-          operator,
-          'READ_ONLY ADMIN, REPLICATION SLAVE ADMIN, REPLICATION MASTER ADMIN, RELOAD, PROCESS, CONNECTION ADMIN, BINLOG MONITOR ON *.*',
-          'SELECT ON mysql.*',
-        ),
-      ],
+      continuesBlock: true,
+      buys: FEATURES.primary,
+      statements: grantTo(
+        operator,
+        'READ_ONLY ADMIN, REPLICATION SLAVE ADMIN, REPLICATION MASTER ADMIN, RELOAD, BINLOG MONITOR ON *.*',
+        'SELECT ON mysql.*',
+      ),
     },
-    { role: 'operator', statements: grantTo(operator, 'SELECT, SHOW VIEW, TRIGGER, EVENT ON *.*') },
+    {
+      role: 'operator',
+      continuesBlock: true,
+      buys: FEATURES.sessions,
+      statements: grantTo(operator, 'PROCESS, CONNECTION ADMIN ON *.*'),
+    },
+    {
+      role: 'operator',
+      buys: FEATURES.copies,
+      statements: grantTo(operator, 'SELECT, SHOW VIEW, TRIGGER, EVENT ON *.*'),
+    },
     replicationGrant(logins),
   ]
 }

@@ -5,7 +5,15 @@ import type { Login } from '#contract/engines'
 import { t } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineSetup } from '../../engine'
-import { orClose, statementsOf, withInput, type SetupOption } from '../../setup'
+import {
+  existsMessage,
+  orClose,
+  statementsOf,
+  withInput,
+  type Grant,
+  type LoginGrants,
+  type SetupOption,
+} from '../../setup'
 import { Client, hasCode } from './client'
 import { CANARY } from './constants'
 import { authSourceOf, logIn } from './login'
@@ -13,6 +21,9 @@ import { authSourceOf, logIn } from './login'
 const ROLE_EXISTS = 51_002
 const USER_EXISTS = 51_003
 const CLUSTER = '{ cluster: true }'
+
+const MONITORING = ['replSetGetStatus', 'replSetGetConfig', 'serverStatus']
+const OPERATING = ['replSetStateChange', 'inprog']
 
 const createRole = (role: string, resource: string, ...actions: readonly string[]): string =>
   `db.createRole({ role: "${role}", roles: [], privileges: [{ resource: ${resource}, actions: ["${actions.join('", "')}"] }] })`
@@ -23,11 +34,8 @@ const createUser = ({ user, password }: Login, role: string): string =>
 const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
   {
     role: 'monitoring',
-    statements: [
-      'use admin',
-      createRole('quorate', CLUSTER, 'replSetGetStatus', 'replSetGetConfig', 'serverStatus'),
-      createUser(monitoring, 'quorate'),
-    ],
+    statements: ['use admin', createRole('quorate', CLUSTER, ...MONITORING), createUser(monitoring, 'quorate')],
+    proof: MONITORING.join(' '),
   },
   {
     role: 'canary',
@@ -41,8 +49,9 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
       createUser(canary, 'quorateCanary'),
     ],
   },
-  { role: 'operator', statements: [createRole('quorateOperator', CLUSTER, 'replSetStateChange', 'inprog')] },
-  { role: 'operator', statements: [createUser(operator, 'quorateOperator')] },
+  ...[createRole('quorateOperator', CLUSTER, ...OPERATING), createUser(operator, 'quorateOperator')].map(
+    (statement): Grant => ({ role: 'operator', statements: [statement], proof: OPERATING.join(' ') }),
+  ),
 ]
 
 const ACTIVITY: SetupOption = {
@@ -64,29 +73,56 @@ const ACTIVITY: SetupOption = {
 const argumentSchema = v.union([
   v.object({ grantRolesToUser: v.string(), roles: v.array(v.string()) }),
   v.object({ role: v.string(), privileges: v.array(v.unknown()) }),
-  v.object({ user: v.string(), pwd: v.string(), roles: v.array(v.string()) }),
+  v.object({ user: v.string(), roles: v.array(v.string()) }),
 ])
+const statusSchema = v.object({
+  authInfo: v.object({ authenticatedUserPrivileges: v.array(v.object({ actions: v.array(v.string()) })) }),
+})
 
-/**
- * Returns each creation, followed by the grant that an existing role or user lacks. Only roles of `admin` may have
- * privileges on the cluster, whereas users belong to `source`.
- */
-function commandsOf(statement: string, source: string): (readonly [database: string, command: object])[] {
-  const [, literal] = /^db\.\w+\((.*)\)$/.exec(statement) ?? []
-  if (literal === undefined) return []
-  // The object literals above are YAML too.
-  const argument = v.parse(argumentSchema, parse(literal))
-  if ('role' in argument)
-    return [
-      ['admin', { createRole: argument.role, roles: [], privileges: [] }],
-      ['admin', { grantPrivilegesToRole: argument.role, privileges: argument.privileges }],
-    ]
-  const roles = argument.roles.map((role) => ({ role, db: 'admin' }))
-  if ('grantRolesToUser' in argument) return [[source, { ...argument, roles }]]
-  return [
-    [source, { createUser: argument.user, pwd: argument.pwd, roles: [] }],
-    [source, { grantRolesToUser: argument.user, roles }],
-  ]
+/** The object literals above are YAML too. */
+const argumentsOf = (own: readonly Grant[]): v.InferOutput<typeof argumentSchema>[] =>
+  statementsOf(own).flatMap((statement) => {
+    const [, literal] = /^db\.\w+\((.*)\)$/.exec(statement) ?? []
+    return literal === undefined ? [] : v.parse(argumentSchema, parse(literal))
+  })
+
+type Command = readonly [database: string, command: object]
+
+/** For a user that exists. Only roles of `admin` may have privileges on the cluster, whereas users belong to `source`. */
+const commandsOf = (own: readonly Grant[], user: string, source: string): Command[] =>
+  argumentsOf(own).flatMap((argument): Command[] =>
+    'role' in argument
+      ? [
+          ['admin', { createRole: argument.role, roles: [], privileges: [] }],
+          ['admin', { grantPrivilegesToRole: argument.role, privileges: argument.privileges }],
+        ]
+      : [[source, { grantRolesToUser: user, roles: argument.roles.map((role) => ({ role, db: 'admin' })) }]],
+  )
+
+/** For SCRAM-SHA-256, the server takes only the password itself. It keeps that out of its log and oplog. */
+const creationOf = ({ user, password }: Login): object => ({ createUser: user, pwd: password, roles: [] })
+
+const FUNCTIONS = `let status = 0
+function run(database, command) {
+  try { db.getSiblingDB(database).runCommand(command); return true }
+  catch (error) { if (![${ROLE_EXISTS}, ${USER_EXISTS}].includes(error.code)) throw error; return false }
+}
+function setUp(source, creation, commands) {
+  let isNew = false
+  try {
+    isNew = creation !== null && run(source, creation)
+    if (creation !== null && !isNew) print(\`${existsMessage('${creation.createUser}')}\`)
+    else for (const [database, command] of commands) run(database, command)
+  } catch (error) {
+    print(error.message)
+    status = 1
+    if (isNew) run(source, { dropUser: creation.createUser })
+  }
+}`
+
+function callOf({ login, isInUse, grants: own }: LoginGrants, source: string): string {
+  const parameters = [source, isInUse ? null : creationOf(login), commandsOf(own, login.user, source)]
+  return `setUp(${JSON.stringify(parameters).slice(1, -1)})`
 }
 
 export const SETUP: EngineSetup = {
@@ -94,16 +130,11 @@ export const SETUP: EngineSetup = {
   grants,
   options: [ACTIVITY],
   mayBeOpen: true,
-  script: (wanted, _logins, options) =>
-    withInput('mongosh --quiet "$@" --file /dev/stdin', [
-      'function run(database, command) {',
-      '  try { db.getSiblingDB(database).runCommand(command) }',
-      `  catch (error) { if (![${ROLE_EXISTS}, ${USER_EXISTS}].includes(error.code)) throw error }`,
-      '}',
-      ...statementsOf(wanted)
-        .flatMap((each) => commandsOf(each, options?.['auth-source'] ?? options?.['database'] ?? 'admin'))
-        .map((each) => `run(${JSON.stringify(each).slice(1, -1)})`),
-    ]),
+  script(wanted, options) {
+    const source = options?.['auth-source'] ?? options?.['database'] ?? 'admin'
+    const lines = [FUNCTIONS, ...wanted.map((each) => callOf(each, source)), 'quit(status)']
+    return withInput('mongosh --quiet "$@" --file /dev/stdin', lines)
+  },
   administrator: {
     usualName: 'admin',
     async connect({ endpoint }, access) {
@@ -111,12 +142,25 @@ export const SETUP: EngineSetup = {
       const transport = new MemberConnection(endpoint, { ...access, mayChange: true })
       const client = new Client(transport)
       await orClose(logIn(client), transport)
+      const createsAnew = async ([database, command]: Command): Promise<boolean> => {
+        try {
+          await client.command(command, database)
+          return true
+        } catch (error) {
+          if (hasCode(error, ROLE_EXISTS) || hasCode(error, USER_EXISTS)) return false
+          throw error
+        }
+      }
       return {
-        async run({ statements }) {
-          for (const [database, command] of statements.flatMap((each) => commandsOf(each, source)))
-            await client.command(command, database).catch((error: unknown) => {
-              if (!hasCode(error, ROLE_EXISTS) && !hasCode(error, USER_EXISTS)) throw error
-            })
+        create: async ({ login }) => ((await createsAnew([source, creationOf(login)])) ? 'created' : 'exists'),
+        drop: (user) => client.command({ dropUser: user }, source),
+        async run(grant, user) {
+          for (const command of commandsOf([grant], user, source)) await createsAnew(command)
+        },
+        async holds({ proof = '' }) {
+          const status = v.parse(statusSchema, await client.command({ connectionStatus: 1, showPrivileges: true }))
+          const held = status.authInfo.authenticatedUserPrivileges.flatMap(({ actions }) => actions)
+          return held.includes('anyAction') || proof.split(' ').every((each) => held.includes(each))
         },
         close: () => transport.close(),
       }

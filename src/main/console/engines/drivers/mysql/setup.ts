@@ -1,5 +1,6 @@
 /** The accounts that Quorate uses. */
-import type { Grant, SetupLogins, SetupOption } from '../../setup'
+import { t, type Translations } from '#core/base'
+import { FEATURES, type Grant, type SetupLogins, type SetupOption } from '../../setup'
 import { TABLES } from '../mysql-family/clients/access'
 import { ACTIVITY_OFFER, canaryGrant, createUser, grantTo, replicationGrant, setupOf } from '../mysql-family/setup'
 import { DIALECT } from './dialect'
@@ -17,6 +18,12 @@ const ACTIVITY: SetupOption = {
 
 function grants(logins: SetupLogins): Grant[] {
   const { monitoring, operator } = logins
+  const forOperator = (buys: Translations, ...privileges: readonly string[]): Grant => ({
+    role: 'operator',
+    continuesBlock: true,
+    buys,
+    statements: grantTo(operator, ...privileges),
+  })
   return [
     {
       role: 'monitoring',
@@ -25,35 +32,40 @@ function grants(logins: SetupLogins): Grant[] {
         ...grantTo(
           monitoring,
           'REPLICATION CLIENT ON *.*',
-          'SELECT (PROCESSLIST_COMMAND,PROCESSLIST_HOST,PROCESSLIST_STATE,PROCESSLIST_TIME) ON performance_schema.threads',
           reading('replication_group_members'),
           reading('replication_group_member_stats'),
         ),
       ],
     },
+    {
+      role: 'monitoring',
+      continuesBlock: true,
+      buys: t`discovering replicas`,
+      statements: grantTo(
+        monitoring,
+        'SELECT (PROCESSLIST_COMMAND,PROCESSLIST_HOST,PROCESSLIST_STATE,PROCESSLIST_TIME) ON performance_schema.threads',
+      ),
+    },
     { role: 'monitoring', isExtra: true, statements: grantTo(monitoring, 'REPLICATION SLAVE ON *.*') },
     {
       role: 'monitoring',
+      buys: t`reading the replicas’ heartbeats`,
       statements: grantTo(
         monitoring,
         reading('replication_connection_status'),
         reading('replication_connection_configuration'),
       ),
     },
-    {
-      role: 'operator',
-      statements: [
-        createUser(operator),
-        ...grantTo(
-          operator,
-          'SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN, RELOAD, PROCESS, CONNECTION_ADMIN ON *.*',
-          'GROUP_REPLICATION_ADMIN ON *.*',
-          reading('replication_connection_status'),
-          'BACKUP_ADMIN, SHOW VIEW ON *.*',
-          'INSERT ON mysql.plugin',
-        ),
-      ],
-    },
+    { role: 'operator', statements: [createUser(operator)] },
+    forOperator(FEATURES.primary, 'SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN, RELOAD ON *.*'),
+    forOperator(FEATURES.sessions, 'PROCESS, CONNECTION_ADMIN ON *.*'),
+    forOperator(
+      t`operating Group Replication`,
+      'GROUP_REPLICATION_ADMIN ON *.*',
+      reading('replication_connection_status'),
+    ),
+    forOperator(FEATURES.copies, 'BACKUP_ADMIN, SHOW VIEW ON *.*'),
+    forOperator(t`loading the clone plugin`, 'INSERT ON mysql.plugin'),
     canaryGrant(logins),
     replicationGrant(logins),
   ]

@@ -4,7 +4,7 @@ import { t, TextError } from '#core/base'
 import { splitEndpoint } from '../../connection/transport'
 import { parseAddress, withPort } from '../../attach/address'
 import type { EngineSetup } from '../../engine'
-import { orClose, type StoreAddress } from '../../setup'
+import { FEATURES, orClose, type StoreAddress } from '../../setup'
 import { connect, SETUP as POSTGRES } from '../postgres/setup'
 import { databaseAccess } from './database'
 import { firstValue } from './discovery'
@@ -37,15 +37,9 @@ export const SETUP: EngineSetup = {
   separator: POSTGRES.separator,
   script: POSTGRES.script,
   // Patroni promotes and rewinds with its own superuser, so the login for changes only ends sessions.
-  grants: (logins) => [
-    ...POSTGRES.grants(logins).filter(({ role }) => role !== 'operator'),
-    {
-      role: 'operator',
-      statements: [
-        `CREATE ROLE ${logins.operator.user} LOGIN PASSWORD '${logins.operator.password}' IN ROLE pg_signal_backend;`,
-      ],
-    },
-  ],
+  grants: (logins) =>
+    POSTGRES.grants(logins).filter(({ role, buys }) => role !== 'operator' || !buys || buys === FEATURES.sessions),
+  hasApiOperator: true,
   operationsNote: t`If Patroni has restapi.authentication, enter that login as the login for changes.`,
   administrator: {
     usualName: 'postgres',

@@ -1,25 +1,76 @@
 /** The roles that Quorate uses, and how they are created. */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto'
+import pg from 'pg'
+import type { Login } from '#contract/engines'
+import { t } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { MemberConnection } from '../../connection/member-connection'
 import type { ConnectionConfig, EngineSetup } from '../../engine'
-import { orClose, statementsOf, withInput, type GrantConnection } from '../../setup'
+import {
+  existsMessage,
+  FEATURES,
+  orClose,
+  requiredOf,
+  skippedMessage,
+  statementsOf,
+  withInput,
+  type Grant,
+  type GrantConnection,
+  type LoginGrants,
+} from '../../setup'
 import { openPgConnection } from './connection'
 import { CANARY_TABLE, DEFAULTS } from './constants'
 
 const SCRAM_ITERATIONS = 4_096
+/** Earlier versions reserve CHECKPOINT and ALTER SYSTEM for superusers. */
+const GRANTABLE_SINCE = 15
+const IS_SUPERUSER = "current_setting('is_superuser') = 'on'"
+const OWN_CATALOG = 'SET LOCAL search_path = pg_catalog;'
 
-const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
+interface Privilege {
+  readonly statement: (user: string) => string
+  readonly proof: string
+}
+
+const membership = (group: string): Privilege => ({
+  statement: (user) => `GRANT ${group} TO ${user};`,
+  proof: `pg_has_role('${group}', 'USAGE')`,
+})
+
+const onObjects =
+  (privilege: string, on: string, kind: string) =>
+  (...objects: readonly string[]): Privilege => ({
+    statement: (user) => `GRANT ${privilege} ${on} ${objects.join(', ')} TO ${user};`,
+    proof: objects.map((each) => `has_${kind}_privilege('${each}', '${privilege}')`).join(' AND '),
+  })
+const select = onObjects('SELECT', 'ON', 'table')
+const execute = onObjects('EXECUTE', 'ON FUNCTION', 'function')
+const alterSystem = onObjects('ALTER SYSTEM', 'ON PARAMETER', 'parameter')
+
+const REPLICATION: Privilege = {
+  statement: (user) => `ALTER ROLE ${user} REPLICATION;`,
+  proof: `(SELECT rolreplication FROM pg_roles WHERE rolname = current_user)`,
+}
+
+const held = ({ user }: Login, ...privileges: readonly Privilege[]): Pick<Grant, 'statements' | 'proof'> => ({
+  statements: privileges.map(({ statement }) => statement(user)),
+  proof: privileges.map(({ proof }) => proof).join(' AND '),
+})
+
+const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }, major = GRANTABLE_SINCE) => [
   {
     role: 'monitoring',
     statements: [`CREATE ROLE ${monitoring.user} LOGIN PASSWORD '${monitoring.password}' IN ROLE pg_monitor;`],
+    proof: membership('pg_monitor').proof,
   },
   {
     role: 'monitoring',
-    statements: [
-      `GRANT SELECT ON pg_file_settings, pg_hba_file_rules TO ${monitoring.user};`,
-      `GRANT EXECUTE ON FUNCTION pg_show_all_file_settings(), pg_hba_file_rules() TO ${monitoring.user};`,
-    ],
+    buys: t`checking the configuration files`,
+    ...held(
+      monitoring,
+      select('pg_file_settings', 'pg_hba_file_rules'),
+      execute('pg_show_all_file_settings()', 'pg_hba_file_rules()'),
+    ),
   },
   {
     role: 'canary',
@@ -29,26 +80,47 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
       `GRANT SELECT, INSERT, UPDATE ON ${CANARY_TABLE} TO ${canary.user};`,
     ],
   },
+  { role: 'operator', statements: [`CREATE ROLE ${operator.user} LOGIN PASSWORD '${operator.password}';`] },
   {
     role: 'operator',
-    statements: [
-      `CREATE ROLE ${operator.user} LOGIN REPLICATION PASSWORD '${operator.password}' IN ROLE pg_checkpoint;`,
-      `GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_reload_conf() TO ${operator.user};`,
-      `GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO ${operator.user};`,
-      `GRANT ALTER SYSTEM ON PARAMETER primary_conninfo, primary_slot_name, synchronous_standby_names TO ${operator.user};`,
-    ],
+    continuesBlock: true,
+    buys: FEATURES.primary,
+    ...(major < GRANTABLE_SINCE
+      ? {
+          statements: [],
+          proof: IS_SUPERUSER,
+          instead: t`Before PostgreSQL 15, only a superuser can switch or fail over. The setup does not make ${operator.user} one.`,
+        }
+      : held(
+          operator,
+          membership('pg_checkpoint'),
+          execute('pg_promote(boolean, integer)', 'pg_reload_conf()'),
+          alterSystem('primary_conninfo', 'primary_slot_name', 'synchronous_standby_names'),
+        )),
   },
-  { role: 'operator', statements: [`GRANT pg_signal_backend TO ${operator.user};`] },
+  { role: 'operator', continuesBlock: true, buys: t`managing replication slots`, ...held(operator, REPLICATION) },
+  {
+    role: 'operator',
+    continuesBlock: true,
+    buys: t`rewinding members`,
+    ...held(
+      operator,
+      execute(
+        'pg_ls_dir(text, boolean, boolean)',
+        'pg_stat_file(text, boolean)',
+        'pg_read_binary_file(text)',
+        'pg_read_binary_file(text, bigint, bigint, boolean)',
+      ),
+    ),
+  },
+  { role: 'operator', buys: FEATURES.sessions, ...held(operator, membership('pg_signal_backend')) },
 ]
 
-/** CREATE ROLE has no IF NOT EXISTS, and a role that exists still needs its membership. */
-function repeatable(statement: string): string[] {
-  const [, creation, role, group] = /^(CREATE ROLE (\w+) .*?)(?: IN ROLE (\w+))?;$/.exec(statement) ?? []
-  if (creation === undefined) return [statement.replace(/^CREATE TABLE/, '$& IF NOT EXISTS')]
-  return [
-    `DO $$ BEGIN ${creation}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;`,
-    ...(group === undefined ? [] : [`GRANT ${group} TO ${role};`]),
-  ]
+/** What is left of a statement once the role exists. */
+function forExistingRole(statement: string): string[] {
+  const [, user, group] = /^CREATE ROLE (\w+) .*?(?: IN ROLE (\w+))?;$/.exec(statement) ?? []
+  if (user === undefined) return [statement.replace(/^CREATE TABLE/, '$& IF NOT EXISTS')]
+  return group === undefined ? [] : [membership(group).statement(user)]
 }
 
 /** The server may log a statement, so it gets the verifier of RFC 5803 instead of the password. */
@@ -60,6 +132,31 @@ function scramVerifier(password: string): string {
   return `SCRAM-SHA-256$${SCRAM_ITERATIONS}:${salt.toString('base64')}$${storedKey}:${key('Server Key').toString('base64')}`
 }
 
+const findRole = (user: string): string => `SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = '${user}'`
+const createRole = ({ user, password }: Login): string =>
+  `CREATE ROLE ${user} LOGIN PASSWORD '${scramVerifier(password)}';`
+
+/** One transaction, with a subtransaction for each optional grant. EXECUTE defers a syntax error to that. */
+function blockOf({ login, isInUse, grants: own }: LoginGrants): string[] {
+  const creation = [
+    `IF EXISTS (${findRole(login.user)}) THEN RAISE NOTICE '${existsMessage(login.user)}'; RETURN; END IF;`,
+    createRole(login),
+  ]
+  const optional = own.flatMap(({ buys, statements }) =>
+    buys === undefined
+      ? []
+      : [
+          'BEGIN',
+          ...statements.map((each) => `  EXECUTE '${each}';`),
+          `EXCEPTION WHEN OTHERS THEN RAISE NOTICE ${pg.escapeLiteral(`${skippedMessage(buys)}: %`)}, SQLERRM;`,
+          'END;',
+        ],
+  )
+  const required = statementsOf(requiredOf(own)).flatMap(forExistingRole)
+  const body = [OWN_CATALOG, ...(isInUse ? [] : creation), ...required, ...optional]
+  return ['DO $$ BEGIN', ...body.map((line) => `  ${line}`), 'END $$;']
+}
+
 export async function connect(
   { endpoint }: { readonly endpoint: string },
   access: ConnectionConfig,
@@ -67,11 +164,19 @@ export async function connect(
   const transport = new MemberConnection(endpoint, { ...access, mayChange: true })
   const connection = await orClose(openPgConnection(transport), transport)
   return {
-    async run({ statements }, { password }) {
-      // One query is one transaction, so a failure leaves no role without its grants.
-      const query = ['SET LOCAL search_path = pg_catalog;', ...statements.flatMap(repeatable)].join('\n')
-      await connection.query(query.replace(`'${password}'`, () => `'${scramVerifier(password)}'`))
+    async create({ login }) {
+      if ((await connection.query(findRole(login.user)))?.length) return 'exists'
+      await connection.query(createRole(login))
+      return 'created'
     },
+    drop: (user) => connection.query(`DROP ROLE ${user}`),
+    async run({ statements }) {
+      // One query is one transaction, so a grant is given whole or not at all.
+      await connection.query([OWN_CATALOG, ...statements.flatMap(forExistingRole)].join('\n'))
+    },
+    // A grant by one who does not own the object only warns, so its success proves nothing.
+    holds: async ({ proof = 'true' }) =>
+      (await connection.query(`SELECT 1 WHERE ${IS_SUPERUSER} OR (${proof})`))?.length === 1,
     close() {
       connection.close()
       transport.close()
@@ -82,11 +187,10 @@ export async function connect(
 export const SETUP: EngineSetup = {
   separator: '_',
   grants,
-  script: (wanted, _logins, options) =>
-    withInput(
-      `psql -X -v ON_ERROR_STOP=1 -d ${shellQuote(options?.['database'] || DEFAULTS.database)} "$@"`,
-      statementsOf(wanted).flatMap(repeatable),
-    ),
+  script(wanted, options) {
+    const psql = `psql -Xq -v ON_ERROR_STOP=1 -d ${shellQuote(options?.['database'] || DEFAULTS.database)} "$@"`
+    return wanted.flatMap((each) => withInput(psql, blockOf(each), 'status=1'))
+  },
   administrator: { usualName: DEFAULTS.user, connect },
   presumedMembers: ({ readings = [] }) =>
     readings.flatMap(({ rule, detail }) =>

@@ -1,9 +1,10 @@
 /** The ACL users that Quorate uses. Each server and sentinel keeps its own. */
+import { hash } from 'node:crypto'
 import type { Login } from '#contract/engines'
 import { t, TextError } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineSetup } from '../../engine'
-import { orClose, type Grant } from '../../setup'
+import { existsMessage, orClose, type Grant, type LoginGrants } from '../../setup'
 import { errorReplyOf } from './connection'
 import { CANARY, DEFAULT_USER } from './constants'
 import { parseFields, parseString } from './fields'
@@ -38,38 +39,62 @@ const rulesFor = (mode: string, { statements, kinds }: Grant): string[] =>
     .filter((_, at) => kinds?.[at] === mode || (kinds?.[at] === 'data' && mode !== 'sentinel'))
     .flatMap((statement) => statement.split(' ').filter((word) => /^[+&~]/.test(word)))
 
-/** Redis rejects a pattern for a user that already has all keys or channels. */
-const COVERED = 'Adding a pattern after the'
+const allRulesFor = (mode: string, wanted: LoginGrants): string[] =>
+  wanted.grants.flatMap((each) => rulesFor(mode, each))
 
-/** For a user that exists, `on >PASSWORD` would enable it and add a password, so that one gets only the rules. */
+/** A server rejects a rule that it does not need: a pattern after all keys, or what came with a later version. */
+const NEEDLESS = ['Adding a pattern after the', 'Unknown command or category name', 'Syntax error']
+
+/** Only a server without an ACL file writes its users to its configuration file. */
+const NO_ACL_FILE = 'not configured'
+
+/** Nothing may come to rely on a login that a restart removes. Without the monitoring login, nothing works at all. */
+const mustOutlastRestart = ({ role }: LoginGrants): boolean => role !== 'monitoring'
+
+/** A user that has the password's hash is Quorate's. Any other gets nothing. */
 const FUNCTIONS = String.raw`cli=$(command -v redis-cli || command -v valkey-cli)
 send() { printf '%s\n' "$command" | "$cli" --raw "$@"; }
-must() { reply=$(send "$@"); case $reply in OK | *'${COVERED}'*) ;; *) echo "$reply" >&2; exit 1 ;; esac; }
+must() {
+  reply=$(send "$@")
+  case $reply in OK | ${NEEDLESS.map((each) => `*'${each}'*`).join(' | ')}) ;; *) echo "$reply" >&2; exit 1 ;; esac
+}
+save() {
+  command='ACL SAVE'
+  case $(send "$@") in OK) ;; *'${NO_ACL_FILE}'*) command=$rewrite; [ "$(send "$@")" = OK ] ;; *) false ;; esac
+}
 grant() {
+  $may_be_lost || save "$@" || { echo "$user was not created: the server cannot save its users." >&2; status=1; return; }
   command="ACL GETUSER $user"; found=$(send "$@")
-  [ -n "$found" ] || { command="ACL SETUSER $user on >$password"; must "$@"; }
+  case $found in
+    '') command="ACL SETUSER $user on #$hash"; must "$@" ;;
+    *"$hash"*) ;;
+    ERR* | NOPERM*) echo "$found" >&2; exit 1 ;;
+    *) echo "${existsMessage('$user')}" >&2; return ;;
+  esac
   for rule in $rules; do command="ACL SETUSER $user $rule"; must "$@"; done
+  save "$@" || echo "$user will be lost when the server restarts: it cannot save its users." >&2
 }`
 
 const rewriteOf = (mode: string): [string, string] =>
   mode === 'sentinel' ? ['SENTINEL', 'FLUSHCONFIG'] : ['CONFIG', 'REWRITE']
 
-const script: EngineSetup['script'] = (wanted, logins) => [
+const script: EngineSetup['script'] = (wanted) => [
   FUNCTIONS,
   `command='INFO server'; info=$(send "$@")`,
   'case $info in',
   ...MODES.flatMap((mode) => [
     `*_mode:${mode}*)`,
-    ...wanted.flatMap((grant) => {
-      const { user, password } = logins[grant.role]
-      const rules = rulesFor(mode, grant).join(' ')
-      return rules === '' ? [] : `  user=${user} password=${password} rules='${rules}'; grant "$@"`
+    `  rewrite='${rewriteOf(mode).join(' ')}'`,
+    ...wanted.flatMap((each) => {
+      const { user, password } = each.login
+      const rules = allRulesFor(mode, each).join(' ')
+      const variables = `user=${user} hash=${hash('sha256', password)} may_be_lost=${!mustOutlastRestart(each)}`
+      return rules === '' ? [] : `  ${variables} rules='${rules}'; grant "$@"`
     }),
-    `  rewrite='${rewriteOf(mode).join(' ')}' ;;`,
+    '  ;;',
   ]),
   '*) echo "$info" >&2; exit 1 ;;',
   'esac',
-  `command='ACL SAVE'; [ "$(send "$@")" = OK ] || { command=$rewrite; must "$@"; }`,
 ]
 
 export const SETUP: EngineSetup = {
@@ -83,29 +108,35 @@ export const SETUP: EngineSetup = {
     async connect({ endpoint }, access) {
       const transport = new MemberConnection(endpoint, { ...access, mayChange: true })
       const connection = await orClose(logIn(transport), transport)
+      const readMode = async (): Promise<string> =>
+        modeOf(parseFields(parseString(await connection.call('info', 'server')))) ?? 'standalone'
+      async function save(): Promise<void> {
+        const rejection = await errorReplyOf(connection.call('acl', 'save'))
+        const unsaved = rejection?.message.includes(NO_ACL_FILE)
+          ? await errorReplyOf(connection.call(...rewriteOf(await readMode())))
+          : rejection
+        if (unsaved !== null)
+          throw new TextError(
+            t`The server cannot save its users (${unsaved.message}), so a restart removes a new one. Configure an aclfile, or use an existing login.`,
+          )
+      }
       return {
-        async run(grant, { user, password }) {
-          const info = parseString(await connection.call('info', 'server'))
-          const mode = modeOf(parseFields(info)) ?? 'standalone'
-          const rules = rulesFor(mode, grant)
-          if (rules.length === 0) return
-          if (/^config_file:$/m.test(info) && (await errorReplyOf(connection.call('acl', 'save'))) !== null)
-            throw new TextError(
-              t`The server has no configuration file or ACL file, so a new user would be lost on restart. Configure an aclfile, or use an existing login for operations and the canary.`,
-            )
-          if ((await connection.call('acl', 'getuser', user)) === null)
-            await connection.call('acl', 'setuser', user, 'on', `>${password}`)
-          for (const rule of rules) {
-            const rejection = await errorReplyOf(connection.call('acl', 'setuser', user, rule))
-            if (rejection !== null && !rejection.message.includes(COVERED)) throw rejection
-          }
-          const withoutFile = await errorReplyOf(connection.call('acl', 'save'))
-          const unsaved = withoutFile?.message.includes('not configured')
-            ? await errorReplyOf(connection.call(...rewriteOf(mode)))
-            : withoutFile
-          if (unsaved !== null)
-            throw new TextError(t`The user was created, but would be lost on restart: ${unsaved.message}`)
+        async create(wanted) {
+          const { user, password } = wanted.login
+          if (allRulesFor(await readMode(), wanted).length === 0) return 'unneeded'
+          if (mustOutlastRestart(wanted)) await save()
+          if ((await connection.call('acl', 'getuser', user)) !== null) return 'exists'
+          await connection.call('acl', 'setuser', user, 'on', `#${hash('sha256', password)}`)
+          return 'created'
         },
+        drop: (user) => connection.call('acl', 'deluser', user),
+        async run(grant, user) {
+          for (const rule of rulesFor(await readMode(), grant)) {
+            const rejection = await errorReplyOf(connection.call('acl', 'setuser', user, rule))
+            if (rejection !== null && !NEEDLESS.some((each) => rejection.message.includes(each))) throw rejection
+          }
+        },
+        save,
         close: () => transport.close(),
       }
     },
