@@ -5,6 +5,7 @@ import { fail, ok, t } from '#core/base'
 import type { ScriptResult } from '../ssh'
 import { NO_TIMEOUT, type DockerClient } from './client'
 import type { Attempt } from './machine'
+import { lackedProgramIn, withProgramsChecked } from './programs'
 
 /** Marks the containers that Quorate has created. */
 export const TEMPORARY_LABEL = 'dev.quorate.temporary'
@@ -146,7 +147,7 @@ async function tailOf(stream: Readable, charactersMax: number): Promise<string> 
   return text
 }
 
-/** Sends the input, and returns the exit code and the end of the output. An abort does not end the process. */
+/** Sends the input to a shell, and returns the exit code and the end of the output. An abort does not end the process. */
 export async function collect(
   process: ContainerProcess,
   signal: AbortSignal,
@@ -155,10 +156,17 @@ export async function collect(
   const abort = (): void => void process.stream.destroy()
   signal.addEventListener('abort', abort)
   if (signal.aborted) abort()
-  else process.stream.end(input)
+  else process.stream.end(withProgramsChecked(input))
   const output = await tailOf(process.stream, charactersMax).catch(() => null)
   signal.removeEventListener('abort', abort)
   if (output === null) return fail('unreachable', t`The command did not finish in time.`)
+  const lacked = lackedProgramIn(output)
+  if (lacked)
+    return fail(
+      'bad-answer',
+      t`The container’s image lacks the program ${lacked}.`,
+      t`Add it, or BusyBox, to the image.`,
+    )
   const exitCode = await process.exitCode()
   return exitCode.ok ? ok({ exitCode: exitCode.value, output }) : exitCode
 }

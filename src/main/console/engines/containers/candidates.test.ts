@@ -1,10 +1,20 @@
-import { expect, test } from 'vitest'
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
+import { expect, onTestFinished, test } from 'vitest'
 import { containerOf } from '#main/docker/container.fixture'
 import { loadEngineParsers } from '../attach/parse-input'
 import { ENGINES } from '../driver-table'
-import { candidatesIn } from './candidates'
+import { candidatesIn, CONTENTS_SCRIPT } from './candidates'
 
 const parsers = await loadEngineParsers(ENGINES)
+
+const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0')
+const contentsOf = (ports: number[], lines: Record<string, string>): string =>
+  [
+    ...ports.map((port) => `0: 00000000:${hex(port)} \n`),
+    ...Object.entries(lines).map(([name, line]) => `\x1e${name}\x1e${line.replaceAll(' ', '\0')}`),
+  ].join('')
 
 function serversIn(service: string, image: string, command: string, variables = {}, contents = ''): string {
   const environment = new Map<string, string>(Object.entries(variables))
@@ -29,8 +39,43 @@ test.each([
 })
 
 test('a managed server is no cluster of its own', () => {
-  const contents = 'process python3 python3 /patroni.py postgres0.yml\nprocess postgres postgres -D data'
+  const contents = contentsOf([], { python3: 'python3 /patroni.py postgres0.yml', postgres: 'postgres -D data' })
   expect(serversIn('db', 'custom', 'init', {}, contents)).toBe('patroni:8008')
+})
+
+test('an interpreter without a command line is greeted, before the server that it may manage', () => {
+  const contents = contentsOf([5432, 8008], { python3: '', postgres: '' })
+  expect(candidatesIn(containerOf('db', { command: ['/launch.sh'] }), contents, parsers)).toMatchObject([
+    {
+      parser: { engine: { id: 'patroni' } },
+      isServer: false,
+      ports: [8008, 5432],
+      managed: { parser: { engine: { id: 'postgres' } }, isServer: true },
+    },
+  ])
+})
+
+test.each([
+  ['apache/kafka-native', 'main', 9092, 'kafka:9092'],
+  ['custom', 'kafka.Kafka', 9092, 'kafka:9092'],
+  ['patroni', 'haproxy', 8008, ''],
+  ['postgres', 'socat', 5432, ''],
+  ['custom', 'relay', 5432, ''],
+])('in %s, the unknown program %s at port %i is greeted as "%s"', (image, program, port, expected) => {
+  const container = containerOf('one', { image, command: ['/run'], exposedPorts: [port] })
+  const found = candidatesIn(container, contentsOf([port], { [program]: program }), parsers)
+  expect(found.map(({ parser, ports }) => `${parser.engine.id}:${ports[0]}`).join()).toBe(expected)
+  expect(found.filter(({ isServer }) => isServer)).toEqual([])
+})
+
+test.runIf(process.platform === 'linux')('the script finds ports and processes with a shell alone', async () => {
+  const server = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const contents = execFileSync('/bin/sh', ['-c', CONTENTS_SCRIPT], { env: { PATH: '/none' }, encoding: 'utf8' })
+  expect(contents).toContain(`:${hex(port)} `)
+  expect(contents).toContain('\x1esh\x1e')
 })
 
 test('a broker is polled on its listener for containers, and a controller is not polled', () => {
