@@ -575,6 +575,8 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly recentOutages?: number
   /** The host:port at which applications connect to this member. */
   readonly clientAddress?: string
+  /** Where its container publishes that port, for applications outside the containers' network. */
+  readonly publishedAddress?: string
   /** The setting by which the operator keeps reads away from this replica, in the engine's spelling. */
   readonly hiddenBy?: string
   readonly persistence?: Persistence
@@ -659,6 +661,10 @@ export const clientAddressOf = (
   { clientAddress, source }: NodeObservation,
   { isManaged }: { readonly isManaged?: boolean },
 ): string | undefined => (isManaged === true ? source.endpoint : clientAddress)
+
+/** Returns the address to offer the user. That of a container is often unreachable from outside, and does not last. */
+export const offeredAddressOf = (observation: NodeObservation | null | undefined): string | undefined =>
+  observation?.publishedAddress ?? observation?.clientAddress
 
 export const memberMetricOf = ({ vitals, reachability }: NodeObservation, name: MemberMetricName): Measured<number> =>
   vitals?.[name] ?? unknown(reachability === 'ok' ? 'not-reported' : 'unreachable')

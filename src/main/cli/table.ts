@@ -8,6 +8,7 @@ import {
   type Measured,
   type NodeObservation,
   type Position,
+  offeredAddressOf,
 } from '#core/observation'
 import {
   consumerGroupsOf,
@@ -354,8 +355,9 @@ export function observationTable(
   if (absences.length > 0) lines.push('', ...columnLines(absences))
   if (derivation.issues.some(({ advice }) => advice === 'advice.map-address')) lines.push('', MAPPING_HINT.en)
   const leader = byName.find(({ nodeId }) => nodeId === soleLeaderOf(derivation))
-  if (leader?.clientAddress !== undefined && leader.clientAddress !== leader.name)
-    lines.push('', `Applications reach ${leader.name} at ${leader.clientAddress}`)
+  const address = offeredAddressOf(leader)
+  if (leader && address !== undefined && address !== leader.name)
+    lines.push('', `Applications reach ${leader.name} at ${address}`)
   const lock = lockLines(byName)
   if (lock.length > 0) lines.push('', 'Lock', ...lock)
   if (derivation.configuration) lines.push('', 'Membership', ...configurationLines(derivation.configuration, nameOf))

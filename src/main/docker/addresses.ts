@@ -54,6 +54,14 @@ export function resolve(listing: Listing, to: Destination): ContainerPort | null
   return sharing && !another ? { name: sharing.name, port: to.port } : null
 }
 
+/** Where the port is published for the console's machine. `machine` is the daemon's host, or null if that is the same. */
+export function publishedAddressOf({ published }: Container, port: number, machine: string | null): string | undefined {
+  const binding = published.find((each) => each.port === port && (machine === null || !isLoopbackHost(each.host)))
+  if (binding === undefined) return undefined
+  const isUsual = /^([0.:]*|127\.0\.0\.1)$/.test(binding.host)
+  return endpointOf({ host: isUsual ? (machine ?? 'localhost') : binding.host, port: binding.hostPort })
+}
+
 /** Returns every address that leads to the port now, first the one that outlasts the container. */
 export function aliasesOf(listing: Listing, { name, port }: ContainerPort): string[] {
   const machine = ['localhost', ...MACHINE_NAMES, ...listing.network.names]

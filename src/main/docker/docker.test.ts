@@ -1,14 +1,16 @@
+import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { ok } from '#core/base'
-import { aliasesOf, resolve } from './addresses'
+import { aliasesOf, publishedAddressOf, resolve } from './addresses'
 import { containerOf } from './container.fixture'
 import { defaultEndpoint, parseEndpoint } from './endpoint'
 import { hasRouteTo } from './machine'
 import { createUnframer } from './process'
+import { lackedProgramIn, withProgramsChecked } from './programs'
 
 test('the daemon is chosen by DOCKER_HOST, then by the context', async () => {
   const DOCKER_CONFIG = mkdtempSync(path.join(tmpdir(), 'quorate-contexts-'))
@@ -54,4 +56,25 @@ test('an address belongs to the container that has it now', () => {
   for (const host of ['localhost', 'host.docker.internal', '10.0.0.5'])
     expect(resolve(listing, { host, port: 29092 })).toEqual({ name: 'b', port: 9092 })
   expect(resolve(listing, { host: '10.0.0.6', port: 29092 })).toBeNull()
+})
+
+test.each([
+  ['0.0.0.0', null, 'localhost:5442'],
+  ['127.0.0.1', null, 'localhost:5442'],
+  ['10.0.0.5', null, '10.0.0.5:5442'],
+  ['', 'vm', 'vm:5442'],
+  ['127.0.0.1', 'vm', undefined],
+])('a port that is published on "%s" of the machine %s is offered as %s', (host, machine, expected) => {
+  const container = containerOf('a', { published: [{ port: 5432, host, hostPort: 5442 }] })
+  expect(publishedAddressOf(container, 5432, machine)).toBe(expected)
+  expect(publishedAddressOf(container, 8008, machine)).toBeUndefined()
+})
+
+test.skipIf(process.platform === 'win32')('a script does not begin without a program that it calls', () => {
+  const run = (script: string, PATH = '/none'): string =>
+    execFileSync('/bin/sh', { input: withProgramsChecked(script), env: { PATH }, encoding: 'utf8' })
+  const script = 'echo begun; echo a | tr a b'
+  expect(run(script, process.env.PATH)).toBe('begun\nb\n')
+  expect(lackedProgramIn(run(script))).toBe('tr')
+  expect(run('echo no tr here')).toBe('no tr here\n')
 })

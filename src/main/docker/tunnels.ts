@@ -20,7 +20,7 @@ import { endpointOf } from '../outgoing'
 import { awaitWithin } from '../ssh'
 import type { Destination } from '../ssh/connection'
 import { listenOnSocketFile } from '../ssh/tunnels'
-import { aliasesOf, resolve, type ContainerPort } from './addresses'
+import { aliasesOf, publishedAddressOf, resolve, type ContainerPort } from './addresses'
 import type { Container } from './container'
 import type { Dialer } from './dialer'
 import { parseEndpoint } from './endpoint'
@@ -66,6 +66,7 @@ export class ContainerTunnels {
   readonly machineName: string
   readonly #dialer: Dialer
   readonly #via: string
+  readonly #isRemote: boolean
   /** By endpoint, for one list of containers. Every poll asks for those of every member. */
   #aliases = { containers: [] as readonly Container[], known: new Map<string, readonly string[]>() }
 
@@ -74,6 +75,7 @@ export class ContainerTunnels {
     this.#dialer = dialer
     const daemon = parseEndpoint(project.client.endpoint)
     this.machineName = daemon.ok && 'host' in daemon.value ? sshHostOf(daemon.value.host) : hostname()
+    this.#isRemote = daemon.ok && 'host' in daemon.value
     this.#via = containerAddressOf(project.name, project.name === '' ? '*' : '')
   }
 
@@ -86,11 +88,16 @@ export class ContainerTunnels {
     if (containers !== this.#aliases.containers) this.#aliases = { containers, known: new Map() }
     const known = this.#aliases.known.get(endpoint)
     if (known) return known
-    const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(endpoint) ?? []
-    const found = host === undefined ? null : resolve(this.project, { host, port: Number(port) })
+    const found = this.#resolveEndpoint(endpoint)
     const aliases = found ? aliasesOf(this.project, found) : []
     this.#aliases.known.set(endpoint, aliases)
     return aliases
+  }
+
+  publishedAddressOf(endpoint: string): string | undefined {
+    const found = this.#resolveEndpoint(this.aliasesOf(endpoint)[0] ?? '')
+    const container = found && this.project.named(found.name)
+    return container ? publishedAddressOf(container, found.port, this.#isRemote ? this.machineName : null) : undefined
   }
 
   /** Returns the same port of the service's other running containers. */
@@ -159,6 +166,11 @@ export class ContainerTunnels {
   #whyDown(to: Destination): DialFailure | null {
     const found = this.#resolve(to)
     return found && whyDown(this.project, found.name)
+  }
+
+  #resolveEndpoint(endpoint: string): ContainerPort | null {
+    const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(endpoint) ?? []
+    return host === undefined ? null : resolve(this.project, { host, port: Number(port) })
   }
 
   #resolve(to: Destination): ContainerPort | null {

@@ -99,7 +99,8 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
               clusters.placements.membersOf(id),
               locate,
               (nodeId) => hosts.members.serviceOf(id, nodeId) !== null || engines.engineOf(id) === null,
-            ),
+              // A container's name is no address of its machine.
+            ).map((member) => (engines.engines.recordOf(id)?.target.compose ? { ...member, address: null } : member)),
           )
           .map((member) => {
             const figures = current.get([member.clusterId, member.nodeId].join())

@@ -60,13 +60,18 @@ export function withContainerAddresses(
     const { memberId, members, hints = [], certainHints, allowedEndpoints = [], report } = response
     // Not every engine names a new replica of a scaled service, or vouches for it.
     const replicas = forgetsMembers && known.length > 1 ? containers.replicasOf(endpoint) : []
+    const publishedAddress = report.clientAddress && containers.publishedAddressOf(report.clientAddress)
     return {
       ...response,
       members: members?.flatMap((each) => translateMember(each, each.id === memberId, known)) ?? null,
       hints: allStable([...hints, ...replicas]),
       allowedEndpoints: allStable([...allowedEndpoints, ...replicas]),
       ...(certainHints && { certainHints: allStable(certainHints) }),
-      report: { ...report, location: { ...report.location, host: containers.machineName } },
+      report: {
+        ...report,
+        ...(publishedAddress && { publishedAddress }),
+        location: { ...report.location, host: containers.machineName },
+      },
     }
   }
 

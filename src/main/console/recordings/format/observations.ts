@@ -248,7 +248,7 @@ export const observation = fields(
     localized,
     relative: term,
     untested: fields({ name: term, unknownClaims: v.array(code) }),
-    clientAddress: address,
+    ...all(address, 'clientAddress', 'publishedAddress'),
     ...all(id, 'lockHolderId', 'rivalOf'),
     isCopy: flag,
     pausedBy: v.array(text),

@@ -6,6 +6,7 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '#contract/clusters'
+import { offeredAddressOf } from '#core/observation'
 import { soleLeaderOf } from '#core/observe'
 import {
   useAccess,
@@ -77,7 +78,7 @@ const address = computed(() => {
   const [service] = moment.value?.observations.flatMap(({ extras }) => extras['primaryService'] ?? []) ?? []
   if (service) return { text: String(service), note: '' }
   const leaderId = derivation.value && !props.cluster.isManaged && !isDisputed.value && soleLeaderOf(derivation.value)
-  return { text: moment.value?.observations.find(({ nodeId }) => nodeId === leaderId)?.clientAddress, note: '' }
+  return { text: offeredAddressOf(moment.value?.observations.find(({ nodeId }) => nodeId === leaderId)), note: '' }
 })
 const [connect, host] = [computed(() => address.value.text), computed(() => address.value.note)]
 </script>

@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { textOf } from '#core/base'
-import { isUnknown, type GroupObservation, type NodeObservation } from '#core/observation'
+import { isUnknown, offeredAddressOf, type GroupObservation, type NodeObservation } from '#core/observation'
 import type { TopologyLink, TopologyNode } from '#core/observe/types'
 import type { NodeProcessState } from '#contract/managed'
 import { useTranslation, useFormat } from '../../composables'
@@ -94,6 +94,7 @@ function extraText(key: string, value: string | number | bigint | boolean): stri
       ? String(value)
       : format.value.number(value, 2)
 }
+const clientAddress = computed(() => offeredAddressOf(props.observation))
 const extraLabel = (key: string): string | null => (i18n.te(`member.extras.${key}`) ? t(`member.extras.${key}`) : null)
 const extras = computed(() => [
   { name: t('member.id'), text: props.node.id, isId: true },
@@ -127,13 +128,9 @@ const extras = computed(() => [
             :label="t('member.copy', { what: t('topology.columns.endpoint') })"
           />
         </p>
-        <p v-if="observation?.clientAddress" class="faint">
-          {{ t('clientAddress.title') }} <span class="mono">{{ observation.clientAddress }}</span>
-          <CopyButton
-            bare
-            :text="observation.clientAddress"
-            :label="t('member.copy', { what: t('clientAddress.title') })"
-          />
+        <p v-if="clientAddress" class="faint">
+          {{ t('clientAddress.title') }} <span class="mono">{{ clientAddress }}</span>
+          <CopyButton bare :text="clientAddress" :label="t('member.copy', { what: t('clientAddress.title') })" />
         </p>
         <p v-if="observation" class="faint">
           {{
