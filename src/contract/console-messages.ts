@@ -261,6 +261,7 @@ export const CONSOLE_MESSAGES = {
   'passed.socket': t`The socket file accepts connections.`,
   'passed.tcp': t`Port {port} accepts connections.`,
   'passed.tls': t`Both sides accepted the certificates.`,
+  'passed.unverified': t`The connection uses TLS. The server’s certificate was not verified.`,
   'passed.user': t`The user was accepted.`,
   'passed.password': t`The user and password were accepted.`,
   'passed.token': t`The token was accepted.`,

@@ -22,6 +22,8 @@ export interface AttachedProject {
     readonly cluster: ClusterInfo
     /** False if it was attached before. */
     readonly isNew: boolean
+    /** Its members are reached over TLS, without verifying their certificates. */
+    readonly isUnverified: boolean
     /** The id of its coordination store. */
     readonly dependsOn: string | null
   }[]

@@ -242,6 +242,17 @@ export const placeholderEndpoint = (
 ): string =>
   `${encodeURIComponent(options?.[addressOption]?.replace(/\p{Cs}/gu, '') ?? '') || UNNAMED}:${String(defaultPort)}`
 
+/**
+ * The options that keep a stated choice of plaintext, such as `sslmode=disable`, under the engine's TLS parameter in
+ * lower case. A target with neither TLS nor one of these gets TLS if its server rejects plaintext.
+ */
+export const plaintextOptionsOf = (options: Readonly<Record<string, string>> = {}): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(options).filter(
+      ([name, value]) => /^(sslmode|tls)$/.test(name) && /^(disabled?|false)$/.test(value),
+    ),
+  )
+
 /** Formats a connection address in the engine's syntax. */
 export function addressOf(
   { id, tls, addressOption }: Pick<EngineDescription, 'id' | 'tls' | 'addressOption'>,
@@ -451,6 +462,8 @@ export interface ConnectionTestStep extends Localized<'text' | 'hint'> {
   /** The engine that responded instead of the expected one. */
   readonly instead?: { readonly engine: string; readonly isSecure: boolean }
 }
+
+export const isUnverifiedStep = ({ sentence }: ConnectionTestStep): boolean => sentence?.key === 'passed.unverified'
 
 export interface ConnectionTestReport {
   readonly reachable: boolean

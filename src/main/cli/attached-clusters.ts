@@ -7,6 +7,7 @@ import { filterByName, isSameName } from '#core/base'
 import { VIA_SSH_TIMEOUT_MS } from '#contract/attaching'
 import type { ClusterInfo } from '#contract/clusters'
 import {
+  isUnverifiedStep,
   kubernetesAddressesOf,
   resourceAddressOf,
   SILENT_CODES,
@@ -62,13 +63,16 @@ export async function requiresPassword({ attempt }: Calls, target: Target): Prom
   )
 }
 
-/** Returns a warning if the database login fails. Such a failure does not prevent attaching. */
-async function dbLoginWarning({ attempt }: Context, target: Target): Promise<string> {
-  const connectionTest = target.dbAuth && (await attempt('engines.probe', { target }, TUNNEL_CALL_OPTIONS))
-  const step = connectionTest?.ok
-    ? connectionTest.value.steps.find((each) => each.step === 'auth' && !each.ok)
-    : undefined
-  return step === undefined ? '' : `\n${step.text} ${step.hint ?? ''}`
+export const UNVERIFIED_NOTICE = 'It is reached over TLS, without verifying its certificates.'
+
+/** Warns of what does not prevent attaching: a failed database login, and TLS that only the server has asked for. */
+async function connectionWarnings({ attempt }: Context, target: Target): Promise<string> {
+  const mayGetTls = target.tls === null && 'parameter' in (engineOf(target)?.tls ?? {})
+  const tested = target.dbAuth || mayGetTls ? await attempt('engines.probe', { target }, TUNNEL_CALL_OPTIONS) : null
+  const steps = tested?.ok ? tested.value.steps : []
+  const login = target.dbAuth && steps.find((each) => each.step === 'auth' && !each.ok)
+  const unverified = steps.some(isUnverifiedStep) ? `\n${UNVERIFIED_NOTICE}` : ''
+  return login ? `${unverified}\n${login.text} ${login.hint ?? ''}` : unverified
 }
 
 /** Formats a detected dependency, with the command that records it. */
@@ -177,7 +181,7 @@ export async function attachAddress(
         ? '\nThis console has no secret store. After a restart, repeat this command to provide the password again.'
         : ''
     return clusterOutcome(
-      `${attached.name} is attached: ${attached.engine}.${notice}${warning}${await dbLoginWarning(context, target)}${await dependencySuggestions(context, attached.id)}`,
+      `${attached.name} is attached: ${attached.engine}.${notice}${warning}${await connectionWarnings(context, target)}${await dependencySuggestions(context, attached.id)}`,
       attached,
     )
   }

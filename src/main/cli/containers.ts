@@ -6,7 +6,7 @@ import { containerAddressOf, isKubernetesAddress, ok, present } from '#core/base
 import { engineOf } from '#console/engines'
 import { routeOf, scanContainers } from '#console/engines/containers/scan'
 import { processTerminal } from '../terminal/prompts'
-import { passwordFilesOf, publicIdentity, withAbsolutePaths } from './attached-clusters'
+import { passwordFilesOf, UNVERIFIED_NOTICE, publicIdentity, withAbsolutePaths } from './attached-clusters'
 import type { Calls, Context } from './context'
 import type { Request } from './diagnose/request'
 import { EXIT } from './exit-codes'
@@ -121,17 +121,21 @@ export async function attachContainers(
   const request = { ...(await requestOf(address, context.flags, environment)), ...(name && { name }) }
   const { attached, failed: unattached } = await attachAll(context, request, context.flags)
   const all = await context.call('clusters.list', {})
-  const lines = attached.map(({ cluster, isNew, dependsOn }) => {
+  const lines = attached.map(({ cluster, isNew, isUnverified, dependsOn }) => {
     const store = all.find(({ id }) => id === dependsOn)
     const dependency = store ? ` It depends on ${store.name}.` : ''
-    return `${cluster.name} is ${isNew ? '' : 'already '}attached: ${cluster.engine}.${dependency}\n`
+    return `${cluster.name} is ${isNew ? '' : 'already '}attached: ${cluster.engine}.${dependency}${isUnverified ? ` ${UNVERIFIED_NOTICE}` : ''}\n`
   })
   const failures = unattached.map(unattachedOutcome)
   return {
     ...combined(failures),
     stdout: lines.join(''),
     document: {
-      clusters: attached.map(({ cluster, dependsOn }) => ({ ...publicIdentity(cluster), dependsOn })),
+      clusters: attached.map(({ cluster, dependsOn, isUnverified }) => ({
+        ...publicIdentity(cluster),
+        dependsOn,
+        ...(isUnverified && { isUnverified }),
+      })),
       failed: unattached.map(({ engine, endpoints }, at) => ({ engine, endpoints, ...failures[at]?.document })),
     },
   }

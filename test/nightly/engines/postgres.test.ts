@@ -209,7 +209,9 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
     ssl_key_file: own('server.key', files.serverKey),
     ssl: 'on',
   })
-  await untilRefusal(target, /^tls-failed: .* expects TLS.*sslmode=verify-full/)
+  await untilRefusal({ ...target, options: { sslmode: 'disable' } }, /^tls-failed: .* expects TLS.*sslmode=verify-full/)
+  await untilRefusal(target, /requests the password in clear text/)
+  await untilRefusal({ ...target, options: { cleartext: 'allow' } }, /^none$/)
   await untilRefusal(as('App'), /requests the password in clear text/)
   await untilRefusal(tls({ verify: 'none' }), /requests the password in clear text/)
   await untilRefusal({ ...tls({ verify: 'none' }), options: { cleartext: 'allow' } }, /^none$/)

@@ -125,7 +125,8 @@ describe.skipIf(!hasMongodb())('MongoDB', { timeout: 3 * PATIENCE_MS }, () => {
       code: 'no-rights',
       text: expect.stringMatching(/replSetGetStatus/),
     })
-    expect(await lastStep({ tls: null })).toMatchObject({ text: expect.stringMatching(/expects TLS/) })
+    expect(await lastStep({ tls: null, options: { tls: 'false' } })).toMatchObject({ code: 'tls-failed' })
+    expect(await lastStep({ tls: null })).toMatchObject({ ok: true })
 
     const detected = await detectEngine(first, { tls: null, tunnel: null }, ENGINES)
     expect([detected.engine?.id, detected.isSecure]).toEqual(['mongodb', true])

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import type { Target } from '#contract/engines'
+import { isUnverifiedStep, type Target } from '#contract/engines'
 import { findCandidates, hostScanScript, parseScanOutput } from '#console/engines/attach/host-scan'
 import { MYSQL } from '#console/engines/drivers/mysql/description'
 import { DISCOVERY } from '#console/engines/drivers/mysql/discovery'
@@ -109,6 +109,20 @@ describe.skipIf(!hasMysql())('MySQL', { timeout: 3 * PATIENCE_MS }, () => {
       await mysql.rejoin(primary)
       await watched.untilRecovered()
     }
+  })
+
+  test('a server that requires TLS gets it, but no password that plaintext would not have got', async () => {
+    const mysql = await MysqlCluster.start()
+    const [primary] = mysql.names
+    const { client } = await watch(mysql.target())
+    const stepsWith = async (options: Target['options'] = {}) =>
+      value(await client.call('engines.probe', { target: { ...mysql.target(), endpoints: [primary], options } })).steps
+    await mysql.sql(primary, 'SET GLOBAL require_secure_transport = ON')
+    const steps = await stepsWith({ 'public-key': 'any' })
+    expect([steps.some(isUnverifiedStep), steps.at(-1)?.ok]).toEqual([true, true])
+    expect((await stepsWith(mysql.target().options)).at(-1)?.code).toBe('tls-failed')
+    expect((await stepsWith()).at(-1)?.code).toBe('auth-failed')
+    expect((await stepsWith({ 'public-key': 'any', sslmode: 'disabled' })).at(-1)?.code).toBe('tls-failed')
   })
 
   test('replication: logins, what runs here, and operations that lose no acknowledged write', async () => {

@@ -5,6 +5,7 @@ import {
   addressOf,
   isSocketFile,
   placeholderEndpoint,
+  plaintextOptionsOf,
   type EngineDescription,
   type ResourceAddress,
   type TargetField,
@@ -192,6 +193,7 @@ export function draftFromParameters(
   const options: Record<string, string> = {}
   const ignored: string[] = []
   let security: TargetDraft['security']
+  let plaintext = {}
   for (const [raw, value] of parameters) {
     const name = new Map(Object.entries(engine.synonyms ?? {})).get(raw) ?? raw
     const field = engine.fields.find((each) => each === name)
@@ -204,10 +206,12 @@ export function draftFromParameters(
           t`Specify one of ${Object.keys(tls.values).join(', ')}.`,
         )
       security = known[1] ?? 'plain'
+      plaintext = plaintextOptionsOf({ [name.toLowerCase()]: known[0] })
     } else if (field !== undefined) fields[field] = value
     else if (engine.options?.some((each) => each.name === name) === true) options[name] = value
     else ignored.push(raw)
   }
+  Object.assign(options, plaintext)
   return ok({
     engine: engine.id,
     ...fields,

@@ -102,7 +102,8 @@ export class Connector {
     { isConfirmed = false, endpointsToTest = given.endpoints }: ChangeOptions,
   ): Attempt<Prepared> {
     const { engine, record: before } = current
-    const target = engineOf(given)?.fork === engine.id ? await this.withActualEngine(given) : given
+    const fork = engineOf(given)?.fork
+    const target = fork === undefined || fork === engine.id ? await this.withActualEngine(given) : given
     if (target.engine !== engine.id) return ANOTHER_CLUSTER
     const tested = await this.#requireAttachable({ ...target, endpoints: [...endpointsToTest] })
     if (!tested.ok) return tested

@@ -5,7 +5,7 @@
 import { TLSSocket } from 'node:tls'
 import type { EngineSpec } from '../engine'
 import { MemberConnection } from '../connection/member-connection'
-import type { TlsMaterial } from '../connection/tls'
+import { UNVERIFIED, type TlsMaterial } from '../connection/tls'
 import type { Tunnel } from '../ports'
 import { classifyGreeting, greetingRequest, splitEndpoint } from '../connection/transport'
 import { fromSocketError, fromTunnelFailure, timeoutError, type ConnectionError } from '../connection/errors'
@@ -14,7 +14,6 @@ import { fromSocketError, fromTunnelFailure, timeoutError, type ConnectionError 
 const LISTEN_MS = 500
 const RESPONSE_TIMEOUT_MS = 2_000
 const RESPONSE_BYTES_MAX = 16 * 1024
-const UNVERIFIED: TlsMaterial = { ca: null, certificate: null, key: null, serverName: null, verify: 'none' }
 
 export interface EngineDetection {
   /** Null if the response matches none of the engines. */

@@ -13,7 +13,7 @@ import { takeGreeted } from './greeted'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
 import { BULK_RESPONSE_MAX, POLL_RESPONSE_BYTES_MAX } from '../limits'
 import { requestsOf, type Requests } from '../polling/requests'
-import { tlsOptionsOf } from './tls'
+import { tlsOptionsOf, UNVERIFIED } from './tls'
 import { dialOptionsOf, splitEndpoint } from './transport'
 import { responseTooLargeError, DriverError } from './errors'
 
@@ -64,10 +64,10 @@ export class MemberConnection {
     return this.trackSocket((takeGreeted(this.access, this.endpoint) ?? connect(this.destination)).setNoDelay())
   }
 
-  /** The certificate must name `host`, unless the user has given a server name. */
+  /** The certificate must name `host`, unless the user has given a server name. Without TLS settings, any will do. */
   upgradeToTls(socket: Socket, host = this.host): TLSSocket {
     const { tls } = this.access
-    const options = tls && host !== this.host ? tlsOptionsOf(tls, host) : this.tlsOptions
+    const options = (host === this.host && this.tlsOptions) || tlsOptionsOf(tls ?? UNVERIFIED, host)
     return this.trackSocket(connectTls({ socket, ...options }), socket)
   }
 

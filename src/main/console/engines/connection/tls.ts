@@ -16,6 +16,9 @@ export interface TlsMaterial {
   readonly verify?: Verification
 }
 
+/** Encrypts, but whoever responds may be the member. */
+export const UNVERIFIED: TlsMaterial = { ca: null, certificate: null, key: null, serverName: null, verify: 'none' }
+
 /** Returns the TLS options for a member at `host`. Environment variables cannot disable verification. */
 export function tlsOptionsOf(
   { ca, certificate, key, serverName, verify = 'full' }: TlsMaterial,

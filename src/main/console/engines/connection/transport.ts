@@ -262,6 +262,9 @@ export const passedStep = (
   text: renderMessage({ key, parameters }, CONSOLE_MESSAGES),
   sentence: { key, parameters },
 })
+/** `tls` is null for a connection that the server has made use TLS. */
+export const tlsStep = (endpoint: string, tls: TlsMaterial | null): ConnectionTestStep =>
+  passedStep(endpoint, 'tls', tls === null || tls.verify === 'none' ? 'passed.unverified' : 'passed.tls')
 export const membersStep = (endpoint: string, names: readonly string[]): ConnectionTestStep =>
   passedStep(endpoint, 'members', 'passed.members', { count: names.length, names: names.join(', ') })
 export const failedStep = (endpoint: string, error: ConnectionError): ConnectionTestStep => ({
@@ -340,7 +343,7 @@ async function runSteps(
   if (expectsTls && spec.startsPlain === true && access.tls !== null)
     return { steps, connectionError: null, greeting: { kind: 'expects-tls' } }
   if (expectsTls) return end(tlsRequiredError(endpoint, spec), { kind: 'expects-tls' })
-  if (tls !== null) steps.push(passedStep(endpoint, 'tls', 'passed.tls'))
+  if (tls !== null) steps.push(tlsStep(endpoint, tls))
   return { steps, connectionError: null, greeting: greeting.value }
 }
 

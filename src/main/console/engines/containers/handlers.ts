@@ -90,15 +90,15 @@ export function containerHandlers(
       const scanned = await scanContainers(hosts.daemons.tunnels(route.value, compose), route.value, request)
       if (!scanned.ok) return scanned
       await needs.loaded()
-      const attached: { cluster: ClusterInfo; isNew: boolean }[] = []
+      const attached: { cluster: ClusterInfo; isNew: boolean; isUnverified: boolean }[] = []
       const failed: AttachedProject['failed'][number][] = []
       for (const found of scanned.value) {
-        const { target, hasUnusedPassword } = found
+        const { target, hasUnusedPassword, isUnverified } = found
         const { engine = '', endpoints } = target
         const known = attachedAs(target)
         if (known) await update(known, found, context)
         const result = known ? ok(known) : await attach(found, request.passwordFiles ?? {}, context)
-        if (result.ok) attached.push({ cluster: result.value, isNew: !known })
+        if (result.ok) attached.push({ cluster: result.value, isNew: !known, isUnverified })
         else failed.push({ engine, endpoints, hasUnusedPassword, failure: result.error })
       }
       for (const { cluster } of attached.some(({ isNew }) => isNew) ? attached : []) {

@@ -1,6 +1,6 @@
 /** Finds the clusters at `compose://PROJECT` or `container://NAME`. Changes nothing. */
 import type { ProjectRequest } from '#contract/containers'
-import type { ConnectionErrorCode, Route, Target } from '#contract/engines'
+import { isUnverifiedStep, type ConnectionErrorCode, type Route, type Target } from '#contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '#contract/fields'
 import { fail, ok, parseContainerAddress, t, type Failure, type Result } from '#core/base'
 import { defaultEndpoint, type Container, type ContainerTunnels } from '#main/docker'
@@ -15,6 +15,7 @@ export interface FoundCluster {
   /** Why none of its running members can be observed; null if one can, or if all are down. */
   readonly failure: Failure | null
   readonly hasUnusedPassword: boolean
+  readonly isUnverified: boolean
 }
 
 type Group = readonly [Server, ...Server[]]
@@ -193,6 +194,7 @@ export async function scanContainers(
           nameOf(request.name ?? (project.name || sought), group, project.name ? all : groups),
         target: targetOf(group, route),
         failure: rejected ?? (group.some(responds) ? null : (failures[0] ?? null)),
+        isUnverified: group.some(({ report }) => report?.steps.some(isUnverifiedStep)),
         hasUnusedPassword: !request.usePasswords && group.some(({ hasPassword }) => hasPassword),
       }
     }),

@@ -8,6 +8,7 @@ import { withActualEngine } from '../attach/actual-engine'
 import { runConnectionTest, withAllMembers } from '../attach/connection-test'
 import { detectEngine } from '../attach/detect-engine'
 import { loadEngineParsers } from '../attach/parse-input'
+import { UNVERIFIED } from '../connection/tls'
 import { withTunnel } from '../connection/tunnel'
 import { engineOf, ENGINES } from '../driver-table'
 import type { Engine } from '../engine'
@@ -47,7 +48,8 @@ interface Search {
 
 /** Its own come first. A replica often has only the password for replication, so those of its project follow. */
 function loginsFor({ parser, container }: Candidate, search: Search, kind: 'logins' | 'dbLogins'): FoundLogin[] {
-  const peers = search.candidates.filter((each) => each.parser === parser && container.project !== '')
+  const all = search.candidates.flatMap((each) => [each, each.managed ?? []].flat())
+  const peers = all.filter((each) => each.parser === parser && container.project !== '')
   return [container, ...peers.map((each) => each.container)].flatMap((each) => loginsIn(each, parser.image?.[kind]))
 }
 
@@ -65,8 +67,15 @@ async function withPasswords(found: readonly FoundLogin[], { tunnels, credential
 async function logIn(server: Server, logins: readonly Server['auth'][], tunnels: ContainerTunnels): Promise<Server> {
   let tried = server
   for (const auth of logins) {
-    const { endpoint, tls, options } = server
-    const given = { engine: server.engine.id, endpoints: [endpoint], tls, auth, ...(options && { options }) }
+    const { endpoint, tls, options, dbAuth } = server
+    const given = {
+      engine: server.engine.id,
+      endpoints: [endpoint],
+      tls,
+      auth,
+      ...(options && { options }),
+      ...(dbAuth && { dbAuth }),
+    }
     const target = await withActualEngine(given, tunnels, Date.now())
     const engine = engineOf(target) ?? server.engine
     const tested = await runConnectionTest(engine, target, Date.now, tunnels)
@@ -91,13 +100,14 @@ async function examine(candidate: Candidate, search: Search): Promise<Server[]> 
   const user = credentials.auth?.user ?? anonymous?.user ?? engine.defaultUser
   const given = credentials.auth && user ? { user, password: credentials.auth.password } : null
   const logins = given ? [anonymous, given, ...own] : [...own, anonymous]
+  // Each connection leads to a known container, but the published ports of a daemon on TCP are on an open network.
+  const isVouchedFor = !tunnels.project.client.endpoint.startsWith('tcp:')
   const silent: Server = {
     engine,
     container,
     endpoint: joinHostPort(container.name, ports[0] ?? engine.defaultPort),
     tls: null,
-    // The published ports of a daemon on TCP are reached over an open network.
-    options: tunnels.project.client.endpoint.startsWith('tcp:') ? undefined : image?.trustingOptions,
+    options: isVouchedFor ? image?.trustingOptions : undefined,
     auth: given ?? own[0] ?? anonymous,
     dbAuth: engine.takesDbAuth && (credentials.dbAuth ?? (await withPasswords(foundForDb, search))[0]),
     report: null,
@@ -112,7 +122,8 @@ async function examine(candidate: Candidate, search: Search): Promise<Server[]> 
       detectEngine(endpoint, { tls: null, tunnel }, engines),
     )
     if (greeted.engine === null && !(greeted.isSecure && isServer)) continue
-    const tls = greeted.isSecure ? (credentials.tls ?? SYSTEM_TLS) : (engine.startsPlain && credentials.tls) || null
+    const unstated = isVouchedFor ? UNVERIFIED : SYSTEM_TLS
+    const tls = greeted.isSecure ? (credentials.tls ?? unstated) : (engine.startsPlain && credentials.tls) || null
     const server = await logIn({ ...silent, endpoint, tls }, logins, tunnels)
     if (server.failure === null) return [server]
     failed.push(server)
@@ -132,7 +143,12 @@ export async function findServers(
     return candidatesIn(container, read.ok ? read.value.output : '', parsers)
   }
   const candidates = (await Promise.all(containers.map(look))).flat()
-  const servers = await Promise.all(candidates.map((each) => examine(each, { tunnels, credentials, candidates })))
+  const search = { tunnels, credentials, candidates }
+  const examineOrManaged = async (candidate: Candidate): Promise<Server[]> => {
+    const own = await examine(candidate, search)
+    return own.length === 0 && candidate.managed ? examine(candidate.managed, search) : own
+  }
+  const servers = await Promise.all(candidates.map(examineOrManaged))
   // Of the guesses about one port, the one that responded counts.
   return [...Map.groupBy(servers.flat(), ({ endpoint }) => endpoint).values()].flatMap(
     (same) => same.find(({ report }) => report?.reachable) ?? same.find(({ report }) => report) ?? same.slice(0, 1),

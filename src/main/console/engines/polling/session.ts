@@ -23,7 +23,8 @@ import { ConnectionProbe } from './connection-probe'
 import { requestsOf, type Requests } from './requests'
 import type { KnownMember } from './membership'
 import { engineLabel } from './observation-builders'
-import { diagnoseFailure, failedStep, membersStep, passedStep } from '../connection/transport'
+import { diagnoseFailure, failedStep, membersStep, passedStep, tlsStep } from '../connection/transport'
+import { usesTls } from '../connection/required-tls'
 import {
   badResponseError,
   fromSocketError,
@@ -270,7 +271,7 @@ async function testMemberConnection(
   return {
     outcome,
     steps: [
-      ...(spec.startsPlain === true && access.tls !== null ? [passedStep(endpoint, 'tls', 'passed.tls')] : []),
+      ...(spec.startsPlain === true && usesTls({ endpoint, access }) ? [tlsStep(endpoint, access.tls)] : []),
       ...(access.auth === null
         ? []
         : [passedStep(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : passedSecret)]),

@@ -5,6 +5,7 @@ import {
   isAddressMapping,
   isSocketFile,
   placeholderEndpoint,
+  plaintextOptionsOf,
   takesAddressMap,
   usesKubeconfig,
   type Route,
@@ -176,7 +177,10 @@ export const routeOf = (form: AttachForm): Pick<Route, 'via' | 'sshConfig' | 'ku
 /** Returns the target, with only the fields that the engine accepts. */
 export function targetOf(form: AttachForm, engine: EngineDescription | undefined): Target {
   const fields = engine?.fields ?? ['ca', 'certificate', 'key', 'serverName']
-  const options = nonEmpty(optionsOf(form, engine).map(({ name }) => [name, form.options[name]]))
+  const options = {
+    ...(form.security === 'plain' && plaintextOptionsOf(form.options)),
+    ...nonEmpty(optionsOf(form, engine).map(({ name }) => [name, form.options[name]])),
+  }
   if (engine?.addressOption) {
     const added = endpointsOf(form.endpoints).slice(1)
     const endpoints = [placeholderEndpoint(engine, options), ...added]

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { createConnection, type Connection } from 'mysql2'
 import { addressOf } from '#contract/engines'
-import { joined, t, TextError, textOf, type Text } from '#core/base'
+import { joined, present, t, TextError, textOf, type Text } from '#core/base'
 import { untestedProduct } from '#core/observation'
 import { intercept } from '#console/platform/seam'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -19,12 +19,14 @@ import {
 import {
   identifyServer,
   MARIADB_DIALECT,
+  offersTls,
   otherServerError,
   relativeIn,
   type Dialect,
   type ServerIdentity,
 } from './dialect'
 import { assertMaySend } from '../../connection/read-only'
+import { withRequiredTls } from '../../connection/required-tls'
 import { BULK_RESPONSE_MAX } from '../../limits'
 import { isRead } from './read-only'
 import { STUCK_SECONDS, succeedSession } from '../../polling/abandoned-query'
@@ -172,40 +174,50 @@ export class Client {
   queryCount = 0
   unansweredSinceMs: number | null = null
   readonly #transport: MemberConnection
-  readonly #wire: Wire
+  readonly #open: (isSecure: boolean) => Wire
+  #wire: Wire | null = null
 
   constructor(transport: MemberConnection, dialect = MARIADB_DIALECT) {
     this.#transport = transport
-    this.#wire = intercept('mysql', transport, () => new Wire(transport, dialect))
+    this.#open = (isSecure) => intercept('mysql', transport, () => new Wire(transport, dialect, isSecure))
   }
 
   get pid(): number {
-    return this.#wire.pid
+    return this.#wire?.pid ?? 0
   }
 
   get isOpen(): boolean {
-    return this.#wire.isOpen
+    return this.#wire?.isOpen ?? false
   }
 
   logIn(): Promise<unknown> {
-    return this.#wire.logIn()
+    // MySQL has error 3159 for `require_secure_transport`. MariaDB may report it like a wrong password.
+    const mayWantTls = (error: unknown): boolean => {
+      const failure = error instanceof DriverError ? error.connectionError : undefined
+      return (
+        failure?.code === 'tls-failed' || (failure?.needsPassword === true && this.#wire?.isMariadbWithTls === true)
+      )
+    }
+    return withRequiredTls(this.#transport, mayWantTls, (isSecure) => (this.#wire = this.#open(isSecure)).logIn())
   }
 
   async query(sql: string): Promise<unknown> {
     assertMaySend(this.#transport.access, isRead(sql), 'A statement')
     this.queryCount += 1
     this.unansweredSinceMs = performance.now()
-    const result = await this.#wire.query(sql)
+    const result = await present(this.#wire, 'a query follows the login').query(sql)
     this.unansweredSinceMs = null
     return result
   }
 
   close(): void {
-    this.#wire.close()
+    this.#wire?.close()
   }
 }
 
 class Wire {
+  /** By the server's first packet. */
+  isMariadbWithTls = false
   readonly #transport: MemberConnection
   readonly #dialect: Dialect
   readonly #connection: Connection
@@ -215,13 +227,14 @@ class Wire {
   #packets = 0
   #server: ServerIdentity | null = null
 
-  constructor(transport: MemberConnection, dialect: Dialect) {
+  constructor(transport: MemberConnection, dialect: Dialect, isSecure: boolean) {
     this.#dialect = dialect
     this.#transport = transport
     const { user = '', password = '' } = transport.access.auth ?? {}
     const stream = transport.openPlainSocket().prependOnceListener('data', (first: Buffer) => {
       const relative = relativeIn(first)
       this.#server = identifyServer(first)
+      this.isMariadbWithTls = this.#server?.id === 'mariadb' && offersTls(first)
       if (relative !== undefined) transport.untested = untestedProduct(relative, 'split-brain')
     })
     this.#connection = createConnection({
@@ -234,7 +247,7 @@ class Wire {
       disableEval: true,
       typeCast: (field) => field.string('utf8'),
       connectAttributes: { program_name: 'quorate' },
-      ...(transport.tlsOptions !== null && { ssl: {} }),
+      ...(isSecure && { ssl: {} }),
     }).on('error', (error: MysqlError) => {
       this.#fail(this.#translateError(error))
     })

@@ -56,6 +56,14 @@ export function identifyServer(bytes: Buffer): ServerIdentity | null {
   return prefix === undefined && flags.charCodeAt(0) % 2 === 1 ? { id: 'mysql', version } : null
 }
 
+const CLIENT_SSL = 0x800
+
+/** Reads the capabilities in a server's first packet, as `identifyServer` does. */
+export function offersTls(bytes: Buffer): boolean {
+  const at = bytes.indexOf(0, 5) + 14
+  return at + 2 <= bytes.length && (bytes.readUInt16LE(at) & CLIENT_SSL) !== 0
+}
+
 /** Returns the product that only speaks the protocol, if the version in a server's first packet names one. */
 export const relativeIn = (bytes: Buffer): string | undefined =>
   /^.{3}\0\n[ -~]{0,40}?(TiDB|Vitess|PlanetScale|OceanBase|ClickHouse)/s.exec(bytes.toString('latin1'))?.[1]

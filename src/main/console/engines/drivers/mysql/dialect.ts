@@ -6,7 +6,7 @@
 import { createHash, createPublicKey, randomBytes } from 'node:crypto'
 import { authPlugins, type AuthPlugin } from 'mysql2'
 import { t } from '#core/base'
-import { DriverError } from '../../connection/errors'
+import { DriverError, tlsRequiredError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { authError } from '../mysql-family/connection'
 import { rejectingPlugin, type Dialect } from '../mysql-family/dialect'
@@ -41,6 +41,9 @@ const guarded =
   (connection: MemberConnection, name: 'caching_sha2_password' | 'sha256_password'): AuthPlugin =>
   (metadata) => {
     const trusted = trustedKeysOf(connection)
+    // Over TLS the server shows no key, so only a stated mode may replace the listed ones.
+    if (trusted !== null && metadata.connection.config.ssl)
+      throw new DriverError(tlsRequiredError(connection.endpoint, SPEC))
     const onServerPublicKey = (pem: Buffer): void => {
       const hashes = hashesOfKey(pem)
       if (trusted === null || trusted.some((each) => hashes.some((hash) => hash.startsWith(each)))) return

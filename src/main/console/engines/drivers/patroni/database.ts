@@ -29,7 +29,7 @@ export async function databaseAccess(
   { options = {}, tls: apiTls, onClosed }: ConnectionConfig,
   auth: ConnectionConfig['auth'],
 ): Promise<Omit<ConnectionConfig, 'tunnel'>> {
-  const { sslrootcert, sslmode = sslrootcert === undefined ? 'disable' : 'verify-full' } = options
+  const { sslrootcert, sslmode = sslrootcert === undefined ? 'allow' : 'verify-full' } = options
   const tlsError = (message: Text, hint: Text = ''): DriverError =>
     new DriverError(connectionError('bad-certificate', 'auth-failed', 'tls', message, hint))
   const verify = new Map(Object.entries(SSL_MODES)).get(sslmode)

@@ -34,7 +34,7 @@ export const PATRONI: EngineSpec = {
     ...(POSTGRES.options ?? [])
       .filter(({ needsPods }) => !needsPods)
       .map(({ name, label, usual }) => ({ name, label, usual })),
-    { name: 'sslmode', label: t`TLS to the database (sslmode)`, usual: 'disable' },
+    { name: 'sslmode', label: t`TLS to the database (sslmode)`, usual: 'allow' },
     { name: 'sslrootcert', label: t`Database CA certificate (full path)`, usual: '' },
   ],
   recovery: {

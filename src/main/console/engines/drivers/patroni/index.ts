@@ -1,13 +1,20 @@
 /** The Patroni driver. */
-import type { Driver } from '../../engine'
+import type { ConnectionTestStep } from '#contract/engines'
+import type { ConnectionConfig, Driver } from '../../engine'
 import { POLL_TIMEOUT_MS } from '../../limits'
-import { failedStep, passedStep } from '../../connection/transport'
-import { DatabaseConnection } from './database'
+import { usesTls } from '../../connection/required-tls'
+import { failedStep, passedStep, tlsStep } from '../../connection/transport'
+import { databaseAccess, DatabaseConnection } from './database'
 import { apiDriver, PatroniMember } from './member'
 
 export { openCanary } from './database'
 
 export const connect: Driver['connect'] = (endpoint, access) => new PatroniMember(endpoint, access)
+
+async function databaseTlsSteps(endpoint: string, access: ConnectionConfig): Promise<ConnectionTestStep[]> {
+  const own = await databaseAccess(access, access.dbAuth ?? null)
+  return usesTls({ endpoint, access: { ...own, tunnel: access.tunnel } }) ? [tlsStep(endpoint, own.tls)] : []
+}
 
 /** A failed database login is reported as a failed step. The cluster can still be attached. */
 export const testConnection: Driver['testConnection'] = async (endpoint, access, greeting, deadlineMs) => {
@@ -21,7 +28,8 @@ export const testConnection: Driver['testConnection'] = async (endpoint, access,
   const step = login.ok
     ? passedStep(address, 'auth', access.dbAuth.password === '' ? 'passed.user' : 'passed.password')
     : failedStep(address, { ...login.connectionError, step: 'auth' })
-  return { steps: [...steps, step], outcome }
+  const tls = login.ok ? await databaseTlsSteps(address, access) : []
+  return { steps: [...steps, ...tls, step], outcome }
 }
 
 /** Returns the key that Patroni writes to its DCS when it bootstraps a cluster, in the default namespace. */

@@ -20,6 +20,7 @@ import {
 } from '../../connection/errors'
 import { SSL_REQUEST, ENGINE, DEFAULTS } from './constants'
 import { assertMaySend } from '../../connection/read-only'
+import { hasNoTlsMode, withRequiredTls } from '../../connection/required-tls'
 import { isRead } from './read-only'
 import { podAtEndpoint } from '../../connection/pod-addresses'
 import { clusterOfPod, lacksLogin } from './cloudnativepg/address'
@@ -105,18 +106,20 @@ const noLoginError = (): ConnectionError =>
     t`Create a monitoring role with the commands shown under Readiness, then enter that role’s login.`,
   )
 
-async function openSocket(transport: MemberConnection): Promise<Socket> {
+async function openSocket(transport: MemberConnection, isSecure: boolean): Promise<Socket> {
   const plain = transport.openPlainSocket()
-  if (transport.tlsOptions === null) return plain
+  if (!isSecure) return plain
   plain.write(SSL_REQUEST, 'latin1')
   // Bytes after the letter would be accepted as the server's although TLS does not protect them (CVE-2021-23222).
   const response = (await waitForEvent<Buffer>(plain, 'data')).toString('latin1')
-  if (response !== 'S')
+  if (response !== 'S') {
+    plain.destroy()
     throw new DriverError(
       response === 'N'
         ? tlsNotSupportedError(transport.endpoint, ...attachedAt(transport))
         : badResponseError(transport.endpoint, ENGINE, t`it neither accepts nor declines TLS`),
     )
+  }
   const secure = transport.upgradeToTls(plain, certifiedHostOf(transport))
   await waitForEvent(secure, 'secureConnect')
   return secure
@@ -157,9 +160,16 @@ export interface PgConnection {
   close(): void
 }
 
+/** The server rejects a client before it asks for a password. The name of its file is the same in every language. */
+const mayWantTls = (error: unknown): boolean =>
+  error instanceof pg.DatabaseError &&
+  /^(28000 .*pg_hba\.conf|08P01 SSL required)/.test(`${error.code} ${error.message}`)
+
 export async function openPgConnection(transport: MemberConnection): Promise<PgConnection> {
   if (lacksLogin(transport.access)) throw new DriverError(noLoginError())
-  const wire = await intercept('postgres', transport, () => openWire(transport))
+  const wire = await intercept('postgres', transport, () =>
+    withRequiredTls(transport, mayWantTls, (isSecure) => openWire(transport, isSecure)),
+  )
   return {
     ...wire,
     query: async (text) => {
@@ -173,9 +183,9 @@ export async function openPgConnection(transport: MemberConnection): Promise<PgC
  * `pg` fills each omitted or empty setting from PG* variables, and a missing password from ~/.pgpass, so all are set
  * explicitly.
  */
-async function openWire(transport: MemberConnection): Promise<PgConnection> {
+async function openWire(transport: MemberConnection, isSecure: boolean): Promise<PgConnection> {
   const { auth, tls, options } = transport.access
-  const stream = new ConnectedStream(await openSocket(transport))
+  const stream = new ConnectedStream(await openSocket(transport, isSecure))
   const settings = {
     stream: () => stream,
     host: 'line',
@@ -235,7 +245,7 @@ function authorizationError(transport: MemberConnection, serverMessage: string):
   if (!serverMessage.includes('pg_hba.conf')) return authFailedError(endpoint, access.auth)
   const entry = `host ${quoted(databaseOf(transport))} ${quoted(userOf(transport))} ADDRESS/32 scram-sha-256`
   // The server returns the same error whether it requires TLS or has no pg_hba.conf entry for this user at all.
-  return access.tls === null
+  return access.tls === null && !hasNoTlsMode(access)
     ? reworded(tlsRequiredError(endpoint, ENGINE), {
         message: t`${endpoint} expects TLS, or does not allow this user to connect: ${serverMessage}.`,
         hint: t`Attach the server as ${addressOf(...attachedAt(transport), true)}, or add this line to pg_hba.conf: ${entry}`,
