@@ -1,7 +1,7 @@
 // The parts of `npm run nightly`. Each is one entry of the ledger, or one for each of its engines.
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { MANAGED_STORIES } from '../e2e.mjs'
-import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
+import { ensureCurrentEngines, OLDEST_ETCD, requirePreviousEngines } from '../setup/engines.mjs'
 import { NEEDS, requireNeeds, wishFor } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { areRootTestsWanted, DOCKER_PACKAGES, ensureContainerRuntimes, ensureUnpacked } from '../setup/unpacked.mjs'
@@ -67,6 +67,10 @@ const inShards = (count, options, rest) => ({
 /** More beds of these at once overload a small machine. */
 const BEDS_MAX = { kafka: '1', opensearch: '1', rabbitmq: '2' }
 const ensureRepairTools = () => ensureCurrentEngines(['mysql-client'])
+async function ensureDocker() {
+  await ensureUnpacked(DOCKER_PACKAGES)
+  await ensureCurrentEngines(['docker-compose', 'etcd', 'kafka', 'mongodb', 'mysql-client', 'mysql-server', 'patroni'])
+}
 const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntimes)
 
 /**
@@ -183,16 +187,7 @@ export const PARTS = {
     estimatedSeconds: 400,
     before: async () => {
       await requireNeeds(NEEDS.systemd, 'Booting Debian')
-      await ensureUnpacked(DOCKER_PACKAGES)
-      await ensureCurrentEngines([
-        'docker-compose',
-        'etcd',
-        'kafka',
-        'mongodb',
-        'mysql-client',
-        'mysql-server',
-        'patroni',
-      ])
+      await ensureDocker()
     },
   }),
   causes: {
@@ -394,6 +389,16 @@ export const PARTS = {
       await ensureCurrentEngines(['cloudnativepg', 'etcd', 'kubernetes-client', 'kubernetes-server', 'postgresql'])
     },
   }),
+  unkind: byFile('unkind', {
+    about: 'One setup and a kill on installations that require TLS, or lack tools or a superuser',
+    guards: [modules('setup'), OBSERVING, HOSTS, DATABASES, BED],
+    guardsOf: { compose: [main('docker'), 'test/bed/docker'] },
+    estimatedSeconds: 150,
+    before: async () => {
+      await ensureDocker()
+      await ensureCurrentEngines(['etcd'], { etcd: OLDEST_ETCD })
+    },
+  }),
   compose: byFile('compose', {
     about:
       'Compose projects on [a real Docker daemon](test-bed.md#compose-projects): incidents and repairs under a writer',
@@ -401,16 +406,7 @@ export const PARTS = {
     guardsOf: { quorate: ['Containerfile', 'resources/compose'] },
     estimatedSeconds: 300,
     before: async () => {
-      await ensureUnpacked(DOCKER_PACKAGES)
-      await ensureCurrentEngines([
-        'docker-compose',
-        'etcd',
-        'kafka',
-        'mongodb',
-        'mysql-client',
-        'mysql-server',
-        'patroni',
-      ])
+      await ensureDocker()
       await wishFor(NEEDS.systemd, 'The image of Quorate cannot be built')
     },
   }),

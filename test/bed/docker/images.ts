@@ -27,6 +27,14 @@ const ADD_BUSYBOX = `mkdir "$1"; cd "$1"; cp "$2" .
 for name in $(./busybox --list | grep -vx -e busybox -e setpriv); do ln -s busybox "$name"; done
 echo '#!/bin/sh\ncase $1 in -*w*) exit 1 ;; esac; exec /usr/bin/flock "$@"' >flock; chmod +x flock`
 
+const TAGS = ['latest', 'next', 'alpine', 'bare']
+const BARE_LACKS = [
+  ...['tr', 'redis-cli', 'mariadb', 'mariadb-dump', 'mariadb-binlog'].map((each) => `/usr/bin/${each}`),
+  ...['mysql', 'patronictl'].map((each) => `/usr/local/bin/${each}`),
+]
+
+const postgresMajor = (): string => readdirSync('/usr/lib/postgresql').at(-1) ?? ''
+const postgresPrograms = (): string => `/usr/lib/postgresql/${postgresMajor()}/bin`
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex')
 const setOf = (...keys: string[]): object => Object.fromEntries(keys.map((key) => [key, {}]))
 const engineFolders = (): string[] => IMAGE_ENGINES.map((name) => currentPrograms(name) ?? '')
@@ -39,8 +47,7 @@ function cachedStore(): string {
 }
 
 function configurations(): Record<string, { Env?: string[]; [key: string]: unknown }> {
-  const major = readdirSync('/usr/lib/postgresql').at(-1)
-  const postgresEnv = [`${PATH}:/usr/lib/postgresql/${major}/bin`, 'LANG=C.UTF-8', `PG_MAJOR=${major}`]
+  const postgresEnv = [`${PATH}:${postgresPrograms()}`, 'LANG=C.UTF-8', `PG_MAJOR=${postgresMajor()}`]
   const Entrypoint = ['docker-entrypoint.sh']
   return {
     postgres: {
@@ -76,6 +83,31 @@ function configurations(): Record<string, { Env?: string[]; [key: string]: unkno
   }
 }
 
+/** The programs of the shared layer that an image hides. The tag `bare` also has neither client tools nor `tr`. */
+function lackedBy(name: string, tag: string): string[] {
+  const clients = ['psql', 'pg_dump', 'pg_dumpall'].map((each) => `${postgresPrograms()}/${each}`)
+  return [
+    ...(name === 'patroni' ? [] : ['/usr/bin/python3']),
+    ...(name === 'mariadb' ? [] : ['/usr/bin/mariadb-binlog', '/usr/bin/socat']),
+    ...(tag === 'bare' ? [...clients, ...BARE_LACKS] : []),
+    // Like etcd's own image, which is distroless.
+    ...(name === 'etcd' && tag === 'bare' ? ['/usr/bin/sh', '/usr/bin/bash'] : []),
+  ]
+}
+
+/** Packs a layer that deletes these files, unless it exists, and returns its name. */
+async function packDeletions(folder: string, files: readonly string[]): Promise<string> {
+  const name = `without-${sha256(files.join()).slice(0, 12)}`
+  if (existsSync(`${folder}/${name}.tar`)) return `${name}.tar`
+  mkdirSync(`${folder}/${name}`)
+  for (const { dir, base } of files.map((file) => path.parse(file))) {
+    mkdirSync(`${folder}/${name}${dir}`, { recursive: true, mode: 0o755 })
+    writeFileSync(`${folder}/${name}${dir}/.wh.${base}`, '')
+  }
+  await shell('cd "$1"; tar -cf "$2.tar" -C "$2" .', folder, name)
+  return `${name}.tar`
+}
+
 /** Call it before the daemon starts. */
 export async function restoreSharedLayer(dataRoot: string): Promise<void> {
   if (existsSync(cachedStore())) await shell('copy_store "$1" "$2"', cachedStore(), dataRoot)
@@ -102,8 +134,10 @@ export async function loadImages(host: Host, dataRoot: string): Promise<void> {
     await host.run(`docker inspect -f '{{index .RootFS.Layers 0}}' shared`),
     `sha256:${sha256(readFileSync(`${folder}/top.tar`))}`,
   ]
-  const manifest = Object.entries(configurations()).flatMap(([name, config], index) =>
-    ['latest', 'next', 'alpine'].map((tag) => {
+  const manifest: object[] = []
+  for (const [index, [name, config]] of Object.entries(configurations()).entries())
+    for (const tag of TAGS) {
+      const deletions = await packDeletions(folder, lackedBy(name, tag))
       const file = `${index}-${tag}.json`
       const Env = (config.Env ?? [PATH]).map((each) =>
         tag === 'alpine' ? each.replace(/^PATH=/, '$&/busybox:') : each,
@@ -113,12 +147,11 @@ export async function loadImages(host: Host, dataRoot: string): Promise<void> {
         os: 'linux',
         comment: tag,
         config: { ...config, Env },
-        rootfs: { type: 'layers', diff_ids: layers },
+        rootfs: { type: 'layers', diff_ids: [...layers, `sha256:${sha256(readFileSync(`${folder}/${deletions}`))}`] },
       }
       writeFileSync(path.join(folder, file), JSON.stringify(image))
-      return { Config: file, RepoTags: [`${name}:${tag}`], Layers: ['shared.tar', 'top.tar'] }
-    }),
-  )
+      manifest.push({ Config: file, RepoTags: [`${name}:${tag}`], Layers: ['shared.tar', 'top.tar', deletions] })
+    }
   writeFileSync(`${folder}/manifest.json`, JSON.stringify(manifest))
   await host.run(`cd ${folder}; tar -c *.json *.tar | docker load`)
 }

@@ -11,3 +11,4 @@ export {
   sqlStack,
   type StackOptions,
 } from './stacks'
+export { unkindMongodb, unkindPatroni, unkindPostgres, unkindSentinel, unkindSql } from './unkind'

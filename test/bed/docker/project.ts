@@ -25,8 +25,8 @@ export interface ComposeService {
 
 export interface Stack {
   readonly services: Record<string, ComposeService>
-  /** Beside the Compose file, by name. */
-  readonly files?: Readonly<Record<string, string>>
+  /** Beside the Compose file, by name. Bytes are a program. */
+  readonly files?: Readonly<Record<string, string | Buffer>>
   /** The services that hold the application's data. */
   readonly members: readonly string[]
   readonly client?: Pick<Engine, 'port' | 'logIn' | 'write' | 'keys'> & { isPrimary(query: Query): Promise<boolean> }
@@ -59,7 +59,7 @@ export class Project {
     this.folder = path.join(bed.directory, 'projects', name)
     mkdirSync(this.folder, { recursive: true })
     for (const [file, content] of Object.entries(stack.files ?? {}))
-      writeFileSync(path.join(this.folder, file), content)
+      writeFileSync(path.join(this.folder, file), content, { mode: typeof content === 'string' ? 0o644 : 0o755 })
   }
 
   /** The service's entry in the Compose file. An edit takes effect at the next `up`. */

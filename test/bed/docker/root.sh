@@ -15,7 +15,7 @@ java=$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")
   dpkg -L bash dash coreutils diffutils findutils grep gzip hostname libc-bin mawk sed tar util-linux | grep 'bin/.'
   ls /usr/bin/redis-server /usr/bin/redis-sentinel /usr/bin/redis-cli "$python" "$mongodb/mongod" "$etcd/etcd"
   dpkg -L mariadb-server-core mariadb-client-core mariadb-backup socat | grep 'bin/.' | grep -v bin/mysql
-  ls /usr/bin/mariadb-binlog /usr/bin/mariadb-dump "$mysqld/mysqld" "$mysql/mysql" "$mysql/mysqlbinlog"
+  ls /usr/bin/mariadb-binlog /usr/bin/mariadb-dump "$mysqld/mysqld" "$mysql/mysql"
   find /usr/share/mysql "${mysqld%/bin}/share/mysql" "${mysqld%/bin}/lib/plugin" -type f
   find -L "$postgres" /usr/share/postgresql /usr/share/zoneinfo/UTC /usr/lib/locale/C.utf8 "/usr/lib/${python##*/}" \
     "$java/bin/java" "$java/lib" "$java/conf" -type f | grep -v -e bitcode -e llvmjit -e '/config-3' -e '/man/'
@@ -28,7 +28,7 @@ cp -a "$kafka" opt/kafka/libs
 ln -s "$python" usr/bin/python3
 ln -s mawk usr/bin/awk
 ln -s "$mongodb/mongod" "$etcd/etcd" "$patroni/patroni" "$patroni/patronictl" "$java/bin/java" usr/local/bin
-ln -s "$mysqld/mysqld" "$mysql/mysql" "$mysql/mysqlbinlog" usr/local/bin
+ln -s "$mysqld/mysqld" "$mysql/mysql" usr/local/bin
 
 echo 'hosts: files dns' >etc/nsswitch.conf
 echo 'root:x:0:0::/root:/bin/bash' >etc/passwd

@@ -20,7 +20,7 @@ export interface StackOptions {
   readonly published?: 'all' | 'first' | 'none'
   readonly restart?: string
   /** Of the images. */
-  readonly tag?: 'latest' | 'alpine'
+  readonly tag?: 'latest' | 'alpine' | 'bare'
 }
 
 const NUMBERS = [1, 2, 3]

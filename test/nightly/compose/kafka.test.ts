@@ -11,3 +11,10 @@ test.runIf(canRunDocker())('Kafka with two listeners has one member for each ser
   context.expect(derivation.margin.canLose).toBe(1)
   await story.kill('kafka-2')
 })
+
+test.runIf(canRunDocker())('brokers whose process is not java are found by their greeting', LONG, async (context) => {
+  const stack = kafkaStack()
+  for (const { environment = {} } of Object.values(stack.services)) environment['NATIVE'] = 'yes'
+  const story = await Story.begin(context, 'kafka-native', 'desktop', stack)
+  context.expect(await story.project.docker('exec', 'kafka-1', 'cat /proc/1/comm')).toBe('kafka.Kafka')
+})

@@ -29,6 +29,8 @@ export class Story {
     name: string,
     platform: Platform,
     stack: Stack,
+    attach = (quorate: BedConsole): Promise<unknown> =>
+      quorate.succeed('cluster', 'attach', `compose://${name}`, '--env-passwords'),
   ): Promise<Story> {
     mkdirSync(FOLDER, { recursive: true })
     writeFileSync(`${FOLDER}/${name}.log`, '')
@@ -39,7 +41,7 @@ export class Story {
       writeFileSync(`${FOLDER}/${name}.servers.log`, `${await project.compose('logs --tail 60')}\n${quorate.log()}`),
     )
     const story = new Story(docker, project, quorate, expect)
-    await quorate.succeed('cluster', 'attach', `compose://${name}`, '--env-passwords')
+    await attach(quorate)
     for (const { id: clusterId } of await quorate.call('clusters.list', {})) {
       const { moment } = await quorate.call('clusters.view', { clusterId })
       if (moment.expected.some(({ endpoint }) => endpoint.startsWith(`${stack.members[0]}:`)))
