@@ -5,6 +5,7 @@ import { CLOCKS, DIGEST_LIMITS } from '#core/log-files'
 import { call, notForwarded, READS_USER_DATA } from './define'
 import type { Evidence } from './diagnosis'
 import type { Incident } from './incidents'
+import type { LogTimeline } from './log-timeline'
 import { marked } from './marks'
 
 export const LOG_FILE_LIMITS = { filesMax: 200, timeoutMs: 120_000 } as const
@@ -16,7 +17,7 @@ export interface ExplainedIncident {
   readonly evidence: Evidence | undefined
 }
 
-export interface LogFilesReport {
+export interface LogFilesReport extends LogTimeline {
   readonly engine: { readonly id: string; readonly name: string }
   readonly members: readonly {
     readonly name: string

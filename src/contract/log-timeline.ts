@@ -53,7 +53,9 @@ export type EventKind = keyof typeof EVENT_WEIGHTS
 
 /** Each is as the line states it, except `role` and `after`. */
 export type EventParameters = Readonly<
-  Partial<Record<'term' | 'leader' | 'peer' | 'from' | 'to' | 'size' | 'donor' | 'joiner' | 'method', string>> & {
+  Partial<
+    Record<'term' | 'timeline' | 'leader' | 'peer' | 'from' | 'to' | 'size' | 'donor' | 'joiner' | 'method', string>
+  > & {
     role?: Role
     /** How the previous process ended, for a start that follows no logged end. */
     after?: 'crash' | 'stop' | 'unknown'

@@ -1,5 +1,6 @@
 /** `quorate diagnose --logs` */
 import { caveatsOf, LOG_FILE_LIMITS, type LogFilesReport } from '#contract/log-files'
+import { calmText } from '#contract/log-timeline-texts'
 import { english } from '#core/base'
 import { formatCount } from '#core/observe'
 import { diagnoseLogFiles } from '#console/alerting/log-files'
@@ -12,6 +13,7 @@ import { localTime } from '../local-time'
 import { abort, must, printed, type Outcome } from '../outcome'
 import { readLogs } from './read-logs'
 import { formatIncidents, notes, saveRecording, type Request } from './request'
+import { formatTimeline, publicTimeline } from './timeline'
 
 const formatMember = ({ name, lineCount, period }: LogFilesReport['members'][number]): string =>
   `${name}: ${formatCount(lineCount)} ${lineCount === 1 ? 'line' : 'lines'}${period ? `, ${localTime(period.fromMs)} to ${localTime(period.toMs)}` : ''}`
@@ -41,9 +43,8 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
   const text = [
     ...(incidents.length > 0
       ? formatIncidents(incidents, nameOf)
-      : [
-          `The logs show no failover, crash or surge of errors${sinceMs === undefined ? '' : ` since ${localTime(sinceMs)}`}.`,
-        ]),
+      : [`${english(calmText(report))}${sinceMs === undefined ? '' : ` (since ${localTime(sinceMs)})`}.`]),
+    ...formatTimeline(report),
     ...notes(`Read as ${engine.name} logs; times are shown in ${localZone}`, [
       ...members.map(formatMember),
       ...caveatsOf(report).map(english),
@@ -55,6 +56,7 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
   ]
   return printed(text.join('\n\n'), incidents.length > 0 ? EXIT.atRisk : EXIT.ok, {
     ...report,
+    ...publicTimeline(report),
     engine: engine.id,
     incidents: incidents.map(({ incident, evidence }) => publicIncident(incident, nameOf, evidence)),
     recording,

@@ -1,100 +1,43 @@
 /** Finds and judges the incidents in log files, with the functions that catch up on unobserved time. */
-import { rootCauseOf, type Diagnosis } from '#contract/diagnosis'
+import type { Diagnosis, Evidence } from '#contract/diagnosis'
 import type { Incident } from '#contract/incidents'
-import { mapClaims } from '#contract/judgement'
-import { judgementMessage } from '#contract/judgement-messages'
-import { LOG_FILES_CLUSTER_ID, type LogFilesReport, type LogFilesRequest } from '#contract/log-files'
-import { isUndated, UNDATED_MS } from '#contract/logs'
+import type { ExplainedIncident, LogFilesReport, LogFilesRequest } from '#contract/log-files'
+import { weightiestErrors, type OtherError } from '#contract/log-timeline'
+import { isUndated } from '#contract/logs'
 import { ok, type Result } from '#core/base'
 import { TIMING, type Capture } from '../diagnosis/causes/capture'
 import { diagnose } from '../diagnosis/causes/diagnose'
 import { evidenceOf } from '../diagnosis/causes/evidence'
-import { byTime } from '../diagnosis/causes/finding'
-import { periodOf, readLogFiles, type FileMember, type LogFiles } from '../diagnosis/files'
-import { findBursts, type Burst } from '../diagnosis/files/bursts'
+import { byTime, type Finding } from '../diagnosis/causes/finding'
+import { readLogFiles } from '../diagnosis/files'
+import { findBursts } from '../diagnosis/files/bursts'
 import { captureOfBurst, unfolding } from '../diagnosis/files/captures'
+import { failuresOf } from '../diagnosis/files/failures'
+import { groupsOf, type LoggedGroup } from '../diagnosis/files/groups'
+import { otherErrorsOf, type Cited } from '../diagnosis/files/other-errors'
+import { faultOfBurst, faultsOfStore, ledBy, linkOf } from '../diagnosis/files/plain-causes'
 import { findEpisodes, findUnexplainedStarts } from '../diagnosis/past/episodes'
-import { toIncidentCard } from './incidents/card'
-import { createDraftRecord, type IncidentRecord } from './incidents/incident-record'
-import { proof } from './incidents/judge/claims'
-import { UNCOUNTED } from './incidents/judge/effects'
-import { causeStep, open, published, step } from './incidents/judge/steps'
+import type { Course } from '../diagnosis/past/events'
+import type { Witness } from '../diagnosis/past/evidence'
+import { namesFault, type CountOf } from '../diagnosis/past/runs'
+import { findingOf, quoted, timelineOf } from '../diagnosis/past/timeline'
 import { incidentOfEpisode } from './incidents/reconstruction'
+import { incidentOfBurst, remedyOf, withoutPolls, withRemedy } from './logged/incidents'
 
-const TITLE_LINES_MAX = 4
-/** The keys of the proofs that speak of polls. */
-const POLLED = /^proof\.(writes\.|member\.|store$|no-fault$|past\.changed$)/
+const OTHER_ERRORS_MAX = 200
 
-function recordOf({ clusterId, sinceMs, nodeIds }: Capture): IncidentRecord {
-  return createDraftRecord(`${clusterId}-${sinceMs}`, clusterId, sinceMs, {
-    rank: 0,
-    family: 'other',
-    cause: 'logged-errors',
-    nodeIds: [...nodeIds],
-    sentence: judgementMessage('title.logged-errors', { names: nodeIds.join(', ') }),
-    likelyCause: 'diagnosis.unknown',
-    advice: 'step.check-present',
-  })
+interface Found {
+  readonly incident: Incident
+  readonly capture: Capture
+  readonly diagnosis: Diagnosis
+  /** The faults of the store, with which its chain begins. */
+  readonly ofStore: readonly Finding[]
 }
 
-/** Errors alone tell neither whether writes stopped, nor whether any were lost. */
-function incidentOfBurst(capture: Capture, diagnosis: Diagnosis, { toMs: untilMs, lines }: Burst): Incident {
-  // The other members' errors may have nothing to do with a known fault.
-  const nodeIds = rootCauseOf(diagnosis)?.nodeIds ?? capture.nodeIds
-  const record = { ...recordOf({ ...capture, nodeIds }), diagnosis, untilMs }
-  const card = toIncidentCard(record)
-  const writes = { ...card.judgement.writes, state: 'unknown' } as const
-  const savedIds = new Set(capture.members.flatMap((member) => member.lines.map(({ id }) => id)))
-  const lineIds = lines.flatMap(({ id, nodeId }) => (savedIds.has(id) && nodeIds.includes(nodeId) ? id : []))
-  const title = [proof(record, record.sinceMs, record.head.sentence, lineIds.slice(0, TITLE_LINES_MAX))]
-  return {
-    ...card,
-    what: [],
-    judgement: {
-      ...card.judgement,
-      title: record.head.sentence,
-      writes,
-      lostWrites: { verdict: 'unknown', ...UNCOUNTED },
-      toRepair: [],
-      proofs: { title, cause: card.judgement.proofs?.cause ?? [], writes: [], loss: [], toRepair: [] },
-    },
-  }
-}
-
-/** No poll has seen what a file tells. A title without another proof rests on the time of its first line. */
-function withoutPolls(incident: Incident): Incident {
-  const { judgement, sinceMs } = incident
-  const proofs = mapClaims(
-    (claim) => judgement.proofs?.[claim].filter(({ sentence }) => !POLLED.test(sentence.key)) ?? [],
-  )
-  const title =
-    proofs.title.length > 0 ? proofs.title : [proof({ clusterId: LOG_FILES_CLUSTER_ID }, sinceMs, judgement.title)]
-  return { ...incident, judgement: { ...judgement, proofs: { ...proofs, title } } }
-}
-
-/** The judge gives no step for what is over. The end of a file is no end of the fault, so its remedy still holds. */
-function withRemedy(incident: Incident, capture: Capture): Incident {
-  const record = recordOf(capture)
-  const cause = rootCauseOf(incident.diagnosis)
-  const removal = cause && cause.isPresent !== false ? causeStep(record, cause) : null
-  const nextStep = published(removal ?? step(record, 'check-present', open('topology')))
-  return { ...incident, judgement: { ...incident.judgement, nextStep: { ...nextStep, action: { kind: 'wait' } } } }
-}
-
-/** Examines members whose times can be compared. */
-async function examine(members: readonly FileMember[], files: LogFiles, sinceMs: number) {
-  const { engine } = files
-  const table = (await engine.loadCauses?.())?.CAUSES
-  const periods = members.flatMap(({ counted }) => periodOf(counted) ?? [])
-  const toMs = Math.max(UNDATED_MS, ...periods.map((each) => each.toMs))
-  const past = {
-    clusterId: LOG_FILES_CLUSTER_ID,
-    engine: engine.id,
-    table,
-    fromMs: Math.min(toMs, ...periods.map((each) => each.fromMs)) - 1,
-    toMs,
-    members: members.map(({ name, counted }) => ({ nodeId: name, name, entries: counted.map(({ entry }) => entry) })),
-  }
+/** `store` has the members of the group's store. */
+function examine(group: LoggedGroup, store: readonly Witness[], sinceMs: number) {
+  const { engine, members, past, courses } = group
+  const { table, toMs } = past
   const dated = past.members.map((each) => ({ ...each, entries: each.entries.filter(({ atMs }) => !isUndated(atMs)) }))
   const episodes = findEpisodes({ ...past, members: dated })
   const explained = episodes.map(({ capture, untilMs, failovers }) => ({
@@ -103,14 +46,23 @@ async function examine(members: readonly FileMember[], files: LogFiles, sinceMs:
     lateMs: untilMs === null ? (failovers.at(-1)?.atMs ?? capture.sinceMs) + TIMING.faultMs : Infinity,
   }))
   const unfold = unfolding(members)
+  const witnesses = courses.map(({ member }) => member)
+  function judged(capture: Capture, own: Diagnosis, judge: (diagnosis: Diagnosis) => Incident): Found {
+    const ofStore = faultsOfStore(own, store)
+    const diagnosis = ledBy(ofStore, own)
+    return { capture, diagnosis, ofStore, incident: judge(diagnosis) }
+  }
   const found = [
     ...episodes
       .filter(({ kind }) => kind !== 'switchover')
-      .map((episode) => ({ ...episode, capture: unfold(episode.capture), incident: incidentOfEpisode(episode) })),
-    ...findBursts(members, table, explained).map((burst) => {
-      const capture = unfold(captureOfBurst(burst, past, files))
-      const diagnosis = diagnose(capture, new Map([[engine.id, table]]))
-      return { capture, diagnosis, incident: incidentOfBurst(capture, diagnosis, burst) }
+      .map((each) =>
+        judged(unfold(each.capture), each.diagnosis, (diagnosis) => incidentOfEpisode({ ...each, diagnosis })),
+      ),
+    ...findBursts(members, table, explained, failuresOf(courses)).map((burst) => {
+      const capture = unfold(captureOfBurst(burst, past, engine))
+      const linked = diagnose(capture, new Map([[engine.id, table]]))
+      const own = ledBy(faultOfBurst(burst, linked, witnesses), linked)
+      return judged(capture, own, (diagnosis) => incidentOfBurst(capture, diagnosis, burst))
     }),
   ]
   const isReported = ({ name, atMs }: LogFilesReport['unexplainedStarts'][number]): boolean =>
@@ -125,21 +77,80 @@ async function examine(members: readonly FileMember[], files: LogFiles, sinceMs:
   }
 }
 
+/** A store's own incident is listed if it has a cause or a name, and has not become the cause of its manager's. */
+function standsAlone({ incident }: Found, ofManager: readonly Found[]): boolean {
+  const { sinceMs, untilMs, judgement } = incident
+  const isCause = ({ atMs }: Finding): boolean =>
+    atMs >= sinceMs - TIMING.faultMs && atMs <= (untilMs ?? Infinity) + TIMING.faultMs
+  const isMereErrors = judgement.title.key === 'title.logged-errors' && judgement.cause === null
+  return !isMereErrors && !ofManager.some(({ ofStore }) => ofStore.some(isCause))
+}
+
+async function explain({ incident, capture, diagnosis, ofStore }: Found): Promise<ExplainedIncident> {
+  const evidence = await evidenceOf(capture, diagnosis)
+  const added = [...Map.groupBy(ofStore, ({ member }) => member as Witness)].map(([member, findings]) => {
+    const { clusterId, nodeId, name, entries } = member
+    const ids = findings.flatMap(({ lines }) => lines.map(({ id }) => id))
+    return {
+      clusterId,
+      nodeId,
+      name,
+      lines: entries.filter(({ id }) => ids.includes(id)),
+      hostStates: [],
+      sessions: null,
+    }
+  })
+  return {
+    incident: withRemedy(withoutPolls(incident)),
+    evidence: { ...evidence, members: [...evidence.members, ...added] } satisfies Evidence,
+  }
+}
+
+const citedBy = ({ incident: { sinceMs, untilMs, diagnosis }, evidence }: ExplainedIncident): Cited => ({
+  fromMs: sinceMs - TIMING.faultMs,
+  toMs: (untilMs ?? Infinity) + TIMING.togetherMs,
+  lineIds: new Set([
+    ...(diagnosis?.chain.flatMap(({ lineIds }) => lineIds) ?? []),
+    ...(evidence?.quotations?.map(({ lineId }) => lineId) ?? []),
+  ]),
+})
+
+function otherErrorsIn(course: Course, cited: readonly Cited[], countOf: CountOf, sinceMs: number): OtherError[] {
+  return otherErrorsOf(course, cited, countOf, sinceMs).map(({ first, lastAtMs, count }) => {
+    const finding = namesFault(first) ? findingOf(first, course.member) : undefined
+    const step = (finding && remedyOf(linkOf(finding))?.sentence) ?? null
+    return { ...quoted(first, course.member), atMs: first.atMs, lastAtMs, count, severity: first.severity, step }
+  })
+}
+
 export async function diagnoseLogFiles(
   request: LogFilesRequest,
   nowMs: number,
 ): Promise<Result<LogFilesReport, 'invalid-input'>> {
   const files = await readLogFiles(request, nowMs)
   if (!files.ok) return files
-  const { sets, about } = files.value
-  const results = await Promise.all(sets.map((members) => examine(members, files.value, request.sinceMs ?? 0)))
-  const incidents = results
-    .flatMap(({ found }) => found)
-    .sort((one, other) => other.incident.sinceMs - one.incident.sinceMs)
-    .map(async ({ incident, capture, diagnosis }) => ({
-      incident: withRemedy(withoutPolls(incident), capture),
-      evidence: await evidenceOf(capture, diagnosis),
-    }))
-  const unexplainedStarts = results.flatMap(({ starts }) => starts).sort(byTime)
-  return ok({ ...about, unexplainedStarts, incidents: await Promise.all(incidents) })
+  const { sinceMs = 0 } = request
+  const { own, stores, countOf } = await groupsOf(files.value)
+  const store = stores.flatMap(({ courses }) => courses.map(({ member }) => member))
+  // The store is on the clock of the first set.
+  const results = own.map((group, at) => examine(group, at === 0 ? store : [], sinceMs))
+  const found = results.flatMap((each) => each.found)
+  const ofStores = stores.flatMap((group) => examine(group, [], sinceMs).found)
+  const incidents = await Promise.all(
+    [...found, ...ofStores.filter((each) => standsAlone(each, found))]
+      .sort((one, other) => other.incident.sinceMs - one.incident.sinceMs)
+      .map(explain),
+  )
+  const courses = [...own, ...stores].flatMap((group) => group.courses)
+  const cited = incidents.map(citedBy)
+  const errors = courses.flatMap((each) => otherErrorsIn(each, cited, countOf, sinceMs)).sort(byTime)
+  const otherErrors = weightiestErrors(errors, OTHER_ERRORS_MAX)
+  return ok({
+    ...files.value.about,
+    unexplainedStarts: results.flatMap(({ starts }) => starts).sort(byTime),
+    incidents,
+    timeline: timelineOf(courses, countOf, sinceMs),
+    otherErrors,
+    omittedErrors: errors.length - otherErrors.length,
+  })
 }

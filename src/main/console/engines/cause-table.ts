@@ -77,6 +77,8 @@ export interface PastLines {
   readonly landmarks?: readonly string[]
   /** What a timeline shows beyond the kinds of `lines`, or more exactly. The first match counts. */
   readonly events?: readonly EventRule[]
+  /** A client's own mistake, which says nothing about the server. */
+  readonly clientMistakes?: RegExp
   /** The engine calls its leader the primary. */
   readonly hasPrimary?: true
   /** Only a leader that accepts writes logs this. */

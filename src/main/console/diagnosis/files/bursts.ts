@@ -1,19 +1,24 @@
 /** Finds the errors in log files that no failover or crash accounts for. A console would have noticed them by polls. */
 import { isUndated } from '#contract/logs'
 import { isCandidate, noveltyOf, speaksOfFailure } from '#core/evidence'
-import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
+import { causeByKind } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING } from '../causes/capture'
 import { keyOf } from '../causes/excerpt'
 import { between } from '../causes/finding'
 import { isBlank, isError, isOfClient, recognise, type Line } from '../causes/lines'
 import { isOrderly, withPhases, type PhasedLine } from '../causes/phases'
+import { clientErrorOf } from '../client-errors/log-reading'
 import type { Period } from '../past/evidence'
+import { namesFault } from '../past/runs'
 import type { FileMember } from '.'
+import type { Failure } from './failures'
 
 export interface Burst extends Period {
   /** The first line of each of its messages, oldest first. */
   readonly lines: readonly PhasedLine[]
+  /** The events among them. */
+  readonly failures: readonly Failure[]
 }
 
 /** The period of an episode. If no log shows its end, a fault that begins after `lateMs` is another one. */
@@ -29,10 +34,11 @@ const FLOOD_COUNT_MIN = 10
 const EXCERPT = { entriesMax: 100, spanMsMax: 300_000 }
 const BURSTS_MAX = 3
 
-const isFault = ({ kind, isDetail }: Line): boolean =>
-  causeByKind(kind ?? '') !== undefined &&
-  !isDetail &&
-  ![...CONSEQUENCES, 'stopped', 'exited', 'switchover'].includes(kind ?? '')
+/** The server has only turned down what a client asked of it. */
+const isClients = (line: Line, table: CauseTable | undefined): boolean =>
+  isOfClient(line) ||
+  (line.kind === 'routine' && isError(line)) ||
+  table?.past?.clientMistakes?.test(line.message) === true
 
 /** Returns the occurrences of a message during its strongest surge above its earlier rate. */
 function surgeOf(lines: readonly CountedLine[], logStartMs: number): CountedLine[] {
@@ -68,7 +74,12 @@ const lastSeriesOf = (lines: readonly CountedLine[]): CountedLine[] =>
     }),
   )
 
-function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explained: readonly Explained[]): Burst[] {
+function burstsOf(
+  { counted }: FileMember,
+  table: CauseTable | undefined,
+  explained: readonly Explained[],
+  failures: readonly Failure[],
+): Burst[] {
   const startMs = counted[0]?.entry.atMs ?? 0
   const spanMs = (counted.at(-1)?.entry.atMs ?? 0) - startMs
   const total = counted.reduce((sum, { count }) => sum + count, 0)
@@ -81,41 +92,63 @@ function burstsOf({ counted }: FileMember, table: CauseTable | undefined, explai
   const isExplained = (line: Line): boolean =>
     explained.some(
       ({ fromMs, toMs, lateMs }) =>
-        line.atMs >= fromMs && line.atMs <= toMs && !(isFault(line) && (beginnings.get(line.kind) ?? 0) > lateMs),
+        line.atMs >= fromMs && line.atMs <= toMs && !(namesFault(line) && (beginnings.get(line.kind) ?? 0) > lateMs),
     )
   // The request may have been cut off, but the later steps of a shutdown show that it was orderly.
   const shutdowns = phased.filter(({ kind, isDetail, isLast }) => kind === 'stopped' && isDetail && !isLast)
   const isInOrder = (line: PhasedLine): boolean =>
     isOrderly(line) || between(shutdowns, line.atMs, line.atMs + TIMING.slackMs).some(({ atMs }) => !isUndated(atMs))
+  const failureAt = new Map(failures.map((each) => [(each.reason ?? each.line).id, each]))
+  // A member is without quorum for a moment in every start and stop.
+  const hasFailed = (line: PhasedLine): boolean =>
+    failureAt.has(line.id) && !(line.kind === 'quorum-lost' && isInOrder(line))
   const lines = phased
     .map((line, at) => ({ ...line, count: counted[at]?.count ?? 1 }))
-    .filter((line) => line.count > 0 && !isBlank(line) && !isExplained(line))
-    .filter((line) => !line.isUnrelated && (isFault(line) || isEvent(line) || (complains(line) && !isInOrder(line))))
-  return [...Map.groupBy(lines, keyOf).values()].flatMap((all) => {
-    const isGrave = all.some((line) => isFault(line) || (isError(line) && line.kind === null && !isOfClient(line)))
-    const isRemark = all.length < FLOOD_COUNT_MIN && all.every((line) => line.kind === 'routine' && !isError(line))
-    const series = isGrave || (isExcerpt && !isRemark) ? lastSeriesOf(all) : surgeOf(all, startMs)
+    .filter((line) => line.count > 0 && !isBlank(line) && !isExplained(line) && !line.isUnrelated)
+    .filter((line) => namesFault(line) || hasFailed(line) || isEvent(line) || (complains(line) && !isInOrder(line)))
+  const isServersError = (line: Line): boolean => isError(line) && line.kind === null && !isClients(line, table)
+  /** In an excerpt, the errors of clients count only as a flood that keeps them from writing or logging in. */
+  function isRemark(all: readonly CountedLine[]): boolean {
+    const isFlood = all.length >= FLOOD_COUNT_MIN
+    if (all.every((line) => isClients(line, table)))
+      return !isFlood || !all.some((line) => ['write', 'login'].includes(clientErrorOf(line) ?? ''))
+    return !isFlood && all.every(({ kind }) => kind === 'routine')
+  }
+  const byMessage = Map.groupBy(lines, (line) => `${keyOf(line)} ${failureAt.get(line.id)?.parameters.from}`)
+  return [...byMessage.values()].flatMap((all) => {
+    const isGrave = all.some((line) => namesFault(line) || hasFailed(line) || isServersError(line))
+    const series = isGrave || (isExcerpt && !isRemark(all)) ? lastSeriesOf(all) : surgeOf(all, startMs)
     const [first] = series
-    return first ? { fromMs: first.atMs, toMs: series.at(-1)?.atMs ?? first.atMs, lines: [first] } : []
+    if (first === undefined) return []
+    const own = series.flatMap((line) => (hasFailed(line) ? (failureAt.get(line.id) ?? []) : []))
+    const last = phased.filter(({ id }) => id === own[0]?.last?.id)
+    const toMs = Math.max(...[...series.slice(-1), ...last].map(({ atMs }) => atMs))
+    return { fromMs: first.atMs, toMs, lines: [first, ...last], failures: own.slice(0, 1) }
   })
 }
 
-/** Returns the latest ones, and the latest with a known fault. */
+/** Returns the latest ones, and the latest with a known fault or a failure. */
 export function findBursts(
   members: readonly FileMember[],
   table: CauseTable | undefined,
   explained: readonly Explained[],
-) {
+  failures: readonly Failure[],
+): Burst[] {
   const all = members
-    .flatMap((each) => burstsOf(each, table, explained))
+    .flatMap((each) => burstsOf(each, table, explained, failures))
     .sort((one, other) => one.fromMs - other.fromMs)
   const joined: Burst[] = []
   for (const burst of all) {
     const last = joined.at(-1)
-    if (last && burst.fromMs <= (last.lines.at(-1)?.atMs ?? 0) + TIMING.faultMs)
-      joined.splice(-1, 1, { ...last, toMs: Math.max(last.toMs, burst.toMs), lines: [...last.lines, ...burst.lines] })
+    if (last && burst.fromMs <= Math.max(...last.lines.map(({ atMs }) => atMs)) + TIMING.faultMs)
+      joined.splice(-1, 1, {
+        ...last,
+        toMs: Math.max(last.toMs, burst.toMs),
+        lines: [...last.lines, ...burst.lines],
+        failures: [...last.failures, ...burst.failures],
+      })
     else joined.push(burst)
   }
-  const hasFault = ({ lines }: Burst): boolean => lines.some(isFault)
+  const hasFault = (burst: Burst): boolean => burst.failures.length > 0 || burst.lines.some(namesFault)
   return [...new Set([...joined.filter(hasFault).slice(-BURSTS_MAX), ...joined.slice(-BURSTS_MAX)])]
 }

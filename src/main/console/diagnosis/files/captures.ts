@@ -2,6 +2,7 @@
 import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { speaksOfFailure } from '#core/evidence'
 import { causeByKind } from '#core/observe/causes'
+import type { Engine } from '../../engines'
 import { TIMING, type Capture, type CapturedMember } from '../causes/capture'
 import { addEntries, keyOf } from '../causes/excerpt'
 import { between } from '../causes/finding'
@@ -9,7 +10,7 @@ import { isOwn, type Line } from '../causes/lines'
 import { isStartupAdvice } from '../causes/links'
 import type { PhasedLine } from '../causes/phases'
 import { witnessesOf, type PastEvidence } from '../past/evidence'
-import type { FileMember, LogFiles } from '.'
+import type { FileMember } from '.'
 import type { Burst } from './bursts'
 
 /** No alert narrows down what a fault may have led to, so these stand for every symptom of a running member. */
@@ -36,7 +37,7 @@ function endsStart({ id, severity, phase, pid, atMs }: PhasedLine, lines: readon
   return start?.kind === 'starting' && start.pid === pid && !later.some(isOwn)
 }
 
-export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidence, { engine }: LogFiles): Capture {
+export function captureOfBurst({ fromMs, toMs, lines }: Burst, past: PastEvidence, engine: Engine): Capture {
   const members = witnessesOf(past).map(({ table, entries, ...witness }) => {
     const own = lines.filter(({ nodeId }) => nodeId === witness.nodeId)
     const downAtMs = own.find(

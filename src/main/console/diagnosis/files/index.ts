@@ -1,5 +1,6 @@
 /** Turns the digests of log files into members with entries, as if their hosts had been read. */
 import type { LogFilesReport, LogFilesRequest } from '#contract/log-files'
+import type { LogTimeline } from '#contract/log-timeline'
 import { isUndated } from '#contract/logs'
 import { bySurface, fail, ok, oneLine, t, truncate, type Result } from '#core/base'
 import { speaksOfFailure } from '#core/evidence'
@@ -26,7 +27,7 @@ export interface LogFiles {
   readonly sets: readonly (readonly FileMember[])[]
   /** The logs of other engines, such as a manager's store. They are on the clock of the first set. */
   readonly neighbours: readonly { readonly engine: Engine; readonly members: readonly FileMember[] }[]
-  readonly about: Omit<LogFilesReport, 'incidents' | 'unexplainedStarts'>
+  readonly about: Omit<LogFilesReport, 'incidents' | 'unexplainedStarts' | keyof LogTimeline>
 }
 
 const NAME_CHARACTERS_MAX = 64

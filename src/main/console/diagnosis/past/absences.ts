@@ -46,7 +46,7 @@ export interface Absence {
 const isAmong = (kinds: readonly string[], { kind, isDetail }: Line): boolean => !isDetail && kinds.includes(kind ?? '')
 
 /** The kernel also logs other victims, and some engines log `exited` when they only drop a peer. */
-const isEnding = (line: Line): boolean =>
+export const isEnding = (line: Line): boolean =>
   isAmong(ENDINGS, line) && line.program !== 'kernel' && !(line.kind === 'exited' && isOwn(line))
 
 /** A fatal error between an end and the next successful start counts, whether or not a pattern knows it. */
@@ -54,7 +54,7 @@ const failsStart = (line: PhasedLine): boolean =>
   isAmong([...START_FAILURES, ...FATAL_FAULTS], line) ||
   (line.phase === 'down' && line.severity === 'fatal' && line.kind === null && !line.isClientText)
 
-const isClean = ({ kind, message, fields }: Line): boolean =>
+export const isClean = ({ kind, message, fields }: Line): boolean =>
   kind === 'exited'
     ? fields['exitCode'] === '0' || /successfully|Succeeded|status=0\//.test(message)
     : kind === 'stopped' || kind === 'deleted'

@@ -7,7 +7,6 @@ export default {
     detect: 'Detect the engine',
     zone: 'Time zone to assume if the logs omit it',
     reading: 'Reading the logs',
-    none: 'The logs show no failover, crash or surge of errors',
     readAs: 'Read as {engine} logs',
     lines: 'Lines: {count}',
     drop: 'Drop the members’ log files here',

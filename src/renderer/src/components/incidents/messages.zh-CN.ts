@@ -10,7 +10,6 @@ export default {
     detect: '自动识别引擎',
     zone: '未注明时区的日志行所用的时区',
     reading: '正在读取日志',
-    none: '日志中没有故障转移、崩溃或错误激增',
     readAs: '按 {engine} 读取',
     lines: '行数：{count}',
     drop: '把各成员的日志文件拖放到这里',

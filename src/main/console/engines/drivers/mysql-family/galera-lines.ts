@@ -23,7 +23,8 @@ const EVENTS: readonly EventRule[] = [
   ['transfer-failed', /(Receiving|async) (?<method>IST) (sender )?failed/],
   ['transfer-sending', /async (?<method>IST) sender starting to serve/],
   ['transfer-sending', /Streaming the backup to joiner/],
-  ['transfer-receiving', /(Receiving|Proceeding with) (?<method>[IS]ST)(: \d|\.|$| subsystem)/],
+  ['transfer-receiving', /Receiving (?<method>IST): \d/],
+  ['transfer-receiving', /Proceeding with (?<method>SST)/],
   ['transfer-received', /(?<method>IST) received/],
 ]
 

@@ -15,6 +15,8 @@ export const PAST: PastLines = {
     'majority',
   ],
   hasPrimary: true,
+  clientMistakes:
+    /^(Access denied for user|Aborted connection \d|Got an error reading communication|IP address \S+ could not)/,
   events: [
     ...GALERA_EVENTS,
     ['replication-stopped', /^(Slave|Replica) (I\/O|SQL) thread (exiting|killed|stopped)/],

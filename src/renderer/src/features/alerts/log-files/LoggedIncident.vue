@@ -20,6 +20,7 @@ const fields = computed(() =>
     ({ id }) => id !== 'to-repair',
   ),
 )
+const step = computed(() => incident.value.judgement.nextStep)
 const saved = computed(() => ({
   evidence: props.found.evidence ?? null,
   failure: null,
@@ -32,28 +33,44 @@ const saved = computed(() => ({
 <template>
   <Panel :heading="title(incident)" :note="isUndated(incident.sinceMs) ? '' : dated(incident.sinceMs)">
     <dl>
-      <template v-for="{ id, label, value, detail, tone } of fields" :key="id">
+      <div v-for="{ id, label, value, detail, tone } of fields" :key="id">
         <dt class="faint">{{ phrase(label) }}</dt>
         <dd :data-field="id">
-          <b :class="{ 'q-lost': tone === 'critical' }">{{ phrase(value) }}</b> <small v-if="detail">{{
-            phrase(detail)
-          }}</small>
+          <b :class="{ 'q-lost': tone === 'critical' }">{{ phrase(value) }}</b>
+          <small v-if="detail" class="q-muted">{{ phrase(detail) }}</small>
         </dd>
-      </template>
-      <template v-if="incident.judgement.nextStep">
+      </div>
+      <div v-if="step" class="step">
         <dt class="faint">{{ t('incidents.advice') }}</dt>
-        <dd>{{ formatMessage(incident.judgement.nextStep.sentence) }}</dd>
-      </template>
+        <dd>
+          {{ formatMessage(step.sentence) }}
+          <small v-if="step.detail" class="q-muted">{{ formatMessage(step.detail) }}</small>
+        </dd>
+      </div>
     </dl>
-    <IncidentCause :incident="{ ...incident, what: [] }" :saved="saved" />
+    <details class="q-fold">
+      <summary>{{ t('logTimeline.evidence') }}</summary>
+      <IncidentCause :incident="{ ...incident, what: [] }" :saved="saved" />
+    </details>
   </Panel>
 </template>
 
 <style scoped>
 dl {
-  display: grid;
-  grid-template-columns: max-content minmax(0, 1fr);
-  gap: var(--space-1) var(--space-4);
-  margin-bottom: var(--space-3);
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2) var(--space-5);
+  margin-bottom: var(--space-2);
+}
+dl > div {
+  max-width: 360px;
+  overflow-wrap: anywhere;
+}
+dl > .step {
+  flex: 1 1 320px;
+  max-width: none;
+}
+small {
+  display: block;
 }
 </style>

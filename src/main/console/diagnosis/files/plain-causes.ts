@@ -1,0 +1,60 @@
+/** The causes that a line of a file proves by itself, where no symptom ties it to an incident. Pure. */
+import { rootCauseOf, type CauseLink, type Diagnosis } from '#contract/diagnosis'
+import { causeByKind } from '#core/observe/causes'
+import { TIMING } from '../causes/capture'
+import { between, byTime, kindOf, type Finding } from '../causes/finding'
+import { sentenceOf } from '../causes/sentence'
+import type { Witness } from '../past/evidence'
+import { namesFault } from '../past/runs'
+import { findingOf } from '../past/timeline'
+import type { Burst } from './bursts'
+
+/** A manager gives up on its store after its retries, which take at most this long by default. */
+const STORE_RETRY_MS = 30_000
+
+export const linkOf = (finding: Finding): CauseLink => ({
+  kind: kindOf(finding),
+  isCause: true,
+  atMs: Math.round(finding.atMs),
+  clusterId: finding.member.clusterId,
+  nodeIds: [finding.member.nodeId],
+  sentence: sentenceOf(finding, [finding.member]),
+  lineIds: finding.lines.map(({ id }) => id),
+})
+
+/** Puts the findings at the start of the chain. */
+export function ledBy(findings: readonly Finding[], diagnosis: Diagnosis): Diagnosis {
+  const links = findings.map(linkOf)
+  const isRepeated = ({ kind, nodeIds }: CauseLink): boolean =>
+    links.some((link) => link.kind === kind && nodeIds.every((id) => link.nodeIds.includes(id)))
+  return { ...diagnosis, chain: [...links, ...diagnosis.chain.filter((each) => !isRepeated(each))] }
+}
+
+/** Returns the first fault of a burst, unless its diagnosis already says more than how a process ended. */
+export function faultOfBurst({ lines }: Burst, diagnosis: Diagnosis, members: readonly Witness[]): Finding[] {
+  const root = rootCauseOf(diagnosis)
+  const isEnding = (kind: string | null): boolean => causeByKind(kind ?? '')?.ending === 'plain'
+  if (root && !isEnding(root.kind)) return []
+  const faults = lines.filter(namesFault)
+  const line =
+    faults.find(({ kind, atMs }) => !isEnding(kind) && atMs <= (root?.atMs ?? Infinity)) ??
+    (root ? undefined : (faults[0] ?? lines.find(({ kind }) => kind === 'no-candidate')))
+  const member = members.find(({ nodeId }) => nodeId === line?.nodeId)
+  const finding = line && member && findingOf(line, member)
+  return finding ? [finding] : []
+}
+
+/** Returns what ailed the store when its manager lost it: its first fault, and its loss of quorum. */
+export function faultsOfStore(diagnosis: Diagnosis, members: readonly Witness[]): Finding[] {
+  const root = rootCauseOf(diagnosis)
+  if (root?.kind !== 'store-lost') return []
+  const findings = members
+    .flatMap((member) =>
+      between(member.lines, root.atMs - STORE_RETRY_MS, root.atMs + TIMING.togetherMs)
+        .filter((line) => namesFault(line) || line.kind === 'quorum-lost')
+        .flatMap((line) => findingOf(line, member) ?? []),
+    )
+    .sort(byTime)
+  const isQuorum = ({ key }: Finding): boolean => key === 'quorum-lost'
+  return [findings.find((each) => !isQuorum(each)), findings.find(isQuorum)].filter((each) => each !== undefined)
+}
