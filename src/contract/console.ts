@@ -26,6 +26,7 @@ import { logFilesContract } from './log-files'
 import { logsContract } from './logs'
 import { maintenanceContract } from './maintenance'
 import { metricsContract } from './metrics'
+import { memberFactsContract } from './member-facts'
 import { operationSettingsContract } from './operation-settings'
 import { operationsContract } from './operations'
 import { consistencyTestContract } from './consistency-test'
@@ -86,6 +87,7 @@ export const consoleContract = {
   ...doctorContract,
   ...tuningContract,
   ...operationSettingsContract,
+  ...memberFactsContract,
   ...accessContract,
   ...auditContract,
   ...configContract,

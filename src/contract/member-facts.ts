@@ -1,6 +1,10 @@
 /** A member's directories, files, programs and commands, each with its source. Everything that uses one asks here. Pure. */
+import * as v from 'valibot'
+import type { Translations } from '#core/base'
 import type { NodeObservation } from '#core/observation'
-import { dataDirectoryOf, type Service } from './operation-settings'
+import { call } from './define'
+import { clusterId } from './fields'
+import { dataDirectoryOf, type Service, type ServiceField } from './operation-settings'
 
 /**
  * In the order of their precedence.
@@ -37,6 +41,25 @@ export interface FactEvidence {
   readonly configured?: string | null | undefined
 }
 
+export interface MemberFactsReport {
+  readonly nodeId: string
+  /** Null without host access. */
+  readonly facts: MemberFacts | null
+  /** The settings that would have no effect on this member. */
+  readonly inapplicable: readonly ServiceField[]
+  /** Saved or declared settings that have no effect. */
+  readonly unused: readonly UnusedField[]
+}
+
+export interface UnusedField {
+  readonly field: ServiceField
+  readonly reason: Translations
+}
+
+export const memberFactsContract = {
+  'operations.facts': call<readonly MemberFactsReport[]>('read')(v.object({ clusterId }), []),
+} as const
+
 const withoutEndSlash = (path: string): string => path.replace(/(?<=.)\/+$/, '')
 
 function claims(...all: readonly (readonly [FactSource, string | null | undefined])[]): Claim[] {
@@ -68,7 +91,8 @@ export function memberFacts(service: Service, { report, syntax = {}, configured 
     ),
     configFile: claims(
       ['user', service.configFile],
-      ['server', reported?.configFile],
+      // A container's entrypoint may write that file anew at each start.
+      ['server', daemon === undefined ? reported?.configFile : undefined],
       [launcher, syntax.configFile?.exec(launch)?.[1]],
     ),
     logFiles: claims(

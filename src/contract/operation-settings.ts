@@ -91,6 +91,7 @@ export type Service = v.InferOutput<typeof serviceSchema> & {
   /** Only in the snapshot of a plan, and in the member's place. */
   readonly reported?: ReportedFiles
 }
+export type ServiceField = keyof typeof serviceSchema.entries
 export type ControlledService = Service & { readonly stop: string; readonly start: string }
 
 export const dataDirectoryOf = ({ pgdata, dataDir }: Service): string | undefined => pgdata ?? dataDir
@@ -119,7 +120,7 @@ export const serviceFlag = (field: string): string =>
 
 /** Returns the flags of `quorate cluster service`, each with its value. */
 export const serviceArguments = (service: Service): string[][] =>
-  (Object.keys(serviceSchema.entries) as (keyof typeof serviceSchema.entries)[]).flatMap((field) =>
+  (Object.keys(serviceSchema.entries) as ServiceField[]).flatMap((field) =>
     [service[field] ?? []].flat().map((value) => [serviceFlag(field), value]),
   )
 

@@ -16,12 +16,14 @@ import {
   type OperationSettings,
   type Service,
 } from '#contract/operation-settings'
+import type { MemberFactsReport } from '#contract/member-facts'
 import { commandLine } from '#contract/receivers'
 import { fail, filterByName, ok, type Result, THIS_MACHINE } from '#core/base'
 import { engineOf } from '#console/engines'
 import { verbatim } from '../terminal/screen'
 import { clusterOutcome } from './attached-clusters'
 import type { Context } from './context'
+import { factLines, factsJson } from './member-facts'
 import { defineCommand } from './define-command'
 import { detectServices, type DetectFlags } from './detect-services'
 import type { Intent } from './open-console'
@@ -167,7 +169,7 @@ async function runOperator(context: Context<OperatorFlags>, environment: NodeJS.
 }
 
 /** Undefined: the commands stay as they are. Null: they are removed. */
-function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
+function parseService(flags: ServiceFlags): Result<Partial<Service> | null | undefined> {
   const given = Object.entries({ ...flags, logFiles: flags.logFile, sshConfig: sshOptions(flags).sshConfig })
   const fields = Object.fromEntries(given.filter(([key, value]) => key in serviceSchema.entries && value !== undefined))
   const keys = Object.keys(fields)
@@ -187,18 +189,22 @@ function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
       `--${flags.stop === undefined ? 'stop' : 'start'} is missing.`,
       'Specify --stop and --start together.',
     )
-  const parsed = v.safeParse(serviceSchema, fields)
+  const parsed = v.safeParse(
+    v.object({ ...serviceSchema.entries, host: v.exactOptional(serviceSchema.entries.host) }),
+    fields,
+  )
   if (parsed.success) return ok(parsed.output)
   const [{ path: keyPath, type, message }] = parsed.issues
   const flag = serviceFlag(String(keyPath?.[0].key))
-  return type === 'regex'
-    ? fail('usage', `${flag} is invalid.`, message)
-    : fail(
-        'usage',
-        `${flag} is missing, empty or too long.`,
-        `Specify at least --host (${THIS_MACHINE} for this machine), or use --detect.`,
-      )
+  return type === 'regex' ? fail('usage', `${flag} is invalid.`, message) : lacking(flag)
 }
+
+const lacking = (flag: string) =>
+  fail(
+    'usage',
+    `${flag} is missing, empty or too long.`,
+    `Specify at least --host (${THIS_MACHINE} for this machine), or use --detect.`,
+  )
 
 /** On the same host, what is not given stays. New commands replace the settings that they run with. */
 function merged(before: Service | undefined, given: Service): Service {
@@ -219,13 +225,22 @@ function findMember(members: readonly Member[], text: string, cluster: ClusterIn
   return another === undefined ? ok(found) : fail('usage', `Several members are called ${text}.`, hint)
 }
 
-function servicesOutcome(cluster: ClusterInfo, members: readonly Member[], { services }: OperationSettings): Outcome {
+function servicesOutcome(
+  cluster: ClusterInfo,
+  members: readonly Member[],
+  { services }: OperationSettings,
+  reports: readonly MemberFactsReport[] = [],
+): Outcome {
+  const reportOf = (id: string) => reports.find(({ nodeId }) => nodeId === id)
   const lines = members.map(({ id, name }) => {
     const service = services[id]
-    return `${name}: ${service ? verbatim(commandLine(serviceArguments(service).flat())) : 'no host commands'}`
+    const saved = service ? verbatim(commandLine(serviceArguments(service).flat())) : 'no host commands'
+    return [`${name}: ${saved}`, ...factLines(reportOf(id))].join('\n')
   })
   return clusterOutcome(lines.join('\n'), cluster, {
-    services: members.flatMap(({ id, name }) => (services[id] ? [{ member: { id, name }, ...services[id] }] : [])),
+    services: members.flatMap(({ id, name }) =>
+      services[id] ? [{ member: { id, name }, ...services[id], ...factsJson(reportOf(id)) }] : [],
+    ),
   })
 }
 
@@ -263,15 +278,21 @@ async function runService(
   const { expected } = view.moment
   const former = Object.keys(before.services).filter((id) => !expected.some((each) => each.id === id))
   const members = [...expected, ...former.map((id) => ({ id, name: id, endpoint: 'no longer a member' }))]
-  if (memberName === undefined)
-    return flags.detect ? detectServices(context, cluster, undefined, flags) : servicesOutcome(cluster, members, before)
+  const show = async (some: readonly Member[]): Promise<Outcome> => {
+    // An earlier release does not have this call.
+    const reports = await context.attempt('operations.facts', { clusterId })
+    return servicesOutcome(cluster, some, before, reports.ok ? reports.value : [])
+  }
+  if (memberName === undefined) return flags.detect ? detectServices(context, cluster, undefined, flags) : show(members)
   const member = must(findMember(members, memberName, cluster))
   if (flags.detect) return detectServices(context, cluster, member.id, flags)
-  if (parsed === undefined) return servicesOutcome(cluster, [member], before)
-  const service = parsed && (await withSshConfig(context, clusterId, merged(before.services[member.id], parsed)))
+  if (parsed === undefined) return show([member])
+  const own = before.services[member.id]
+  const given = parsed && { ...parsed, host: parsed.host ?? own?.host ?? must<string>(lacking('--host')) }
+  const service = given && (await withSshConfig(context, clusterId, merged(own, given)))
   const saved = await context.call('operations.setService', { clusterId, nodeId: member.id, service })
   const outcome = servicesOutcome(cluster, [member], saved)
-  if (!service) return outcome
+  if (!service || own?.daemon !== undefined) return outcome
   // A server reaches the host with its own SSH set-up, which this machine cannot test.
   const warning = isRemote() ? {} : await connectionWarning(service, flags)
   const isHostAlone = Object.keys(service).every((key) => key === 'host' || key === 'sshConfig')

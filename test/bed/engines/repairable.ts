@@ -7,7 +7,7 @@ import { galera, mariadb, mysql, mysqlGroup } from './mysql'
 import { redis, sentinel } from './sentinel'
 
 const BIN = '/run/bin'
-const MY_CNF = { configFile: `${DATA}/my.cnf` }
+const MY_CNF = { configFile: `${DATA}/my.cnf`, binDir: BIN }
 const REDIS_FILES = { configFile: `${DATA}/redis-server.conf`, dataDir: DATA }
 const MYSQL_PROGRAMS = [
   `${programsOf('mysql-server')}/mysqld`,
@@ -21,7 +21,7 @@ const withFiles = (
   flags: readonly string[] = [],
 ): Engine => ({
   ...engine,
-  serviceOptions: { ...files, binDir: BIN, logFiles: [`/run/services/${engine.service}.log`] },
+  serviceOptions: { ...files, logFiles: [`/run/services/${engine.service}.log`] },
   async start(db, settings) {
     for (const host of db.hosts)
       await host.run([`mkdir -p ${BIN}`, ...programs.map((each) => `ln -s ${each} ${BIN}`)].join('\n'))
@@ -39,5 +39,5 @@ export const REPAIRABLE = {
   mysqlGroup: withFiles(mysqlGroup, MY_CNF, MYSQL_PROGRAMS),
   redis: withFiles(redis, REDIS_FILES),
   sentinel: withFiles(sentinel, REDIS_FILES),
-  etcd: withFiles(etcd, { dataDir: `${DATA}/etcd` }, ['$(command -v etcd)'], [`--data-dir=${DATA}/etcd`]),
+  etcd: withFiles(etcd, { dataDir: `${DATA}/etcd`, binDir: BIN }, ['$(command -v etcd)'], [`--data-dir=${DATA}/etcd`]),
 }

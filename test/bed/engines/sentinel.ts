@@ -1,9 +1,11 @@
 /** Redis with two replicas, without and with Sentinel. */
+import { connect } from 'node:tls'
 import { Redis } from 'ioredis'
 import { sentinelSettings, serveRedis, type RedisProgram } from '../../recipes/redis'
 import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
 import { redisInstalled } from '../../integration/engines/support/redis-servers'
 import { chosenPrograms } from '../../integration/engines/support/versions'
+import { localhostCertificate } from '../../integration/support/certificate'
 import type { Database } from '../database'
 import { BULK, MEMBERS, PASSWORD, type Engine } from '../engine'
 import { DATA } from '../host'
@@ -17,13 +19,11 @@ const usersOf = (monitor: RegExp, operator: string): string[] =>
 
 const serverFile = (): string[] => ['appendonly yes', ...usersOf(/^ACL .*\+psubscribe/, SERVER_OPERATOR)]
 
+const monitoring = (primary: string): string[] =>
+  sentinelSettings({ primary: `${primary} ${PORT}`, password: PASSWORD, downAfterMs: 5_000, failoverTimeoutMs: 10_000 })
+
 const sentinelFile = (primary: string): string[] => [
-  ...sentinelSettings({
-    primary: `${primary} ${PORT}`,
-    password: PASSWORD,
-    downAfterMs: 5_000,
-    failoverTimeoutMs: 10_000,
-  }),
+  ...monitoring(primary),
   ...usersOf(/^ACL .*\+sentinel\|/, SENTINEL_OPERATOR),
 ]
 
@@ -103,4 +103,53 @@ export const sentinel: Engine = {
     db.inSession(member, { port: SENTINEL_PORT, from, as: 'app' }, async (query) =>
       db.bed.nameOf((await query('sentinel get-master-addr-by-name shop')).replace('\n', ':')),
     ),
+}
+
+export const UNKIND_REDIS = {
+  administrator: 'keeper',
+  certificate: `${DATA}/tls.crt`,
+  log: `${DATA}/spool/cache/events.out`,
+}
+/** It may manage users and save them, but read no key and no setting. */
+const ADMINISTRATOR = `user ${UNKIND_REDIS.administrator} on >${PASSWORD} +acl +info +ping`
+
+const onlyTls = (port: number): string[] => [
+  'port 0',
+  `tls-port ${port}`,
+  `tls-cert-file ${UNKIND_REDIS.certificate}`,
+  `tls-ca-cert-file ${UNKIND_REDIS.certificate}`,
+  `tls-key-file ${DATA}/tls.key`,
+  'tls-auth-clients no',
+  'tls-replication yes',
+]
+
+/** Only TLS, with a certificate for the name localhost. It has no login of Quorate, and logs to an unusual place. */
+export function unkindSentinel(): Engine {
+  const { cert, key } = localhostCertificate()
+  return {
+    ...sentinel,
+    users: {},
+    address: (db) => `rediss://${db.endpoints(SENTINEL_PORT)}`,
+    logIn: (socket, as) =>
+      redis.logIn(
+        connect({ socket, ca: cert, servername: 'localhost' }).on('error', () => undefined),
+        as,
+      ),
+    async start(db) {
+      const primary = db.bed.host('n1').address
+      db.bed.host('console').write(UNKIND_REDIS.certificate, cert)
+      for (const host of db.hosts) {
+        host.write(UNKIND_REDIS.certificate, cert)
+        host.write('tls.key', key)
+        await host.run(`mkdir -p "$(dirname ${UNKIND_REDIS.log})"`)
+        const own = [`logfile ${UNKIND_REDIS.log}`, 'appendonly yes', `${ADMINISTRATOR} +config|rewrite`]
+        const role = host.name === 'n1' ? '' : `replicaof ${primary} ${PORT}`
+        await serve(db, host.name, 'redis-server', [...onlyTls(PORT), ...own, role])
+        await db.until(host.name, 'info replication', /role:master|master_link_status:up/)
+      }
+      const shared = [...onlyTls(SENTINEL_PORT), ...monitoring(primary), `${ADMINISTRATOR} +sentinel`]
+      for (const member of MEMBERS) await serve(db, member, 'redis-sentinel', shared)
+      for (const member of MEMBERS) await db.until(member, 'info sentinel', /slaves=2,sentinels=3/, SENTINEL_PORT)
+    },
+  }
 }

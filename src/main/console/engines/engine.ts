@@ -9,7 +9,7 @@ import type { TimeoutGuidance } from '#contract/tuning'
 import type { Text } from '#core/base'
 import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
 import type { Logins } from '../operations/ports'
-import type { RepairHook } from '../operations/repair/hook'
+import type { Locator, RepairHook } from '../operations/repair/hook'
 import type { FactSources } from '../hosts/reported-files'
 import type { LaunchReader } from '../operations/deployment'
 import type { FilesReader, RestartHook, StartReader, StartReading } from '../operations/restart/hook'
@@ -302,6 +302,8 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   readonly readLaunch?: LaunchReader
   readonly facts?: FactSources<Control>
   readonly repairHook?: RepairHook<Control>
+  /** For engines with a rejoin, so that the checklist can tell beforehand whether it would be refused. */
+  locate?(this: void, ...args: Parameters<Locator<Control>>): ReturnType<Locator<Control>>
   /** What must hold, beyond what polls show, before the host of these members goes into maintenance. */
   maintenanceConditions?(cluster: ClusterSnapshot, memberIds: readonly string[]): readonly Condition<Control>[]
 }

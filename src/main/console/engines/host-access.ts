@@ -172,7 +172,9 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
             return read.ok ? read.value.output : ''
           }
           const whole = await withStoppedServer(run, examined.value, engines.engineOf(clusterId)?.defaultPort ?? 0)
-          return { nodeId, ...(await propose(hosts.members, service, whole, hosts.reported.of(clusterId, nodeId))) }
+          const { runsPrograms } = await operations.settings.circumstancesOf(clusterId, nodeId)
+          const known = { reported: hosts.reported.of(clusterId, nodeId), runsPrograms }
+          return { nodeId, ...(await propose(hosts.members, service, whole, known)) }
         })
       }
       const proposals = await Promise.all(wanted.map(detect))

@@ -316,6 +316,10 @@ export class EnginesModule implements Module {
       const engine = this.engineOf(clusterId)
       return engine?.isManager ? { name: engine.name, failsOver: true, source: 'detected' } : null
     })
+    operations.hooks.runsPrograms.register(
+      async (clusterId) =>
+        (await this.engineOf(clusterId)?.loadOperations?.())?.OPERATIONS.facts?.syntax?.binDir !== undefined,
+    )
     operations.hooks.declaredManager.register(declaredManager)
     operations.hooks.members.register((clusterId) => this.engines.attached(clusterId)?.observed.expected ?? [])
     registerWithGate(this.#modules, this.dependencies)

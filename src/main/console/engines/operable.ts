@@ -23,7 +23,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
   const operations = (await engine.loadOperations?.())?.OPERATIONS
   const own = operations?.verbs ?? []
   const find = (verbId: string) => own.find(({ id }) => id === verbId)
-  const { restartHook, repairHook, readStart, readFiles, readLaunch } = operations ?? {}
+  const { restartHook, repairHook, readStart, readFiles, readLaunch, locate, facts } = operations ?? {}
   const start = startVerb(restartHook, repairHook)
   const shared = [
     withStartChecks(restartVerb(find('switchover'), restartHook), repairHook),
@@ -42,6 +42,8 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     ...(readFiles && { readFiles }),
     ...(readLaunch && { readLaunch }),
     ...(repairHook && { repairHook }),
+    ...(locate && { locate }),
+    ...(facts?.syntax && { syntax: facts.syntax }),
     verbs: () =>
       Promise.resolve(
         (operations?.adaptVerbs?.(verbs, current().record.membership.members) ?? verbs).map(refusedIfUntested),

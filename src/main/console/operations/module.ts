@@ -1,5 +1,7 @@
 /** Plans and runs changes to clusters. */
+import type { memberFactsContract } from '#contract/member-facts'
 import type { LocalizedMessage } from '#core/observe'
+import type { Handlers } from '#wire/handlers'
 import type { AccessModule } from '../access/module'
 import { tokenResource } from '../access/tokens/resource'
 import type { ClustersModule } from '../clusters/module'
@@ -11,9 +13,11 @@ import { runInBackground } from '../platform/background'
 import { createHook } from '../platform/hook'
 import type { PlatformModule } from '../platform/module'
 import { Approvals, approvalsSchema, Operations, type Participant } from '.'
+import { reportFacts } from './facts-report'
 import { createFleetHooks, openFleet } from './gate/handlers'
 import { PlannedStops, plannedStopsSchema } from './planned-stops'
 import type { OperationsPorts } from './ports'
+import { rehearseRepairs, type Rehearsal } from './repair/rehearse'
 import {
   detectedManagersSchema,
   operationSettingsCollection,
@@ -35,6 +39,7 @@ export class OperationsModule implements Module {
     declaredManager: createHook<OperationSettingsPorts['declaredManager']>(),
     ownManager: createHook<Required<OperationSettingsPorts>['ownManager']>(),
     impliedServices: createHook<Required<OperationSettingsPorts>['impliedServices']>(),
+    runsPrograms: createHook<Required<OperationSettingsPorts>['runsPrograms']>(),
     members: createHook<OperationSettingsPorts['members']>(),
     cluster: createHook<OperationsPorts['cluster']>(),
   }
@@ -46,6 +51,7 @@ export class OperationsModule implements Module {
   readonly operations: Operations
   readonly plannedStops: PlannedStops
   readonly #modules: Needs
+  readonly #ports: OperationsPorts
 
   constructor(modules: Needs) {
     const { options, document, ha } = modules.platform
@@ -61,6 +67,8 @@ export class OperationsModule implements Module {
       cluster: registry.get,
       members: this.hooks.members,
       impliedServices: this.hooks.impliedServices,
+      runsPrograms: this.hooks.runsPrograms,
+      onRemoved: (clusterId, nodeId) => modules.hosts.reported.forget(clusterId, nodeId),
       placeAt: (service) => modules.hosts.members.placeAt(service),
     })
     modules.platform.resources.of(operationSettingsCollection).watch(() => placements.refresh())
@@ -71,6 +79,7 @@ export class OperationsModule implements Module {
       hasRun: (planId) => this.operations.runOf(planId) !== null,
     })
     modules.platform.resources.of(tokenResource).watch(() => this.approvals.notify())
+    this.#ports = this.#openPorts()
     this.operations = this.#openOperations()
     this.plannedStops = new PlannedStops(ha.openList('planned-stops', plannedStopsSchema), (clusterId, memberId) =>
       live.view(clusterId).moment.observations.find(({ nodeId }) => nodeId === memberId),
@@ -81,7 +90,11 @@ export class OperationsModule implements Module {
 
   handlers() {
     const { registry, live, placements, polled } = this.#modules.clusters
+    const facts: Handlers<typeof memberFactsContract> = {
+      'operations.facts': ({ clusterId }) => reportFacts(this.#ports, this.settings, clusterId),
+    }
     return {
+      ...facts,
       ...this.settings.handlers,
       ...this.approvals.handlers,
       ...this.operations.handlers,
@@ -94,6 +107,14 @@ export class OperationsModule implements Module {
         formatInEnglish: this.#modules.formatInEnglish,
       }),
     }
+  }
+
+  rehearseRepairs(clusterId: string): Promise<Rehearsal> {
+    const { members, processes } = this.#modules.hosts
+    return rehearseRepairs(this.#ports, clusterId, {
+      reach: (service) => members.read(service, ':'),
+      inTurn: (host, work) => processes.inTurn(host, work),
+    })
   }
 
   resume(): void {
@@ -117,12 +138,12 @@ export class OperationsModule implements Module {
     return this.operations.close()
   }
 
-  #openOperations(): Operations {
-    const { platform, clusters, access } = this.#modules
-    const { options, directory, ha, notices } = platform
-    const operations: Operations = new Operations({
+  #openPorts(): OperationsPorts {
+    const { platform, hosts, access } = this.#modules
+    const { options, directory, ha } = platform
+    return {
       ...options,
-      nowMs: platform.clock.expiry(() => operations.deadlines()),
+      nowMs: platform.clock.expiry(() => this.operations.deadlines()),
       directory: directory.isReadOnly ? null : directory.file('operations'),
       ha,
       fleet: openFleet(this.#modules, this.fleetHooks),
@@ -131,13 +152,19 @@ export class OperationsModule implements Module {
       settings: (clusterId) => this.settings.settings(clusterId),
       logins: (clusterId) => this.settings.logins(clusterId),
       shell: (...args) => this.settings.shell(...args),
-      definitionOf: (service) => this.#modules.hosts.members.placeAt(service).definition(),
+      reportedOf: (clusterId, memberId) => hosts.reported.of(clusterId, memberId),
+      definitionOf: (service) => hosts.members.placeAt(service).definition(),
       participants: () => this.participants,
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: access.audit.record,
-    })
+    }
+  }
+
+  #openOperations(): Operations {
+    const { platform, clusters } = this.#modules
+    const operations = new Operations(this.#ports)
     clusters.hooks.latestRun.register((clusterId) => operations.latestRun(clusterId))
-    operations.subscribe((run) => notices.withdraw(`interrupted-${run.plan.id}`))
+    operations.subscribe((run) => platform.notices.withdraw(`interrupted-${run.plan.id}`))
     return operations
   }
 

@@ -3,7 +3,8 @@ import type { AuditRecord } from '#contract/audit'
 import type { ClusterInfo, ClusterView } from '#contract/clusters'
 import type { Login } from '#contract/engines'
 import type { HaRole, HaStatus } from '#contract/ha'
-import type { OperationSettings, Service } from '#contract/operation-settings'
+import type { CommandSyntax } from '#contract/member-facts'
+import type { OperationSettings, ReportedFiles, Service } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, Plan } from '#contract/plans'
 import type { Log } from '#contract/ports'
@@ -13,7 +14,7 @@ import type { CommandTracker } from './command-tracker'
 import type { LaunchReader } from './deployment'
 import type { Fleet } from './gate/fleet'
 import type { Participant } from './participants'
-import type { RepairHook } from './repair/hook'
+import type { Locator, RepairHook } from './repair/hook'
 import type { FilesReader, RestartHook, StartReader, StartReading } from './restart/hook'
 import type { SettingsReader } from './result/settings'
 import type { ClusterSnapshot, Condition, ShellResult, Verb } from './verb'
@@ -39,6 +40,8 @@ export interface OperableCluster {
   readFiles?(this: void, ...args: Parameters<FilesReader<unknown>>): ReturnType<FilesReader<unknown>>
   readonly readLaunch?: LaunchReader
   readonly repairHook?: RepairHook<unknown>
+  locate?(this: void, ...args: Parameters<Locator<unknown>>): ReturnType<Locator<unknown>>
+  readonly syntax?: CommandSyntax
   /** Omitted if the driver reads no settings. */
   readonly settings?: SettingsReader
   verbs(): Promise<readonly Verb<unknown>[]>
@@ -107,6 +110,7 @@ export interface OperationsPorts {
     signal: AbortSignal,
     prelude?: () => Promise<string>,
   ) => Promise<ShellResult>
+  readonly reportedOf?: (clusterId: string, memberId: string) => ReportedFiles | undefined
   readonly definitionOf?: (service: Service) => ReturnType<Place['definition']>
   /** Returns null if the plan is approved. Otherwise requests its approval. */
   readonly requireApproval: (plan: Plan) => Refusal | null

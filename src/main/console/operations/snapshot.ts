@@ -1,13 +1,30 @@
 /** Takes the snapshot of a cluster from which plans are derived, and in which the gate judges. */
-import { controlledServices } from '#contract/operation-settings'
+import { controlledServices, readableServices } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import { asTranslations, textOf } from '#core/base'
 import { withFewerGroups } from '../clusters/leadership/stored'
 import type { OperableCluster, OperationsPorts } from './ports'
 import type { ClusterSnapshot } from './verb'
 
+type Services = ClusterSnapshot['services']
+
 /** A snapshot is stored with its plan, and a member may report thousands. */
 const LAST_GROUPS_MAX = 100
+
+/** Adds to each service what its server has said about its files. */
+const withReports = (services: Services, { info }: OperableCluster, ports: OperationsPorts): Services =>
+  Object.fromEntries(
+    Object.entries(services).map(([id, service]) => {
+      const reported = ports.reportedOf?.(info.id, id)
+      return [id, reported ? { ...service, reported } : service]
+    }),
+  )
+
+/** For reading files, which needs no host commands. */
+export const readableSnapshotOf = (cluster: OperableCluster, ports: OperationsPorts): ClusterSnapshot => ({
+  ...snapshotOf(cluster, ports),
+  services: withReports(readableServices(ports.settings(cluster.info.id).services), cluster, ports),
+})
 
 export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, view = cluster.view()): ClusterSnapshot {
   const { services, operatorUser, replicationUser } = ports.settings(cluster.info.id)
@@ -17,7 +34,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     info: cluster.info,
     moment,
     derivation,
-    services: controlledServices(services),
+    services: withReports(controlledServices(services), cluster, ports),
     operatorUser: operatorUser ?? cluster.monitoringUser,
     lacksOperator: operatorUser === null,
     replicationUser,
@@ -61,4 +78,6 @@ export const configuredServices = ({
 }: {
   readonly services: Record<string, Record<string, unknown>>
 }): object =>
-  Object.fromEntries(Object.entries(services).map(([id, { deployment: _deployment, ...service }]) => [id, service]))
+  Object.fromEntries(
+    Object.entries(services).map(([id, { deployment: _deployment, reported: _reported, ...service }]) => [id, service]),
+  )

@@ -6,10 +6,12 @@ import type { ExpectedMember } from '#core/observation'
 import type { Attachment } from '../engines/attach/attachment'
 import { itemOf, offersFor } from './options'
 import { setupOf, type Needs } from './session'
+import { unreadLogs } from './verified-logs'
 
 type Status = Pick<ChecklistItem, 'state' | 'text'>
 
 const NAMES_MAX = 5
+const REASONS_MAX = 3
 const PASSWORD_MISSING: Status = { state: 'partial', text: t`The password was not stored. Enter it again.` }
 
 const namesOf = (members: readonly ExpectedMember[]): Translations =>
@@ -36,20 +38,70 @@ function databaseStatus({ record, secretsHeld }: Attachment): Status {
   return secretsHeld === 'missing' ? PASSWORD_MISSING : { state: 'done', text: t`Logs in as ${user}.` }
 }
 
+/** Says each reason once, with the members that share it. */
+function reasonsOf(
+  { observed }: Attachment,
+  found: readonly { readonly memberId: string; readonly reason: Translations }[],
+  lead: (names: Translations) => Translations,
+): Translations[] {
+  const groups = [...Map.groupBy(found, ({ reason }) => reason.en).values()]
+  const members = (some: typeof found) =>
+    observed.expected.filter(({ id }) => some.some((each) => each.memberId === id))
+  const shown = groups.slice(0, REASONS_MAX).map((alike) => alike[0]?.reason)
+  return found.length === 0 ? [] : [joined(lead(namesOf(members(found))), ...shown)]
+}
+
+/** Done only if no member is `lacking` it, and its verification has found no `faults`. */
 function hostStatus(
-  { hosts }: Needs,
-  { info, observed }: Attachment,
-  has: (service: Service) => boolean,
-  wouldAdd: Translations,
+  { observed }: Attachment,
+  lacking: readonly ExpectedMember[],
+  faults: readonly Translations[],
+  texts: { readonly done: Translations; readonly wouldAdd: Translations },
 ): Status {
+  if (lacking.length > 0 && lacking.length === observed.expected.length)
+    return { state: 'missing', text: texts.wouldAdd }
+  const missing = lacking.length > 0 ? [t`Missing for ${namesOf(lacking)}.`, texts.wouldAdd] : []
+  return missing.length + faults.length === 0
+    ? { state: 'done', text: texts.done }
+    : { state: 'partial', text: joined(...missing, ...faults) }
+}
+
+const hasLogs = ({ daemon, unit, container, logFiles }: Service): boolean =>
+  (daemon ?? unit ?? container ?? logFiles?.[0]) !== undefined
+
+async function logsStatus(needs: Needs, attachment: Attachment, isInPods: boolean): Promise<Status> {
+  const { info, observed } = attachment
+  const serviceOf = (id: string): Service | null => needs.hosts.members.serviceOf(info.id, id)
+  const placedIds = observed.expected.flatMap(({ id }) => (isInPods || serviceOf(id) !== null ? id : []))
+  const unread = await unreadLogs(needs, attachment, placedIds)
+  const lacking = observed.expected.filter(({ id }) => {
+    const service = serviceOf(id)
+    return !isInPods && (service === null || (!hasLogs(service) && unread.some(({ memberId }) => memberId === id)))
+  })
+  const faulty = unread.filter(({ memberId }) => !lacking.some(({ id }) => id === memberId))
+  const faults = reasonsOf(attachment, faulty, (names) => t`The current log of ${names} was not read.`)
+  return hostStatus(attachment, lacking, faults, {
+    done: isInPods ? t`Read from the pods.` : t`The current log of every member was read.`,
+    wouldAdd: t`Set this up to let Quorate show the causes of incidents, and exact counts of lost writes.`,
+  })
+}
+
+async function commandsStatus({ hosts, operations }: Needs, attachment: Attachment): Promise<Status> {
+  const { info, observed } = attachment
   const lacking = observed.expected.filter(({ id }) => {
     const service = hosts.members.serviceOf(info.id, id)
-    return service === null || !has(service)
+    return service === null || !isControlled(service)
   })
-  if (lacking.length === 0) return { state: 'done', text: t`Set up for every member.` }
-  return lacking.length === observed.expected.length
-    ? { state: 'missing', text: wouldAdd }
-    : { state: 'partial', text: joined(t`Missing for ${namesOf(lacking)}.`, wouldAdd) }
+  const { obstacles, whyNotOffered } = await operations.rehearseRepairs(info.id)
+  const [refused, unchecked] = [true, false].map((is) => obstacles.filter(({ isRefusal }) => isRefusal === is))
+  const faults = [
+    ...reasonsOf(attachment, refused ?? [], (names) => t`A repair of ${names} would be refused.`),
+    ...reasonsOf(attachment, unchecked ?? [], (names) => t`Quorate could not check whether it can repair ${names}.`),
+  ]
+  return hostStatus(attachment, lacking, faults, {
+    done: joined(t`Set up for every member.`, whyNotOffered && t`Rejoin is not offered: ${whyNotOffered}`),
+    wouldAdd: t`Set this up to let operations stop, start and repair members.`,
+  })
 }
 
 async function operationsStatus({ operations }: Needs, { info, record, engine }: Attachment): Promise<Status> {
@@ -91,9 +143,6 @@ async function storeStatus({ engines: { dependencies } }: Needs, clusterId: stri
     : { state: 'done', text: t`Attached, and included in the fault tolerance calculation.` }
 }
 
-const hasLogs = ({ daemon, unit, container, logFiles }: Service): boolean =>
-  (daemon ?? unit ?? container ?? logFiles?.[0]) !== undefined
-
 /** Empty unless the cluster is attached. Items that do not apply to it are left out. */
 export async function checklistOf(
   needs: Needs,
@@ -103,26 +152,14 @@ export async function checklistOf(
   const attachment = needs.engines.engines.attachment(clusterId)
   if (attachment === undefined) return []
   const isInPods = isKubernetesAddress(attachment.record.target.via)
-  const logs: Status = isInPods
-    ? { state: 'done', text: t`Read from the pods.` }
-    : hostStatus(
-        needs,
-        attachment,
-        hasLogs,
-        t`Set this up to let Quorate show the causes of incidents, and exact counts of lost writes.`,
-      )
-  const commands = hostStatus(
-    needs,
-    attachment,
-    isControlled,
-    t`Set this up to let operations stop, start and repair members.`,
-  )
+  // The members name their files while their logs are checked, and the check of repairs needs those.
+  const logs = await logsStatus(needs, attachment, isInPods)
   const items = [
     ['members', t`Members`, await membersStatus(attachment)],
     ['database', t`Database login`, attachment.engine.takesDbAuth ? databaseStatus(attachment) : null],
     ['store', t`Coordination store`, await storeStatus(needs, clusterId)],
     ['logs', t`Logs`, logs],
-    ['commands', t`Host commands`, isInPods ? null : commands],
+    ['commands', t`Host commands`, isInPods ? null : await commandsStatus(needs, attachment)],
     ['operations', t`Operations`, await operationsStatus(needs, attachment)],
     ['canary', t`Canary`, canaryStatus(needs, clusterId)],
   ] as const

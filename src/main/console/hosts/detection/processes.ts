@@ -1,6 +1,7 @@
 /** Examines the process of a member, and remembers its ids and directories for when it has ended. */
 import { posix } from 'node:path'
-import { dataDirectoryOf, type Service } from '#contract/operation-settings'
+import { memberFacts } from '#contract/member-facts'
+import type { Service } from '#contract/operation-settings'
 import { fail, ok, t, type Result } from '#core/base'
 import {
   figuresOf,
@@ -19,7 +20,7 @@ import { layoutOf, type Layout } from './layout'
 import { childrenOf, findProcess, parseProbe, probeScript, type ProcessFinding, type Probe, type Sought } from './probe'
 
 export interface ProcessPorts {
-  readonly hosts: Pick<MemberHosts, 'read' | 'serviceOf'>
+  readonly hosts: Pick<MemberHosts, 'read' | 'serviceOf' | 'withReport'>
   readonly endpointOf: (clusterId: string, nodeId: string) => string | undefined
   readonly signatureOf: (clusterId: string) => Promise<ProcessSignature | undefined>
   readonly figuresOf: (service: Service) => HostFigures | null
@@ -114,11 +115,14 @@ export class MemberProcesses {
 
   /** The directories whose volumes are monitored. */
   directoriesOf(member: HostedMember): Readonly<Record<'data' | 'logs', readonly string[]>> {
-    const [{ service }, layout] = [member, this.#recall(member)?.layout]
-    const logs = (service.logFiles ?? layout?.fields.logFiles ?? []).map((file) => posix.dirname(file))
+    const [{ dataDir, logFiles }, layout] = [
+      memberFacts(this.#ports.hosts.withReport(member)),
+      this.#recall(member)?.layout,
+    ]
+    const files = logFiles.length > 0 ? logFiles.map(({ value }) => value) : (layout?.fields.logFiles ?? [])
     return {
-      data: [dataDirectoryOf(service) ?? layout?.fields.dataDir, ...(layout?.linked ?? [])].filter(isHostPath),
-      logs,
+      data: [dataDir[0]?.value ?? layout?.fields.dataDir, ...(layout?.linked ?? [])].filter(isHostPath),
+      logs: files.map((file) => posix.dirname(file)),
     }
   }
 

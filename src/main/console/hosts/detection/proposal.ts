@@ -11,6 +11,12 @@ import type { Examined } from './processes'
 
 type Proposed = Pick<ServiceProposal, 'service' | 'problems'>
 
+interface Known {
+  readonly reported?: ReportedFiles | undefined
+  /** Repairs of the engine run its programs, so their directory matters. */
+  readonly runsPrograms?: boolean
+}
+
 const JOURNAL_GROUP = 'systemd-journal'
 
 const commandOf = (words: readonly string[]): string =>
@@ -82,13 +88,13 @@ export async function propose(
   hosts: Pick<MemberHosts, 'read'>,
   before: Service,
   examined: Examined,
-  reported: ReportedFiles = {},
+  { reported = {}, runsPrograms = true }: Known = {},
 ): Promise<Proposed> {
   const { probe, layout, finding } = examined
   // What was saved while the member ran is better evidence than its remains.
   const isKnown = (before.unit ?? before.container ?? before.logFiles) !== undefined
   if (layout === null || (finding.kind !== 'found' && isKnown)) return withoutProcess(before, examined)
-  const { dataDir, ...fields } = layout.fields
+  const { dataDir, binDir, ...fields } = layout.fields
   const isOnHost = finding.kind === 'found' && finding.main.facts('contained').length === 0
   const current = isOnHost ? (reported.logFiles ?? []).filter(isNamedLikeLog) : []
   const logFiles = [...new Set([...(fields.logFiles ?? []), ...current, ...(before.logFiles ?? [])])].slice(
@@ -98,6 +104,7 @@ export async function propose(
   let service: Service = {
     ...before,
     ...fields,
+    ...(runsPrograms && binDir && { binDir }),
     ...(dataDir && (before.pgdata === undefined ? { dataDir } : { pgdata: dataDir })),
     ...(finding.kind !== 'found' && before),
     ...(logFiles.length > 0 && { logFiles }),

@@ -1,5 +1,6 @@
 /** Finds host commands that would stop or start another member, of any cluster. Pure. */
-import { dataDirectoryOf, type ControlledService } from '#contract/operation-settings'
+import { factOf, reportedDirectoryOf } from '#contract/member-facts'
+import type { ControlledService } from '#contract/operation-settings'
 import { remedy, t } from '#core/base'
 import { sshHostOf } from '#core/observe'
 import { ofKind } from '../effects'
@@ -11,10 +12,9 @@ import { failureOf, labelOf, readingOf, type GateFinding, type Rule, type Server
 const wordsOf = (command: string): string[] =>
   command.split(/[\s'"=;:()]+/).map((word) => word.replace(/\.service$/, ''))
 
-export function directoryOf({ report, service }: Server): string | undefined {
-  const reported = report?.extras['data_directory']
-  return typeof reported === 'string' ? reported : service && dataDirectoryOf(service)
-}
+/** The server's own word comes first, since the settings are what is being checked. */
+export const directoryOf = ({ report, service }: Server): string | undefined =>
+  reportedDirectoryOf(service, report) ?? (service && factOf(service, 'dataDir'))
 
 /** The words by which a command can name a member. Debian names a PostgreSQL cluster by the end of its directory. */
 function marksOf(server: Server): string[] {

@@ -3,6 +3,7 @@
  * plan is not applied once they have changed, so one judgement covers all steps.
  */
 import { guardOf, isOnVolume, mountedDirectoryOf, mountOf, type Deployment } from '#contract/deployment'
+import { factOf } from '#contract/member-facts'
 import type { Explanation } from '#contract/plans'
 import { joined, t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
@@ -42,7 +43,8 @@ function fatesOf({ steps, candidate }: Planned, cluster: ClusterSnapshot): Fate[
   ].flatMap((id) => id ?? [])
   const reportOf = (id: string | undefined) => lastReports(cluster).find(({ nodeId }) => nodeId === id)
   const groupOf = (id: string | undefined) => reportOf(id)?.groups.find(({ rule }) => rule === 'primary')?.groupId
-  return Object.entries(cluster.services).flatMap(([id, { deployment }]) => {
+  return Object.entries(cluster.services).flatMap(([id, service]) => {
+    const { deployment } = service
     if (deployment === undefined) return []
     const runs = (kind: 'stop' | 'start'): boolean =>
       steps.some((step) => step.memberId === id && runsCommand(step, kind, cluster))
@@ -50,7 +52,7 @@ function fatesOf({ steps, candidate }: Planned, cluster: ClusterSnapshot): Fate[
     return {
       id,
       deployment,
-      directory: deployment.launch.dataDirectory ?? reportOf(id)?.extras['data_directory']?.toString(),
+      directory: factOf(service, 'dataDir', { report: reportOf(id) }),
       stops: runs('stop'),
       starts: runs('start'),
       follows: (leaderId ?? leaderFor(cluster, id)?.id ?? id) !== id,

@@ -1,11 +1,10 @@
 /** Reads how members would start, and what their files hold. Plans and incidents share it, and so their verdicts. */
-import { readableServices } from '#contract/operation-settings'
 import type { Files } from '#core/leadership'
 import type { EffectOf } from '../effects'
 import type { OperableCluster, OperationsPorts } from '../ports'
 import type { StartReading } from '../restart/hook'
 import { Session } from '../session'
-import { snapshotOf } from '../snapshot'
+import { readableSnapshotOf } from '../snapshot'
 import type { ClusterSnapshot } from '../verb'
 import type { Situation } from './situation'
 
@@ -27,10 +26,8 @@ export async function examine(
 ): Promise<Situation['starts']> {
   const { readStart, readFiles, info } = cluster
   if (starts.length + fileIds.length === 0 || !(readStart ?? readFiles)) return new Map()
-  const snapshot = {
-    ...snapshotOf(cluster, ports),
-    services: { ...readableServices(ports.settings(info.id).services), ...services },
-  }
+  const readable = readableSnapshotOf(cluster, ports)
+  const snapshot = { ...readable, services: { ...readable.services, ...services } }
   const reader = new Session(cluster, snapshot, await ports.logins(info.id), ports.shell)
   const unread = (error: unknown): Files & StartReading => ({ failure: reader.explain(error).message })
 

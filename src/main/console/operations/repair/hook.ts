@@ -29,6 +29,8 @@ export type Rejoin = Repair & { readonly leader: Named }
 export interface Target extends Repair {
   /** The data directory. */
   readonly directory: string
+  /** The one that its unit or configuration names. No script runs unless all sources agree. */
+  readonly configured?: string | undefined
   /**
    * Shell lines that call `fail REASON` unless "$dir" on this host is this member's. They only read, and run before
    * every script that changes anything. Once a repair has begun to replace the data, its mark stands in for them.
@@ -39,6 +41,9 @@ export interface Target extends Repair {
   /** Its scripts need no more of GNU than `busybox.ts` provides, and its prelude defines `users`. */
   readonly suitsBusyBox?: true
 }
+
+/** Reads where a rejoin would work; null for a member without data. An OperationError says why it would be refused. */
+export type Locator<Control> = (context: Context<Control>, repair: Rejoin) => Promise<Target | null>
 
 /** A step that brings its own conditions to a rejoin. */
 export type RepairStep<Control> = Step<Control> & { readonly conditions?: readonly Condition<Control>[] }

@@ -1,9 +1,9 @@
 /** Reads and changes a member's files on its host. `shell.ts` has what the scripts can use. */
 import * as v from 'valibot'
 import { isOnVolume } from '#contract/deployment'
-import { dataDirectoryOf } from '#contract/operation-settings'
 import { missingPermission } from '#main/ssh/shell'
 import { commandFailure } from '../command-failure'
+import { disagreementIn, factsOf } from '../member-facts'
 import { observationOf } from '../restart/readiness'
 import { asTranslations, joined, remedy, t } from '#core/base'
 import { OperationError, type Context, type Reason } from '../verb'
@@ -34,6 +34,8 @@ export function hostFailure(
       message: t`On ${host}, the SSH user is not allowed to access ${name}’s files.`,
       advice: asTranslations(grant),
     })
+  const disagreement = disagreementIn(output, name)
+  if (disagreement !== null) return disagreement
   const reason = /^quorate: (.{1,600})/m.exec(output)?.[1]
   const message =
     reason === undefined
@@ -105,12 +107,11 @@ export function assertNotContained(repair: Repair): void {
     })
 }
 
-/** `reported` is the directory that the server itself has named. */
-export function directoryOf(repair: Repair, reported?: string | null): string {
+/** `configured` is the directory that the driver has found on the host. */
+export function directoryOf(repair: Repair, configured?: string): string {
   assertNotContained(repair)
   const { name } = repair.member
-  const { deployment } = repair.service
-  const directory = dataDirectoryOf(repair.service) ?? reported ?? deployment?.launch.dataDirectory
+  const directory = factsOf(repair, { configured }).dataDir[0]?.value
   if (directory && /^\/\P{Cc}+$/u.test(directory)) {
     const unreachable = whyOutsideVolume(repair.service, directory)
     if (unreachable) throw new OperationError(unreachable)
@@ -118,9 +119,7 @@ export function directoryOf(repair: Repair, reported?: string | null): string {
   }
   throw new OperationError({
     message: t`The data directory of ${name} is not known.`,
-    advice: deployment
-      ? MANUAL_STEPS
-      : t`Specify the data directory’s absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
+    advice: t`Specify the data directory’s absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
   })
 }
 
@@ -175,9 +174,16 @@ const surveySchema = v.object({
 })
 export type Survey = v.InferOutput<typeof surveySchema>
 
+const toolsForSurvey = ({ service }: Target): string[] => (service.deployment ? [NEEDS_UTIL_LINUX] : [])
+
+/** Throws unless the directory is the member's, and a repair has its tools. Unlike a survey, it reads little. */
+export async function assertProven(context: Shell, target: Target): Promise<void> {
+  await readHost(context, target, [...toolsForSurvey(target), proven(target)].join('\n'))
+}
+
 /** Proves the directory, and describes it. */
 export async function survey(context: Shell, target: Target): Promise<Survey> {
   assertNotContained(target)
-  const lines = [...(target.service.deployment ? [NEEDS_UTIL_LINUX] : []), IS_IDLE, proven(target), SURVEY]
+  const lines = [...toolsForSurvey(target), IS_IDLE, proven(target), SURVEY]
   return v.parse(surveySchema, fieldsOf(await readHost(context, target, lines.join('\n'))))
 }

@@ -7,14 +7,13 @@ import {
   type LostCommits,
   type WritesOnHost,
 } from '#contract/lost-writes'
-import { readableServices } from '#contract/operation-settings'
 import type { Run } from '#contract/plans'
 import { errorText, fail, mapText, ok, redactMessage, t, type Result } from '#core/base'
 import { sleep } from '../../platform/time/wait'
 import type { OperableCluster, OperationsPorts } from '../ports'
 import { observationOf } from '../restart/readiness'
 import { AttemptTimeout, Session } from '../session'
-import { snapshotOf, withDeployments } from '../snapshot'
+import { readableSnapshotOf, withDeployments } from '../snapshot'
 import { OperationError, type Context } from '../verb'
 import type { Rejoin } from './hook'
 import { repairOf } from './request'
@@ -124,8 +123,7 @@ async function readFormerPrimary<Value>(
   { memberId, signal, mayLead = false }: { memberId: string; signal: AbortSignal; mayLead?: boolean },
   read: (context: Context<unknown>, repair: Rejoin) => Promise<Value> | undefined,
 ): Promise<Value | null> {
-  const services = readableServices(ports.settings(cluster.info.id).services)
-  const snapshot = await withDeployments({ ...snapshotOf(cluster, ports), services }, cluster, ports)
+  const snapshot = await withDeployments(readableSnapshotOf(cluster, ports), cluster, ports)
   if ('code' in snapshot) throw new OperationError(snapshot)
   const repair = repairOf(snapshot, { member: memberId, waive: [] })
   if ('code' in repair || (repair.leader === null && !mayLead)) return null

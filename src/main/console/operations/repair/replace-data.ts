@@ -5,6 +5,7 @@ import { formatBytes } from '#core/observe'
 import { shellQuote } from '#main/ssh/shell'
 import { reserveOf } from '../effects'
 import type { Condition } from '../verb'
+import { factsOf } from '../member-facts'
 import type { RepairStep, Target } from './hook'
 import { changeHost, readHost, type Survey } from './host'
 import { jobStep } from './job'
@@ -31,9 +32,10 @@ export function rateOf({ maxRate = '' }: VerbInput): number | null {
 
 /** Fails if the directory holds more than this member's data. */
 function exclusive({ cluster, member, service }: Target): string {
-  const others = cluster.moment.expected.flatMap(({ id }) => {
+  const others = cluster.moment.expected.flatMap(({ id, name }) => {
     const other = id === member.id ? undefined : cluster.services[id]
-    return other?.host === service.host && other.pgdata ? shellQuote(other.pgdata) : []
+    if (other?.host !== service.host) return []
+    return factsOf({ cluster, member: { id, name }, service: other }).dataDir.map(({ value }) => shellQuote(value))
   })
   return `! mounts | grep -qF " $dir/" || fail "Another volume is mounted inside $dir."
 for other in /var/lib /usr/local /home /root /tmp /etc ${others.join(' ')}; do

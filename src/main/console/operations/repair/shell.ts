@@ -1,6 +1,7 @@
 /** The frame of every script of a repair. It runs as the owner of the data. Pure. */
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { MEMBER_RUNS } from '../../hosts/places/place'
+import { agreementScript, factsOf } from '../member-facts'
 import { BUSYBOX_FUNCTIONS, NEEDS_GNU } from './busybox'
 import type { Target } from './hook'
 import { SPACE } from './space'
@@ -91,11 +92,12 @@ export function header(target: Target): string {
   const { cluster, member, service, directory, stamp, prelude = '' } = target
   const { saveTo } = target.request
   const endpoint = cluster.moment.expected.find(({ id }) => id === member.id)?.endpoint || member.name
+  const claims = factsOf(target, { configured: target.configured }).dataDir
   const folder = `${member.name.replace(/[^\w.-]/g, '_')}-${stamp}`
   return `export LC_ALL=C; PATH=$PATH:/usr/sbin:/sbin; umask 077; aside=
 fail() { printf '%s\\n' "quorate: $*" >&2; exit 1; }${toolsOf(target)}
 dir=$(readlink -m -- ${shellQuote(directory)}); identity=${shellQuote(`${cluster.info.name} ${endpoint}`)}
-case $dir in /?*) ;; *) fail 'The data directory cannot be resolved.' ;; esac
+case $dir in /?*) ;; *) fail 'The data directory cannot be resolved.' ;; esac${agreementScript(claims)}
 home=${homeOf(target)}; work=$home/${shellQuote(stamp)}
 saved=${saveTo === undefined ? '$work/lost-writes' : `$(readlink -m -- ${shellQuote(`${saveTo}/${folder}`)})`}
 case $saved in "$dir"/* | "$home"/new-data/*) fail "Lost writes cannot be saved inside $dir." ;; esac

@@ -1,10 +1,10 @@
 /** For engines whose role at a start comes from a configuration file, and not from an election. */
 import { mountOf } from '#contract/deployment'
-import { dataDirectoryOf } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import { EMPTY_HISTORY, successorOf } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
 import { shellQuote } from '#main/ssh/shell'
+import { factsOf, namedDirectory } from '../member-facts'
 import { responds } from '../restart/readiness'
 import { bySurface, errorText, joined, remedy, t } from '#core/base'
 import { memberName, OperationError, type ClusterSnapshot, type Condition, type Context, type Step } from '../verb'
@@ -77,7 +77,7 @@ function unreadMark({ member: { name } }: Repair, error: unknown): OperationErro
 /**
  * Refuses to start a member that a repair has left marked, with or without a leader. If the mark cannot be read, the
  * status is unknown. No repair touches a directory that it cannot find or reach. `find` names a directory that
- * the service does not; its OperationError means that the member's files name none.
+ * neither the user nor the server has; its OperationError means that the member's files name none.
  */
 export function wholeConditions<Control>(
   cluster: ClusterSnapshot,
@@ -89,13 +89,14 @@ export function wholeConditions<Control>(
   const { name } = repair.member
   async function findMark(context: Context<Control>, found: Repair): Promise<string> {
     if (isContained(found)) return ''
-    const directory =
-      dataDirectoryOf(found.service) ??
+    const configured =
+      namedDirectory(found) ??
       (await find?.(context).catch((error: unknown) => {
         if (error instanceof OperationError) return undefined
         throw error
       }))
-    return directory?.startsWith('/') ? readMark(context, { ...found, directory, proof: '' }) : ''
+    const directory = factsOf(found, { configured }).dataDir[0]?.value
+    return directory?.startsWith('/') ? readMark(context, { ...found, directory, configured, proof: '' }) : ''
   }
   const condition: Condition<Control> = {
     code: DATA_COMPLETE,

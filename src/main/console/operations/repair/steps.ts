@@ -9,6 +9,7 @@ import { SAVED_WRITES_KEY } from '../progress'
 import { stopAndStart } from '../restart/member-steps'
 import { responds } from '../restart/readiness'
 import { runStop, unitOf } from '../restart/transition'
+import { factsOf } from '../member-facts'
 import { OperationError, type Condition, type Context, type Step } from '../verb'
 import type { Repair, Target } from './hook'
 import { changeHost, fieldsOf, isDiskFull, PLAN_AGAIN, readHost, runOnHost } from './host'
@@ -130,16 +131,24 @@ export function amountOf({ count, unit, isLowerBound }: FoundWrites): Translatio
   return t`${count} transaction${count === 1 ? '' : 's'}`
 }
 
+/** Each with the words that run a program on it. One that only the server has named is read as the data's owner. */
+const logsOf = (target: Target) =>
+  factsOf(target).logFiles.map(({ value, source }) => ({
+    name: value.replace(/.*\//, ''),
+    file: shellQuote(value),
+    reader: source === 'user' ? `as_reader ${shellQuote(value)}` : 'as_user "$owner"',
+  }))
+
 /** A log that cannot be read stops no repair; its copy then holds the reason. */
-function copyLogs({ service: { logFiles = [], unit } }: Target, saved: string, spareBytes: number): string {
+function copyLogs(target: Target, saved: string, spareBytes: number): string {
+  const [logFiles, { unit }] = [logsOf(target), target.service]
   const share = Math.max(0, Math.floor(spareBytes / (logFiles.length + 1)))
   const into = (name: string, bytesMax = LOG_BYTES_MAX): string =>
     `2>&1 | tail -c ${Math.min(share, bytesMax)} | as_user "$owner" sh -c 'umask 077; mkdir -p "$1" && cat >"$1/$2"' sh ${shellQuote(`${saved}/logs`)} ${shellQuote(name)}`
   const journal = `journalctl --no-pager -o short-iso-precise -n 20000 -u ${shellQuote(unit ?? '')}`
   return [
     ...logFiles.map(
-      (file, i) =>
-        `as_reader ${shellQuote(file)} tail -c ${LOG_BYTES_MAX} ${shellQuote(file)} ${into(`${i + 1}-${file.replace(/.*\//, '')}`)}`,
+      ({ name, file, reader }, i) => `${reader} tail -c ${LOG_BYTES_MAX} ${file} ${into(`${i + 1}-${name}`)}`,
     ),
     ...(unit === undefined
       ? []
@@ -161,11 +170,11 @@ export async function measureSave(
   target: Target,
   script: string,
 ): Promise<SaveSize> {
-  const { logFiles = [], unit } = target.service
+  const { unit } = target.service
   const own = `echo "path=$saved"
 [ "$(stat -c %d "$(nearest "$saved")")" != "$(stat -c %d "$(nearest "$dir")")" ] || echo shares=yes
 ( :\n${script}\n) | awk '{ sum += $1 } END { printf "bytes=%.0f\\n", sum }'`
-  const logs = logFiles.map(shellQuote).map((file) => `echo "log=$(as_reader ${file} stat -Lc %s ${file})"`)
+  const logs = logsOf(target).map(({ file, reader }) => `echo "log=$(${reader} stat -Lc %s ${file})"`)
   const output = await runOnHost(context, target, [...logs, asOwner(target, own)].join('\n'))
   const { path = '', bytes, shares } = fieldsOf(output)
   const logBytes = Array.from(output.matchAll(/^log=(\d+)$/gm), ([, size]) => Math.min(Number(size), LOG_BYTES_MAX))

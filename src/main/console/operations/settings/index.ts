@@ -10,6 +10,7 @@ import {
   managerSettingSchema,
   MODES,
   serviceArguments,
+  serviceFlag,
   serviceSchema,
   withoutCommands,
   type ManagerStatus,
@@ -30,6 +31,7 @@ import { defineCollection, type Collection } from '../../platform/resources'
 import { isUnsaved, storedSecretSchema } from '../../platform/stored-secret'
 import { isMissing, readSecret, sealAndHold } from '../../platform/stored-secret/held'
 import { Managers, type ManagerPorts } from './managers'
+import { overImplied, unusedFields, withoutDockerFields, type Circumstances } from './unused-fields'
 
 export { detectedManagersSchema } from './managers'
 
@@ -61,8 +63,11 @@ export const operationSettingsCollection = defineCollection<StoredSettings>({
 export interface OperationSettingsPorts extends ManagerPorts {
   /** The cluster's engine, if that is a manager itself. Operations go through it, so they need no waiver. */
   readonly ownManager?: (clusterId: string) => ManagerStatus['manager']
-  /** The services that follow from the cluster's route. They take the place of stored ones. */
+  /** The services that follow from the cluster's route. Stored ones add only paths and a user. */
   readonly impliedServices?: (clusterId: string) => Readonly<Record<string, Service>>
+  readonly runsPrograms?: (clusterId: string) => Promise<boolean>
+  /** A member's host access was removed. */
+  readonly onRemoved?: (clusterId: string, nodeId: string) => void
   /** Resolves once every cluster has been polled, or has had its time. */
   readonly polled: () => Promise<void>
   readonly stored: Collection<StoredSettings>
@@ -204,17 +209,26 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   readonly settings = (clusterId: string): OperationSettings => {
     const { mode, operator, replication, services } = this.#find(clusterId)
     const logins = [operator, replication].filter((login) => login !== null)
+    const saved = Object.fromEntries(services.map(({ nodeId, service }) => [nodeId, service]))
+    const implied = Object.entries(this.#ports.impliedServices?.(clusterId) ?? {})
     return {
       mode,
       operatorUser: operator?.user ?? null,
       replicationUser: replication?.user ?? null,
       lacksSecret: logins.some(({ password }) => isMissing(password)),
       isInMemory: logins.some(({ password }) => isUnsaved(password)),
-      services: {
-        ...Object.fromEntries(services.map(({ nodeId, service }) => [nodeId, service])),
-        ...this.#ports.impliedServices?.(clusterId),
-      },
+      services: { ...saved, ...Object.fromEntries(implied.map(([id, each]) => [id, overImplied(each, saved[id])])) },
     }
+  }
+
+  /** As it was saved or declared. */
+  savedService(clusterId: string, nodeId: string): Service | undefined {
+    return this.#find(clusterId).services.find((each) => each.nodeId === nodeId)?.service
+  }
+
+  async circumstancesOf(clusterId: string, nodeId: string): Promise<Circumstances> {
+    const runsPrograms = (await this.#ports.runsPrograms?.(clusterId)) ?? true
+    return { implied: this.#ports.impliedServices?.(clusterId)[nodeId], runsPrograms }
   }
 
   /** Throws if a password is unavailable: the monitoring login must not stand in for it. */
@@ -252,9 +266,32 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       return fail('not-found', t`The cluster has no such member.`, t`The member may have been removed.`)
     if (services.some(({ service: { stop, start } }) => (stop === undefined) !== (start === undefined)))
       return fail('invalid-input', t`Specify the stop and start commands together.`)
-    const refusal = await this.whyUnapproved({ id: clusterId, name: cluster.name }, services, caller)
+    const refusal =
+      (await this.#whyNoEffect(clusterId, services)) ??
+      (await this.whyUnapproved({ id: clusterId, name: cluster.name }, services, caller))
+    if (refusal !== null) return refusal
+    for (const [nodeId, service] of byId) if (service === null) this.#ports.onRemoved?.(clusterId, nodeId)
     const others = this.#find(clusterId).services.filter(({ nodeId }) => !byId.has(nodeId))
-    return refusal ?? this.#changed(clusterId, { services: [...others, ...services] })
+    const implied = this.#ports.impliedServices?.(clusterId) ?? {}
+    const own = services.map(({ nodeId, service }) => ({
+      nodeId,
+      service: nodeId in implied ? { host: service.host, ...withoutDockerFields(service) } : service,
+    }))
+    return this.#changed(clusterId, { services: [...others, ...own] })
+  }
+
+  /** A value that an earlier release has saved may stay. */
+  async #whyNoEffect(
+    clusterId: string,
+    services: StoredSettings['services'],
+  ): Promise<Result<never, 'invalid-input'> | null> {
+    for (const { nodeId, service } of services) {
+      const unused = unusedFields(service, await this.circumstancesOf(clusterId, nodeId))
+      const before = this.settings(clusterId).services[nodeId]
+      const added = unused.find(({ field }) => !isDeepStrictEqual(service[field], before?.[field]))
+      if (added) return fail('invalid-input', t`${serviceFlag(added.field)} would have no effect.`, added.reason)
+    }
+    return null
   }
 
   #managerSetting(clusterId: string): string {

@@ -2,14 +2,15 @@
 /** Sets or removes the host access of a member. */
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { serviceArguments, type Service } from '#contract/operation-settings'
+import { serviceArguments, type Service, type ServiceField } from '#contract/operation-settings'
 import { RECEIVER_LIMITS } from '#contract/receivers'
 import { diff } from '#core/base'
 import FormDialog from '../../components/editing/FormDialog.vue'
-import { useClusters, useConsole } from '../../composables'
+import { useClusters, useConsole, useRequest } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, Field, Notice, TextInput } from '../../ui'
+import MemberFacts from './MemberFacts.vue'
 
 const props = defineProps<{
   clusterId: string
@@ -30,16 +31,23 @@ const OPTIONAL = [
 const { t } = useI18n()
 const client = useConsole()
 const { store } = useOperationSettings(props.clusterId)
+const { run: readFacts, value: reports } = useRequest(() =>
+  client.call('operations.facts', { clusterId: props.clusterId }),
+)
+void readFacts()
+const report = computed(() => reports.value?.find(({ nodeId }) => nodeId === props.member.id))
+const applies = (name: ServiceField): boolean => report.value?.inapplicable.includes(name) !== true
 const form = reactive({
   ...(Object.fromEntries([...MAIN, ...OPTIONAL].map((name) => [name, ''])) as Record<keyof Service, string>),
   ...props.service,
   logFiles: props.service?.logFiles?.join('\n') ?? '',
 })
-const hasOptional = OPTIONAL.some((name) => form[name] !== '')
+const isInContainer = props.service?.daemon !== undefined
+const hasOptional = isInContainer || OPTIONAL.some((name) => form[name] !== '')
 const isComplete = computed(() => form.host.trim() !== '')
 const entered = computed((): Service => {
   const given = [...MAIN, ...OPTIONAL]
-    .filter((name) => form[name].trim() !== '')
+    .filter((name) => applies(name) && form[name].trim() !== '')
     .map((name) => [name, form[name]] as const)
   const logFiles = form.logFiles.split('\n').filter((line) => line.trim() !== '')
   return { host: form.host, ...Object.fromEntries(given), ...(logFiles.length > 0 && { logFiles }) }
@@ -64,14 +72,15 @@ async function set(service: Service | null) {
   <FormDialog
     :width-px="600"
     :title="t('operations.services.title', { name: member.name })"
-    :description="t('operations.services.text')"
+    :description="t(isInContainer ? 'operations.services.inContainer' : 'operations.services.text')"
     :action="t('operations.services.approve')"
     :disabled="!isComplete"
     :send="() => set(entered)"
     @close="emit('close')"
   >
+    <MemberFacts v-if="report" :report="report" />
     <Field
-      v-for="name of MAIN"
+      v-for="name of isInContainer ? [] : MAIN"
       :key="name"
       :required="name === 'host'"
       :label="t(`operations.services.${name}`)"
@@ -85,7 +94,7 @@ async function set(service: Service | null) {
       <summary>{{ t('operations.services.more') }}</summary>
       <div class="q-stack">
         <p class="faint">{{ t('operations.services.moreHint') }}</p>
-        <Field v-for="name of OPTIONAL" :key="name" :label="t(`operations.services.${name}`)"
+        <Field v-for="name of OPTIONAL.filter(applies)" :key="name" :label="t(`operations.services.${name}`)"
           ><TextInput v-model="form[name]" mono
         /></Field>
       </div>

@@ -3,9 +3,11 @@
  * and fills the directory. Every later start ignores the initial flags. Pure.
  */
 import { shellQuote } from '#main/ssh/shell'
+import { configFileOf } from '#console/operations/member-facts'
 import type { Repair } from '#console/operations/repair/hook'
 import type { LaunchReader } from '#console/operations/deployment'
 import type { EtcdMember } from '../protocol'
+import { FACTS } from './facts'
 
 const TLS = [
   'peer-cert-file',
@@ -21,11 +23,9 @@ const ASSIGNMENT = `(--|ETCD_)(${NAMES.join('|').replaceAll('-', '[-_]')})([= '"
 export type Flags = Readonly<Record<string, string>>
 
 /** Prints the flags above from the unit with its environment files, the start command, and the configuration file. */
-export function flagsScript({ service: { unit, start, configFile } }: Repair): string {
-  const [name, file] = [
-    unit ?? /systemctl start ([\w@.-]+)/.exec(start)?.[1],
-    configFile ?? /--config-file[= ]['"]?(\/[^\s'"]+)/.exec(start)?.[1],
-  ]
+export function flagsScript(repair: Repair): string {
+  const { unit, start } = repair.service
+  const [name, file] = [unit ?? /systemctl start ([\w@.-]+)/.exec(start)?.[1], configFileOf(repair, FACTS.syntax)]
   const ofUnit = String.raw`unit=$(systemctl cat ${shellQuote(name ?? '')})
 printf '%s\n' "$unit" | grep '^Environment='
 for file in $(systemctl show -p EnvironmentFiles --value ${shellQuote(name ?? '')} | cut -d' ' -f1); do as_reader "$file" cat "$file"; done

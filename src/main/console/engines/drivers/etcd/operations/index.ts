@@ -7,13 +7,14 @@ import { DEFRAGMENT } from './defragment'
 import { FREE_SPACE } from './free-space'
 import { REMOVE } from './remove'
 import { readLaunch } from './first-start'
-import { readStart, repairHook } from './repair'
+import { locate, readStart, repairHook } from './repair'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<EtcdControl> = {
   openControl: (endpoint, access) => new EtcdControl(endpoint, access),
   facts: FACTS,
   repairHook,
+  locate,
   readStart,
   readLaunch,
   verbs: [SWITCHOVER, ADD, PROMOTE, REMOVE, DEFRAGMENT, FREE_SPACE, BACKUP],

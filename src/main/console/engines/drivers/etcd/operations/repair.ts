@@ -4,7 +4,15 @@ import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { commandFailure } from '#console/operations/command-failure'
 import { inPlaceOfServer } from '#console/operations/deployment'
 import { planCopy } from '#console/operations/repair/replace-data'
-import type { Rejoin, RejoinPart, Repair, RepairHook, StartPart, Target } from '#console/operations/repair/hook'
+import type {
+  Locator,
+  Rejoin,
+  RejoinPart,
+  Repair,
+  RepairHook,
+  StartPart,
+  Target,
+} from '#console/operations/repair/hook'
 import { directoryOf, fieldsOf, readHost, survey, type Survey } from '#console/operations/repair/host'
 import { repairOf, useRejoin } from '#console/operations/repair/request'
 import { foreignConfiguration, unknownConfiguration } from '#console/operations/repair/start-role'
@@ -26,6 +34,8 @@ import {
   proofOf,
   type Flags,
 } from './first-start'
+import { factsOf } from '#console/operations/member-facts'
+import { FACTS } from './facts'
 import { changeMembership, CHECK_TIMEOUT_MS, listMembers, permitted, votersOf, memberOf, whyTooFew } from './members'
 import type { EtcdCondition, EtcdStep, Member } from './members'
 
@@ -56,9 +66,9 @@ export const readStart: StartReader<EtcdControl> = async (context, cluster, { me
 }
 
 function targetOf(repair: Repair, flags: Flags, proof: string): Target {
-  const folder = repair.service.binDir ?? /(\/[^\s'"]*)\/etcd['"]?\s+['"]?--/.exec(repair.service.start)?.[1]
+  const [folder, configured] = [factsOf(repair, FACTS).binDir[0]?.value, flags['data-dir']]
   const prelude = folder === undefined ? '' : `PATH=${shellQuote(folder)}:$PATH`
-  return { ...repair, directory: directoryOf(repair, flags['data-dir']), proof, prelude }
+  return { ...repair, directory: directoryOf(repair, configured), configured, proof, prelude }
 }
 
 const hasData = async (context: EtcdContext, target: Target): Promise<boolean> =>
@@ -66,6 +76,13 @@ const hasData = async (context: EtcdContext, target: Target): Promise<boolean> =
 
 const BY_HAND = t`Remove the member, empty its directories, and add it again.`
 const REPLACE_CONTAINER = t`If the member still has its data, start it. Otherwise apply the operation remove, empty its volume, and apply add. While that waits, start the container with --initial-cluster-state=existing.`
+
+export const locate: Locator<EtcdControl> = async (context, repair) => {
+  const own = (await context.control(repair.leader.id).members()).find(({ ID }) => ID === repair.member.id)
+  if (!own?.name) throw new OperationError({ message: t`${repair.member.name} has never started.`, advice: BY_HAND })
+  const flags = await readFlags(context, repair)
+  return targetOf(repair, flags, proofOf(own, flags))
+}
 
 async function inspect(context: EtcdContext, repair: Rejoin): Promise<Facts> {
   const { cluster, member, leader, request } = repair

@@ -9,6 +9,7 @@ import { MARIADB_REPLICATION } from './mariadb-dialect'
 import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MARIADB_REPAIR } from './mariadb-repair'
 import { filesReaderOf } from '../../mysql-family/operations/files-reading'
+import { locatorOf } from '../../mysql-family/operations/installation'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { mayBeFailedPrimary, restartHookOf, restartReplica } from '../../mysql-family/operations/restart'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
@@ -20,6 +21,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   facts: FACTS,
   verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION), BOOTSTRAP],
   repairHook: withUnpolledMembers(MARIADB_REPAIR, (dialect) => repairHookOf(dialect, MARIADB_COPIER)),
+  locate: locatorOf(MARIADB_REPAIR),
   readFiles: filesReaderOf(MARIADB_REPAIR),
   readLaunch: readContainerLaunch,
   readStart: startReaderOf(MARIADB_REPAIR),

@@ -1,5 +1,5 @@
 /** Reads a stopped server's role and GTIDs, or its Galera state, and compares them with those of the other members. */
-import { dataDirectoryOf } from '#contract/operation-settings'
+import { namedDirectory } from '#console/operations/member-facts'
 import { remedy, t } from '#core/base'
 import type { Files, Shortfall } from '#core/leadership'
 import { knownOr } from '#core/observation'
@@ -22,7 +22,7 @@ import type { FilesReader } from '#console/operations/restart/hook'
 import { isKnownByAddress } from '#console/operations/unidentified'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'
-import { addressProof, isSet, memberIn, readInstallation, targetOf, type Installation } from './installation'
+import { proverOf, isSet, memberIn, readInstallation, targetOf, type Installation } from './installation'
 import { membersOf, replicasOf } from './layout'
 import { compareGtids, isWrittenBy, LIST_GTIDS, merged, parseGtids, type Gtids } from './logged-gtids'
 import type { RepairDialect, StoredOptions } from './repair-dialect'
@@ -82,12 +82,9 @@ async function findInstallation(
   dialect: RepairDialect,
   repair: Repair,
 ): Promise<Omit<Installation, 'launch'> & { readonly isAssumed?: true }> {
-  // A server that has never responded has no id to look for.
-  const prover = isKnownByAddress(memberIn(repair.cluster, repair.member))
-    ? { ...dialect, proof: addressProof }
-    : dialect
+  const prover = proverOf(dialect, repair)
   return readInstallation(context, prover, repair).catch((error: unknown) => {
-    if (!(error instanceof UnknownConfiguration) || dataDirectoryOf(repair.service) === undefined) throw error
+    if (!(error instanceof UnknownConfiguration) || namedDirectory(repair) === undefined) throw error
     const options = { port: { value: addressOf(repair.cluster, repair.member.id).port, origin: '' } }
     return { options, directory: directoryOf(repair), proof: prover.proof(repair, options), isAssumed: true }
   })

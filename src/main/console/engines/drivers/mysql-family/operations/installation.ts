@@ -3,13 +3,16 @@ import path from 'node:path'
 import type { Explanation } from '#contract/plans'
 import { present, t } from '#core/base'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
-import type { Named, Repair, Target } from '#console/operations/repair/hook'
+import { factsOf } from '#console/operations/member-facts'
+import type { Locator, Named, Repair, Target } from '#console/operations/repair/hook'
+import { isKnownByAddress } from '#console/operations/unidentified'
 import { assertNotContained, directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { appendSetting, unknownConfiguration, type Preparation } from '#console/operations/repair/start-role'
 import { hostStep } from '#console/operations/repair/steps'
 import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'
+import { FACTS } from './facts'
 import type { RepairDialect, StoredOptions } from './repair-dialect'
 import { isOn, readLaunch, readOptions, readPidFile, runnerOf, seriesOf, type Launch } from './start-options'
 import type { Member } from './state'
@@ -81,8 +84,8 @@ export function targetOf(
   repair: Repair,
   { options, directory, proof }: Omit<Installation, 'launch'>,
 ): Target {
-  const [index, { binDir, start }] = [indexOf(options), repair.service]
-  const folder = binDir ?? /(\/[^\s'"]*)\/(?:mariadbd|mysqld)['"]?\s+['"]?--/.exec(start)?.[1]
+  const [index, folder] = [indexOf(options), factsOf(repair, FACTS).binDir[0]?.value]
+  const configured = options['datadir'] && datadirOf(options)
   const prelude = `${folder === undefined ? '' : `PATH=${shellQuote(`${folder}:${folder}/../bin:${folder}/../scripts`)}:$PATH`}
 program() { for name; do found=$(command -v "$name") && readlink -f "$found" && return; done; echo "$1"; }
 ${Object.entries(programs)
@@ -90,8 +93,17 @@ ${Object.entries(programs)
   .join('; ')}
 index=${index === null ? `$(find "$dir" -maxdepth 1 -name '*.index' ! -name '*relay*' 2>/dev/null)` : shellQuote(index)}
 logs() { [ ! -f "$index" ] || while read -r log; do (cd "$dir" && readlink -m -- "$log"); done <"$index"; }`
-  return { ...repair, directory, proof, prelude }
+  return { ...repair, directory, configured, proof, prelude }
 }
+
+/** A server that has never responded has no id to look for. */
+export const proverOf = (dialect: RepairDialect, { cluster, member }: Repair): RepairDialect =>
+  isKnownByAddress(memberIn(cluster, member)) ? { ...dialect, proof: addressProof } : dialect
+
+export const locatorOf =
+  (dialect: RepairDialect): Locator<SqlControl> =>
+  async (context, repair) =>
+    targetOf(dialect, repair, await readInstallation(context, proverOf(dialect, repair), repair))
 
 export const argumentsOf = ({ launch }: Installation): string =>
   // The last word may be the descriptor of a redirection.

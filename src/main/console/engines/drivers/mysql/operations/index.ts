@@ -2,6 +2,7 @@ import type { EngineOperations } from '#console/engines/engine'
 import { SqlControl } from '../../mysql-family/operations/control'
 import { FACTS } from '../../mysql-family/operations/facts'
 import { filesReaderOf } from '../../mysql-family/operations/files-reading'
+import { locatorOf } from '../../mysql-family/operations/installation'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
 import { startReaderOf } from '../../mysql-family/operations/start-reading'
@@ -19,6 +20,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   verbs: [SWITCHOVER, FAILOVER, BOOTSTRAP],
   repairHook: withUnpolledMembers(MYSQL_REPAIR, (dialect) => repairHookOf(dialect, MYSQL_COPIER)),
   restartHook,
+  locate: locatorOf(MYSQL_REPAIR),
   readFiles: filesReaderOf(MYSQL_REPAIR),
   readLaunch: readContainerLaunch,
   readStart: startReaderOf(MYSQL_REPAIR),

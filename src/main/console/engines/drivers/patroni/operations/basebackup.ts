@@ -8,7 +8,6 @@ import { hostStep } from '#console/operations/repair/steps'
 import type { Step } from '#console/operations/verb'
 import { splitEndpoint } from '#console/engines/connection/transport'
 import { naming } from '#console/engines/naming'
-import { launchOf } from '#console/operations/deployment'
 import { formatConninfo, withoutSecrets, type Conninfo } from '../../postgres/conninfo'
 import {
   backupScript,
@@ -20,6 +19,8 @@ import {
 import { RESTORE_OWN, type OwnFiles } from '../../postgres/operations/repair/own-files'
 import { readOwn } from '../../postgres/operations/repair/source'
 import { databaseOf } from './casualties'
+import { configFileOf } from '#console/operations/member-facts'
+import { FACTS } from './facts'
 import type { PatroniContext, PatroniControl } from './control'
 
 export interface Login {
@@ -49,10 +50,6 @@ done; eval "$login"`
 
 const connectionOf = ({ conninfo }: Login): string => shellQuote(formatConninfo(conninfo))
 
-/** The one that its service or its start command names. */
-export const configFileOf = ({ service }: Repair): string | undefined =>
-  /(?:^|[\s'"])(\/[^\s'"]+\.(?:ya?ml|json))\b/.exec(launchOf(service))?.[1] ?? service.configFile
-
 /** Null if its host has none that the leader accepts. */
 export async function findLogin(context: PatroniContext, target: Target, systemId: string): Promise<Login | null> {
   const address = target.leader && databaseOf(target.cluster, target.leader.id)
@@ -60,7 +57,7 @@ export async function findLogin(context: PatroniContext, target: Target, systemI
   const { host, port } = splitEndpoint(address)
   const leader = { host, port: String(port), application_name: 'quorate_rejoin' }
   const { hostaddr: _hostaddr, ...own } = withoutSecrets((await readOwn(context, target)).conninfo)
-  const file = configFileOf(target)
+  const file = configFileOf(target, FACTS.syntax)
   const logins: Login[] = [
     ...(file === undefined ? [] : [{ conninfo: leader, file }]),
     ...(own['user'] === undefined ? [] : [{ conninfo: { ...own, ...leader } }]),

@@ -1,6 +1,8 @@
 /** Reads a member's data directory, and saves its lost writes before Patroni erases them. */
+import { mountOf } from '#contract/deployment'
 import type { Explanation } from '#contract/plans'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
+import { configFileOf } from '#console/operations/member-facts'
 import type { Rejoin, Repair } from '#console/operations/repair/hook'
 import { directoryOf } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
@@ -12,7 +14,8 @@ import { targetOf, type Identity } from '../../postgres/operations/repair/direct
 import { examine, measureWal, saveWalStep, type WalToSave } from '../../postgres/operations/repair/lost-wal'
 import type { History } from '../../postgres/operations/repair/timelines'
 import { ask, type PatroniContext, type PatroniControl } from './control'
-import { configFileOf, GETS_CONFIGURATION } from './basebackup'
+import { GETS_CONFIGURATION } from './basebackup'
+import { FACTS } from './facts'
 
 const SAVED = 'lost-writes-saved'
 /** A new leader writes the history in its next cycle. */
@@ -24,12 +27,15 @@ export interface Located {
 }
 export type Files = Located & WalToSave
 
-/** From its container's environment, or else its configuration file. */
+/** From its configuration file, unless its container's definition names one. */
 export async function configuredDirectory(context: PatroniContext, repair: Repair): Promise<string | undefined> {
-  const [{ member }, file] = [repair, configFileOf(repair)]
-  const defined = repair.service.deployment?.launch.dataDirectory
-  if (defined !== undefined || file === undefined) return defined
-  const script = `${PRIVILEGES}\nas_reader ${shellQuote(file)} grep -oE 'data_dir"?: *[^ ,}]+' ${shellQuote(file)}`
+  const [{ member, service }, file] = [repair, configFileOf(repair, FACTS.syntax)]
+  const { deployment } = service
+  if (deployment?.launch.dataDirectory !== undefined || file === undefined) return undefined
+  const path = shellQuote(file)
+  // A file that the container has written outside its volumes is out of reach once it has stopped.
+  const lasts = deployment && !mountOf(deployment, file) ? `[ ! ${path} -nt /.dockerenv ] && ` : ''
+  const script = `${PRIVILEGES}\n${lasts}as_reader ${path} grep -oE '^[^#]*data_dir"?: *[^ ,}]+' ${path} | grep -oE 'data_dir"?: *[^ ,}]+'`
   const [only, another] = (await context.shell(member.id, script)).output.matchAll(/^data_dir"?: *['"]?(\/[^\s'"]+)/gm)
   return another === undefined ? only?.[1] : undefined
 }
@@ -47,8 +53,8 @@ export function portTest({ cluster, member }: Repair): string {
 }
 
 export async function locate(context: PatroniContext, repair: Rejoin): Promise<Located> {
-  const { leader, service } = repair
-  const directory = directoryOf(repair, service.pgdata ?? (await configuredDirectory(context, repair)))
+  const [{ leader }, configured] = [repair, await configuredDirectory(context, repair)]
+  const directory = directoryOf(repair, configured)
   return ask(leader, async () => {
     const control = context.control(leader.id)
     const status = await control.status()
@@ -63,6 +69,7 @@ export async function locate(context: PatroniContext, repair: Rejoin): Promise<L
     return {
       identity: {
         directory,
+        configured,
         systemId: status.database_system_identifier,
         major,
         isOwnPort: portTest(repair),

@@ -1,8 +1,9 @@
 import type { EngineOperations } from '#console/engines/engine'
 import { filesReaderOf } from '../../postgres/operations/files-reading'
+import { targetOf } from '../../postgres/operations/repair/directory'
 import { openControl, type PatroniControl } from './control'
 import { FACTS } from './facts'
-import { configuredDirectory, portTest } from './files'
+import { configuredDirectory, locate, portTest } from './files'
 import { readLaunch } from './launch'
 import { PAUSE, RESUME } from './pause'
 import { REINITIALIZE } from './reinitialize'
@@ -15,6 +16,7 @@ export const OPERATIONS: EngineOperations<PatroniControl> = {
   facts: FACTS,
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
   repairHook,
+  locate: async (context, repair) => targetOf(repair, (await locate(context, repair)).identity),
   readFiles: filesReaderOf({ findDirectory: configuredDirectory, portTest, isUnderPatroni: true }),
   readLaunch,
 }

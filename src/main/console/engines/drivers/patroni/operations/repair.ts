@@ -45,9 +45,10 @@ import {
 } from '../../postgres/operations/repair/method'
 import { keepsOwnCondition, ownWarnings, readOwnFiles, rewindRemoves } from '../../postgres/operations/repair/own-files'
 import type { PatroniContext, PatroniControl } from './control'
+import { configFileOf } from '#console/operations/member-facts'
+import { FACTS } from './facts'
 import { databaseOf } from './casualties'
 import {
-  configFileOf,
   copyScriptOf,
   findLogin,
   NOT_REHEARSED,
@@ -134,7 +135,7 @@ async function inspect(context: PatroniContext, repair: Rejoin): Promise<Facts> 
 
 /** By the dynamic configuration, or the member's file if that is known. */
 async function removesData(context: PatroniContext, target: Target, leaderId: string): Promise<boolean> {
-  const file = configFileOf(target)
+  const file = configFileOf(target, FACTS.syntax)
   const local =
     file &&
     (await readHost(

@@ -1,5 +1,4 @@
 /** Reads the role and the end of the WAL from a data directory. Its control file names only the last checkpoint. */
-import { dataDirectoryOf } from '#contract/operation-settings'
 import { remedy, t } from '#core/base'
 import type { Files } from '#core/leadership'
 import { knownOr, type Position } from '#core/observation'
@@ -13,8 +12,9 @@ import { lastReports } from '#console/operations/repair/start-role'
 import type { FilesReader } from '#console/operations/restart/hook'
 import type { ClusterSnapshot, Context } from '#console/operations/verb'
 import type { PostgresControl } from './control'
+import { namedDirectory } from '#console/operations/member-facts'
 import { directoriesInCommands, findDataDirectory } from './data-directory'
-import { reportedDirectory, targetOf } from './repair/directory'
+import { targetOf } from './repair/directory'
 import { parseLsn, parseSwitches } from './repair/timelines'
 
 /** The sizes of XLogPageHeaderData and XLogLongPageHeaderData, before alignment. */
@@ -133,7 +133,7 @@ const reportedSystemId = (cluster: ClusterSnapshot): string | undefined =>
   )[0]
 
 interface Locator<Control> {
-  /** Finds a directory that the member's service does not name. */
+  /** Finds a directory that neither the user nor the server has named. */
   findDirectory(this: void, context: Context<Control>, repair: Repair): Promise<string | undefined>
   /** See `Identity.isOwnPort`. */
   portTest(this: void, repair: Repair): string
@@ -148,9 +148,8 @@ export function filesReaderOf<Control>({
   async function readMember(context: Context<Control>, repair: Repair): Promise<Files> {
     const { cluster, member, service } = repair
     assertNotContained(repair)
-    const named = dataDirectoryOf(service) ?? reportedDirectory(cluster, member.id)
     const target = targetOf(repair, {
-      directory: directoryOf(repair, named ?? (await findDirectory(context, repair))),
+      directory: directoryOf(repair, namedDirectory(repair) ?? (await findDirectory(context, repair))),
       systemId: reportedSystemId(cluster),
       // A container's volumes are its own, whatever port is published.
       isOwnPort: service.deployment ? 'true' : portTest(repair),

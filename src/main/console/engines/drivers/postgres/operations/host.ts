@@ -1,10 +1,12 @@
 /** The shell commands on a server's host. Each appears verbatim in the plan. */
 import * as v from 'valibot'
+import { factOf } from '#contract/member-facts'
 import type { ControlledService } from '#contract/operation-settings'
 import { shellQuote } from '#main/ssh/shell'
 import { commandFailure } from '#console/operations/command-failure'
 import { OperationError, type ShellResult } from '#console/operations/verb'
 import { lsn } from '../columns'
+import { FACTS } from './facts'
 import type { Named, PgContext } from './server'
 
 export interface Host extends Named {
@@ -16,7 +18,8 @@ export interface Host extends Named {
 /** Without `binDir`, the programs are looked for where Debian and Red Hat install them, and then in PATH. */
 export function hostOf({ id, name }: Named, service: ControlledService, versionNumber: number): Host {
   const major = Math.floor(versionNumber / 10_000)
-  const { pgdata = '', runAs, binDir = `/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin` } = service
+  const { pgdata = '', runAs } = service
+  const binDir = factOf(service, 'binDir', FACTS) ?? `/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin`
   const preamble = [
     `owner=${runAs === undefined ? `$(ls -ldL ${shellQuote(pgdata)} | awk '{ print $3 }')` : shellQuote(runAs)}`,
     `case $owner in "" | "$(id -un)") as= ;; *) [ "$(id -u)" = 0 ] && as="runuser -u $owner --" || as="sudo -nHu $owner" ;; esac`,

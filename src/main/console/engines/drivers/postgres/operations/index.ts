@@ -5,7 +5,7 @@ import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'
 import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
-import { repairHook } from './repair'
+import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
 import { SWITCHOVER } from './switchover'
 import { adaptVerbs } from '../cloudnativepg/verbs'
@@ -17,6 +17,7 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   adaptVerbs,
   restartHook,
   repairHook,
+  locate,
   readFiles,
   readLaunch,
 }

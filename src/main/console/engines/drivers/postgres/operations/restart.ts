@@ -8,7 +8,6 @@ import type { PostgresControl } from './control'
 import { DESCRIBE_DIRECTORY, findDataDirectory } from './data-directory'
 import { limitsCondition, loweredLimits } from './pending-limits'
 import { CHECK_TIMEOUT_MS, type PgCondition } from './promotion-conditions'
-import { reportedDirectory } from './repair/directory'
 import { named, observationOf } from './server'
 
 /** True if another member is a primary, or is streamed from without being known as a standby. */
@@ -63,7 +62,7 @@ export const restartHook: RestartHook<PostgresControl> = Object.assign(
       ...wholeConditions<PostgresControl>(cluster, memberId, async (context) => {
         const service = cluster.services[memberId]
         const found = service && (await findDataDirectory(context, cluster, named(cluster, memberId), service))
-        return reportedDirectory(cluster, memberId) ?? found?.path
+        return found?.path
       }),
       limitsCondition(cluster, named(cluster, memberId), isLeaderFirst, isFollower),
     ],

@@ -1,6 +1,5 @@
 /** The settings with which a server starts, as read on its host, and its files there. */
 import path from 'node:path'
-import type { ControlledService } from '#contract/operation-settings'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import type { Repair, Target } from '#console/operations/repair/hook'
 import { assertNotContained, directoryOf } from '#console/operations/repair/host'
@@ -8,7 +7,9 @@ import { addressOf } from '#console/operations/repair/address'
 import { foreignConfiguration, unknownConfiguration } from '#console/operations/repair/start-role'
 import { responds } from '#console/operations/restart/readiness'
 import { besideServer, launchOf } from '#console/operations/deployment'
+import { configFileOf } from '#console/operations/member-facts'
 import type { RedisContext } from './control'
+import { FACTS } from './facts'
 import { readStartup } from './startup'
 
 const FILES = { dbfilename: 'dump.rdb', appendfilename: 'appendonly.aof', appenddirname: 'appendonlydir' }
@@ -34,16 +35,12 @@ export interface Configuration {
   readonly settings: Readonly<Record<string, string>>
 }
 
-/** Empty if it is unknown. */
-export const configFileOf = (service: Pick<ControlledService, 'configFile' | 'start' | 'deployment'>): string =>
-  /(?:^|[\s'"])(\/[^\s'"]+\.conf)\b/.exec(launchOf(service))?.[1] ?? service.configFile ?? ''
-
 /** A running server's own word on its files overrides its configuration. */
 export async function readConfiguration(context: RedisContext, repair: Repair): Promise<Configuration> {
   const { cluster, member, service } = repair
   assertNotContained(repair)
   const control = responds(cluster.moment, member.id) ? context.control(member.id) : null
-  const file = control ? (await readStartup(control)).file : configFileOf(service)
+  const file = control ? (await readStartup(control)).file : (configFileOf(repair, FACTS.syntax) ?? '')
   const shown = await context.shell(
     member.id,
     file === '' ? 'true' : besideServer(service, `${SHOW}\nshow ${shellQuote(file)} 0`),
@@ -86,13 +83,6 @@ files() {
   for file in "$dir/$appenddirname/$appendfilename".*; do [ ! -f "$file" ] || echo "\${file#"$dir"/}"; done
 }
 users() { cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port=":$(printf %04X ${Number(port)})" '$4 == "0A" && $2 ~ port { print "a server on its port"; exit }'; }`
-  const proof = [
-    `has_address ${shellQuote(host)} || fail 'This host does not have the address' ${shellQuote(host)}'.'`,
-    ...(dir.startsWith('/')
-      ? [
-          `[ "$(readlink -m ${shellQuote(dir)})" = "$dir" ] || fail "Its configuration names another directory than $dir."`,
-        ]
-      : []),
-  ]
-  return { ...repair, directory: directoryOf(repair, dir), proof: proof.join('\n'), prelude, suitsBusyBox: true }
+  const proof = `has_address ${shellQuote(host)} || fail 'This host does not have the address' ${shellQuote(host)}'.'`
+  return { ...repair, directory: directoryOf(repair, dir), configured: dir, proof, prelude, suitsBusyBox: true }
 }

@@ -1,5 +1,5 @@
 /** Reads the role and the data with which a server would start, and compares its AOF with those of its group. */
-import { dataDirectoryOf } from '#contract/operation-settings'
+import { namedDirectory } from '#console/operations/member-facts'
 import { t } from '#core/base'
 import type { Files, Shortfall } from '#core/leadership'
 import type { Persistence } from '#core/observation'
@@ -124,7 +124,7 @@ async function readUnconfigured(context: RedisContext, repair: Repair, error: Er
 
 async function readStopped(context: RedisContext, repair: Repair): Promise<Server | Unread> {
   const configuration = await readConfiguration(context, repair).catch((error: unknown) => {
-    if (error instanceof UnknownConfiguration && dataDirectoryOf(repair.service) !== undefined) return error
+    if (error instanceof UnknownConfiguration && namedDirectory(repair) !== undefined) return error
     throw error
   })
   if (configuration instanceof Error) return readUnconfigured(context, repair, configuration)

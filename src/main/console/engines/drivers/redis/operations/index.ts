@@ -4,7 +4,7 @@ import { FACTS } from './facts'
 import { FAILOVER } from './failover'
 import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
-import { repairHook } from './repair'
+import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
 import { readStart } from './start-reading'
 import { SWITCHOVER } from './switchover'
@@ -15,6 +15,7 @@ export const OPERATIONS: EngineOperations<RedisControl> = {
   verbs: [SWITCHOVER, FAILOVER],
   restartHook,
   repairHook,
+  locate,
   readStart,
   readFiles,
   readLaunch,

@@ -5,7 +5,7 @@ import type { Explanation } from '#contract/plans'
 import { formatBytes } from '#core/observe'
 import { askOrNull } from '#console/operations/members'
 import { setAsideStep } from '#console/operations/repair/replace-data'
-import type { Rejoin, RejoinPart, Repair, RepairHook } from '#console/operations/repair/hook'
+import type { Locator, Rejoin, RejoinPart, Repair, RepairHook } from '#console/operations/repair/hook'
 import { survey } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { appendSetting, laterLeader, replacedRefusal, wasPrimary } from '#console/operations/repair/start-role'
@@ -271,6 +271,9 @@ function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Re
         : null,
   }
 }
+
+export const locate: Locator<RedisControl> = async (context, repair) =>
+  groupOf(repair) ? targetOf(repair, await readConfiguration(context, repair)) : null
 
 export const repairHook: RepairHook<RedisControl, RejoinFacts, StartFacts> = {
   async findLostWrites(context, repair) {

@@ -6,8 +6,9 @@ import { askOrNull } from '#console/operations/members'
 import { lastReportOf } from '#console/operations/repair/start-role'
 import type { RestartHook } from '#console/operations/restart/hook'
 import { OperationError, type Condition, type Step } from '#console/operations/verb'
+import { configFileOf, factsOf, type FactSubject } from '#console/operations/member-facts'
 import { besideServer, launchOf } from '#console/operations/deployment'
-import { configFileOf } from './configuration'
+import { FACTS } from './facts'
 import type { RedisControl } from './control'
 import { groupsOf, type Member } from './group'
 import { readStartup, roleInCommand, type Startup } from './startup'
@@ -40,12 +41,12 @@ const unverified = (code: string, message: Explanation['message']): OperationErr
 
 /** `startup` is null if the member is down. */
 function startsAsReplica(
-  member: Member,
-  service: Parameters<typeof configFileOf>[0],
+  subject: FactSubject & { readonly member: Member },
   startup: Startup | null,
   handsOver: boolean,
 ): Condition<RedisControl> {
-  const file = startup?.file ?? configFileOf(service)
+  const { member, service } = subject
+  const file = startup?.file ?? factsOf(subject, FACTS).configFile[0]?.value ?? ''
   const [command, given] = [fileProbe({ ...startup, file }), roleInCommand(launchOf(service))]
   return {
     code: AS_REPLICA,
@@ -59,6 +60,7 @@ function startsAsReplica(
       const defined = service.deployment?.launch.role
       if (defined?.source === null) return secondPrimary(member, t`its container’s command has no --replicaof`)
       if (defined && handsOver) return secondPrimary(member, t`its container does not keep a rewritten ${file}`)
+      if (startup === null) configFileOf(subject, FACTS.syntax)
       const canRead = file !== '' && service.start !== ''
       const output = !canRead
         ? ''
@@ -116,7 +118,13 @@ export const restartHook: RestartHook<RedisControl> = (
   // Without host access, only a rewrite that succeeds shows how a former primary starts.
   const handsOver = group.primaries.includes(member) || (hasLed && start === '')
   return {
-    conditions: [startsAsReplica(member, { ...cluster.services[memberId], start }, startup, handsOver)],
+    conditions: [
+      startsAsReplica(
+        { cluster, member, service: { host: '', ...cluster.services[memberId], start } },
+        startup,
+        handsOver,
+      ),
+    ],
     beforeStop:
       handsOver && roleInCommand(launchOf(cluster.services[memberId] ?? {})) === null ? [saveRole(member)] : [],
   }

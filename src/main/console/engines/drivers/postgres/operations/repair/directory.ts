@@ -1,8 +1,10 @@
 /** The shell functions for a data directory, and the proof of whose it is. Pure. */
 import { shellQuote } from '#main/ssh/shell'
+import { factsOf, reportedDirectory } from '#console/operations/member-facts'
 import type { Repair, Target } from '#console/operations/repair/hook'
 import { addressOf } from '#console/operations/repair/address'
 import { isLocalHost } from '../../identity'
+import { FACTS } from '../facts'
 import { OWN_FUNCTIONS } from './own-files'
 
 /**
@@ -23,6 +25,8 @@ unbar() { chmod g-w,o= "$dir"; rm -f "$dir/.quorate-incomplete"; }`
 
 export interface Identity {
   readonly directory: string
+  /** See `Target.configured`. */
+  readonly configured?: string | undefined
   readonly systemId: string
   readonly major: number
   /** A shell test that tells it from other members on its host, by "$port". */
@@ -39,11 +43,6 @@ interface PartialIdentity extends Omit<Identity, 'systemId' | 'major'> {
   /** A missing directory counts as an empty one. */
   readonly mayBeMissing?: true
 }
-
-export const reportedDirectory = ({ moment, lastResponses = [] }: Repair['cluster'], id: string): string | undefined =>
-  [...moment.observations, ...lastResponses].flatMap(({ nodeId, extras: { data_directory: path } }) =>
-    nodeId === id && typeof path === 'string' ? path : [],
-  )[0]
 
 /** All members share the system identifier, so the directory must also have the member's name, or address and port. */
 function proofOf(
@@ -72,10 +71,10 @@ fi`.trim()
 }
 
 export function targetOf(repair: Repair, identity: PartialIdentity): Target {
-  const { directory, major = '$(cat "$dir/PG_VERSION" 2>/dev/null)' } = identity
-  const { binDir } = repair.service
+  const { directory, configured, major = '$(cat "$dir/PG_VERSION" 2>/dev/null)' } = identity
+  const binDir = factsOf(repair, { syntax: FACTS.syntax }).binDir[0]?.value
   const prelude = `options=$dir/postmaster.opts; ! is_marked || options=$home/own/files/postmaster.opts
 PATH=${binDir === undefined ? '' : `${shellQuote(binDir)}:`}$(sed -n '1s|/post[a-z]*\\( ".*\\)*$|:|p' "$options" 2>/dev/null)/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin:$PATH
 ${FUNCTIONS}${repair.service.deployment ? BAR_ENTRYPOINT : ''}`
-  return { ...repair, directory, prelude, proof: proofOf(repair, identity) }
+  return { ...repair, directory, configured, prelude, proof: proofOf(repair, identity) }
 }

@@ -1,7 +1,7 @@
 import type { Refusal } from '#contract/operations'
 import { t } from '#core/base'
 import { managerOf } from '#core/observation'
-import type { Rejoin, RepairHook } from '#console/operations/repair/hook'
+import type { Locator, Rejoin, RepairHook } from '#console/operations/repair/hook'
 import { readHost } from '#console/operations/repair/host'
 import { useRejoin } from '#console/operations/repair/request'
 import type { PostgresControl } from '../control'
@@ -21,6 +21,9 @@ async function needsRejoin(context: PgContext, repair: Rejoin): Promise<boolean>
   if (examined === null || (examined.hasDiverged && !examined.fork?.isTwin)) return true
   return examined.wasPrimary && (await readHost(context, target, 'setting primary_conninfo | wc -w')).trim() === '0'
 }
+
+export const locate: Locator<PostgresControl> = async (context, repair) =>
+  targetOf(repair, (await identify(context, repair)).identity)
 
 export const repairHook: RepairHook<PostgresControl, Facts, boolean> = {
   async findLostWrites(context, repair) {

@@ -4,6 +4,7 @@ import * as v from 'valibot'
 import { remedy, t, truncate } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Rejoin, Target } from '#console/operations/repair/hook'
+import { namedDirectory, reportedDirectory } from '#console/operations/member-facts'
 import { directoryOf, fieldsOf, readHost } from '#console/operations/repair/host'
 import { addressOf } from '#console/operations/repair/address'
 import { proven } from '#console/operations/repair/shell'
@@ -25,7 +26,7 @@ import {
   type PgContext,
 } from '../server'
 import { FILE_KEYWORDS, pointedAt, replicationAddressOf } from '../succession'
-import { reportedDirectory, targetOf, type Identity } from './directory'
+import { targetOf, type Identity } from './directory'
 import { hex, parseSwitches, type History } from './timelines'
 
 export interface Source {
@@ -46,7 +47,7 @@ export async function identify(context: PgContext, repair: Rejoin): Promise<{ le
   const [leader, reported] = [await readMember(context, repair.leader), reportedDirectory(cluster, member.id)]
   const directory = directoryOf(
     repair,
-    service.pgdata ?? reported ?? (await findDataDirectory(context, cluster, member, service))?.path,
+    namedDirectory(repair) ?? (await findDataDirectory(context, cluster, member, service))?.path,
   )
   const identity = {
     directory,
