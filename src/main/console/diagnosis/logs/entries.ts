@@ -7,7 +7,7 @@ import { engineOf } from '../../engines'
 import { structured, type EngineLogs, type LogLine, type ParsedEntry } from '../../engines/log-format'
 import { concernsMember } from './kernel'
 import { isOfQuorate } from './own-sessions'
-import { redactLogFields } from './redact'
+import { fieldsWithoutAddresses, redactLogFields, withoutAddresses } from './redact'
 import { LINE_BYTES_MAX, type RawLog } from '../../hosts/places/log-source'
 import { continuesTrace, exceptionFields } from './stack-traces'
 
@@ -89,7 +89,7 @@ function toEntry({ line, parsed, continuations, atMs, key }: Draft, log: RawLog,
   )
   const entry = {
     // Of the redacted text, since a hash of the original would confirm a guessed password.
-    id: hash('sha1', `${clusterId} ${nodeId} ${key} ${message}`).slice(0, 16),
+    id: hash('sha1', `${clusterId} ${nodeId} ${key} ${withoutAddresses(message)}`).slice(0, 16),
     atMs,
     isTimeEstimated: line.atMs === null,
     clusterId,
@@ -104,7 +104,14 @@ function toEntry({ line, parsed, continuations, atMs, key }: Draft, log: RawLog,
     detail: clip(escapeControls(detail.trimEnd()), TEXT_MAX),
     isClientText: parsed.isContinuation === true || [parsed, ...continuations].some((each) => each.isClientText),
   }
-  return isOfQuorate(entry, origin.logins ?? []) ? { ...entry, isOfQuorate: true } : entry
+  return {
+    ...entry,
+    // Quorate's own login may be an address.
+    ...(isOfQuorate(entry, origin.logins ?? []) && { isOfQuorate: true }),
+    message: withoutAddresses(entry.message),
+    detail: withoutAddresses(entry.detail),
+    fields: fieldsWithoutAddresses(entry.fields),
+  }
 }
 
 function belongsTo(draft: Draft, line: LogLine, parsed: ParsedEntry, atMs: number): boolean {
