@@ -8,7 +8,7 @@ import { preferCurrentEngines } from './scripts/setup/engines.mjs'
 preferCurrentEngines()
 
 const UNIT = [
-  'src/{core,contract,wire,trust,managed,main,preload}/**/*.test.ts',
+  'src/{core,contract,log-reader,wire,trust,managed,main,preload}/**/*.test.ts',
   'test/{scenarios,bed,scripts}/**/*.test.ts',
 ]
 const unitTestsWith = (pattern: RegExp): string[] =>

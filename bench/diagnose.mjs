@@ -1,5 +1,5 @@
-// npm run bench -- diagnose: the time of `quorate diagnose` on three members, and of `--logs` on 1 GB and against
-// pgbadger. Exit code 1 if it misses a target. It needs root on Linux, pgbadger, and 1 GB of temporary space.
+// npm run bench -- diagnose: the time of `quorate diagnose` on three members, and of `--logs` on 1 GB, on an archive
+// and against pgbadger. Exit code 1 if it misses a target. It needs root on Linux, pgbadger, and 1.1 GB of space.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { inRoot } from '../scripts/setup/places.mjs'

@@ -165,6 +165,13 @@ export const LAYERS = [
     false,
     ['valibot'],
   ),
+  // Streams files and archives into a digest, for the command line and the window.
+  row('src/log-reader', ['src/contract', 'src/core/base', 'src/core/log-files'], false, [
+    '@openpgp/unbzip2-stream',
+    '@zip.js/zip.js',
+    'fzstd',
+    'modern-tar',
+  ]),
   // Both ends of the contract, for every transport.
   row('src/wire', ['src/contract', 'src/core/base'], false, ['valibot']),
   row('src/managed/runtime/ports', [...CORES]),
@@ -309,6 +316,7 @@ export const LAYERS = [
     [
       'src/contract',
       'src/core',
+      'src/log-reader',
       'src/wire',
       'src/managed/core',
       'src/managed/sim',
@@ -373,9 +381,10 @@ export const LAYERS = [
   ),
   row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/managed/sim'], false, VUE),
   row(`${R}/features/theory`, [...FEATURE_MAY, 'src/managed/sim', 'src/managed/theory'], false, VUE),
+  row(`${R}/features/alerts`, [...FEATURE_MAY, 'src/log-reader'], false, VUE),
   row(`${R}/features/guide`, FEATURE_MAY, false, [...VUE, 'marked']),
   row(`${R}/features/*`, FEATURE_MAY, false, [...VUE, 'chart.js', '@tanstack/vue-virtual', 'reka-ui']),
-  row(`${R}/app`, ['src/contract', 'src/core', 'src/wire', R], false, [
+  row(`${R}/app`, ['src/contract', 'src/core', 'src/log-reader', 'src/wire', R], false, [
     ...VUE,
     'reka-ui',
     '@fontsource-variable/inter',

@@ -1,5 +1,5 @@
 /** Each run must also find the planted fault, so that no speed comes from skipping it. */
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -93,11 +93,16 @@ test('three members, of which the primary was killed', async () => {
   expect(ms).toBeLessThan(TARGET.liveMs)
 })
 
-test('a log of 1 GB', () => {
-  const { ms, cpuMs, peakBytes } = diagnoseLog(writeLog(1e9))
-  report({ run: '1 GB', ms, cpuMs, peakBytes })
-  expect(ms).toBeLessThan(TARGET.gigabyteMs)
-  expect(peakBytes).toBeLessThan(TARGET.peakBytes)
+test('a log of 1 GB, plain and in an archive', { timeout: 600_000 }, () => {
+  const file = writeLog(1e9)
+  const archive = `${file}.tar.gz`
+  execFileSync('tar', ['-czf', archive, '-C', path.dirname(file), path.basename(file)])
+  for (const [run, input] of Object.entries({ '1 GB': file, '1 GB in a tar.gz': archive })) {
+    const { ms, cpuMs, peakBytes } = diagnoseLog(input)
+    report({ run, ms, cpuMs, peakBytes })
+    expect.soft(ms).toBeLessThan(TARGET.gigabyteMs)
+    expect.soft(peakBytes).toBeLessThan(TARGET.peakBytes)
+  }
 })
 
 test('a log of 100 MB, against pgbadger', { timeout: 900_000 }, () => {

@@ -271,6 +271,7 @@ export const PARTS = {
         modules('alerting', 'diagnosis'),
         'src/main/cli/diagnose',
         core('log-files'),
+        'src/log-reader',
         HOSTS,
         OBSERVING,
         drivers('postgres', 'patroni'),

@@ -81,7 +81,7 @@ describe('layers', () => {
 
 /** Where a program, a benchmark or a test that is not beside its subject begins. */
 const STARTS =
-  /^(src\/main\/(index|desktop\/utility-main)\.ts|src\/main\/console\/(utility|history-worker)\.ts|src\/main\/(serve|cli)\/main\.ts|src\/main\/agent\/main\.ts|src\/main\/console\/hosts\/remote\/(main|bootstrap)\.ts|src\/main\/console\/functions\/module-main\.ts|src\/main\/cli\/managed\/(sim|check)\/worker\.ts|src\/preload\/index\.ts|src\/renderer\/src\/(app\/start|bridge\/fake\/worker|env\.d)\.ts|bench\/.*|test\/.*|.*\.test\.ts)$/
+  /^(src\/main\/(index|desktop\/utility-main)\.ts|src\/main\/console\/(utility|history-worker)\.ts|src\/main\/(serve|cli)\/main\.ts|src\/main\/agent\/main\.ts|src\/main\/console\/hosts\/remote\/(main|bootstrap)\.ts|src\/main\/console\/functions\/module-main\.ts|src\/main\/cli\/managed\/(sim|check)\/worker\.ts|src\/log-reader\/bzip2-types\.d\.ts|src\/preload\/index\.ts|src\/renderer\/src\/(app\/start|bridge\/fake\/worker|env\.d)\.ts|bench\/.*|test\/.*|.*\.test\.ts)$/
 
 function resolve(from: string, specifier: string): string[] {
   const base = targetOf(from, specifier)

@@ -6,16 +6,17 @@ export const HEAD_BYTES = 4_096
 /** Above this share of control characters, a file is binary. */
 const CONTROL_SHARE_MAX = 0.02
 
-export const isGzip = (head: Uint8Array): boolean => head[0] === 0x1f && head[1] === 0x8b
-
 /** Fails for a file that is no text. A log that was truncated in place begins with zeros, which are no obstacle. */
 export function logDecoder(head: Uint8Array, name: string): Result<(bytes: Uint8Array) => string, 'not-text'> {
   const decoded = decodeText(head.subarray(0, HEAD_BYTES), name, { isLenient: true })
   if (!decoded.ok) return decoded
   const text = decoded.value
-  if (text.startsWith('ustar', 257)) return fail('not-text', t`${name} is a tar archive.`, t`Unpack the file first.`)
   const controls = text.replace(/\p{Cc}\[|[\t\n]|\0{8,}|\P{Cc}+/gu, '')
   return controls.length > CONTROL_SHARE_MAX * text.length
-    ? fail('not-text', t`${name} is a binary file, not a log.`, t`Choose the server’s log, as plain text or gzip.`)
+    ? fail(
+        'not-text',
+        t`${name} is a binary file, not a log.`,
+        t`Choose the server’s log, or an archive that holds it.`,
+      )
     : ok(streamDecoder(head))
 }

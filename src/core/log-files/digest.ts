@@ -1,10 +1,14 @@
 /** Keeps a small log whole. Of a large one it keeps every rare entry, and folds those that repeat. */
-import { isRemark, unframe, type Framed } from './frames'
+import { seriesOf } from './member-names'
 import { foldRuns, type Run } from './runs'
-import { stampOf, type Clock } from './stamps'
+import { delayOf, stampOf, type Clock, type Stamp } from './stamps'
+import { Unwrapper, type Framed } from './wrappers'
 
 export const DIGEST_LIMITS = {
+  /** Of those that one file names. */
   membersMax: 64,
+  /** The rotations of a log count as a few. */
+  logsMax: 1_000,
   entryCharactersMax: 16_000,
   /** As JSON in UTF-8, a digest fits one message between processes. */
   bytesMax: 3_000_000,
@@ -18,19 +22,30 @@ export interface DigestEntry {
   /** Itself, and the like entries that were left out after it. */
   readonly count: number
   readonly program?: Framed['program']
+  readonly tag?: Framed['tag']
 }
 
 export interface MemberDigest {
+  /** Empty if the member is to be named after the file. */
   readonly name: string
   readonly file: string
+  /** The user has named the member. */
+  readonly isAssigned?: boolean | undefined
+  /** Further rotations that were read into it. */
+  readonly laterFiles?: string[] | undefined
+  /** It lay in a directory or an archive, so nobody has said that it is a server's log. */
+  readonly isFound?: boolean | undefined
+  /** The lines of each entry are in order, even if the entries are newest first. */
+  readonly hasWholeEntries?: boolean | undefined
   readonly lineCount: number
   /** Its messages were too varied to keep one of each. */
   readonly isTruncated: boolean
   readonly entries: DigestEntry[]
 }
 
-interface Entry extends Omit<DigestEntry, 'count'> {
+interface Entry extends Omit<DigestEntry, 'count' | 'tag'> {
   text: string
+  tag: Framed['tag']
   readonly index: number
   /** Null while `text` may be a slice that keeps a whole chunk of the file in memory. */
   bytes: number | null
@@ -43,8 +58,12 @@ interface Shape {
 }
 
 interface Member {
-  readonly name: string
+  name: string
   readonly file: string
+  readonly laterFiles: string[]
+  readonly isFound: boolean
+  readonly isAssigned: boolean
+  hasWholeEntries: boolean
   readonly shapes: Map<number, Shape>
   /** The number of shapes that begin with the same words. */
   readonly variants: Map<number, number>
@@ -54,14 +73,29 @@ interface Member {
   previous: Entry | undefined
 }
 
+interface OpenFile {
+  readonly name: string
+  readonly member: string
+  readonly isFound: boolean
+  readonly unwrapper: Unwrapper
+  /** By their origin. Later rotations share those of an earlier one. */
+  readonly logs: Map<string, Member>
+  /** Those with a line in this file. */
+  readonly members: Set<Member>
+  isGuess: boolean
+  isDated: boolean
+}
+
+/** Further files of a series share a digest, so that hundreds of them take no more room than a few. */
+const APART_MAX = { rotations: 8, numbered: DIGEST_LIMITS.membersMax }
+/** A longer text without a time is no log, unless somebody says so. */
+const UNDATED_LINES_MAX = 200
+const ROUNDING_MS = 1_000
 const ENTRY_OVERHEAD_BYTES = 80
 const FOLD_EVERY_BYTES = 12_000_000
 const RUNS_MAX = [128, 32, 8, 2]
 const VARIANTS_MAX = 100
 const HASHED = { characters: 400, words: 40, openingWords: 6, openingWordsInJson: 12 }
-/** A file has frames only if one of its first lines has, so that a client's text cannot pass for one. */
-const FRAMED_WITHIN_LINES = 50
-const COLOURS = new RegExp(String.raw`\x1b\[[\d;]*[mK]|[\0\uFEFF]+`, 'g')
 const INDENTED = /^(?! {4}[\d-]{10}T)[ \t]/
 const DETAIL = /\b(?:DETAIL|HINT|STATEMENT|CONTEXT): {2}/
 const TROUBLE = /error|fatal|panic|warn|fail/i
@@ -119,7 +153,9 @@ function bytesOf(entry: Entry): number {
   if (entry.bytes !== null) return entry.bytes
   const json = JSON.stringify(entry.text)
   entry.text = JSON.parse(json) as string
-  return (entry.bytes = ENTRY_OVERHEAD_BYTES + json.length + 2 * json.replace(/[ -~]+/g, '').length)
+  entry.tag &&= JSON.parse(JSON.stringify(entry.tag)) as string
+  return (entry.bytes =
+    ENTRY_OVERHEAD_BYTES + (entry.tag?.length ?? 0) + json.length + 2 * json.replace(/[ -~]+/g, '').length)
 }
 
 /** Returns the kept entries, each with the number that it stands for. Mere context stands for none. */
@@ -133,83 +169,143 @@ function keptOf({ shapes }: Member): Map<Entry, number> {
   return counts
 }
 
+/** A collector knows the zone and may be more precise, but it may also have got the line late. */
+function stampAmong(own: Stamp | null, collected: Stamp | null | undefined): Stamp | null | undefined {
+  if (own === null || collected?.clock !== 'zoned') return own ?? collected
+  const delayMs = own.clock === 'zoned' ? collected.atMs - own.atMs : (delayOf(own, collected) ?? 0)
+  return Math.abs(delayMs) < ROUNDING_MS ? collected : { ...collected, atMs: collected.atMs - delayMs }
+}
+
 export class Digester {
-  readonly #members: Member[] = []
-  #inFile = new Map<string, Member>()
-  #file = { name: '', member: '', indent: '', lineCount: 0, isFramed: false }
+  #members: Member[] = []
+  readonly #series = new Map<string, { count: number; logs: OpenFile['logs'] }>()
+  #file: OpenFile | null = null
   #current: Member | undefined
-  #rest = ''
+  #origin: Omit<Framed, 'text'> = {}
   #unfoldedBytes = 0
 
+  get isFull(): boolean {
+    return this.#members.length > DIGEST_LIMITS.logsMax
+  }
+
   /** `member` names the lines that do not name their own. */
-  beginFile(name: string, member: string): void {
-    this.#endFile()
-    this.#file = { name, member, indent: '', lineCount: 0, isFramed: false }
-    this.#inFile = new Map()
+  beginFile(name: string, member = '', isFound = false): void {
+    this.endFile()
+    const series = [false, true].map((isNumbered) => {
+      const key = `${member} ${isNumbered} ${seriesOf(name, isNumbered)}`
+      const known = this.#series.get(key) ?? { count: 0, logs: new Map<string, Member>() }
+      this.#series.set(key, known)
+      return { known, isShared: known.count++ >= (isNumbered ? APART_MAX.numbered : APART_MAX.rotations) }
+    })
+    const logs = series.find(({ isShared }) => isShared)?.known.logs ?? new Map<string, Member>()
+    for (const { known } of series) known.logs = logs
+    const unwrapper = new Unwrapper((line) => this.#add(file, line))
+    const file: OpenFile = { name, member, isFound, unwrapper, logs, members: new Set(), isGuess: true, isDated: false }
+    this.#file = file
     this.#current = undefined
+    this.#origin = {}
   }
 
   write(text: string): void {
-    const lines = (this.#rest + text).replace(COLOURS, '').split(text.includes('\r') ? /[\r\n]+/ : '\n')
-    this.#rest = lines.pop()?.slice(0, DIGEST_LIMITS.entryCharactersMax) ?? ''
-    for (const line of lines) if (line !== '') this.#add(line.slice(0, DIGEST_LIMITS.entryCharactersMax))
-    this.#unfoldedBytes += text.length + lines.length * ENTRY_OVERHEAD_BYTES
+    this.#file?.unwrapper.write(text)
+    this.#unfoldedBytes += text.length
     if (this.#unfoldedBytes > FOLD_EVERY_BYTES) this.#fold()
+  }
+
+  /** Returns false if the file was found in a bundle, and was dropped because it is no log. */
+  endFile(): boolean {
+    const file = this.#file
+    if (file === null) return true
+    this.#file = null
+    file.unwrapper.end()
+    // An empty file gets a digest too, so that the report can name it.
+    if (file.members.size === 0) this.#logOf(file, {})
+    const members = [...file.members]
+    for (const member of members) {
+      closeEntry(member)
+      member.hasWholeEntries ||= file.unwrapper.hasWholeEntries
+    }
+    const named = members.filter(({ name }) => name !== file.member)
+    if (file.isGuess && named.length === 1) for (const member of named) member.name = file.member
+    const isExcerpt = (member: Member): boolean =>
+      member.lineCount === 0 ||
+      (member.lineCount <= UNDATED_LINES_MAX && [...keptOf(member).keys()].some(({ text }) => TROUBLE.test(text)))
+    if (!file.isFound || file.isDated || members.some((each) => each.file !== file.name || isExcerpt(each))) return true
+    this.#members = this.#members.filter((each) => !file.members.has(each))
+    file.logs.clear()
+    return false
   }
 
   /** Returns one digest for each member in each file. */
   finish(): MemberDigest[] {
-    this.#endFile()
-    this.#members.forEach(closeEntry)
+    this.endFile()
     if (!this.#fits()) this.#fold()
     return this.#members.map((member) => {
-      const { name, file, lineCount, isTruncated } = member
+      const { name, isAssigned, file, laterFiles, isFound, hasWholeEntries, lineCount, isTruncated } = member
       const entries = [...keptOf(member)]
         .sort(([one], [other]) => one.index - other.index)
-        .map(([{ text, atMs, clock, program }, count]) => ({ text, atMs, clock, count, ...(program && { program }) }))
-      return { name, file, lineCount, isTruncated, entries }
+        .map(([{ text, atMs, clock, program, tag }, count]) => ({
+          text,
+          atMs,
+          clock,
+          count,
+          ...(program && { program }),
+          ...(tag && { tag }),
+        }))
+      return { name, isAssigned, file, laterFiles, isFound, hasWholeEntries, lineCount, isTruncated, entries }
     })
   }
 
-  /** An empty file gets a digest too, so that the report can name it. */
-  #endFile(): void {
-    this.write('\n')
-    if (this.#file.name !== '' && this.#inFile.size === 0) this.#memberNamed(this.#file.member)
+  /** A line that was taken from another file counts as being in a file of that name within this one. */
+  #logOf(file: OpenFile, { member: name = file.member, path }: Omit<Framed, 'text'>): Member {
+    const key = `${name} ${path === undefined ? '' : seriesOf(path)}`
+    let log = file.logs.get(key)
+    if (log === undefined) {
+      if (file.logs.size >= DIGEST_LIMITS.membersMax && (name !== file.member || path)) return this.#logOf(file, {})
+      const empty = { shapes: new Map(), variants: new Map(), lineCount: 0, isTruncated: false, laterFiles: [] }
+      const origin = { name, file: path ? `${file.name}/${path}` : file.name, isFound: file.isFound }
+      log = {
+        ...empty,
+        ...origin,
+        isAssigned: name !== '' && name === file.member,
+        hasWholeEntries: false,
+        open: null,
+        previous: undefined,
+      }
+      file.logs.set(key, log)
+      this.#members.push(log)
+    } else if (!file.members.has(log)) log.laterFiles.push(path ? `${file.name}/${path}` : file.name)
+    file.members.add(log)
+    return log
   }
 
-  #memberNamed(given: string): Member {
-    const name = this.#inFile.has(given) || this.#members.length < DIGEST_LIMITS.membersMax ? given : this.#file.member
-    const known = this.#inFile.get(name)
-    if (known) return known
-    const empty = { shapes: new Map(), variants: new Map(), lineCount: 0, isTruncated: false }
-    const member = { ...empty, name, file: this.#file.name, open: null, previous: undefined }
-    this.#inFile.set(name, member)
-    this.#members.push(member)
-    return member
+  /** A line that names no origin has that of the line before it. */
+  #memberOf(file: OpenFile, line: Framed): Member {
+    const isSame = (line.member ?? line.path) === undefined
+    if (this.#current && (isSame || (line.member === this.#origin.member && line.path === this.#origin.path)))
+      return this.#current
+    file.isGuess &&= line.member === undefined || line.isGuess === true
+    this.#origin = line
+    return (this.#current = this.#logOf(file, line))
   }
 
-  #add(whole: string): void {
-    const file = this.#file
-    // A paste may be indented as a whole.
-    if (file.lineCount === 0) file.indent = /^ */.exec(whole)?.[0] ?? ''
-    const line = file.indent && whole.startsWith(file.indent) ? whole.slice(file.indent.length) : whole
-    const mayBeFramed = file.isFramed || file.lineCount++ < FRAMED_WITHIN_LINES
-    if (mayBeFramed && isRemark(line)) return
-    const framed = mayBeFramed ? unframe(line) : null
-    file.isFramed ||= framed !== null
-    const member = framed?.member ? this.#memberNamed(framed.member) : (this.#current ?? this.#memberNamed(file.member))
-    this.#current = member
+  #add(file: OpenFile, framed: Framed): void {
+    const member = this.#memberOf(file, framed)
+    this.#unfoldedBytes += ENTRY_OVERHEAD_BYTES
     member.lineCount += 1
-    const text = framed?.text ?? line
+    const text = framed.text.slice(0, DIGEST_LIMITS.entryCharactersMax)
     if (text === '') return
     const isIndented = INDENTED.test(text)
     const own = isIndented ? null : stampOf(text)
-    const stamp = framed?.stamp?.clock === 'zoned' ? framed.stamp : (own ?? framed?.stamp)
+    const stamp = stampAmong(own, framed.stamp)
+    if (stamp) file.isDated = true
     const { open } = member
     const hasRoom = open !== null && open.entry.text.length + text.length < DIGEST_LIMITS.entryCharactersMax
     // A line without a time may be part of a client's statement, so it is never kept without the line before it.
-    const isUndated = !stamp && !framed?.program && open?.entry.clock !== 'none'
-    if (open && (isIndented || DETAIL.test(text))) {
+    const isUndated = !stamp && !framed.program && open?.entry.clock !== 'none'
+    // Among reversed records, a detail comes before its entry.
+    const isApart = file.unwrapper.hasWholeEntries && open && stamp && stamp.atMs < open.entry.atMs
+    if (open && (isIndented || (DETAIL.test(text) && !isApart))) {
       if (hasRoom) open.entry.text += `\n${text}`
     } else if (hasRoom && isUndated) {
       open.entry.text += `\n${text}`
@@ -218,7 +314,15 @@ export class Digester {
       closeEntry(member)
       const start = text.startsWith('{') ? 0 : (own?.end ?? 0)
       const { atMs = 0, clock = 'none' } = stamp ?? {}
-      const entry = { text, atMs, clock, program: framed?.program, index: member.lineCount, bytes: null }
+      const entry = {
+        text,
+        atMs,
+        clock,
+        program: framed.program,
+        tag: framed.tag,
+        index: member.lineCount,
+        bytes: null,
+      }
       member.open = { entry, start, hash: hashWords(text, start, HASHED.words) }
     }
   }
@@ -232,6 +336,9 @@ export class Digester {
   #fold(): void {
     this.#unfoldedBytes = 0
     const shapes = this.#members.flatMap((member) => [...member.shapes.values()])
+    // Rotations come in any order.
+    for (const member of this.#members.filter(({ laterFiles }) => laterFiles.length > 0))
+      for (const { runs } of member.shapes.values()) runs.sort((one, other) => one.first.atMs - other.first.atMs)
     for (const countMax of RUNS_MAX) {
       for (const shape of shapes) {
         // A start or a promotion is rare, and each one counts, so the frequent messages give way first.

@@ -26,9 +26,9 @@ const ZONES = new Map(
 const TIME = String.raw`(\d\d?):(\d\d):(\d\d)(?:[.,](\d{1,3})\d*)?`
 const DATE_TIME = String.raw`(2\d{3})[-/]([01]\d)[-/]([0-3]\d)[T ] ?${TIME}(?: ?([+-][01]\d(?::?\d\d)?|[A-Z]{1,4}\b))?`
 const ISO = new RegExp(String.raw`^(?:\S{0,12} {0,4})??${DATE_TIME}`)
-const IN_JSON = new RegExp(String.raw`"(?:\$date|ts|time|@?timestamp|asctime)": ?"${DATE_TIME}`)
+const IN_JSON = new RegExp(String.raw`"(?:\$date|ts|time|@?timestamp|asctime|log_time)": ?"${DATE_TIME}`)
 const NAMED = new RegExp(String.raw`^\S+ (\d\d?) ([A-Z][a-z]{2}) (?:(\d{4}) )?${TIME}`)
-const SYSLOG = new RegExp(String.raw`^()([A-Z][a-z]{2}) +(\d\d?) ${TIME}`)
+const SYSLOG = new RegExp(String.raw`^(?:[MTWFS][a-z]{2} )?()([A-Z][a-z]{2}) +(\d\d?) ${TIME}`)
 const COMPACT = new RegExp(String.raw`^(?:[IWEF]|(\d\d))([01]\d)([0-3]\d) +${TIME}`)
 const EPOCH = /^(?:\d+:signal-handler \(|\{.{0,40}"ts":)?([12]\d{9}(?:\.\d+|(?=\))))/
 
@@ -70,4 +70,32 @@ export function stampOf(line: string): Stamp | null {
   if (short) return stampFrom(short, short[1] && `20${short[1]}`, short[2], short[3])
   const epoch = EPOCH.exec(line)
   return epoch && { atMs: Math.floor(Number(epoch[1]) * 1_000), clock: 'zoned', end: epoch[0].length }
+}
+
+/** Seconds, or thousandths, millionths or billionths of one. */
+const UNIX_TIME = /^([12]\d{9})(?:\.(\d+)|(\d{3})(?:\d{3}){0,2})?$/
+const TIME_CHARACTERS_MAX = 40
+
+/** Reads a value that is a time and nothing else, as in a field or a column. */
+export function timeOf(value: unknown): Stamp | null {
+  const text = typeof value === 'number' ? String(value) : value
+  if (typeof text !== 'string' || text.length > TIME_CHARACTERS_MAX) return null
+  const [, seconds, fraction, thousandths = fraction ?? ''] = UNIX_TIME.exec(text) ?? []
+  if (seconds) return { atMs: Number(seconds + thousandths.slice(0, 3).padEnd(3, '0')), clock: 'zoned', end: 0 }
+  const stamp = stampOf(text)
+  return stamp && /^[\w+:-]{0,6}$/.test(text.slice(stamp.end)) ? stamp : null
+}
+
+const QUARTER_MS = 900_000
+const DELAY_MS_MAX = 300_000
+const OFFSET_MS_MAX = 56 * QUARTER_MS
+
+/**
+ * Returns by how much a collector's time follows that of the line, apart from their zones; null if they do not fit
+ * together.
+ */
+export function delayOf(line: Stamp, collected: Stamp): number | null {
+  const apartMs = collected.atMs - line.atMs
+  const delayMs = apartMs - Math.round(apartMs / QUARTER_MS) * QUARTER_MS
+  return Math.abs(apartMs - delayMs) <= OFFSET_MS_MAX && Math.abs(delayMs) <= DELAY_MS_MAX ? delayMs : null
 }

@@ -1,7 +1,7 @@
 /** Shows a tape to a console, or brings its logs to `diagnose --logs`. Needs virtual time. */
 import path from 'node:path'
 import type { ExplainedIncident } from '#contract/log-files'
-import { Digester, memberNamesOf } from '#core/log-files'
+import { Digester } from '#core/log-files'
 import { diagnoseLogFiles } from '#console/alerting/log-files'
 import type { Snapshot } from '../console'
 import { replay, type Replay } from '../replay'
@@ -29,10 +29,9 @@ async function diagnoseFiles(tape: Tape): Promise<Outcome> {
   const paths = logs.map(({ host, file }) =>
     hasFolders ? `${host}/${path.posix.basename(file)}` : file.replace(/^[^.]*/, host),
   )
-  const members = memberNamesOf(paths)
   const digester = new Digester()
   for (const [at, { lines }] of logs.entries()) {
-    digester.beginFile(paths[at] ?? '', members[at] ?? '')
+    digester.beginFile(paths[at] ?? '')
     // What follows the end of the tape is the dismantling of its cluster.
     digester.write(
       lines.map(([writtenMs, stampMs, text]) => ((stampMs ?? writtenMs) > end ? '' : `${text}\n`)).join(''),

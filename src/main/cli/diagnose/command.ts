@@ -13,8 +13,10 @@ interface Options extends Pick<Request, 'environment' | 'version'>, Pick<Progres
   readonly simulator: Pick<Request, 'stop'> & Pick<ProgressTerminal, 'isTerminal'>
 }
 
-const LOG_OPTIONS = ['logs', 'engine', 'timezone']
+const LOG_OPTIONS = ['logs', 'engine', 'timezone', 'member']
 const COMMON_OPTIONS = ['since', 'save', 'json', 'data', 'wide']
+
+const repeated = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value]
 
 function checkOptions({ command, flags }: Context<DiagnoseFlags>): void {
   const given = command.options.filter((each) => command.getOptionValueSource(each.attributeName()) === 'cli')
@@ -54,7 +56,7 @@ export function diagnoseCommand({ environment, simulator, write, version }: Opti
   })
     .argument(
       '[target...]',
-      'HOST:PORT, an address or an attached cluster; with --logs, the log files, each as FILE or MEMBER=FILE',
+      'HOST:PORT, an address or an attached cluster; with --logs, files, directories or archives, each as FILE or MEMBER=FILE',
     )
     .option(
       '--hosts <names>',
@@ -71,7 +73,13 @@ export function diagnoseCommand({ environment, simulator, write, version }: Opti
     .option('--engine <name>', 'with --logs: the engine that wrote the logs; default: detected')
     .option(
       '--timezone <zone>',
-      'with --logs: time zone to assume for timestamps that have none; default: this machine’s',
+      'with --logs: time zone for timestamps that have none, as ZONE, MEMBER=ZONE or PATH=ZONE; repeatable; default: this machine’s',
+      repeated,
+    )
+    .option(
+      '--member <name=path>',
+      'with --logs: assign the files under a path, also in an archive, or a detected member, to this member; repeatable',
+      repeated,
     )
   return withTargetOptions(command).addHelpText(
     'after',
@@ -84,6 +92,7 @@ Examples:
   $ quorate diagnose db1:8008 --hosts db1,db2,db3
   $ quorate diagnose orders --since 3d --save outage.qrec
   $ quorate diagnose --logs pg1.log pg2.log.gz
+  $ quorate diagnose --logs bundle.zip --member pg1=db1 --timezone pg1=Asia/Shanghai
 
 Exit codes:
   0  the cluster is healthy now; --logs: the logs show no failure

@@ -170,13 +170,13 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
   })
 
   it.each<[string, Files, ...string[]]>([
-    ['does not look like a log', { pg1, notes: ['# Running postgres', 'If the start fails, call us.'] }],
+    ['does not look like a log', { notes: ['# Running postgres', 'If the start fails, call us.'] }],
     ['is a binary file', { core: Buffer.from(Array.from({ length: 999 }, (_, at) => at + 1)) }],
     ['The log is empty', { pg1: [] }],
     ['damaged or incomplete gzip', { pg1: gzipSync(pg1.join('\n')).subarray(0, 60) }],
     ['could not be detected', { app: ['2026-03-01 12:00:00 hello'] }],
     ['--since excludes every line', { pg1 }, '--since', '2026-03-05'],
-    ['is a directory', {}, root],
+    ['No log was found', {}, mkdtempSync(path.join(root, 'empty-'))],
     ['is not a time zone', { pg1 }, '--timezone', 'Mars'],
     ['is not a supported engine', { pg1 }, '--engine', 'oracle'],
     ['cannot be used with --logs', { pg1 }, '--hosts', 'db1'],

@@ -1,5 +1,5 @@
 /** `quorate diagnose --logs` */
-import { caveatsOf, LOG_FILE_LIMITS, type LogFilesReport } from '#contract/log-files'
+import { caveatsOf, withSkipped, type LogFilesReport } from '#contract/log-files'
 import { calmText } from '#contract/log-timeline-texts'
 import { english } from '#core/base'
 import { formatCount } from '#core/observe'
@@ -11,7 +11,7 @@ import { processTerminal } from '../../terminal/prompts'
 import { EXIT } from '../exit-codes'
 import { localTime } from '../local-time'
 import { abort, must, printed, type Outcome } from '../outcome'
-import { readLogs } from './read-logs'
+import { describeFiles, readLogs, settingsOf } from './read-logs'
 import { formatIncidents, notes, saveRecording, type Request } from './request'
 import { formatTimeline, publicTimeline } from './timeline'
 
@@ -21,13 +21,12 @@ const formatMember = ({ name, lineCount, period }: LogFilesReport['members'][num
 export async function diagnoseFiles(request: Request, words: readonly string[]): Promise<Outcome> {
   const { context, sinceMs, progress, version } = request
   const localZone = new Intl.DateTimeFormat().resolvedOptions().timeZone
-  const settings = { engine: context.flags.engine, timeZone: context.flags.timezone ?? localZone }
+  const settings = settingsOf(context.flags, localZone)
   must(checkSettings(settings))
-  if (words.length > LOG_FILE_LIMITS.filesMax) abort('usage', `At most ${LOG_FILE_LIMITS.filesMax} files can be read.`)
   if (words.length === 0 && process.stdin.isTTY) processTerminal().printLine('Paste the log, then press Ctrl-D.')
   limitHeapGrowth()
-  const digests = await readLogs(words.length > 0 ? words : ['-'], progress)
-  const report = must(await diagnoseLogFiles({ ...settings, digests, sinceMs }, Date.now()))
+  const { digests, skipped } = await readLogs(words.length > 0 ? words : ['-'], progress)
+  const report = withSkipped(must(await diagnoseLogFiles({ ...settings, digests, sinceMs }, Date.now())), skipped)
   const { incidents, engine, members } = report
   const ends = members.flatMap(({ period }) => period?.toMs ?? [])
   if (sinceMs !== undefined && incidents.length === 0 && ends.length > 0 && Math.max(...ends) < sinceMs)
@@ -47,6 +46,7 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
     ...formatTimeline(report),
     ...notes(`Read as ${engine.name} logs; times are shown in ${localZone}`, [
       ...members.map(formatMember),
+      ...describeFiles(report),
       ...caveatsOf(report).map(english),
       ...(report.assumedTimeZone && !context.flags.timezone
         ? ['If the logs use another time zone, specify it with --timezone.']

@@ -1,74 +1,51 @@
-/** Streams log files into a digest. */
-import { createReadStream, existsSync } from 'node:fs'
+/** Reads the log files on a command line, and what its flags say about them. */
 import { pipeline } from 'node:stream'
-import { createGunzip } from 'node:zlib'
-import { Digester, HEAD_BYTES, isGzip, logDecoder, memberNamesOf, type MemberDigest } from '#core/log-files'
+import { createGunzip, createInflateRaw } from 'node:zlib'
+import type { LogCorrection, LogFilesReport, LogFilesRequest } from '#contract/log-files'
 import { formatBytes } from '#core/observe'
-import { readFailure } from '../../text-file'
-import { abort, CommandError, must } from '../outcome'
+import { readLogs as read, type Inflate, type ReadLogs } from '#log-reader'
+import { abort, must } from '../outcome'
+import type { DiagnoseFlags } from './request'
+import { sourcesOf, STANDARD_INPUT } from './sources'
 
-const CHUNK_BYTES = 64 * 1024
+/** Another thread unpacks this much while the digest is made. */
+const chunkSize = 256 * 1024
 
-/** Returns the first bytes, and the whole stream with them. */
-async function peek(stream: AsyncIterable<Buffer>): Promise<{ head: Buffer; whole: AsyncIterable<Buffer> }> {
-  const rest = stream[Symbol.asyncIterator]()
-  let head = Buffer.alloc(0)
-  while (head.length < HEAD_BYTES) {
-    const next = await rest.next()
-    if (next.done) break
-    head = Buffer.concat([head, next.value])
+// The pipeline's error reaches the reader of its last stream.
+const inflate: Inflate = (format, bytes) =>
+  pipeline(bytes, (format === 'gzip' ? createGunzip : createInflateRaw)({ chunkSize }), () => undefined)
+
+export async function readLogs(words: readonly string[], progress: (text: string) => void): Promise<ReadLogs> {
+  function onProgress(name: string, readBytes: number): boolean {
+    progress(`${name}: ${formatBytes(readBytes)} read`)
+    return true
   }
-  async function* whole(): AsyncGenerator<Buffer> {
-    yield head
-    yield* { [Symbol.asyncIterator]: () => rest }
+  const { digests, skipped } = must(await read(sourcesOf(words), { inflate, onProgress }))
+  return {
+    digests: digests.map((each) => (each.file === STANDARD_INPUT ? { ...each, name: each.name || 'stdin' } : each)),
+    skipped,
   }
-  return { head, whole: whole() }
 }
 
-async function* textOf(file: string, name: string): AsyncGenerator<string> {
-  const packed = await peek(file === '-' ? process.stdin : createReadStream(file, { highWaterMark: CHUNK_BYTES }))
-  // The pipeline's error reaches the reader of its last stream.
-  const { head, whole } = isGzip(packed.head)
-    ? await peek(pipeline(packed.whole, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined))
-    : packed
-  const decoder = logDecoder(head, name)
-  if (!decoder.ok) throw new CommandError({ ...decoder.error, code: 'invalid-input' })
-  for await (const chunk of whole) yield decoder.value(chunk)
-}
-
-function explain(error: unknown, name: string): never {
-  const { code } = error as NodeJS.ErrnoException
-  if (code === undefined) throw error
-  if (code === 'EISDIR') abort('usage', `${name} is a directory.`, 'Specify the log files in that directory.')
-  if (code.startsWith('Z_'))
-    abort(
-      'invalid-input',
-      `${name} is a damaged or incomplete gzip file.`,
-      'To read the intact part, pipe zcat into this command.',
-    )
-  return must(readFailure(name, error))
-}
-
-/** Each word is FILE or MEMBER=FILE, and `-` is standard input. */
-export async function readLogs(words: readonly string[], progress: (text: string) => void): Promise<MemberDigest[]> {
-  const inputs = [...new Set(words)].map((word) => {
-    const [, member, file = word] = existsSync(word) ? [] : (/^([\w.-]+)=(.+)/.exec(word) ?? [])
-    return { member, file }
+/** A bare `--timezone` is for all logs. */
+export function settingsOf({ engine, timezone = [], member = [] }: DiagnoseFlags, localZone: string) {
+  const members = member.map((word): LogCorrection => {
+    const [, name, target] = /^([\w.-]{1,64})=(.+)/.exec(word) ?? []
+    if (target === undefined) abort('usage', `--member ${word} is not MEMBER=PATH.`, 'For example: --member pg1=db1/')
+    return { target, member: name }
   })
-  const members = memberNamesOf(inputs.map(({ file }) => (file === '-' ? 'stdin' : file)))
-  const digester = new Digester()
-  for (const [at, { file, member }] of inputs.entries()) {
-    const name = file === '-' ? 'Standard input' : file
-    digester.beginFile(name, member ?? members[at] ?? name)
-    let read = 0
-    try {
-      for await (const text of textOf(file, name)) {
-        digester.write(text)
-        progress(`${name}: ${formatBytes((read += text.length))} read`)
-      }
-    } catch (error) {
-      explain(error, name)
-    }
-  }
-  return digester.finish()
+  const zones = timezone.map((word) => ({ target: word.replace(/=?[^=]*$/, ''), timeZone: word.replace(/.*=/, '') }))
+  const timeZone = zones.findLast(({ target }) => target === '')?.timeZone ?? localZone
+  const corrections = [...members, ...zones.filter(({ target }) => target !== '')]
+  return { engine, timeZone, corrections } satisfies Omit<LogFilesRequest, 'digests'>
+}
+
+/** One line for each program of each member, unless all are alike. */
+export function describeFiles({ files }: LogFilesReport): string[] {
+  const kindOf = ({ program, zone, zoneSource }: (typeof files)[number]): string =>
+    [program ?? 'unknown program', zone && `${zone} (${zoneSource})`].filter(Boolean).join(', ')
+  if (new Set(files.map(kindOf)).size === 1) return []
+  return [...Map.groupBy(files, (each) => `${each.member}, ${kindOf(each)}`)].map(
+    ([label, [first, ...rest]]) => `${label}: ${first?.file}${rest.length > 0 ? ` and ${rest.length} more` : ''}`,
+  )
 }

@@ -23,7 +23,8 @@ export interface DiagnoseFlags extends TargetFlags {
   readonly save?: string
   readonly logs?: true
   readonly engine?: string
-  readonly timezone?: string
+  readonly timezone?: readonly string[]
+  readonly member?: readonly string[]
 }
 
 export interface Request {

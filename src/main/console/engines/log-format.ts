@@ -39,6 +39,12 @@ export interface EngineLogs<Control = unknown> {
   readonly pooler?: PoolerLogs
   /** A second server that may run beside the member, and whose log has the same format. */
   readonly companion?: { readonly name: string; readonly lines: RegExp }
+  /** The engines that it may keep its state in. Their log files are read beside its own. */
+  readonly stores?: readonly string[]
+  /** Captures the member's name in a line. It is anchored, since the rest may quote a client. */
+  readonly ownName?: RegExp
+  /** Matches a line that is not in English. */
+  readonly translated?: RegExp
   /** The first that accepts a line counts. */
   readonly parsers: readonly LogParser[]
   readonly quoting?: Quoting

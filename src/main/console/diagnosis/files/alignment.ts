@@ -68,12 +68,12 @@ const shifted = (log: ClockedLog, shiftMs: number): ClockedLog => ({
   counted: log.counted.map(({ entry, count }) => ({ entry: { ...entry, atMs: entry.atMs - shiftMs }, count })),
 })
 
-/** Returns the sets of logs whose times can be compared, and the members whose zone was corrected. */
+/** Returns the sets of logs whose times can be compared, and by how much each corrected member was ahead. */
 export function aligned(logs: readonly ClockedLog[], table: CauseTable | undefined) {
   const sets: { readonly logs: ClockedLog[]; readonly times: Times[] }[] = [{ logs: [], times: [] }]
-  const correctedNames: string[] = []
+  const corrected = new Map<string, number>()
   const isChecked = logs.length > 1 && logs.some(({ isAssumed }) => isAssumed)
-  if (!isChecked) return { sets: [logs], correctedNames }
+  if (!isChecked) return { sets: [logs], corrected }
   for (const log of logs.toSorted((one, other) => Number(one.isAssumed) - Number(other.isAssumed))) {
     const own = timesOf(log, table)
     const isDated = !Number.isNaN(own.fromMs)
@@ -81,10 +81,10 @@ export function aligned(logs: readonly ClockedLog[], table: CauseTable | undefin
     const at = shifts.findIndex((each) => each !== null)
     const shiftMs = shifts[at] ?? 0
     if (at < 0) sets.push({ logs: [], times: [] })
-    if (shiftMs !== 0) correctedNames.push(log.name)
+    if (shiftMs !== 0) corrected.set(log.name, shiftMs)
     const moved = shifted(log, shiftMs)
     sets.at(at)?.logs.push(moved)
     if (isDated) sets.at(at)?.times.push(shiftMs === 0 ? own : timesOf(moved, table))
   }
-  return { sets: sets.map((each): readonly ClockedLog[] => each.logs), correctedNames }
+  return { sets: sets.map((each): readonly ClockedLog[] => each.logs), corrected }
 }

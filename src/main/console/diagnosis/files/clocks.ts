@@ -1,4 +1,5 @@
 /** Puts the entries of log files on one clock. */
+import { ZONE_SOURCES, type ZoneSource } from '#contract/log-files'
 import { UNIT_MS } from '#core/base'
 import { stampOf, type Clock, type DigestEntry, type MemberDigest } from '#core/log-files'
 
@@ -52,8 +53,26 @@ function withYear(atMs: number, latestMs: number): number {
   return sameYearMs <= latestMs ? sameYearMs : new Date(atMs).setUTCFullYear(year - 1)
 }
 
-/** Every entry that has a time comes back as `zoned`. `isAssumed` marks the files for which `toUtc` was needed. */
-export function onOneClock(digests: readonly MemberDigest[], toUtc: (wallMs: number) => number, nowMs: number) {
+/** How the zone of a file is known, and how far it is ahead of UTC. */
+export interface FileZone {
+  readonly source: ZoneSource
+  readonly offsetMs: number
+}
+
+function statedZoneOf({ entries }: MemberDigest): FileZone | null {
+  const zoned = entries.findLast(({ clock }) => clock === 'zoned')
+  return zoned ? { source: 'stated', offsetMs: stampOf(zoned.text)?.offsetMs ?? 0 } : null
+}
+
+/**
+ * Every entry that has a time comes back as `zoned`. A file's `timeZone` is the user's word for it, and `toUtc` the last
+ * resort. Its `zone` is the least certain one that it needed.
+ */
+export function onOneClock<Log extends MemberDigest & { readonly timeZone?: string | undefined }>(
+  digests: readonly Log[],
+  toUtc: (wallMs: number) => number,
+  nowMs: number,
+) {
   const all = digests.flatMap(({ entries }) => entries)
   const dated = all.findLast(({ clock }) => clock === 'zoned' || clock === 'local')
   const latestMs = dated ? dated.atMs + 90 * UNIT_MS.d : nowMs + UNIT_MS.d
@@ -65,21 +84,24 @@ export function onOneClock(digests: readonly MemberDigest[], toUtc: (wallMs: num
   )
   const resolved = digests.map((digest) => {
     const statedAt = statedByMember.get(digest.name)
-    let isAssumed = false
+    const given = digest.timeZone === undefined ? null : zoneNamed(digest.timeZone)
+    let zone = statedZoneOf(digest)
     function resolve(entries: DigestEntry[], clock: Clock): DigestEntry[] {
       const inferredMs = offsetFromNeighbours(entries, clock)
       return entries.map((entry) => {
         if (entry.clock !== clock) return entry
-        const offsetMs = inferredMs ?? statedAt?.(entry.atMs)
-        isAssumed ||= offsetMs === undefined
-        return { ...entry, clock: 'zoned', atMs: offsetMs === undefined ? toUtc(entry.atMs) : entry.atMs - offsetMs }
+        const knownMs = given ? undefined : (inferredMs ?? statedAt?.(entry.atMs))
+        const offsetMs = knownMs ?? entry.atMs - (given ?? toUtc)(entry.atMs)
+        const source = given ? 'given' : knownMs === undefined ? 'assumed' : 'inferred'
+        if (ZONE_SOURCES.indexOf(source) >= ZONE_SOURCES.indexOf(zone?.source ?? 'stated')) zone = { source, offsetMs }
+        return { ...entry, clock: 'zoned', atMs: entry.atMs - offsetMs }
       })
     }
     const dated = digest.entries.map((each) =>
       each.clock === 'yearless' ? { ...each, atMs: withYear(each.atMs, latestMs) } : each,
     )
     const entries = resolve(resolve(dated, 'local'), 'yearless')
-    return { ...digest, entries, isAssumed }
+    return { ...digest, entries, zone, isAssumed: zone?.source === 'assumed' }
   })
   return { digests: resolved, assumedYear }
 }

@@ -9,6 +9,9 @@ import { parseDigest } from './entries'
 const SAMPLE_MAX = 120
 const WEIGHTS = { parsed: 2, recognised: 3, named: 1 }
 const SHAPE_CHARACTERS = 160
+/** In a bundle, the logs of the package manager and of logins mention the engine too. */
+const NAMED_SHARE_MIN = 0.3
+const LEVEL = /\b(?:ERROR|FATAL|PANIC|WARN(?:ING)?)\b|\[(?:Error|Warning)\]/
 
 function sampleOf({ entries }: MemberDigest): MemberDigest['entries'] {
   const distinct = new Map(entries.map((each) => [withoutNumbers(each.text.slice(0, SHAPE_CHARACTERS)), each]))
@@ -26,9 +29,12 @@ async function scoreOf(sample: MemberDigest, engine: Engine): Promise<number> {
     ({ entry }) => isOwn(entry) && recognise(entry, table).kind !== recognise(entry, undefined).kind,
   )
   const evidence = WEIGHTS.parsed * parsed.length + WEIGHTS.recognised * recognised.length
-  const isNamed = sample.entries.some(
-    ({ text, clock }) => (clock !== 'none' || evidence > 0) && text.toLowerCase().includes(engine.id),
+  const naming = sample.entries.filter(
+    ({ text, clock }) =>
+      (clock !== 'none' || evidence > 0 || (!sample.isFound && LEVEL.test(text))) &&
+      text.toLowerCase().includes(engine.id),
   )
+  const isNamed = naming.length > (sample.isFound && evidence === 0 ? NAMED_SHARE_MIN * sample.entries.length : 0)
   const score = evidence + WEIGHTS.named * Number(isNamed)
   // A manager's driver also reads its server's lines, so a tie goes to the driver with fewer formats.
   const formats = parsers.filter((each) => each !== pooler?.parse)
@@ -43,11 +49,27 @@ export async function rankEngines(digest: MemberDigest): Promise<Map<Engine, num
   return new Map(scores.filter(([, score]) => score > 0).sort(([, one], [, other]) => other - one))
 }
 
-/** The logs of a manager often come with those of its store, which say more. */
-export function likeliestEngine(rankings: readonly ReadonlyMap<Engine, number>[]): Engine | undefined {
+export const storesOf = async (engine: Engine): Promise<readonly string[]> =>
+  (await engine.loadLogs?.())?.LOGS.stores ?? []
+
+/** The logs of an engine often come with those of its store, which say more. */
+export async function likeliestEngine(rankings: readonly ReadonlyMap<Engine, number>[]): Promise<Engine | undefined> {
   const totalOf = (engine: Engine): number => rankings.reduce((sum, each) => sum + (each.get(engine) ?? 0), 0)
-  const winners = rankings.flatMap((each) => [...each.keys()].slice(0, 1))
-  return winners.find(({ isManager }) => isManager) ?? winners.sort((one, other) => totalOf(other) - totalOf(one))[0]
+  const winners = [...new Set(rankings.flatMap((each) => [...each.keys()].slice(0, 1)))]
+  const stores = (await Promise.all(winners.map(storesOf))).flat()
+  const [likeliest] = winners
+    .filter(({ id }) => !stores.includes(id))
+    .sort((one, other) => totalOf(other) - totalOf(one))
+  return winners.find(({ isManager }) => isManager) ?? likeliest
+}
+
+/** Returns the engine or its pooler, whichever has written most of the log. */
+export async function programOf(digest: MemberDigest, engine: Engine): Promise<string> {
+  const { pooler } = (await engine.loadLogs?.())?.LOGS ?? {}
+  const sample = sampleOf(digest)
+  return pooler && 2 * sample.filter(({ text }) => pooler.parse(text)).length > sample.length
+    ? pooler.program
+    : engine.id
 }
 
 /** False if the log reads much better as another engine's. */

@@ -2,17 +2,20 @@
 import type { LogFilesReport, LogFilesRequest } from '#contract/log-files'
 import type { LogTimeline } from '#contract/log-timeline'
 import { isUndated } from '#contract/logs'
-import { bySurface, fail, ok, oneLine, t, truncate, type Result } from '#core/base'
-import { speaksOfFailure } from '#core/evidence'
+import { fail, ok, oneLine, t, type Result } from '#core/base'
 import type { MemberDigest } from '#core/log-files'
 import { ENGINES, type Engine } from '../../engines'
 import type { CauseTable } from '../../engines/cause-table'
 import { copiedIdsOf } from '../causes/copies'
 import type { Period } from '../past/evidence'
 import { aligned, type ClockedLog } from './alignment'
+import { chooseLogs, ENGINE_IDS } from './choice'
 import { onOneClock, zoneNamed } from './clocks'
-import { fits, likeliestEngine, rankEngines } from './detect'
+import { withStoresApart } from './concatenated'
+import { corrected } from './corrections'
 import { parseDigest, type CountedEntry } from './entries'
+import { filesOf, pathsOf } from './listing'
+import { withMembers } from './members'
 import { oldestFirst, withoutPrependedLogs, withoutRepeats } from './order'
 
 export interface FileMember {
@@ -30,55 +33,23 @@ export interface LogFiles {
   readonly about: Omit<LogFilesReport, 'incidents' | 'unexplainedStarts' | keyof LogTimeline>
 }
 
-const NAME_CHARACTERS_MAX = 64
-/** Of a log in an unknown format, at least this share of the lines has a time. */
-const DATED_SHARE_MIN = 0.2
-const ENGINE_IDS = ENGINES.map(({ id }) => id).join(', ')
-const NAME_IT = bySurface(
-  `If it is a server’s log, name the engine with --engine: ${ENGINE_IDS}.`,
-  t`If the file is a server log, choose the engine.`,
-)
-
-export function checkSettings({ engine: name, timeZone }: Pick<LogFilesRequest, 'engine' | 'timeZone'>) {
+export function checkSettings({ engine: name, timeZone, corrections = [] }: Omit<LogFilesRequest, 'digests'>) {
   const toUtc = zoneNamed(timeZone)
-  if (toUtc === null)
-    return fail('invalid-input', t`${timeZone} is not a time zone.`, t`For example: UTC, Europe/Berlin or +08:00.`)
+  const wrong = corrections.find((each) => each.timeZone !== undefined && !zoneNamed(each.timeZone))?.timeZone
+  if (toUtc === null || wrong !== undefined)
+    return fail(
+      'invalid-input',
+      t`${wrong ?? timeZone} is not a time zone.`,
+      t`For example: UTC, Europe/Berlin or +08:00.`,
+    )
   const engine = ENGINES.find(({ id, otherSchemes = [] }) => [id, ...otherSchemes].includes(name?.toLowerCase() ?? ''))
   return name !== undefined && engine === undefined
     ? fail('invalid-input', t`${name} is not a supported engine.`, t`Specify one of: ${ENGINE_IDS}.`)
     : ok({ toUtc, engine })
 }
 
-const isDated = ({ entries, lineCount }: MemberDigest): boolean =>
-  entries.reduce((sum, { clock, count }) => sum + (clock === 'none' ? 0 : count), 0) >= DATED_SHARE_MIN * lineCount
-
-const complains = ({ entries }: MemberDigest): boolean => entries.some(({ text }) => speaksOfFailure({ message: text }))
-
-async function chooseEngine(digests: readonly MemberDigest[], named: Engine | undefined) {
-  const rankings = new Map<MemberDigest, ReadonlyMap<Engine, number>>()
-  for (const each of digests) rankings.set(each, await rankEngines(each))
-  const isUnclaimed = (digest: MemberDigest): boolean => rankings.get(digest)?.size === 0
-  const byFile = Map.groupBy(digests, ({ file }) => file)
-  for (const [file, parts] of byFile)
-    if (parts.every((each) => isUnclaimed(each) && !isDated(each) && !(named && complains(each))))
-      return fail(
-        'invalid-input',
-        t`${file} does not look like a log: it has no timestamps, and no messages from a supported engine.`,
-        named ? undefined : NAME_IT,
-      )
-  const engine = named ?? likeliestEngine([...rankings.values()])
-  if (engine === undefined) return fail('invalid-input', t`The engine could not be detected from these lines.`, NAME_IT)
-  // A file of its own may be a kernel's log. One service among several is rather an application.
-  const isOwn = (each: MemberDigest): boolean =>
-    fits(rankings.get(each), engine) || (isUnclaimed(each) && byFile.get(each.file)?.length === 1)
-  const likelier = digests.some((each) => fits(rankings.get(each), engine))
-    ? undefined
-    : likeliestEngine([...rankings.values()])
-  return ok({ engine, likelier, own: digests.some(isOwn) ? digests.filter(isOwn) : digests })
-}
-
 /** The starts and ends of a second server on the host are not the member's. */
-async function withCompanionsApart(digests: readonly MemberDigest[], engine: Engine): Promise<readonly MemberDigest[]> {
+async function withCompanionsApart<Log extends MemberDigest>(digests: readonly Log[], engine: Engine): Promise<Log[]> {
   const { companion } = (await engine.loadLogs?.())?.LOGS ?? {}
   const isCompanions = ({ entries }: MemberDigest): boolean =>
     2 * entries.filter(({ text }) => companion?.lines.test(text)).length > entries.length
@@ -121,42 +92,62 @@ export function periodOf(counted: readonly CountedEntry[]): Period | null {
   return fromMs === undefined ? null : { fromMs, toMs: counted.at(-1)?.entry.atMs ?? fromMs }
 }
 
+async function translatedAmong(digests: readonly MemberDigest[], engine: Engine): Promise<string[]> {
+  const { translated } = (await engine.loadLogs?.())?.LOGS ?? {}
+  const found = digests.filter(({ entries }) => entries.some(({ text }) => translated?.test(text)))
+  return [...new Set(found.map(({ name }) => name))]
+}
+
 export async function readLogFiles(
   request: LogFilesRequest,
   nowMs: number,
 ): Promise<Result<LogFiles, 'invalid-input'>> {
   const settings = checkSettings(request)
   if (!settings.ok) return settings
-  const given = request.digests
-    .filter(({ entries }) => entries.length > 0)
-    .map((each) => ({ ...each, name: oneLine(truncate(each.name, NAME_CHARACTERS_MAX)), file: oneLine(each.file) }))
-  if (given.length === 0)
-    return fail('invalid-input', t`The log is empty.`, t`If the log was rotated, add the earlier file.`)
-  const chosen = await chooseEngine(given, settings.value.engine)
+  const given = request.digests.map((each) => oldestFirst({ ...each, file: oneLine(each.file) }))
+  const chosen = await chooseLogs(await withStoresApart(given), settings.value.engine)
   if (!chosen.ok) return chosen
-  const { engine, likelier, own } = chosen.value
-  const apart = await withCompanionsApart(own.map(oldestFirst), engine)
-  const { digests, assumedYear } = onOneClock(withoutPrependedLogs(apart), settings.value.toUtc, nowMs)
+  const { engine, likelier } = chosen.value
+  const all = await withMembers(chosen.value.logs, engine)
+  const logs = corrected(all, request.corrections ?? [])
+  if (!logs.ok) return logs
+  const own = withoutPrependedLogs(
+    await withCompanionsApart(
+      logs.value.filter(({ use }) => use === 'own'),
+      engine,
+    ),
+  )
+  // A store on a member's host has its name until here, since its lines may tell the host's zone.
+  const stores = logs.value.filter(({ use }) => use === 'store')
+  const clocked = onOneClock([...own, ...stores], settings.value.toUtc, nowMs)
+  const digests = clocked.digests.filter(({ use }) => use === 'own')
+  const beside = clocked.digests
+    .filter(({ use }) => use === 'store')
+    .map((log) => (own.some(({ name }) => name === log.name) ? { ...log, name: `${log.name}-${log.program}` } : log))
   const table = (await engine.loadCauses?.())?.CAUSES
-  const { sets, correctedNames } = aligned(await parseLogs(digests, engine), table)
+  const { sets, corrected: shifts } = aligned(await parseLogs(digests, engine), table)
+  const neighbours = [...Map.groupBy(beside, (each) => each.engine ?? engine)].map(async ([store, parts]) => ({
+    engine: store,
+    members: membersOf(await parseLogs(parts, store), (await store.loadCauses?.())?.CAUSES),
+  }))
   const members = [...Map.groupBy(digests, (each) => each.name)].map(([name, parts]) => ({
     name,
-    files: parts.map(({ file }) => file),
+    files: parts.flatMap(pathsOf),
     lineCount: parts.reduce((sum, { lineCount }) => sum + lineCount, 0),
     period: periodOf(inOrder(sets.flat().flatMap((each) => (each.name === name ? [each.counted] : [])))),
     isTruncated: parts.some(({ isTruncated }) => isTruncated),
   }))
-  const files = new Set(request.digests.map(({ file }) => oneLine(file)))
   const about = {
     engine: { id: engine.id, name: engine.name },
     members,
-    ignored: given.flatMap((each) => (own.includes(each) ? [] : each.name)),
-    emptyFiles: [...files].filter((file) => given.every((each) => each.file !== file)),
+    ...filesOf([...digests, ...beside], all, shifts, request.timeZone),
+    translatedMembers: await translatedAmong(digests, engine),
     likelierEngine: likelier?.name ?? null,
-    assumedTimeZone: digests.some(({ isAssumed }) => isAssumed) ? request.timeZone : null,
-    assumedYear,
-    shiftedMembers: correctedNames,
-    unalignedMembers: sets.slice(1).flatMap((logs) => logs.map(({ name }) => name)),
+    assumedTimeZone: clocked.digests.some(({ isAssumed }) => isAssumed) ? request.timeZone : null,
+    assumedYear: clocked.assumedYear,
+    shiftedMembers: [...shifts.keys()],
+    unalignedMembers: sets.slice(1).flatMap((each) => each.map(({ name }) => name)),
   }
-  return ok({ engine, sets: sets.map((logs) => membersOf(logs, table)), neighbours: [], about })
+  const timed = sets.map((each) => membersOf(each, table))
+  return ok({ engine, sets: timed, neighbours: await Promise.all(neighbours), about })
 }

@@ -42,15 +42,15 @@ function regrouped(entries: readonly DigestEntry[]): DigestEntry[] {
   return text === '' ? whole : [...whole, { text, atMs: 0, clock: 'none', count: 1 }]
 }
 
-export function oldestFirst(digest: MemberDigest): MemberDigest {
+export function oldestFirst<Log extends MemberDigest>(digest: Log): Log {
   const { entries } = digest
   if (!isNewestFirst(entries)) return digest
-  const isRegrouped = entries.every(({ count }) => count === 1) && !hasWholeEntries(entries)
+  const isRegrouped = entries.every(({ count }) => count === 1) && !digest.hasWholeEntries && !hasWholeEntries(entries)
   return { ...digest, entries: (isRegrouped ? regrouped(entries) : entries).toReversed() }
 }
 
 /** Files that were joined into one show by a step back in time. */
-function stretchesOf(digest: MemberDigest): MemberDigest[] {
+export function stretchesOf<Log extends MemberDigest>(digest: Log): Log[] {
   const stretches: DigestEntry[][] = [[]]
   let lastMs = -Infinity
   for (const entry of digest.entries) {
@@ -63,10 +63,10 @@ function stretchesOf(digest: MemberDigest): MemberDigest[] {
   return stretches.map((entries) => ({ ...digest, entries }))
 }
 
-const keyOf = ({ atMs, text }: DigestEntry): string => `${atMs} ${text.split('\n', 1)[0]}`
+export const keyOf = ({ atMs, text }: DigestEntry): string => `${atMs} ${text.split('\n', 1)[0]}`
 
 /** Drops the stretches of a file that are another member's whole log. */
-export function withoutPrependedLogs(digests: readonly MemberDigest[]): MemberDigest[] {
+export function withoutPrependedLogs<Log extends MemberDigest>(digests: readonly Log[]): Log[] {
   const logs = digests.map(({ name, entries }) => ({ name, keys: new Set(entries.map(keyOf)) }))
   const isForeign = ({ name, entries }: MemberDigest): boolean => {
     const own = new Set(entries.map(keyOf))

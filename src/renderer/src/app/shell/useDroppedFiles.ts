@@ -1,4 +1,4 @@
-/** Opens what is dropped on the window: a recording, or else log files. */
+/** Opens what is dropped on the window: a recording, or else log files and their folders. */
 import { onScopeDispose } from 'vue'
 import { useRouter } from 'vue-router'
 import { RECORDING_EXTENSION } from '#contract/recordings'
@@ -18,7 +18,9 @@ export function useDroppedFiles(): void {
     if (event.type !== 'drop' || files.length === 0) return
     const recording = files.find(({ name }) => name.toLowerCase().includes(RECORDING_EXTENSION))
     if (recording) return void player.openFile(recording)
-    logs.files = files
+    const entries = Array.from(event.dataTransfer.items ?? [], (item) => item.webkitGetAsEntry())
+    const folders = entries.filter((entry) => entry?.isDirectory === true) as FileSystemEntry[]
+    void logs.choose([...files.filter(({ name }) => !folders.some((each) => each.name === name)), ...folders])
     void router.push({ name: 'log-files' })
   }
   for (const type of ['dragover', 'drop'] as const) {

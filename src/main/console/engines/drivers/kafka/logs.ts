@@ -21,4 +21,4 @@ const entry: LogParser = (text) => {
 /** The first line of a stack trace, or the JVM's own output. */
 const bare: LogParser = (text) => (text.includes('LoginModule') ? { message: redacted(text), severity: null } : null)
 
-export const LOGS: EngineLogs = { parsers: [entry, bare] }
+export const LOGS: EngineLogs = { parsers: [entry, bare], stores: ['zookeeper'] }

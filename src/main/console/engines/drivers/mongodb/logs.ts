@@ -86,10 +86,28 @@ function redactField(
   return lead + (isOfServer ? message : openingWords(message))
 }
 
+/** Up to 4.2. The level and the component came with 3.0; before, only the thread's name tells the format. */
+const TEXT_PREFIX =
+  /^(?:[\d-]{10}T\S+ |(?:\w{3} ){2} ?\d\d? [\d:.]+ )?(?:(?<level>[FEWID]\d?) +[A-Z_-]+ +\[(?<thread>[^\]\n]{1,80})\]|\[(?<oldThread>initandlisten|conn\d+|rs[A-Z]\w+|mongosMain|Balancer|signalProcessingThread)\]|(?=dbexit: )) ?/
+
+/** Its messages hold clients' documents in no fixed place, so each ends at its first. */
+const parseText: LogParser = (text) => {
+  const found = TEXT_PREFIX.exec(text)
+  if (found === null) return null
+  const { level, oldThread, thread = oldThread } = found.groups ?? {}
+  const message = text.slice(found[0].length)
+  const word = /^(?:ERROR|SEVERE|warning)(?=:)/.exec(message)?.[0].replace('SEVERE', 'fatal')
+  const isStart = thread === 'initandlisten' || thread === 'main'
+  return {
+    severity: severityOf(level ?? word ?? 'info'),
+    message: isStart && !message.includes('{') ? message : beforeQuotation(message),
+  }
+}
+
 const replySchema = v.object({ log: v.array(v.string()), totalLinesWritten: v.unknown() })
 
 export const LOGS: EngineLogs<MongoControl> = {
-  parsers: [parse],
+  parsers: [parse, parseText],
   quoting: 'backslash',
   redactField,
   async serve(control, { sinceMs }) {

@@ -6,6 +6,8 @@ import { PGBOUNCER } from './pgbouncer-log'
 
 const program = 'postgres'
 const TAG = /(?<![\p{L}\d])(\p{Lu}{3,15}\d?|\p{Lo}{1,8}) ?: {2}/u
+/** A web page collapses the two spaces. Other programs write `ERROR: ` too, so that needs a process ID before it. */
+const PASTED_TAG = /(?:^|(?<=\[\d+\][^]*[ :]))(LOG|FATAL|PANIC|DETAIL|HINT|STATEMENT|CONTEXT|(?<!^)(?:ERROR|WARNING)): /
 const TRANSLATED: readonly (readonly [LogSeverity, RegExp])[] = [
   ['info', /^(LOGG|HINWEIS|NOTIFICA|NOTIS|СООБЩЕНИЕ|ЗАМЕЧАНИЕ|日志|信息|注意|로그|알림)$/],
   ['warning', /^(WARNUNG|ATTENTION|ATTENZIONE|VARNING|AVISO|ПРЕДУПРЕЖДЕНИЕ|警告|경고)$/],
@@ -62,7 +64,8 @@ function namesIn(prefix: string, client = ''): { user: string | undefined; appli
 }
 
 const plain: LogParser = (text) => {
-  const found = TAG.exec(text.split('\n', 1)[0]?.slice(0, 400) ?? '')
+  const head = text.split('\n', 1)[0]?.slice(0, 400) ?? ''
+  const found = TAG.exec(head) ?? PASTED_TAG.exec(head)
   if (found === null || text.startsWith('{"')) return null
   const [prefix, tag, rest] = [text.slice(0, found.index), found[1] ?? '', text.slice(found.index + found[0].length)]
   const [severity, pid] = [levelOf(tag), (/\bpid=(\d+)/.exec(prefix) ?? /\[(\d+)(?:-\d+)?\]/.exec(prefix))?.[1]]
@@ -111,7 +114,7 @@ const json: LogParser = (text) => {
   return record?.['error_severity'] === undefined ? null : ofRecord(record)
 }
 
-const CSV = /^[\d-]{10} [\d:.]+ [\w+:-]+,[",]/
+const CSV = /^"?[\d-]{10} [\d:.]+ [\w+:-]+"?,[",]/
 const COLUMNS = ',user,,pid,,,,,,,,error_severity,state_code,message,detail,hint,,,context,query,,,application_name'
 
 const csv: LogParser = (text) => {
@@ -120,7 +123,17 @@ const csv: LogParser = (text) => {
   return ofRecord(Object.fromEntries(COLUMNS.split(',').map((name, at) => [name, cells[at]?.replaceAll('""', '"')])))
 }
 
+/** Some languages keep `LOG` and `FATAL`, and show in how they speak of the server. */
+const TRANSLATED_WORDS =
+  /(?:Datenbanksystem|konnte |Checkpoint (?:beginnt|komplett)|(?:le )?système de bases|n'a pas pu |el sistema de bases|no se pudo |sistema de banco|il database |databassystemet|[\p{sc=Cyrillic}\p{Lo}]{2})/u
+const TRANSLATED_TAGS = TRANSLATED.map(([, { source }]) => source.slice(1, -1)).join('|')
+
 export const LOGS: EngineLogs = {
+  stores: ['etcd', 'consul', 'zookeeper'],
+  translated: new RegExp(
+    `^(?:(?!: {2}).)*?(?<!\\p{L})(?:(?:${TRANSLATED_TAGS}) ?: {2}|(?:LOG|FATAL): {2}${TRANSLATED_WORDS.source})`,
+    'u',
+  ),
   pooler: PGBOUNCER,
   parsers: [json, csv, PGBOUNCER.parse, plain],
   isUnfinished: (text) => CSV.test(text) && text.split('"').length % 2 === 0,

@@ -5,7 +5,7 @@ import { severityOf, type LogParser, type PoolerLogs } from '../../log-format'
 const program = 'pgbouncer'
 /** A line about a connection of a client (C) or to a server (S) names its database, user and address. */
 const PREFIX =
-  /^[\d-]{10} [\d:.]+(?: [\w+:-]+)? \[(?<pid>\d+)\] (?<level>LOG|WARNING|ERROR|FATAL|DEBUG|NOISE) (?![ :])(?:(?<side>[CS])-(?:0x)?[\da-f]+: (?<database>[^/]*)\/(?<user>.*?)@\S+:\d+ )?/
+  /^[\d-]{10} [\d:.]+(?: [\w+:-]+)? \[?(?<pid>\d+)\]? (?<level>LOG|WARNING|ERROR|FATAL|DEBUG|NOISE) (?![ :])(?:(?<side>[CS])-(?:0x)?[\da-f]+: (?<database>[^/]*)\/(?<user>.*?)@\S+:\d+ )?/
 const REASON = /^(?:pooler error|closing because): (.*)/
 /** The setting behind a timeout or a limit. */
 const SETTING = /\b(?:\w+_timeout|max_\w+)\b/

@@ -1,38 +1,39 @@
 <script setup lang="ts">
-/** Chooses log files, and how they are read. */
-import { computed, useTemplateRef } from 'vue'
+/** Chooses log files or a folder, and opens the dialog that tells how they are read. */
+import { ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LogFilesReport } from '#contract/log-files'
-import { useEngines } from '#renderer/composables'
 import { useLogFiles } from '#renderer/composables/incidents/log-files'
-import { Button, Select } from '#renderer/ui'
+import { Button } from '#renderer/ui'
+import FilesDialog from './FilesDialog.vue'
 
 defineProps<{ report: LogFilesReport | null | undefined }>()
 
 const { t } = useI18n()
-const engines = useEngines()
 const chosen = useLogFiles()
-const picker = useTemplateRef<HTMLInputElement>('picker')
+const filePicker = useTemplateRef<HTMLInputElement>('filePicker')
+const folderPicker = useTemplateRef<HTMLInputElement>('folderPicker')
+const isCorrecting = ref(false)
 
-const engineOptions = computed(() => [
-  { value: '', text: t('logFiles.detect') },
-  ...engines.value.map(({ id, name }) => ({ value: id, text: name })),
-])
-const zones = [...new Set([chosen.timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].map((value) => ({
-  value,
-  text: value,
-}))
-
-function onPicked(): void {
-  if (!picker.value?.files?.length) return
-  chosen.files = Array.from(picker.value.files)
-  picker.value.value = ''
+function onPicked({ target }: Event): void {
+  if (!(target instanceof HTMLInputElement) || !target.files?.length) return
+  void chosen.choose(Array.from(target.files))
+  target.value = ''
 }
 </script>
 
 <template>
-  <Select v-model="chosen.engine" :label="t('logFiles.engine')" :options="engineOptions" />
-  <Select v-model="chosen.timeZone" :label="t('logFiles.zone')" :options="zones" />
-  <Button variant="primary" @press="picker?.click()">{{ t('logFiles.choose') }}</Button>
-  <input ref="picker" type="file" multiple hidden :aria-label="t('logFiles.choose')" @change="onPicked" />
+  <Button v-if="chosen.files.length > 0" @press="isCorrecting = true">{{ t('logInputs.open') }}</Button>
+  <Button @press="folderPicker?.click()">{{ t('logInputs.chooseFolder') }}</Button>
+  <Button :variant="report ? undefined : 'primary'" @press="filePicker?.click()">{{ t('logFiles.choose') }}</Button>
+  <input ref="filePicker" type="file" multiple hidden :aria-label="t('logFiles.choose')" @change="onPicked" />
+  <input
+    ref="folderPicker"
+    type="file"
+    webkitdirectory
+    hidden
+    :aria-label="t('logInputs.chooseFolder')"
+    @change="onPicked"
+  />
+  <FilesDialog v-if="isCorrecting" :report="report" @close="isCorrecting = false" />
 </template>

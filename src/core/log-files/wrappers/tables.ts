@@ -1,0 +1,61 @@
+/** Turns CSV with a header into JSON Lines, as it is read. PostgreSQL's `csvlog` has no header, and stays as it is. */
+import { timeOf } from '../stamps'
+import { beginsDated } from './frames'
+
+const DELIMITERS = [',', ';', '\t']
+const HEADING = /^[@_\p{L}][\p{L}\d _.@:/()-]{0,80}$|^$/u
+/** A spreadsheet's hint at the delimiter. */
+const PREAMBLE = /^\s*(?:sep=.\r?\n)?/
+const ROW_CHARACTERS_MAX = 1_000_000
+
+export class TableSplitter {
+  readonly #cell: RegExp
+  #headings: string[] | undefined
+  #rest = ''
+
+  constructor(delimiter: string) {
+    this.#cell = new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|(?!")([^${delimiter}\\r\\n]*))(${delimiter}|\\r?\\n)`, 'y')
+  }
+
+  /** Returns the rows that are complete. */
+  rowsOf(chunk: string): string[][] {
+    const text = this.#headings ? this.#rest + chunk : chunk.replace(PREAMBLE, '')
+    const rows: string[][] = []
+    let [row, end] = [[] as string[], 0]
+    this.#cell.lastIndex = 0
+    for (;;) {
+      const [, quoted, bare = '', separator] = this.#cell.exec(text) ?? []
+      if (separator === undefined) {
+        // A row with a stray quote is given up, once no more text could complete it.
+        const next = text.length - end > ROW_CHARACTERS_MAX || chunk === '\n' ? text.indexOf('\n', end) + 1 : 0
+        if (next === 0) break
+        this.#cell.lastIndex = next
+      } else row.push(quoted?.replaceAll('""', '"') ?? bare)
+      if (separator?.endsWith('\n') === false) continue
+      if (row.length > 1 && separator) rows.push(row)
+      ;[row, end] = [[], this.#cell.lastIndex]
+    }
+    this.#rest = text.slice(end, end + 2 * ROW_CHARACTERS_MAX)
+    return rows
+  }
+
+  write(chunk: string): string {
+    const rows = this.rowsOf(chunk)
+    const headings = (this.#headings ??= rows.shift() ?? [])
+    const records = rows.map((row) => Object.fromEntries(headings.map((key, at) => [key || at, row[at]])) as object)
+    return records.map((record) => `${JSON.stringify(record)}\n`).join('')
+  }
+}
+
+/** Returns the delimiter, if the text begins with a header above rows that have times. */
+export function delimiterOf(head: string): string | undefined {
+  return DELIMITERS.find((delimiter) => {
+    const headings = head.replace(PREAMBLE, '').split(/\r?\n/, 1)[0]?.replaceAll('"', '').split(delimiter) ?? []
+    if (headings.length < 2 || !headings.every((each) => HEADING.test(each))) return false
+    const rows = new TableSplitter(delimiter).rowsOf(`${head}\n`).slice(1)
+    const fitting = rows.filter(
+      (row) => row.length === headings.length && row.some((each) => beginsDated(each) || timeOf(each)),
+    )
+    return 2 * fitting.length > rows.length
+  })
+}

@@ -1,0 +1,53 @@
+/** Lists the files that were read, and those that were not. Pure. */
+import type { LogFilesReport, ReadFile, SkippedFile } from '#contract/log-files'
+import { oneLine, UNIT_MS } from '#core/base'
+import type { MemberDigest } from '#core/log-files'
+import type { ChosenLog } from './choice'
+import type { FileZone } from './clocks'
+import type { CorrectedLog } from './corrections'
+
+type ReadLog = CorrectedLog & { readonly zone: FileZone | null }
+
+export const pathsOf = ({ file, laterFiles = [] }: MemberDigest): string[] => [file, ...laterFiles.map(oneLine)]
+
+function nameOfOffset(offsetMs: number): string {
+  const time = new Date(Math.abs(offsetMs) % UNIT_MS.d).toISOString().slice(11, 16)
+  return offsetMs === 0 ? 'UTC' : `${offsetMs < 0 ? '-' : '+'}${time}`
+}
+
+function zoneOf({ zone, timeZone }: ReadLog, shiftMs: number, assumed: string): Pick<ReadFile, 'zone' | 'zoneSource'> {
+  if (zone === null) return { zone: null, zoneSource: null }
+  const { source, offsetMs } = zone
+  if (source === 'assumed' && shiftMs !== 0) return { zone: nameOfOffset(offsetMs + shiftMs), zoneSource: 'matched' }
+  const name = source === 'assumed' ? assumed : source === 'given' ? timeZone : undefined
+  return { zone: name ?? nameOfOffset(offsetMs), zoneSource: source }
+}
+
+export function filesOf(
+  read: readonly ReadLog[],
+  all: readonly ChosenLog[],
+  shifts: ReadonlyMap<string, number>,
+  assumedZone: string,
+): Pick<LogFilesReport, 'files' | 'skipped' | 'ignored' | 'emptyFiles'> {
+  const files = read.flatMap((log) => {
+    const { name: member, detectedName: detectedMember, program } = log
+    const zone = zoneOf(log, shifts.get(member) ?? 0, assumedZone)
+    return pathsOf(log).map((file) => ({ file, member, detectedMember, program, ...zone }))
+  })
+  const listed = new Set(files.map(({ file }) => file))
+  const skipped: SkippedFile[] = []
+  for (const { use: reason, ...log } of all.toSorted((one, other) => other.entries.length - one.entries.length))
+    for (const file of pathsOf(log)) {
+      if (listed.has(file) || reason === 'own' || reason === 'store' || reason === 'host') continue
+      listed.add(file)
+      skipped.push({ file, reason })
+    }
+  // Within a member's directory, the name of another program's log is that of the member.
+  const labelOf = ({ name, file }: ChosenLog): string => (read.some((each) => each.name === name) ? file : name)
+  return {
+    files,
+    skipped,
+    ignored: all.flatMap((each) => (each.use === 'other-program' ? labelOf(each) : [])),
+    emptyFiles: skipped.flatMap(({ file, reason }) => (reason === 'empty' ? file : [])),
+  }
+}

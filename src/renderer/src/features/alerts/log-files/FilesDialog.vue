@@ -1,0 +1,150 @@
+<script setup lang="ts">
+/** Lists each log with its member, program and zone, which the user can correct, and the files that were skipped. */
+import { computed, reactive, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { skipTextOf, type LogFilesReport, type ReadFile, type SkippedFile } from '#contract/log-files'
+import { ok } from '#core/base'
+import { seriesOf } from '#core/log-files'
+import FormDialog from '#renderer/components/editing/FormDialog.vue'
+import { useEngines } from '#renderer/composables'
+import { useLogFiles } from '#renderer/composables/incidents/log-files'
+import { useTranslation } from '#renderer/composables/message/useTranslation'
+import { DataTable, Field, Select, TextInput, type Column } from '#renderer/ui'
+
+/** The rotations of a log share a row. An empty `timeZone` leaves the zone to the logs. */
+interface Row {
+  readonly key: string
+  readonly first: ReadFile
+  readonly count: number
+  member: string
+  timeZone: string
+}
+
+const SKIPPED_SHOWN_MAX = 200
+
+const props = defineProps<{ report: LogFilesReport | null | undefined }>()
+defineEmits<{ close: [] }>()
+
+const { t } = useI18n()
+const engines = useEngines()
+const translate = useTranslation()
+const chosen = useLogFiles()
+
+const engine = ref(chosen.engine)
+const timeZone = ref(chosen.timeZone)
+const engineOptions = computed(() => [
+  { value: '', text: t('logFiles.detect') },
+  ...engines.value.map(({ id, name }) => ({ value: id, text: name })),
+])
+const zones = [...new Set([chosen.timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].map((value) => ({
+  value,
+  text: value,
+}))
+
+const series = Map.groupBy(
+  props.report?.files ?? [],
+  ({ file, detectedMember }) => `${detectedMember} ${seriesOf(file)}`,
+)
+const rows = reactive(
+  [...series].flatMap(([key, [first, ...rest]]): Row[] => {
+    const given = first?.zoneSource === 'given' ? first.zone : null
+    return first ? [{ key, first, count: rest.length + 1, member: first.member, timeZone: given ?? '' }] : []
+  }),
+)
+const skipped = props.report?.skipped ?? []
+
+const zoneText = ({ zone, zoneSource }: ReadFile): string =>
+  zoneSource ? t(`logInputs.zones.${zoneSource}`, { zone }) : t('logInputs.zones.none')
+const zoneOptions = ({ first }: Row) => [
+  { value: '', text: first.zoneSource === 'given' ? t('logInputs.zones.detect') : zoneText(first) },
+  ...zones,
+]
+const fileText = ({ first: { file }, count }: Row): string =>
+  count > 1 ? t('logInputs.rotations', { file, count: count - 1 }) : file
+
+const columns = computed((): Column<Row>[] => [
+  { id: 'file', text: t('logInputs.file'), value: fileText, isHeader: true },
+  { id: 'member', text: t('logInputs.member'), width: '160px' },
+  { id: 'program', text: t('logInputs.program'), value: ({ first }) => first.program, width: '100px' },
+  { id: 'zone', text: t('logInputs.zone'), width: '270px' },
+])
+const skippedColumns = computed((): Column<SkippedFile>[] => [
+  { id: 'file', text: t('logInputs.skipped'), value: ({ file }) => file, isHeader: true },
+  { id: 'reason', text: t('logInputs.reason'), value: ({ reason }) => translate(skipTextOf(reason)), width: '370px' },
+])
+
+/** A correction that the user has not touched stays. An emptied member is detected again. */
+function correctionOf({ first, member, timeZone: zone }: Row) {
+  const [target, of] = [seriesOf(first.file), first.detectedMember]
+  const earlier = chosen.corrections.find((each) => each.target === target && each.of === of)?.member
+  const name = member.trim() === first.member ? earlier : member.trim()
+  return name || zone ? { target, of, ...(name && { member: name }), ...(zone && { timeZone: zone }) } : []
+}
+
+function apply() {
+  // Another engine reads other files, and may name them otherwise.
+  chosen.corrections = engine.value === chosen.engine ? rows.flatMap(correctionOf) : []
+  chosen.engine = engine.value
+  chosen.timeZone = timeZone.value
+  return ok()
+}
+</script>
+
+<template>
+  <FormDialog
+    :title="t('logInputs.title')"
+    :action="t('logInputs.apply')"
+    :width-px="920"
+    :send="apply"
+    @close="$emit('close')"
+  >
+    <div class="q-columns">
+      <Field :label="t('logFiles.engine')"><Select v-model="engine" :options="engineOptions" /></Field>
+      <Field :label="t('logFiles.zone')"><Select v-model="timeZone" :options="zones" /></Field>
+    </div>
+    <DataTable
+      v-if="rows.length > 0"
+      class="files"
+      :rows="rows"
+      :columns="columns"
+      :row-key="({ key }) => key"
+      :label="t('logInputs.read')"
+    >
+      <template #cell-member="{ row }">
+        <TextInput
+          v-model="row.member"
+          :maxlength="64"
+          :placeholder="row.first.detectedMember"
+          :label="t('logInputs.memberOf', { file: row.first.file })"
+        />
+      </template>
+      <template #cell-zone="{ row }">
+        <template v-if="[null, 'stated'].includes(row.first.zoneSource)">{{ zoneText(row.first) }}</template>
+        <Select
+          v-else
+          v-model="row.timeZone"
+          :options="zoneOptions(row)"
+          :label="t('logInputs.zoneOf', { file: row.first.file })"
+        />
+      </template>
+    </DataTable>
+    <DataTable
+      v-if="skipped.length > 0"
+      class="files"
+      :rows="skipped.slice(0, SKIPPED_SHOWN_MAX)"
+      :columns="skippedColumns"
+      :row-key="({ file }) => file"
+      :label="t('logInputs.skipped')"
+    />
+    <p v-if="skipped.length > SKIPPED_SHOWN_MAX" class="q-muted">
+      {{ t('logInputs.more', { count: skipped.length - SKIPPED_SHOWN_MAX }) }}
+    </p>
+  </FormDialog>
+</template>
+
+<style scoped>
+.files :deep(tbody th) {
+  overflow-wrap: anywhere;
+  white-space: normal;
+}
+</style>
