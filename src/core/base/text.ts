@@ -37,8 +37,16 @@ function encodingOf([a, b, c, d]: Uint8Array): Encoding {
 
 /** Returns a lenient decoder for the chunks of a text that begins with `head`. */
 export function streamDecoder(head: Uint8Array): (chunk: Uint8Array) => string {
-  const decoder = new TextDecoder(encodingOf(head), { fatal: false })
-  return (chunk) => decoder.decode(chunk, { stream: true })
+  const encoding = encodingOf(head)
+  const streaming = new TextDecoder(encoding, { fatal: false })
+  // Node is several times faster with a decoder that has never kept a part of a character.
+  const whole = new TextDecoder(encoding, { fatal: false })
+  let isWithinCharacter = false
+  return (chunk) => {
+    const wasWithinCharacter = isWithinCharacter
+    isWithinCharacter = encoding !== 'utf-8' || (chunk.at(-1) ?? 0x80) >= 0x80
+    return wasWithinCharacter || isWithinCharacter ? streaming.decode(chunk, { stream: true }) : whole.decode(chunk)
+  }
 }
 
 /** The one-based line of a position in a text. */

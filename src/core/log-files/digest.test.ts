@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { logDecoder } from './decoder'
 import { Digester, DIGEST_LIMITS } from './digest'
 import { stampOf } from './stamps'
 
@@ -13,6 +14,15 @@ it.each([
   ['E0229 13:00:05.250000 1 a.go:1] failed', '2000-02-29T13:00:05.250Z', 'yearless'],
 ])('reads the time of %s', (line, time, clock) => {
   expect(stampOf(line)).toMatchObject({ atMs: Date.parse(time), clock })
+})
+
+it('decodes characters that chunks cut apart', () => {
+  const bytes = new TextEncoder().encode('ab 日志 cd é')
+  const decoder = logDecoder(bytes, 'a.log')
+  for (const size of [1, 2, 3, 4]) {
+    const chunks = Array.from({ length: bytes.length }, (_, at) => bytes.subarray(at * size, (at + 1) * size))
+    expect(chunks.map((chunk) => decoder.ok && decoder.value(chunk)).join('')).toBe('ab 日志 cd é')
+  }
 })
 
 const wordOf = (count: number): string => String(count).replace(/\d/g, (digit) => 'abcdefghij'[Number(digit)])

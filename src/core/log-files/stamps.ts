@@ -8,7 +8,7 @@ export interface Stamp {
   readonly atMs: number
   readonly clock: Clock
   /** How far the zone that the line states is ahead of UTC. */
-  readonly offsetMs?: number
+  readonly offsetMs?: number | undefined
   /** Where the rest of the line begins. */
   readonly end: number
 }
@@ -55,7 +55,7 @@ function stampFrom(found: RegExpExecArray, year = '', month = '', day = ''): Sta
   return {
     atMs: (minutes * 60 + Number(found[6])) * 1_000 + Number(found[7]?.padEnd(3, '0') ?? 0),
     clock: year === '' ? 'yearless' : zone === undefined ? 'local' : 'zoned',
-    ...(zone !== undefined && { offsetMs: zone * 60_000 }),
+    offsetMs: zone === undefined ? undefined : zone * 60_000,
     // What follows a time in capitals may be a level.
     end: found.index + found[0].length - (found[8]?.length ?? 0),
   }

@@ -21,6 +21,10 @@ const REMARK =
 /** As `head` and `tail` announce each of several files. */
 const SECTION = /^==> (.{1,300}) <==$/
 
+/** Most texts have none, which a search for single characters finds out faster. */
+const withoutColours = (text: string): string =>
+  text.includes('\x1b') || text.includes('\0') || text.includes('\uFEFF') ? text.replace(COLOURS, '') : text
+
 function learnStandard(lines: readonly string[], isOutermost: boolean): Unframe | null {
   const isFramed = lines.map((line) => unframeStandard(line) !== null)
   const isOpening = isOutermost && isFramed.slice(0, OPENING_LINES).includes(true)
@@ -37,7 +41,7 @@ function learn(sample: readonly string[]): Unframe[] {
     layers.push(layer)
     lines = lines.flatMap((line) => {
       const { text = line, program } = layer(line) ?? {}
-      return program ? [] : text.replace(COLOURS, '').split('\n').filter(Boolean)
+      return program ? [] : withoutColours(text).split('\n').filter(Boolean)
     })
   }
   return [...layers, learnPods(lines) ?? []].flat()
@@ -88,7 +92,7 @@ export class Unwrapper {
   }
 
   #begin(text: string): void {
-    const head = text.replace(COLOURS, '')
+    const head = withoutColours(text)
     const delimiter = delimiterOf(head)
     if (isDocument(head)) this.#splitter = new DocumentSplitter()
     else if (delimiter) this.#splitter = new TableSplitter(delimiter)
@@ -98,7 +102,7 @@ export class Unwrapper {
 
   #split(given: string): void {
     const text = this.#splitter?.write(given) ?? given
-    const lines = (this.#rest + text).replace(COLOURS, '').split(text.includes('\r') ? /[\r\n]+/ : '\n')
+    const lines = withoutColours(this.#rest + text).split(text.includes('\r') ? /[\r\n]+/ : '\n')
     this.#rest = lines.pop()?.slice(0, LINE_CHARACTERS_MAX) ?? ''
     for (const line of lines) if (line !== '') this.#add(line)
   }
@@ -143,7 +147,7 @@ export class Unwrapper {
     const inner = layer(outer.text)
     if (inner === null) return this.#peel(outer, depth + 1)
     const framed = within(outer, inner)
-    const [first = '', ...rest] = framed.text.replace(COLOURS, '').split(/\r?\n/)
+    const [first = '', ...rest] = withoutColours(framed.text).split(/\r?\n/)
     this.hasWholeEntries ||= rest.length > 0
     this.#peel({ ...framed, text: first }, depth + 1)
     // The record's time is no sign that another entry begins.

@@ -187,7 +187,11 @@ describe('diagnose --logs on a bundle', { timeout: 60_000 }, () => {
     symlinkSync(folder, path.join(folder, 'loop'))
     execFileSync('mkfifo', [path.join(folder, 'pipe')])
     const report = await run(folder, path.join(folder, 'missing'))
-    expect(report).toMatchObject(FAILOVER)
+    // The store's slow disk is an incident of its own.
+    expect(report).toMatchObject({
+      ...FAILOVER,
+      incidents: [...FAILOVER.incidents, { rootCause: { kind: 'slow-disk' } }],
+    })
     expect(zonesOf(report)).toContain('pg1-etcd etcd UTC stated')
     expect(Object.fromEntries(report.skipped.map(({ file, reason }) => [path.basename(file), reason]))).toEqual({
       'dpkg.log': 'other-program',
