@@ -5,7 +5,7 @@ import type { LocalizedMessage } from '#core/observe'
 import type { Sees } from './define'
 import type { LogEntry } from './logs'
 import type { MemberSessions } from './sessions'
-import { localizedSchema } from './texts'
+import { localizedSchema, translationsSchema } from './texts'
 
 const sentenceSchema = v.object({
   key: v.string(),
@@ -30,6 +30,8 @@ const linkSchema = v.object({
   clusterId: v.string(),
   nodeIds: v.array(v.string()),
   sentence: sentenceSchema,
+  /** The step that removes the cause, in the engine's own terms. Only the judge reads it. */
+  advice: v.exactOptional(translationsSchema),
   lineIds: v.array(v.string()),
   /** What proves the link besides its lines. Earlier releases stored none. */
   observations: v.exactOptional(v.array(observationSchema)),

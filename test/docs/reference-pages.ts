@@ -125,14 +125,15 @@ export function alertRulesPage(): string {
 export const causeKindsPage = (): string =>
   page(
     'Kinds of causes',
-    'The links of an incident’s [chain of causes](causes.md). A fault of a running member counts only if an alert shows one of its symptoms. Of several faults at one member, the first in this table is the cause. Without a step of its own, a cause leads straight to the repair.',
+    'The links of an incident’s [chain of causes](causes.md). A fault of a running member counts only if an alert shows one of its symptoms. Of several faults at one member, the first in this table is the cause. Without a step of its own, a cause leads straight to the repair. The last column is empty where log files have the same step.',
     table(
-      ['Kind', 'Sentence', 'Symptoms', 'Step'],
-      CAUSES.map(({ kind, text, leadsTo = [], step }) => [
+      ['Kind', 'Sentence', 'Symptoms', 'Step', 'Step in log files'],
+      CAUSES.map(({ kind, text, leadsTo = [], step, repair }) => [
         code(kind),
         text.en.replace(/.* \| /, ''),
         leadsTo.join(', '),
         step ? code(step.code) : '',
+        repair ? code(repair.code) : '',
       ]),
     ),
   )

@@ -39,6 +39,8 @@ export interface Cause extends Wording {
   readonly prevents?: 'start' | 'running'
   /** The member cannot follow with the data that it has, and needs this repair. */
   readonly leaves?: 'damaged' | 'diverged' | 'not-replicating'
+  /** The step where only log files are known. With it, an engine's own advice is given only there, too. */
+  readonly repair?: Step
   /** More exact wordings. The diagnosis prefers `child`, `signal` and `on` wherever it knows enough for them. */
   readonly variants?: Readonly<Record<string, Wording>>
   /** Shown with the step on request. */

@@ -1,11 +1,12 @@
 /** What members log after a failure. These are links of a chain, but never its cause. */
 import { t } from '../../base'
 import type { Cause } from './cause'
+import { REPAIRS } from './steps'
 
 export const CONSEQUENCES = [
   { kind: 'peer-lost', text: t`{names} lost contact with a peer.` },
   { kind: 'quorum-lost', text: t`{names} lost contact with the majority.` },
-  { kind: 'no-candidate', text: t`{names} found no replica that could be promoted.` },
+  { kind: 'no-candidate', text: t`{names} found no replica that could be promoted.`, repair: REPAIRS.recoverPrimary },
   {
     kind: 'demoted',
     text: t`{names} stepped down.`,

@@ -2,6 +2,7 @@
 import { t } from '../../base'
 import { STEPS } from '../steps'
 import type { Cause } from './cause'
+import { REPAIRS } from './steps'
 
 export const FAILURES = [
   {
@@ -15,6 +16,7 @@ export const FAILURES = [
     kind: 'killed',
     ending: 'plain',
     text: t`A process on {names} was killed.`,
+    repair: REPAIRS.findKiller,
     variants: {
       silently: { text: t`{names} exited abruptly and logged no reason, which is typical of a killed process.` },
       on: { text: t`{program} on {hosts} was killed.` },
@@ -27,6 +29,7 @@ export const FAILURES = [
     kind: 'crashed',
     ending: 'plain',
     text: t`{names} crashed.`,
+    repair: REPAIRS.examineCrash,
     variants: {
       on: { text: t`{program} on {hosts} crashed.` },
       signal: { text: t`{program} on {hosts} crashed ({signal}).` },

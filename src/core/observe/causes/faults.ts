@@ -2,6 +2,9 @@
 import { t } from '../../base'
 import { STEPS } from '../steps'
 import type { Cause } from './cause'
+import { MEMBERSHIP_FAULTS } from './membership'
+import { OUTCOMES } from './outcomes'
+import { LOG_STEPS, REPAIRS } from './steps'
 
 /** The symptoms of a member that stands still for seconds. */
 const STALL = ['down', 'leadership', 'writes', 'replication', 'latency'] as const
@@ -46,6 +49,13 @@ export const FAULTS = [
     step: STEPS.raiseQuota,
   },
   {
+    kind: 'wraparound',
+    leadsTo: ['writes'],
+    evidence: 'current',
+    text: t`{names} stopped writes to prevent transaction ID wraparound.`,
+    step: LOG_STEPS.vacuum,
+  },
+  {
     kind: 'switchover',
     leadsTo: ['leadership'],
     evidence: 'event',
@@ -71,6 +81,7 @@ export const FAULTS = [
     text: t`A client took a lock on {names} that blocked writes.`,
     step: STEPS.unlockWrites,
   },
+  ...MEMBERSHIP_FAULTS,
   {
     kind: 'same-id',
     leadsTo: ['replication'],
@@ -92,6 +103,7 @@ export const FAULTS = [
     evidence: 'logged-once',
     leaves: 'not-replicating',
     text: t`{names} needs log entries that its replication source has already removed. | {names} need log entries that their replication source has already removed.`,
+    repair: REPAIRS.rebuildBehind,
     background: t`The member cannot catch up by itself: restore the missing log from an archive, or rebuild the member.`,
   },
   {
@@ -100,6 +112,7 @@ export const FAULTS = [
     evidence: 'current',
     leaves: 'diverged',
     text: t`{names} has diverged from its replication source. | {names} have diverged from their replication source.`,
+    repair: REPAIRS.rebuildDiverged,
   },
   {
     kind: 'setting-too-low',
@@ -138,6 +151,7 @@ export const FAULTS = [
     prevents: 'running',
     leaves: 'damaged',
     text: t`{names} detected damaged or missing data.`,
+    repair: REPAIRS.rebuildDamaged,
     background: t`Back up the member’s data, and rebuild it from a healthy member or an earlier backup: a restart will not repair it.`,
   },
   {
@@ -205,4 +219,5 @@ export const FAULTS = [
     text: t`{names} received more requests than could be queued.`,
     step: STEPS.reduceLoad,
   },
+  ...OUTCOMES,
 ] as const satisfies readonly Cause[]

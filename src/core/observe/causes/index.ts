@@ -6,11 +6,13 @@ import { CONSEQUENCES as CONSEQUENCE_RECORDS } from './consequences'
 import { FAILURES } from './failures'
 import { FAULTS } from './faults'
 import { INFERENCES } from './inferences'
+import { OUTCOMES as OUTCOME_RECORDS } from './outcomes'
+import { REFUSED_STARTS } from './starts'
 
 export type { Cause, SymptomClass } from './cause'
 export { FAULTS }
 
-const LOGGED = [...FAULTS, ...FAILURES, ...CONSEQUENCE_RECORDS]
+const LOGGED = [...FAULTS, ...FAILURES, ...REFUSED_STARTS, ...CONSEQUENCE_RECORDS]
 const RECORDS = [...LOGGED, ...INFERENCES]
 
 export const CAUSES: readonly Cause[] = RECORDS
@@ -32,6 +34,7 @@ export const ENDINGS = kindsWhere(({ ending }) => ending !== undefined)
 export const IMPOSED_ENDINGS = kindsWhere(({ ending }) => ending === 'imposed')
 export const START_FAILURES = kindsWhere(({ prevents }) => prevents === 'start')
 export const FATAL_FAULTS = kindsWhere(({ prevents }) => prevents === 'running')
+export const OUTCOMES: readonly LoggedKind[] = OUTCOME_RECORDS.map(({ kind }) => kind)
 export const CONSEQUENCES = CONSEQUENCE_RECORDS.map(({ kind }) => kind)
 
 const BY_KIND = new Map(CAUSES.map((cause) => [cause.kind, cause]))
@@ -46,11 +49,25 @@ const WORDINGS_BY_KEY = new Map<string, Pick<Cause, 'text' | 'step'>>(
   ]),
 )
 
-/** Returns the step that removes a link's cause. */
-export const stepOfCause = (link: {
+interface Link {
   readonly kind: string
   readonly sentence: { readonly key: string }
-}): Step | undefined => WORDINGS_BY_KEY.get(link.sentence.key)?.step ?? causeByKind(link.kind)?.step
+  /** The step in the engine's own terms. */
+  readonly advice?: Translations
+}
+
+const advised = (step: Step | undefined, text: Translations | undefined): Step | undefined =>
+  step && text ? { ...step, text } : step
+
+/** Returns the step that removes a link's cause. The advice for a repair is withheld, since nothing has vetted it. */
+export function stepOfCause({ kind, sentence, advice }: Link): Step | undefined {
+  const { step, repair } = causeByKind(kind) ?? {}
+  return advised(WORDINGS_BY_KEY.get(sentence.key)?.step ?? step, repair ? undefined : advice)
+}
+
+/** Returns the step for a link that was found in log files, where no console can plan a repair. */
+export const stepInFiles = (link: Link): Step | undefined =>
+  advised(causeByKind(link.kind)?.repair, link.advice) ?? stepOfCause(link)
 
 export const backgroundKeyOf = (kind: string): string => `diagnosis.remedy.${kind}`
 

@@ -2,6 +2,7 @@
 import { t } from '../../base'
 import { STEPS } from '../steps'
 import type { Cause } from './cause'
+import { REPAIRS } from './steps'
 
 export const INFERENCES = [
   {
@@ -40,6 +41,7 @@ export const INFERENCES = [
   {
     kind: 'source-unreachable',
     text: t`{names} could not connect to the replication source’s address, although the primary was running.`,
+    repair: REPAIRS.reachPeers,
   },
   {
     kind: 'lock',

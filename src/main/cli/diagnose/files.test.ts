@@ -94,17 +94,13 @@ describe('diagnose --logs', { timeout: 60_000 }, () => {
   })
 
   it.each([
-    ['PostgreSQL', ['FATAL:  data directory "/data" has invalid permissions'], 'Correct the owner and mode'],
-    [
-      'PostgreSQL',
-      ['  FATAL:  database files are incompatible with server'],
-      /Cause +Unknown[^]*files are incompatible/,
-    ],
+    ['PostgreSQL', ['FATAL:  data directory "/data" has invalid permissions'], 'mode 0700 or 0750'],
+    ['PostgreSQL', ['  FATAL:  could not create any TCP/IP sockets'], /Cause +Unknown[^]*any TCP\/IP sockets/],
     ['Redis', ['*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***', ">>> 'requirepas hunter2'"], 'Correct the setting'],
     [
       'Patroni',
       ['ERROR: Error communicating with DCS', 'INFO: demoted self because DCS is not accessible'],
-      'Check the coordination store',
+      'Check that the store has a quorum',
     ],
   ])('answers a paste from %s without timestamps, and invents no time', async (engine, paste, answer) => {
     const { code, out } = await run({ paste })

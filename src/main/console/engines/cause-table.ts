@@ -1,4 +1,5 @@
 /** The form of a driver's table of the lines and counters that explain. `diagnosis/causes/` decides when they count. */
+import type { Translations } from '#core/base'
 import type { Discarded } from '#core/leadership'
 import type { EventKind } from '#contract/log-timeline'
 import type { LogEntry, LogSeverity } from '#contract/logs'
@@ -14,6 +15,10 @@ export type LineKind = LoggedKind | 'starting' | 'ready' | 'redirected' | 'stopp
 export interface LineOptions {
   /** Must match one of the line's fields too, as `name=value`. */
   readonly field?: RegExp
+  /** In an error, it may follow what wraps it, also in an error field, but no quotation or document. */
+  readonly isWrapped?: true
+  /** The step of its kind in the engine's own terms, with what not to do. {name} is the member. */
+  readonly advice?: Translations
   /** It proves nothing alone, and is quoted beside another line of its kind. */
   readonly isDetail?: true
   /** The process logs this as it exits, so later lines belong to the next start. */
@@ -38,6 +43,8 @@ export interface LineOptions {
 
 /** A pattern is matched from the start of the message, because the rest may quote a client. Strings are codes. */
 export type LineRule = readonly [kind: LineKind, match: RegExp | readonly string[], options?: LineOptions]
+
+export type Advice = Readonly<Partial<Record<LoggedKind, Translations>>>
 
 /** What an engine counts about itself. Reading it needs no access to a host. */
 export interface Counter {
@@ -119,6 +126,8 @@ export interface CauseTable {
   readonly shutdownLevel?: LogSeverity
   /** The first match counts. Only if they include `stopped` does a silent end prove a kill. */
   readonly lines: readonly LineRule[]
+  /** The steps in log files, for the lines that have no advice of their own. */
+  readonly advice?: Advice
   /** The rule by which its polls report a lock queue of which they know no more. */
   readonly lockRule?: string
   readonly counters?: readonly CounterRule[]

@@ -1,4 +1,5 @@
 /** Explains what has happened to the members of one cluster. Pure. */
+import { OUTCOMES } from '#core/observe/causes'
 import { TIMING } from './capture'
 import { withContainerFate } from './container'
 import { explainFailure } from './failure'
@@ -21,7 +22,15 @@ const { slackMs, togetherMs, shutdownMs } = TIMING
 
 /** These also follow from other faults, or merely accompany them. */
 const isWeak = ({ key }: Finding): boolean =>
-  ['slow-disk', 'connection-limit', 'store-lost', 'flow-control', 'overload', 'slow-command.inferred'].includes(key)
+  [
+    'slow-disk',
+    'connection-limit',
+    'store-lost',
+    'flow-control',
+    'overload',
+    'slow-command.inferred',
+    ...OUTCOMES,
+  ].includes(key)
 
 const isDisruption = (incident: Case): boolean =>
   shows(incident, 'down', 'leadership', 'store', 'writes', 'replication', 'network')

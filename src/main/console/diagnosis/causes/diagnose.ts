@@ -24,9 +24,10 @@ import {
   type Member,
 } from './finding'
 import { recognise, type Line } from './lines'
+import { withLoggedReason } from './logged-reason'
 import { isPresent } from './presence'
 import { quotationsOf, type Quoted } from './quotations'
-import { sentenceOf } from './sentence'
+import { adviceOf, sentenceOf } from './sentence'
 import { symptomsOf } from './symptoms'
 import { COMMON_ERRORS, NETWORK_KINDS, systemErrorOf } from './system-errors'
 
@@ -105,6 +106,7 @@ function linksOf(findings: readonly Finding[]): CauseLink[] {
         .flatMap((each) => each.lines)
         .sort((one, other) => Number(one.isDetail ?? 0) - Number(other.isDetail ?? 0) || byTime(one, other))
       const observations = group.flatMap((each) => each.observations).slice(0, SHOWN.linesMax)
+      const advice = adviceOf(first)
       return {
         kind: kindOf(first),
         isCause: hasCause(group),
@@ -113,6 +115,7 @@ function linksOf(findings: readonly Finding[]): CauseLink[] {
         clusterId: first.member.clusterId,
         nodeIds: members.map(({ nodeId }) => nodeId),
         sentence: sentenceOf(first, members),
+        ...(advice && { advice }),
         lineIds: distinctIds(lines, SHOWN.linesMax),
         ...(observations.length > 0 && { observations }),
       }
@@ -167,7 +170,7 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const { sinceMs, earliestMs, lostStores } = capture
   const [members, incident] = [membersOf(capture, tables), caseOf(capture)]
   const inCluster = (id: string): Member[] => members.filter(({ clusterId }) => clusterId === id)
-  const found = explainCluster(inCluster(capture.clusterId), incident)
+  const found = withLoggedReason(explainCluster(inCluster(capture.clusterId), incident), members, incident)
   const unstarted = unexplainedStartsIn(found)
   const isOpen = (member: Member): boolean => !hasCause(found) || unstarted.includes(member)
   const quoted = members.some(isOpen) ? quotationsOf(inCluster(capture.clusterId), incident) : []

@@ -1,6 +1,6 @@
 /** Explains why a member's process ended or hung, and why it did not start again. Pure. */
 import { speaksOfFailure } from '#core/evidence'
-import { ENDINGS, FATAL_FAULTS, IMPOSED_ENDINGS, START_FAILURES } from '#core/observe/causes'
+import { ENDINGS, FATAL_FAULTS, IMPOSED_ENDINGS, OUTCOMES, START_FAILURES } from '#core/observe/causes'
 import { isHostAway, TIMING, type Capture } from './capture'
 import { isUsual } from './excerpt'
 import {
@@ -273,7 +273,10 @@ function unexplainedStart({ member, lines }: Failure): Finding | undefined {
     line.severity === 'fatal' ||
     (isGone && (isError(line) || speaksOfFailure(line)) && hasGivenUp(phased, phased.indexOf(line), member))
   const ofStart = phased
-    .filter((line, at) => isOfAttempt(line, at) && [null, 'exited', 'crashed', ...FATAL_FAULTS].includes(line.kind))
+    .filter(
+      (line, at) =>
+        isOfAttempt(line, at) && [null, 'exited', 'crashed', ...FATAL_FAULTS, ...OUTCOMES].includes(line.kind),
+    )
     .filter((line) => isServers(line, member.table) && !isOfClient(line) && !isUsual(line, member))
   const complaint = ofStart.find(isDecisive)
   if (complaint) {

@@ -1,6 +1,7 @@
 /** Recognises log lines by the tables, and chooses those that are saved. Pure. */
 import type { LogEntry } from '#contract/logs'
-import { isCandidate, templateOf } from '#core/evidence'
+import { errorFieldsOf, isCandidate, templateOf } from '#core/evidence'
+import { OUTCOMES, START_FAILURES } from '#core/observe/causes'
 import type { CauseTable, LineKind, LineOptions, LineRule } from '../../engines/cause-table'
 import { COMMON_ERRORS, systemErrorOf } from './system-errors'
 
@@ -58,24 +59,40 @@ export const isOfClient = ({ isClientText, detail }: LogEntry): boolean =>
 
 const anchored = new WeakMap<RegExp, RegExp>()
 
-function matches({ message, code, fields }: LogEntry, [, match, { field } = {}]: LineRule): boolean {
-  if (match instanceof RegExp && !anchored.has(match))
-    anchored.set(match, new RegExp(`^(?:${match.source})`, match.flags))
-  const texts = [message, fields['exception'], fields['rootException']]
+function beginsWith(text: string | undefined, pattern: RegExp): boolean {
+  if (!anchored.has(pattern)) anchored.set(pattern, new RegExp(`^(?:${pattern.source})`, pattern.flags))
+  return text !== undefined && anchored.get(pattern)?.test(text) === true
+}
+
+/** From a quotation or a document on, the text may be a client's. */
+function wraps(text: string, pattern: RegExp): boolean {
+  const at = text.search(pattern)
+  return at >= 0 && !/["{]|(?<!\w)'/.test(text.slice(0, at))
+}
+
+function matches(entry: LogEntry, [, match, { field, isWrapped } = {}]: LineRule): boolean {
+  const { message, code, fields } = entry
   const isMatch =
-    match instanceof RegExp ? texts.some((text) => text && anchored.get(match)?.test(text)) : match.includes(code ?? '')
+    match instanceof RegExp
+      ? [message, fields['exception'], fields['rootException']].some((text) => beginsWith(text, match)) ||
+        (isWrapped === true && isError(entry) && [message, ...errorFieldsOf(entry)].some((text) => wraps(text, match)))
+      : match.includes(code ?? '')
   return isMatch && (!field || Object.entries(fields).some(([name, value]) => field.test(`${name}=${value}`)))
 }
 
 /** A standard error says more than these kinds. */
-const VAGUE_KINDS: readonly (LineKind | undefined)[] = [undefined, 'crashed', 'exited', 'corrupt']
+const VAGUE_KINDS: readonly (LineKind | undefined)[] = [undefined, 'crashed', 'exited', 'corrupt', ...OUTCOMES]
 
 /** A statement can name a file or a port that is denied, missing or taken, but these faults are the server's. */
 const UNPROVOKED_KINDS: readonly LineKind[] = ['disk-full', 'disk-error', 'no-memory', 'connection-limit']
 
+/** A server that runs a client's statement has started, whatever the error of that statement says. */
+const isProvoked = (entry: LogEntry, [kind]: LineRule): boolean =>
+  START_FAILURES.some((each) => each === kind) && isOfClient(entry)
+
 export function recognise(entry: LogEntry, table: CauseTable | undefined): Line {
   const rules = entry.isClientText ? [] : isOwn(entry) ? table?.lines : SYSTEM_LINES[entry.program]
-  const rule = rules?.find((each) => matches(entry, each))
+  const rule = rules?.find((each) => matches(entry, each) && !isProvoked(entry, each))
   const error = isOwn(entry) && VAGUE_KINDS.includes(rule?.[0]) ? systemErrorOf(entry) : undefined
   const isFault = error && (isOfClient(entry) ? UNPROVOKED_KINDS.includes(error) : !COMMON_ERRORS.includes(error))
   if (isFault) return { ...entry, kind: error, isSystemError: true }

@@ -160,7 +160,7 @@ test('a shutdown becomes the cause once no start has followed it, and its own li
 })
 
 test('a missing file is the cause of a start that it fails, but not of one that fails for another reason', async () => {
-  const missing = 'could not access file "a": No such file or directory'
+  const missing = 'could not open file "a": No such file or directory'
   expect((await explain([...STOP, [1, `FATAL:  ${missing}`]], DOWN)).cause).toBe('missing-file')
   expect((await explain([...STOP, [1, `LOG:  ${missing}`], [1, 'FATAL:  odd']], DOWN)).cause).toBeUndefined()
 })
@@ -363,7 +363,7 @@ describe('a start that fails after the member has ended', () => {
   })
 
   test('is explained by a standard error in its last words', async () => {
-    const missing = 'FATAL:  could not access file "a": No such file or directory'
+    const missing = 'FATAL:  could not open file "a": No such file or directory'
     expect((await explain([...KILL, [20, `${STARTING}\n${missing}`]], DOWN)).kinds).toContain('missing-file')
   })
 

@@ -2,7 +2,7 @@
 import type { Quotation } from '#contract/diagnosis'
 import { withoutNumbers } from '#contract/logs'
 import { carriesError, isCandidate, noveltyOf, speaksOfFailure } from '#core/evidence'
-import { CONSEQUENCES } from '#core/observe/causes'
+import { CONSEQUENCES, OUTCOMES } from '#core/observe/causes'
 import { TIMING, type MessageCount, type Messages, type Period } from './capture'
 import { countMessages, keyOf } from './excerpt'
 import { failedStartOf } from './failure'
@@ -74,6 +74,11 @@ function doubtOf(line: PhasedLine, count: number, member: Member, incident: Case
     isEveryday && (count < FLOOD_COUNT_MIN || incident.isAboutMember),
     // Without the last good start in the baseline, every warning of a start is new.
     line.phase === 'down' && isRemark && line.severity !== null,
+    // Beside an error, a line without a level that reports no failure is a fragment of another entry.
+    line.phase === 'down' &&
+      isRemark &&
+      line.severity === null &&
+      member.lines.some((each) => isOwn(each) && isError(each) && each.atMs >= line.atMs),
     // In a log of an unknown format, no line has a level.
     line.phase === 'running' && isRemark && line.severity === null && isOwn(line),
     line.kind === 'starting' || line.kind === 'stopped' || line.kind === 'stopping',
@@ -157,7 +162,8 @@ function attemptsOf(member: Member, incident: Case): Period | undefined {
 }
 
 /** A line of a known kind has its own link, and a failure to connect shows only that the member is down. */
-const addsNothing = (line: PhasedLine): boolean => line.kind !== null || /\b(re)?connect(ing)? to\b/.test(line.message)
+const addsNothing = (line: PhasedLine): boolean =>
+  (line.kind !== null && !OUTCOMES.some((kind) => kind === line.kind)) || /\b(re)?connect(ing)? to\b/.test(line.message)
 
 /**
  * Returns the first error that a running peer logged during a failed start, after the complaint that led to it. Only

@@ -1,7 +1,9 @@
 /** Words a link of the chain, with program, host and signal as far as they are known. Pure. */
 import { CAUSE_MESSAGES } from '#contract/cause-messages'
 import type { CauseLink } from '#contract/diagnosis'
-import { THIS_MACHINE } from '#core/base'
+import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
+import { THIS_MACHINE, type Translations } from '#core/base'
+import { causeByKind } from '#core/observe/causes'
 import { engineOf } from '../../engines'
 import { kindOf, type Finding, type Member } from './finding'
 import { isOwn } from './lines'
@@ -57,4 +59,13 @@ export function sentenceOf(finding: Finding, members: readonly Member[]): CauseL
   const engine = line && isOwn(line) ? line.program : (ended ?? member.engine)
   const [program, hosts] = [engineOf({ engine })?.name ?? engine, listOf(members.map(hostNameOf))]
   return { key: variant, parameters: { ...parameters, program, hosts, ...(signal && { signal }) } }
+}
+
+/** Returns the engine's own wording of a finding's step. A console gets none that would repair without its vetting. */
+export function adviceOf(finding: Finding): Translations | undefined {
+  const kind = kindOf(finding)
+  const ofLine = finding.lines.find((line) => line.kind === kind && line.advice)?.advice
+  if (finding.member.clusterId !== LOG_FILES_CLUSTER_ID) return causeByKind(kind)?.repair ? undefined : ofLine
+  const ofEngine: Readonly<Record<string, Translations>> = finding.member.table?.advice ?? {}
+  return ofLine ?? ofEngine[kind]
 }

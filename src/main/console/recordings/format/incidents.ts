@@ -119,7 +119,7 @@ const lostWrites = v.array(
 
 const causeLink = fields(
   { kind: code, isCause: flag, atMs: time, clusterId: id, nodeIds: ids, sentence: message, lineIds: ids },
-  { isPresent: flag, observations: v.array(fields({ atMs: time, sentence: message })) },
+  { isPresent: flag, advice: dropped(translations), observations: v.array(fields({ atMs: time, sentence: message })) },
 )
 const unread = fields(
   { clusterId: id, members: v.array(member), source: code, code, message: text },

@@ -2,13 +2,14 @@
 import type { CauseLink } from '#contract/diagnosis'
 import type { NamedMember, NextAction, NextStep, PendingRepair } from '#contract/judgement'
 import { JUDGEMENT_MESSAGES, judgementMessage, type JudgementKey } from '#contract/judgement-messages'
+import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import { isListable } from '#contract/lost-writes'
 import type { VerbInput } from '#contract/plans'
 import { repairVerbOf, type RepairSubject } from '#contract/repair-choice'
 import type { Text } from '#core/base'
 import { messageText, sharedRule } from '#core/observe'
 import { adviceTargetOf, type AdviceTarget } from '#core/observe/advice-targets'
-import { backgroundKeyOf, causeByKind, stepOfCause } from '#core/observe/causes'
+import { backgroundKeyOf, causeByKind, stepInFiles, stepOfCause } from '#core/observe/causes'
 import { stepByCode, type Step } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, stepOfAdvice } from '#console/engines/rule-records'
 import { hasLostWrites } from '../failovers'
@@ -109,7 +110,7 @@ function freeSpaceStep(record: BaseIncidentRecord): NextStep | null {
 
 export function causeStep(record: BaseIncidentRecord, cause: CauseLink): Proposal | null {
   const { kind, clusterId, nodeIds, sentence } = cause
-  const remedy = stepOfCause(cause)
+  const remedy = clusterId === LOG_FILES_CLUSTER_ID ? stepInFiles(cause) : stepOfCause(cause)
   if (remedy === undefined) return null
   const isOwn = clusterId === record.clusterId
   const member = isOwn ? memberOf(record, nodeIds[0]) : null
@@ -122,12 +123,13 @@ export function causeStep(record: BaseIncidentRecord, cause: CauseLink): Proposa
   const removal = namedStep(cause, remedy, action, member, { command, ...(names && { name: names }) })
   return {
     ...removal,
-    ...(setting && {
-      sentence: judgementMessage('step.with-setting', {
-        step: messageText(removal.sentence, JUDGEMENT_MESSAGES),
-        setting,
+    ...(setting &&
+      !cause.advice && {
+        sentence: judgementMessage('step.with-setting', {
+          step: messageText(removal.sentence, JUDGEMENT_MESSAGES),
+          setting,
+        }),
       }),
-    }),
     ...(causeByKind(kind)?.background && { detail: { key: backgroundKeyOf(kind), parameters: {} } }),
   }
 }

@@ -1,5 +1,6 @@
 import type { CauseTable, CounterRule } from '../../cause-table'
 import { reported } from '../../counters'
+import { ADVICE, EXPLAINED } from './explanations'
 import { PAST } from './past'
 
 /** A leader that waits for its followers, rather than its disk, has stepped down by then. */
@@ -28,7 +29,9 @@ export const CAUSES: CauseTable = {
     reported('overload', 'etcd.too-many-requests'),
   ],
   past: PAST,
+  advice: ADVICE,
   lines: [
+    ...EXPLAINED,
     ['stopped', /received (signal; |\w+ signal, )shutting down/],
     [
       'bad-setting',

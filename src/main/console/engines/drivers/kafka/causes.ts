@@ -1,21 +1,19 @@
 import type { CauseTable } from '../../cause-table'
+import { ADVICE, EXPLAINED, thrown } from './explanations'
 import { PAST } from './past'
-
-/** Matches an exception, whether it was logged with a message or by itself. */
-const thrown = (rest: string): RegExp =>
-  new RegExp(String.raw`(?:Caused by: |Exception in thread "[^"]*" )?(?:[a-z]\w*\.)+${rest}`)
 
 /** "Shrinking ISR" proves nothing: an isolated leader logs it too. */
 export const CAUSES: CauseTable = {
   processes: /^java$/,
   past: PAST,
+  advice: ADVICE,
   lines: [
+    ...EXPLAINED,
     ['stopped', /Terminating process due to signal SIG(TERM|INT)/],
     ['no-memory', thrown('OutOfMemoryError')],
     ['no-memory', /(Terminating due to java\.lang\.OutOfMemoryError|# There is insufficient memory for the Java)/],
     ['crashed', /# A fatal error has been detected by the Java Runtime/],
     ['bad-setting', thrown('(ConfigException|IllegalArgumentException: requirement failed)')],
-    ['bad-setting', thrown(String.raw`RuntimeException: (Invalid cluster\.id|Stored node id|No readable meta)`)],
     ['exited', /(Shutdown broker because|Exiting Kafka(\.$| due to fatal exception)|Encountered fatal fault)/],
     ['connection-limit', /Rejected connection from \S+ address already has the configured maximum/],
     ['peer-lost', /Unable to send a heartbeat because the RPC got timed out/, { isTimeout: true }],

@@ -1,12 +1,15 @@
 import type { CauseTable } from '../../cause-table'
 import { reported } from '../../counters'
+import { ADVICE, EXPLAINED } from './explanations'
 import { PAST } from './past'
 
 export const CAUSES: CauseTable = {
   processes: /^mongo[ds]$/,
   counters: [reported('connection-limit', 'mongodb.max-connections')],
   past: PAST,
+  advice: ADVICE,
   lines: [
+    ...EXPLAINED,
     ['stopped', ['23377'], { field: /^signal=(1|2|15)$/ }],
     ['stopped', /(Terminating via shutdown command|terminating, shutdown command received|got signal (1|2|15) )/],
     ['stopped', /(shutting down with code:0$|dbexit: really exiting now)/, { isDetail: true, isLast: true }],

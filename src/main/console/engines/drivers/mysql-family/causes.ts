@@ -1,5 +1,6 @@
 import type { CauseTable, CounterRule, LineRule } from '../../cause-table'
 import { reported } from '../../counters'
+import { ADVICE, EXPLAINED } from './explanations'
 import { GALERA_LINES } from './galera-lines'
 import { PAST } from './past'
 
@@ -75,7 +76,9 @@ export const CAUSES: CauseTable = {
   shutdownLevel: 'warning',
   counters: [...sharedCounters('mariadb'), flowControl, reported('same-id', 'mariadb.same-server-id')],
   past: PAST,
+  advice: ADVICE,
   lines: [
+    ...EXPLAINED,
     ...SHARED_LINES,
     ['recovery', /(InnoDB: Starting crash recovery|Recovering after a crash)/],
     ['starting', /Starting MariaDB /],

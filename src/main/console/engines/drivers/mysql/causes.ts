@@ -2,6 +2,7 @@ import type { CauseTable } from '../../cause-table'
 import { reported } from '../../counters'
 import { SHARED_LINES, sharedCounters } from '../mysql-family/causes'
 import { PAST } from '../mysql-family/past'
+import { ADVICE, EXPLAINED } from '../mysql-family/explanations'
 
 /** Codes are the same in every language. */
 export const CAUSES: CauseTable = {
@@ -9,7 +10,9 @@ export const CAUSES: CauseTable = {
   shutdownLevel: 'error',
   counters: [...sharedCounters('mysql'), reported('flow-control', 'mysql.flow-control')],
   past: PAST,
+  advice: ADVICE,
   lines: [
+    ...EXPLAINED,
     ['stopped', ['MY-013172']],
     ['stopped', /WSREP: Received shutdown signal/],
     ['stopped', ['MY-010910'], { isDetail: true, isLast: true }],

@@ -1,5 +1,6 @@
 import type { CauseTable } from '../../cause-table'
 import { CAUSES as POSTGRES } from '../postgres/causes'
+import { ADVICE, EXPLAINED } from './explanations'
 import { PAST } from './past'
 
 const by = 'Patroni'
@@ -9,7 +10,9 @@ export const CAUSES: CauseTable = {
   processes: /^(postgres|postmaster|patroni)$/,
   settings: { 'login-refused': 'postgresql.authentication.replication' },
   past: PAST,
+  advice: { ...POSTGRES.advice, ...ADVICE },
   lines: [
+    ...EXPLAINED,
     ['store-lost', /Error communicating with DCS/, { by }],
     ['store-lost', /(DCS is not accessible|waiting on (etcd|consul))/, { by }],
     ['demoted', /[Dd]emot(ing|ed) self/, { by }],

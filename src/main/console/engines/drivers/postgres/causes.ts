@@ -1,5 +1,6 @@
 import type { CauseTable } from '../../cause-table'
 import { reported } from '../../counters'
+import { ADVICE, EXPLAINED } from './explanations'
 import { PAST } from './past'
 
 export const CAUSES: CauseTable = {
@@ -15,7 +16,9 @@ export const CAUSES: CauseTable = {
   ],
   settings: { 'login-refused': 'primary_conninfo' },
   past: PAST,
+  advice: ADVICE,
   lines: [
+    ...EXPLAINED,
     ['stopped', /received smart shutdown request$/, { awaitsClients: true }],
     ['stopped', /received (fast|immediate) shutdown request$/],
     // Its translations.

@@ -1,5 +1,6 @@
 import type { CauseTable } from '../../cause-table'
 import { metricAtLeast, reported } from '../../counters'
+import { ADVICE, EXPLAINED } from './explanations'
 import { stalls } from './stalls'
 import { PAST } from './past'
 
@@ -16,7 +17,9 @@ export const CAUSES: CauseTable = {
   ],
   settings: { 'login-refused': 'masterauth', 'buffer-limit': 'client-output-buffer-limit' },
   past: PAST,
+  advice: ADVICE,
   lines: [
+    ...EXPLAINED,
     ['stopped', /(Received SIG(TERM|INT) scheduling shutdown|User requested shutdown)/],
     ['stopped', /\w+ is now ready to exit/, { isLast: true }],
     ['crashed', /(\w+ \S+ crashed by signal|=== \w+ BUG REPORT START|=== ASSERTION FAILED)/],
