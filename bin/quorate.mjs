@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // The `quorate` of the npm package and of a checkout. The package runs the bundles that were packed, and writes
-// nothing into its own folder.
+// nothing into its own folder. Node 12 must be able to parse this file, so it has no top-level `await`, `?.` or `??`.
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
@@ -13,6 +13,14 @@ const cli = new URL('../out/main/cli.js', import.meta.url)
 
 const require = createRequire(import.meta.url)
 const isNodeTooOld = Number(process.versions.napi) < NAPI_MIN
+
+const [major, minor] = process.versions.node.split('.').map(Number)
+/** As in scripts/setup/supported-node.mjs. */
+const isSupported = major > 20 || (major === 20 && minor >= 19)
+/** From this version on, an unsupported Node can still hand the npm package over to the bundled one. */
+const HANDOVER_MAJOR_MIN = 16
+/** npm never packs the lockfile. */
+const isCheckout = existsSync(new URL('../package-lock.json', import.meta.url))
 
 const HUNG_UP = 129
 const words = process.argv.slice(2)
@@ -53,8 +61,7 @@ async function runBundle(node) {
 
 /** Whether a checkout has to go through its script, which installs, fetches a newer Node and builds. */
 async function needsSetUp(node) {
-  // npm never packs the lockfile.
-  if (!existsSync(new URL('../package-lock.json', import.meta.url))) return false
+  if (!isCheckout) return false
   if (isNodeTooOld && node === null) return true
   // Under npx, that script also ends the command when npm is killed.
   if (process.env.npm_lifecycle_event !== undefined) return true
@@ -64,5 +71,10 @@ async function needsSetUp(node) {
 
 if (reloads) process.on('SIGHUP', () => {})
 const newerNode = isNodeTooOld ? findBundledNode() : null
-if (await needsSetUp(newerNode)) await import('../scripts/quorate.mjs')
-else await runBundle(newerNode)
+if (!isSupported && (isCheckout || newerNode === null || major < HANDOVER_MAJOR_MIN)) {
+  console.error(
+    `✗ Quorate needs Node 20.19 or later, but this is Node ${process.versions.node}: install a newer one from https://nodejs.org.`,
+  )
+  process.exit(FAILED)
+}
+void needsSetUp(newerNode).then((isNeeded) => (isNeeded ? import('../scripts/quorate.mjs') : runBundle(newerNode)))

@@ -1,6 +1,7 @@
 // npm run bench -- <name> [options]: bundles bench/<name>.ts and the node process, then runs it with Node.
 // A benchmark prints JSON on standard output and what it is doing on standard error.
 // --against COMMIT also measures that commit, and prints ratios.
+import './setup/supported-node.mjs'
 import { spawn } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'

@@ -1,5 +1,6 @@
 // npm run build [-- --force --without-window]: builds the app into out/, and does nothing where no input changed since
 // the last build. --without-window leaves the window's page as it was, for work on the processes behind it.
+import './setup/supported-node.mjs'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'

@@ -1,10 +1,11 @@
 // npm run e2e [-- Playwright's options]: the real window under Xvfb, and Chromium against the loopback server.
+import './setup/supported-node.mjs'
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { preferCurrentEngines } from './setup/engines.mjs'
-import { runStep, warn } from './setup/failure.mjs'
+import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
@@ -57,7 +58,8 @@ async function runPlaywright(projects, electron, extra) {
     ...process.env,
     ...(electron === null ? {} : desktopEnvironment(electron)),
     ...(drops ? user.environment : {}),
-    ...(screen === null ? {} : { DISPLAY: screen.display }),
+    // Electron 38 and later choose Wayland by the session's type, and would open on the user's own screen.
+    ...(screen === null ? {} : { DISPLAY: screen.display, XDG_SESSION_TYPE: 'x11' }),
     QUORATE_E2E_OUTPUT: output,
   }
   delete env.WAYLAND_DISPLAY
@@ -85,7 +87,6 @@ async function runPlaywright(projects, electron, extra) {
 export async function runEndToEnd({ electron, missing, extra = [] }) {
   const projects = projectsFor(electron, missing)
   const absent = 2 - projects.length
-  if (electron === null) say.note('SKIPPED: tests of the real window, as there is no Electron.')
   if (missing.includes('chromium')) say.note('SKIPPED: tests in a browser, as there is no chromium.')
   if (process.platform === 'linux' && missing.includes('Xvfb')) {
     say.note('SKIPPED: all end-to-end tests, as there is no Xvfb.')
@@ -101,9 +102,9 @@ if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.a
   await runStep(async () => {
     await ensureDependencies()
     await ensureNode(import.meta.url)
-    const { prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
+    const { prepareBuild, prepareTests, prepareWindowTests } = await import('./setup/steps.mjs')
     const missing = await prepareTests()
-    const electron = await prepareDesktop().catch((error) => (warn(error), null))
+    const electron = await prepareWindowTests()
     await prepareBuild()
     const { code, ...counts } = await runEndToEnd({ electron, missing, extra: process.argv.slice(2) })
     if (process.env.TEST_COUNTS_FILE) writeFileSync(process.env.TEST_COUNTS_FILE, JSON.stringify(counts))

@@ -1,5 +1,6 @@
 // npm run house: figures that keep the house small. Each has a limit; a place that breaks it is printed, and the exit
 // code is 1.
+import './setup/supported-node.mjs'
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { targetOf } from '../tools/specifiers.js'

@@ -1,4 +1,5 @@
 // npm run nightly [-- --help]: what takes longer than test:full allows. Exit code 1 if any part failed.
+import './setup/supported-node.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { ensureNode } from './setup/node.mjs'

@@ -1,5 +1,6 @@
 // npm run package [-- deb tar.gz rpm AppImage dmg nsis dir] [--fast] [--output DIR]: packages for this system, in
 // dist/. A .deb and a .tar.gz need no download. --fast saves the time of compression.
+import './setup/supported-node.mjs'
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import os from 'node:os'

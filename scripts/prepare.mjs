@@ -1,4 +1,5 @@
 // npm's `prepare`: builds the bundles before npm packs this folder, for `npm pack` and for an install from git.
+import './setup/supported-node.mjs'
 import { existsSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // npx quorate …: the command line, run from the checkout. Builds what changed first; what set-up says goes to standard
 // error.
+import './setup/supported-node.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'

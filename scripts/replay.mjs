@@ -1,4 +1,5 @@
 // npm run replay: plays the tapes of real faults to the whole console. All options: npm run replay -- --help
+import './setup/supported-node.mjs'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { readOptions } from '../test/tapes/options.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'

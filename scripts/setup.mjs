@@ -1,4 +1,5 @@
 // npm run setup: everything start and test need, without starting anything. Safe to run again at any time.
+import './setup/supported-node.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep, warn } from './setup/failure.mjs'
 import { ensureNode } from './setup/node.mjs'

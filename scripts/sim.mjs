@@ -1,5 +1,6 @@
 // npm run sim -- [--protocol raft|paxos|pbft] [--seeds N] [--seed S] [--planted] ...: bundles the simulator, with its
 // planted bugs for once, and runs it with Node. All options: npm run sim -- --help
+import './setup/supported-node.mjs'
 import { rmSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'

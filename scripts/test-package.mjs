@@ -1,5 +1,6 @@
 // npm run test:package: builds the .deb, installs it, uses it as an ordinary user, and removes it. Also a part of
 // test:full.
+import './setup/supported-node.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'

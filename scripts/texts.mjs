@@ -1,4 +1,5 @@
 // npm run texts: adds new templates to the Chinese catalogues, and removes unused ones. Exit code 1 while any is empty.
+import './setup/supported-node.mjs'
 import { writeFileSync } from 'node:fs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'

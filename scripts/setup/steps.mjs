@@ -1,16 +1,33 @@
 // The one list of set-up steps, shared by start, test, bench and the command line.
 import { buildApp } from '../build.mjs'
 import { ensureElectron } from './electron.mjs'
+import { warn } from './failure.mjs'
 import { NEEDS, requireNeeds, wishFor } from './packages.mjs'
+import { requireSandbox } from './sandbox.mjs'
 import { say } from './say.mjs'
 import { ensureSqlite } from './sqlite.mjs'
 
 /** Everything the desktop app needs to run on this machine: an Electron, its libraries, and SQLite for it. */
-export async function prepareDesktop() {
+export async function prepareDesktop({ needsSandbox = false } = {}) {
   await requireNeeds(NEEDS.window, 'The window')
   const electron = await ensureElectron()
+  if (needsSandbox) await requireSandbox(electron)
   const sqliteBinding = await ensureSqlite(electron.napi)
   return { ...electron, sqliteBinding }
+}
+
+/** For opening a window, which packaging does not. */
+export const prepareWindow = () => prepareDesktop({ needsSandbox: true })
+
+/** Returns null where the window cannot open, after saying why. */
+export async function prepareWindowTests() {
+  try {
+    return await prepareWindow()
+  } catch (error) {
+    warn(error)
+    say.note('SKIPPED: the tests of the real window, which cannot open here.')
+    return null
+  }
 }
 
 /** What only tests use; what cannot be had is named, and the tests that need it are skipped aloud. */
@@ -20,7 +37,7 @@ export const prepareTests = (needs = NEEDS.tests) => wishFor(needs, 'Some tests 
 export function canTestPackage(missing, electron) {
   const can =
     process.platform === 'linux' && electron !== null && !missing.includes('dpkg-deb') && !missing.includes('Xvfb')
-  if (!can) say.note('SKIPPED: the test of the package, which needs Linux, Electron, dpkg-deb and Xvfb.')
+  if (!can) say.note('SKIPPED: the test of the package, which needs Linux, the window, dpkg-deb and Xvfb.')
   return can
 }
 

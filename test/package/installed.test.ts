@@ -23,7 +23,7 @@ afterAll(async () => {
 })
 
 const data = path.join(trial.home, '.config', 'Quorate')
-const switches = trial.hasSandbox ? [] : ['--no-sandbox']
+const switches = ['--ozone-platform=x11', ...(trial.hasSandbox ? [] : ['--no-sandbox'])]
 type Running = ReturnType<typeof trial.start>
 let window: Running
 

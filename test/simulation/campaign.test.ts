@@ -1,6 +1,6 @@
 /**
  * Runs special profiles and regression seeds against the production code, and checks that the simulator catches planted
- * bugs. scripts/test.mjs runs a campaign of ordinary seeds in addition.
+ * bugs. `npm test` runs a campaign of ordinary seeds in addition.
  */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolName } from '#managed/core/machine'

@@ -39,6 +39,7 @@ export async function launchDesktop(options: DesktopOptions = {}): Promise<Deskt
     args: [
       root,
       ...WITHOUT_GPU,
+      ...(process.platform === 'linux' ? ['--ozone-platform=x11'] : []),
       '--data',
       dataDirectory,
       ...(options.firstCluster === true ? [] : ['--no-sandbox-cluster']),
