@@ -2,6 +2,7 @@
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { MANAGED_STORIES } from '../e2e.mjs'
 import { ensureCurrentEngines, OLDEST_ETCD, requirePreviousEngines } from '../setup/engines.mjs'
+import { ensureMongosh } from '../setup/mongosh.mjs'
 import { NEEDS, requireNeeds, wishFor } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { areRootTestsWanted, DOCKER_PACKAGES, ensureContainerRuntimes, ensureUnpacked } from '../setup/unpacked.mjs'
@@ -410,6 +411,12 @@ export const PARTS = {
       await ensureDocker()
       await wishFor(NEEDS.systemd, 'The image of Quorate cannot be built')
     },
+  }),
+  examples: byFile('examples', {
+    about: 'The Compose files of `examples/` on stand-ins for their images, and the commands of the Compose guide',
+    guards: ['examples', 'docs/guide/compose.md', OBSERVING, modules('setup'), main('docker'), 'test/bed/docker'],
+    estimatedSeconds: 120,
+    before: () => PARTS.compose.before().then(ensureMongosh),
   }),
   container: {
     about: 'The Helm chart on a real API server',
