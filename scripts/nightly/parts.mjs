@@ -416,7 +416,7 @@ export const PARTS = {
     about: 'The Compose files of `examples/` on stand-ins for their images, and the commands of the Compose guide',
     guards: ['examples', 'docs/guide/compose.md', OBSERVING, modules('setup'), main('docker'), 'test/bed/docker'],
     estimatedSeconds: 120,
-    before: () => PARTS.compose.before().then(ensureMongosh),
+    before: () => ensureDocker().then(ensureMongosh),
   }),
   container: {
     about: 'The Helm chart on a real API server',

@@ -88,7 +88,11 @@ describe.runIf(process.platform === 'linux')('the window', () => {
   })
 
   test('fails there with --desktop', () => {
-    expect(start(ABORTS, '--desktop')).toMatchObject({ status: 1, stdout: '' })
+    expect(start(ABORTS, '--desktop')).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringContaining('sudo ') as unknown,
+    })
   })
 
   test('opens for root, who has no sandbox, only with --desktop', () => {
@@ -97,7 +101,7 @@ describe.runIf(process.platform === 'linux')('the window', () => {
   })
 
   test('has its tests skipped aloud where its sandbox aborts', () => {
-    expect(inCheckout(['scripts/for-tests.mjs'], ABORTS).stdout).toMatch(/SKIPPED.*\nnull\n$/)
+    expect(inCheckout(['scripts/for-tests.mjs'], ABORTS).stdout).toMatch(/sudo [^]*SKIPPED.*\nnull\n$/)
   })
 
   test('gets an AppArmor profile for exactly its own path', () => {
