@@ -9,8 +9,12 @@ import type { ContainerProcess } from './process'
 const START_TIMEOUT_MS = 20_000
 const CONNECT_TIMEOUT_MS = 5_000
 
-/** 3 is the socket, 4 the input and 5 the output. Whichever copy ends first ends the other, and both are reaped. */
-const COPY = 'printf + >&5; cat <&4 >&3 & up=$!; cat <&3 >&5 & wait -n; kill $up $!; wait'
+/**
+ * 3 is the socket, 4 the input and 5 the output. Whichever copy ends first ends the other, and both are reaped.
+ * BusyBox's `cat` uses sendfile, which can keep the output locked against its reader while it waits for more.
+ */
+const COPY = `copy=cat; command -v dd >/dev/null && copy="dd bs=65536"
+printf + >&5; $copy <&4 >&3 & up=$!; $copy <&3 >&5 & wait -n; kill $up $!; wait`
 
 /** Its first byte is M for a multiplexer, or S for a single connection, which + follows once that is established. */
 const SCRIPT = `exec 2>/dev/null 4<&0 5>&1
