@@ -147,8 +147,8 @@ const step = <Schema extends v.GenericSchema>(input: Schema) =>
   call<Setup>('admin', { scope: 'console' })(input, errors, SETUP_TIMEOUT_MS)
 
 export const setupContract = notForwarded({
-  /** Derived from the present state, and from recent checks of the logins. */
-  'setup.checklist': call<readonly ChecklistItem[]>('read')(v.object({ clusterId }), []),
+  /** Reads the members' logs and hosts, and uses recent checks of the logins. Changes nothing. */
+  'setup.checklist': call<readonly ChecklistItem[]>('read')(v.object({ clusterId }), [], SETUP_TIMEOUT_MS),
   /** Finds and attaches the cluster and its store. Logs in only to hosts that the user has named or approved. */
   'setup.start': step(requestSchema),
   'setup.choose': step(v.object({ setupId, choice: marked(line, 'audited') })),

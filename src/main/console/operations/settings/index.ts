@@ -31,7 +31,7 @@ import { defineCollection, type Collection } from '../../platform/resources'
 import { isUnsaved, storedSecretSchema } from '../../platform/stored-secret'
 import { isMissing, readSecret, sealAndHold } from '../../platform/stored-secret/held'
 import { Managers, type ManagerPorts } from './managers'
-import { overImplied, unusedFields, withoutDockerFields, type Circumstances } from './unused-fields'
+import { overImplied, unusedFields, withoutImpliedFields, type Circumstances } from './unused-fields'
 
 export { detectedManagersSchema } from './managers'
 
@@ -275,7 +275,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     const implied = this.#ports.impliedServices?.(clusterId) ?? {}
     const own = services.map(({ nodeId, service }) => ({
       nodeId,
-      service: nodeId in implied ? { host: service.host, ...withoutDockerFields(service) } : service,
+      service: nodeId in implied ? { host: service.host, ...withoutImpliedFields(service) } : service,
     }))
     return this.#changed(clusterId, { services: [...others, ...own] })
   }

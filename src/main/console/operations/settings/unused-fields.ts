@@ -10,27 +10,27 @@ export interface Circumstances {
   readonly runsPrograms: boolean
 }
 
-/** Docker reaches, stops and starts such a member. Its other settings name what is inside the container. */
-const OF_DOCKER = ['host', 'sshConfig', 'stop', 'start', 'unit', 'container'] as const satisfies ServiceField[]
+/** These follow from a member's container. Its other settings name what is inside. */
+const IMPLIED_FIELDS = ['host', 'sshConfig', 'stop', 'start', 'unit', 'container'] as const satisfies ServiceField[]
 
-export const withoutDockerFields = (service: Service): Partial<Service> =>
-  Object.fromEntries(Object.entries(service).filter(([field]) => !OF_DOCKER.some((each) => each === field)))
+export const withoutImpliedFields = (service: Service): Partial<Service> =>
+  Object.fromEntries(Object.entries(service).filter(([field]) => !IMPLIED_FIELDS.some((each) => each === field)))
 
 /** Paths that were saved for another host are not those of the container. */
 export const overImplied = (implied: Service, saved: Service | undefined): Service => ({
-  ...(saved?.host === implied.host && withoutDockerFields(saved)),
+  ...(saved?.host === implied.host && withoutImpliedFields(saved)),
   ...implied,
 })
 
 export const inapplicableFields = ({ implied, runsPrograms }: Circumstances): ServiceField[] => [
-  ...(implied ? OF_DOCKER : []),
+  ...(implied ? IMPLIED_FIELDS : []),
   ...(runsPrograms ? [] : (['binDir'] as const)),
 ]
 
 export function unusedFields(service: Service, { implied, runsPrograms }: Circumstances): UnusedField[] {
   const { binDir, container, dataDir, pgdata } = service
-  const ofDocker = OF_DOCKER.filter((field) => implied && ![undefined, implied[field]].includes(service[field]))
-  const byDocker = t`Quorate reaches, stops and starts this member through Docker, as ${implied?.host ?? ''}.`
+  const overridden = IMPLIED_FIELDS.filter((field) => implied && ![undefined, implied[field]].includes(service[field]))
+  const whyOverridden = t`Quorate reaches, stops and starts this member as the container ${implied?.host ?? ''}.`
   const others: readonly (readonly [ServiceField, boolean, UnusedField['reason']])[] = [
     ['binDir', binDir !== undefined && !runsPrograms, t`Quorate runs none of this engine’s programs.`],
     [
@@ -46,7 +46,7 @@ export function unusedFields(service: Service, { implied, runsPrograms }: Circum
     ['pgdata', pgdata !== undefined && !pgdata.startsWith('/'), t`Specify an absolute path on the host.`],
   ]
   return [
-    ...ofDocker.map((field) => ({ field, reason: byDocker })),
+    ...overridden.map((field) => ({ field, reason: whyOverridden })),
     ...others.flatMap(([field, isUnused, reason]) => (isUnused ? { field, reason } : [])),
   ]
 }

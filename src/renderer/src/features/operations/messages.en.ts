@@ -93,7 +93,7 @@ export default {
       change: 'Change',
       title: 'Host access for {name}',
       text: 'Quorate reads metrics and logs as the SSH user. The commands run only when you apply a plan that lists them.',
-      inContainer: 'Quorate stops and starts this member through Docker. All paths are those inside its container.',
+      inContainer: 'Quorate stops and starts this member’s container itself. All paths are those inside the container.',
       host: 'SSH host',
       stop: 'Stop command',
       start: 'Start command',

@@ -87,7 +87,7 @@ export default {
       change: '更改',
       title: '{name} 的主机访问',
       text: 'Quorate 以 SSH 用户的身份读取指标和日志。命令只在你执行列有它们的计划时运行。',
-      inContainer: 'Quorate 通过 Docker 停止和启动此成员。所有路径均为其容器内的路径。',
+      inContainer: 'Quorate 自行停止和启动此成员的容器。所有路径均为容器内的路径。',
       host: 'SSH 主机',
       stop: '停止命令',
       start: '启动命令',

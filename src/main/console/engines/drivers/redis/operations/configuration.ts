@@ -83,6 +83,13 @@ files() {
   for file in "$dir/$appenddirname/$appendfilename".*; do [ ! -f "$file" ] || echo "\${file#"$dir"/}"; done
 }
 users() { cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port=":$(printf %04X ${Number(port)})" '$4 == "0A" && $2 ~ port { print "a server on its port"; exit }'; }`
-  const proof = `has_address ${shellQuote(host)} || fail 'This host does not have the address' ${shellQuote(host)}'.'`
+  const proof = [
+    `has_address ${shellQuote(host)} || fail 'This host does not have the address' ${shellQuote(host)}'.'`,
+    ...(dir.startsWith('/')
+      ? [
+          `[ "$(readlink -m ${shellQuote(dir)})" = "$dir" ] || fail "Its configuration names another directory than $dir."`,
+        ]
+      : []),
+  ].join('\n')
   return { ...repair, directory: directoryOf(repair, dir), configured: dir, proof, prelude, suitsBusyBox: true }
 }
