@@ -398,6 +398,8 @@ export const PARTS = {
     estimatedSeconds: 150,
     before: async () => {
       await ensureDocker()
+      await ensureCurrentEngines(['mongodb', 'mysql-client', 'mysql-server', 'postgresql'])
+      await ensureCurrentEngines(['postgresql'], { postgresql: '14.1' })
       await ensureCurrentEngines(['etcd'], { etcd: OLDEST_ETCD })
     },
   }),

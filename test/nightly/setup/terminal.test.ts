@@ -44,7 +44,7 @@ describe.skipIf(!canBoot()).concurrent('cluster setup', () => {
 
     expect(await setUp(site, '--yes', '--accept-new', '--operations', ...FRESH, ...admin)).toEqual({
       code: 1,
-      open: ['commands: missing', 'canary: off'],
+      open: ['logs: partial', 'commands: missing', 'canary: off'],
       problems: expect.stringMatching(/^n1, n2 and n3: The SSH user lacks permission to/),
     })
     const script = await printedBy(site, ...EVERYTHING, ...FRESH, '--script')
@@ -56,6 +56,28 @@ describe.skipIf(!canBoot()).concurrent('cluster setup', () => {
     await killAndRepair(debian, debianRedis)
   })
 
+  test('Sentinel, only watched, with no right to run other commands', LONG, async () => {
+    await using debian = await DebianSite.install(debianRedis)
+    const { site } = debian
+    const watching = ['--yes', '--accept-new', '--user', 'quorate', '--password-file', site.passwordFile]
+    for (const name of MEMBERS) await debian.machine(name).run('rm /etc/sudoers.d/ops; usermod -G "" ops')
+    await startConsole(site)
+
+    for (let round = 0; round < 2; round += 1) {
+      const script = await printedBy(site, ...watching, '--script')
+      if (script !== '') await runOnHosts(debian, script)
+      // New groups apply to new SSH connections.
+      await site.quorate.host.stop('quorate')
+      await site.quorate.start()
+    }
+    // Redis keeps no log open, and names it only in its private configuration file.
+    expect(await setUp(site, ...watching)).toEqual({
+      ...COMPLETE,
+      open: ['logs: partial', 'commands: missing', 'operations: off', 'canary: off'],
+    })
+    expect(await debian.machine('n1').run('cat /etc/sudoers.d/quorate')).not.toMatch(/: ALL|systemctl/)
+  })
+
   test('MariaDB, after an unreachable host', LONG, async () => {
     await using debian = await DebianSite.install(debianMariadb)
     const { site } = debian
@@ -65,7 +87,7 @@ describe.skipIf(!canBoot()).concurrent('cluster setup', () => {
     const heal = await site.bed.reject('console', 'n3', { port: 22 })
     expect(await setUp(site, '--yes', '--accept-new', '--operations', ...FRESH, ...admin)).toEqual({
       code: 1,
-      open: ['logs: partial', 'commands: partial', 'canary: off'],
+      open: ['logs: partial', 'commands: partial', 'canary: off', 'userstat: off'],
       problems: expect.stringMatching(/^n3: /m),
     })
     await heal()
@@ -73,7 +95,7 @@ describe.skipIf(!canBoot()).concurrent('cluster setup', () => {
     await runOnHosts(debian, script)
     await expect(runScript(debian, 'n2', script, 'sh grants.sh database')).rejects.toThrow('This server is a replica')
     await runScript(debian, 'n1', script, 'sh grants.sh database')
-    expect(await setUp(site, ...EVERYTHING, ...FRESH)).toEqual(COMPLETE)
+    expect(await setUp(site, ...EVERYTHING, ...FRESH)).toEqual({ ...COMPLETE, open: ['userstat: off'] })
     expect(await site.bed.switch.exec(['grep', '-rl', PASSWORD, site.quorate.dataDirectory])).toMatchObject({
       stdout: '',
     })
