@@ -9,13 +9,15 @@ cp -a ${mongoshFolder()} top/mongosh
 ln -s /mongosh/node_modules/.bin/mongosh top/usr/local/bin
 mkdir top/etc; echo 'mongosh: { forceDisableTelemetry: true }' >top/etc/mongosh.conf`
 
-/** The daemon has no network, so the installers do nothing: the bed's image has Patroni already. */
-const INSTALLERS = `printf 'FROM postgres\\nRUN ln -s /bin/true /usr/local/bin/apt-get && ln -s /bin/true /usr/local/bin/pip\\n'`
+/** The daemon has no network. The bed's image has Patroni already, and lacks only the name `python3`. */
+const INSTALLERS = `printf 'FROM postgres\\nCOPY apt-get pip /usr/local/bin/\\n' >Dockerfile
+printf '#!/bin/sh\\nln -sf /usr/bin/python3.* /usr/bin/python3\\n' >apt-get
+echo '#!/bin/sh' >pip; chmod +x apt-get pip`
 
 /** By an image's name without its tag, a script that makes the image `$image`. */
 const SCRIPTS: Readonly<Record<string, string>> = {
   redis: 'docker tag redis $image',
-  postgres: `${INSTALLERS} | docker build --network none --tag $image -`,
+  postgres: `${INSTALLERS}\ndocker build --tag $image .`,
   mongo: `${MONGOSH}\ndocker build --tag $image .`,
   // Like the real one, it has no shell.
   'quay.io/coreos/etcd': `tar -cC ${currentPrograms('etcd')} --transform 's,^,usr/local/bin/,' etcd |
