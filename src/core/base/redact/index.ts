@@ -6,10 +6,11 @@
  * start of a line. Text may pass more than once.
  */
 export { redactCommand } from './command'
+export { isCustomSetting, isPlaceholder } from './custom-settings'
 export { isShapeOfDocument, redactDocument, shapeOfDocument } from './document'
 export { redactMessage } from './message'
-export { redactFields } from './record'
+export { redactAttributes, redactFields } from './record'
 export { redactSecrets } from './secrets'
-export { redactSetting } from './setting'
+export { redactParameter, redactSetting } from './setting'
 export { redactStatement, type Quoting } from './statement'
 export { truncate } from './truncate'

@@ -1,5 +1,6 @@
 /** Finds the commands, statements and values that the prose of a log, an error or a program's output quotes. */
 import { redactCommand } from './command'
+import { isCustomSetting, isPlaceholder } from './custom-settings'
 import { redactRejectedSettings } from './rejected-settings'
 import { anyOf, apply, oneOf, type Rule } from './rules'
 import { redactSecrets } from './secrets'
@@ -15,7 +16,10 @@ const QUOTATION = String.raw`([^]*?)(?= ?["«»][^"«»…${MARK}]{0,120}$|$)`
 const FULL_WIDTH = String.raw`“\u3000-\u9FFF\uFF00-\uFF65`
 
 const command = (_match: string, lead = '', words = ''): string => lead + redactCommand(words)
-const setting = (_match: string, lead = '', name = '', value = ''): string => lead + redactSetting(name, value)
+/** PostgreSQL, in its translations, and Patroni log the new value of a placeholder at a reload. */
+const OF_POSTGRESQL = /p[aá]r[aá]m|парам|参数|パラメータ|매개 ?변수|^Changed /i
+const setting = (_match: string, lead = '', name = '', value = ''): string =>
+  lead + (isPlaceholder(name) && OF_POSTGRESQL.test(lead) ? '?' : redactSetting(name, value))
 
 /** What precedes a command that ends with its line. */
 const COMMAND_LEAD = anyOf(
@@ -41,6 +45,11 @@ const COMMANDS: readonly Rule[] = [
   // A setting's name and its value, in any language.
   [new RegExp(String.raw`^([^"»«]*["»«] ?([\w.]+) ?["«»][^"»«\n]{1,30}["»«] ?)${QUOTATION}`), setting],
   [/(\bChanged ([\w.]+) from )([^]*?)(?= \(restart might be required\)$|$)/, setting],
+  // The result of a run, as release 0.6 worded it.
+  [
+    /(?<!\S)((\S+) (?:changed on \S+ from|已从) )[^]*/,
+    (match: string, lead = '', name = '') => (isCustomSetting(name) ? `${lead}?` : match),
+  ],
   // PostgreSQL's failed archive command, and its translations.
   [
     /((?:failed archive command|Archivbefehl|commande d'archivage|archiviazione|orden fallida|arkiveringskommando|Команда арх|გაშვებული ბრძანება|归档命令|アーカイブコマンド|아카이브 명령)[^:：\n]{0,30}[:：] ?)([^]*)/,

@@ -1,6 +1,15 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { redactCommand, redactDocument, redactFields, redactMessage, redactSetting, redactStatement, truncate } from '.'
+import {
+  redactCommand,
+  redactDocument,
+  redactFields,
+  redactMessage,
+  redactParameter,
+  redactSetting,
+  redactStatement,
+  truncate,
+} from '.'
 
 test.each([
   [
@@ -247,4 +256,44 @@ test('a URL that its sender has cut loses its password, but not its port', () =>
   expect(redactMessage('cannot reach db://kim:sesa')).toBe('cannot reach db://kim:?')
   for (const url of ['db://a:5432.', 'db://[::1]:5432', 'db://a:1,b:2', 'db://HOST:PORT', 'k8s://arn:aws:eks/db'])
     expect(redactMessage(`cannot reach ${url}`)).toBe(`cannot reach ${url}`)
+})
+
+test.each([
+  ['tags.stripe', 'true', '?'],
+  ['tags.nofailover', 'true', 'true'],
+  ['patroni.billing.signing', 'sesame', '?'],
+  ['patroni.postgresql.parameters.app.signing', '7', '?'],
+  ['patroni.postgresql.parameters.work_mem', '4MB', '4MB'],
+  ['patroni.postgresql.use_pg_rewind', 'false', 'false'],
+  ['member.tags.owner', 'sesame', '?'],
+  ['cluster.metadata.owner', 'sesame', '?'],
+  ['pg_stat_statements.max', '5000', '5000'],
+])('only the engine’s own settings show their values: %s', (name, value, shown) => {
+  expect(redactParameter(name, value)).toBe(shown)
+})
+
+test.each([
+  ['parameter "app.signing" changed to "sesame"', 'parameter "app.signing" changed to "?"'],
+  ['Parameter »app.signing« auf »sesame« gesetzt', 'Parameter »app.signing« auf »?« gesetzt'],
+  ['Changed app.signing from sesame to barley', 'Changed app.signing from ?'],
+  ['parameter "work_mem" changed to "4MB"', 'parameter "work_mem" changed to "4MB"'],
+])('a reload logs no value of a placeholder: %s', (line, shown) => {
+  expect(redactMessage(line)).toBe(shown)
+})
+
+test('what release 0.6 stored is read without the values of custom settings', () => {
+  const message = {
+    en: 'tags.a changed on n1 from sesame to barley.',
+    'zh-CN': 'n1 上的 tags.a 已从 sesame 变为 barley。',
+  }
+  const stored = [
+    { parameters: { parameter: 'tags.a', from: 'sesame', to: 'barley' } },
+    { parameters: { subject: 'SET for role dba', from: 'app.a=sesame', to: 'a=1, app.a=x, barley, work_mem=4MB' } },
+    { kind: 'setting', name: 'tags.a', before: 'sesame', after: 'barley', message },
+  ]
+  const read = redactFields(stored, ['parameters', 'message'])
+  expect(JSON.stringify(read)).not.toMatch(/sesame|barley/)
+  expect(read[1]?.parameters?.to).toBe('a=1, app.a=?, work_mem=?')
+  const today = { parameters: { subject: 'SET for role dba', to: 'app.a=?, work_mem=4MB' } }
+  expect(redactFields(today, ['parameters'])).toBe(today)
 })

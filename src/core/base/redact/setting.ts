@@ -1,5 +1,6 @@
 /** The name of a setting or a field says what kind of text it holds. */
 import { redactCommand } from './command'
+import { isCustomSetting } from './custom-settings'
 import { isShapeOfDocument } from './document'
 import { oneOf } from './rules'
 import { redactSecrets, SECRET_WORD } from './secrets'
@@ -34,7 +35,7 @@ const redactConninfo = (value: string): string =>
 
 export function redactSetting(name: string, value: string): string {
   if (NO_VALUE.test(value)) return value
-  if (SECRET.test(name) || (KEY.test(name) && !FILE.test(value))) return '?'
+  if (isCustomSetting(name) || SECRET.test(name) || (KEY.test(name) && !FILE.test(value))) return '?'
   if (name.endsWith('conninfo')) return redactConninfo(value)
   // The field in which etcd logs a variable that it does not know.
   if (name === 'environment-variable') return value.replace(/=[^]+/, '=?')
@@ -42,3 +43,9 @@ export function redactSetting(name: string, value: string): string {
   if (ARGUMENT.test(name)) return redactCommand(`program ${value}`).slice('program '.length)
   return STATEMENT.test(name) ? redactStatement(value, 'backslash') : redactSecrets(value)
 }
+
+const SWITCH = /^(?:on|off|true|false|yes|no|\d)$/i
+
+/** For a setting that was read from a member. The engine's own switch is no secret, whatever its name. */
+export const redactParameter = (name: string, value: string): string =>
+  SWITCH.test(value) && !isCustomSetting(name) ? value : redactSetting(name, value)

@@ -47,6 +47,9 @@ function enterSettings(member: MemberFingerprint, reading: Reading, rules: Readi
   const { sheet, nodeId, atMs, leaderId = member.leaderId } = reading
   const { sections } = member
   const before = sections['parameter']
+  // An earlier release may have stored a value that is hidden now.
+  const stored = digests.size === 0 ? (before?.entries ?? []) : []
+  for (const entry of stored) if (entry[1] !== '' && sheet.settings.get(entry[0])?.value === '?') entry[1] = '?'
   const entries = [...sheet.settings].map(([name, { value }]): [string, string] => [name, value])
   const changes = enter(sections, 'parameter', { kind: 'parameter', entries, prefixes: sheet.prefixes }, reading)
   if (sections['parameter'] === before) return []
@@ -97,6 +100,24 @@ function enterFiles({ sections, goodStartMs = 0 }: MemberFingerprint, reading: R
   })
 }
 
+function enterCatalog({ catalog }: Fingerprint, reading: Reading, digests: Digests): Change[] {
+  return [...reading.sheet.catalog].flatMap(([key, { hidden = [], ...listing }]) => {
+    const before = catalog[key]
+    const changes = enter(catalog, key, { ...listing, prefixes: EVERY_NAME }, reading)
+    if (catalog[key] === before) return []
+    const known = new Map(before?.entries)
+    for (const { name, attribute, digest } of hidden) {
+      const id = `${name}\n${attribute}`
+      if (before && known.get(name)?.includes(attribute) && (digests.get(id) ?? digest) !== digest) {
+        const { kind, atMs: afterMs } = before
+        changes.push({ kind, name, from: attribute, to: attribute, nodeId: null, afterMs, atMs: reading.atMs })
+      }
+      digests.set(id, digest)
+    }
+    return changes.map((change) => ({ ...change, nodeId: null }))
+  })
+}
+
 function noteStart(member: MemberFingerprint, { observation, isAffected, atMs }: Reading): void {
   if (isDown(observation?.reachability)) member.hasStopped = true
   if (observation?.reachability !== 'ok' || (isAffected && member.goodStartMs !== undefined)) return
@@ -110,7 +131,7 @@ export function advance(
   fingerprint: Fingerprint,
   reading: Reading,
   rules: ReadinessRules | undefined,
-  digests: Digests,
+  digests: Readonly<Record<'settings' | 'catalog', Digests>>,
 ): Change[] {
   const { nodeId, observation, sheet } = reading
   const member = fingerprint.members.find(({ id }) => id === nodeId) ?? { id: nodeId, sections: {}, paths: [] }
@@ -125,11 +146,9 @@ export function advance(
       'command',
       [...sheet.commands].map(([name, count]) => [name, String(count)]),
     ),
-    ...(rules && sheet.settings.size > 0 ? enterSettings(member, reading, rules, digests) : []),
+    ...(rules && sheet.settings.size > 0 ? enterSettings(member, reading, rules, digests.settings) : []),
     ...(reading.files ? enterFiles(member, reading) : []),
-    ...[...sheet.catalog]
-      .flatMap(([key, listing]) => enter(fingerprint.catalog, key, { ...listing, prefixes: EVERY_NAME }, reading))
-      .map((change) => ({ ...change, nodeId: null })),
+    ...enterCatalog(fingerprint, reading, digests.catalog),
   ]
   // The listings of dropped databases are never read again.
   const listings = Object.entries(fingerprint.catalog).sort(([, one], [, other]) => other.atMs - one.atMs)

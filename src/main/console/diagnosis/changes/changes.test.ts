@@ -4,6 +4,7 @@ import { ok, UNIT_MS } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import type { GroupProspect } from '#core/observe'
 import { DeniedError } from '../../engines/connection/denial'
+import { listSettings } from '../../engines/drivers/postgres/readiness/catalog'
 import { RULES } from '../../engines/drivers/redis/readiness/checks'
 import type { EngineReadiness } from '../../engines/engine'
 import { formatInEnglish } from '../../engines/messages'
@@ -12,7 +13,7 @@ import { ACCESS, listingOf, type CatalogObject } from '../../engines/readiness/c
 import { readMembers } from '../../engines/readiness/survey'
 import { ClusterChanges, type ChangePorts } from './cluster-changes'
 import { sentenceOf } from './describe'
-import { unpack } from './fingerprint'
+import { pack, unpack } from './fingerprint'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -21,6 +22,7 @@ afterEach(() => void vi.useRealTimers())
 class Scene {
   settings: Record<string, string> = { maxclients: '100', requirepass: 'sesame', replicaof: '' }
   tables: CatalogObject[] = []
+  roleSettings: CatalogObject[] = []
   version = '7.0'
   leaderId = 'n1'
   isUp = true
@@ -37,6 +39,7 @@ class Scene {
     readCatalog: async (_, sheet) => {
       this.counts.catalogs += 1
       sheet.catalog.set('tables', listingOf('schema', this.tables))
+      sheet.catalog.set('role settings', listSettings(this.roleSettings))
       await sheet.attempt({ ...ACCESS, grant: 'GRANT' }, () => {
         this.counts.denials += 1
         throw new DeniedError('Denied.')
@@ -204,4 +207,33 @@ test('a healthy hour has few reads and one denial, which an incident names witho
 test('a lost privilege is named as a grant', () => {
   const change = { name: 'table a', nodeId: null, afterMs: 0, atMs: 0, from: 'INSERT to app, index b', to: '' }
   expect(sentenceOf({ ...change, kind: 'schema' }, '').parameters['from']).toBe('GRANT INSERT TO app, index b')
+})
+
+const DBA = 'SET for role dba'
+
+test('a change of an application’s setting is listed, and neither value is shown or stored', async () => {
+  const scene = new Scene()
+  scene.settings['tags.stripe'] = 'sesame'
+  scene.roleSettings = [[DBA, ['app.stripe=sesame', 'work_mem=4MB']]]
+  await scene.check()
+  scene.settings['tags.stripe'] = 'barley'
+  scene.roleSettings = [[DBA, ['app.stripe=barley', 'work_mem=4MB']]]
+  await scene.fail()
+  expect(scene.comparison?.listed.map(({ metric }) => metric).sort()).toEqual([
+    `access.${DBA}`,
+    'parameter.tags.stripe',
+  ])
+  expect(JSON.stringify([scene.comparison, unpack(scene.stored)])).not.toMatch(/sesame|barley/)
+})
+
+test('the values that release 0.6 stored are dropped, which is no change', async () => {
+  const scene = new Scene()
+  scene.settings['tags.stripe'] = 'sesame'
+  scene.roleSettings = [[DBA, ['app.stripe=sesame', 'work_mem=4MB']]]
+  await scene.check()
+  const old = JSON.stringify(unpack(scene.stored)).replaceAll('"?"', '"sesame"').replace('=?', '=sesame')
+  scene.stored = pack(JSON.parse(old))
+  scene.restartConsole()
+  expect(await scene.fail()).toEqual([])
+  expect(JSON.stringify(unpack(scene.stored))).not.toContain('sesame')
 })

@@ -68,6 +68,7 @@ export class ClusterChanges {
     catalog: new Map(),
     files: new Map(),
   }
+  readonly #catalogDigests: Digests = new Map()
   #packed: string
   /** Readings of the details take turns. */
   #reading = Promise.resolve()
@@ -212,7 +213,8 @@ export class ClusterChanges {
       const digests = this.#digests.get(nodeId) ?? new Map<string, string>()
       if (read.sheet.settings.size > 0) this.#digests.set(nodeId, digests)
       this.#gaps[part].set(nodeId, read.sheet.gaps)
-      return advance(fingerprint, { ...read, nodeId, sinceMs, atMs, observation, leaderId, isAffected }, rules, digests)
+      const reading = { ...read, nodeId, sinceMs, atMs, observation, leaderId, isAffected }
+      return advance(fingerprint, reading, rules, { settings: digests, catalog: this.#catalogDigests })
     })
     const names = new Map<string | null, string>(members.map(({ id, name }) => [id, name]))
     // Until a member has responded, the list of members may hold only addresses.

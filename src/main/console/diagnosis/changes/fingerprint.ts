@@ -4,6 +4,7 @@
  */
 import { deflateSync, inflateSync } from 'node:zlib'
 import * as v from 'valibot'
+import { isCustomSetting, redactAttributes } from '#core/base'
 
 /** `saved`: a value in a file that the member does not run with. `command`: a counter of administrative commands. */
 const kind = v.picklist(['parameter', 'saved', 'version', 'file', 'permissions', 'access', 'schema', 'command'])
@@ -64,10 +65,31 @@ export const unpack = (packed: string): Fingerprint =>
     ? { members: [], catalog: {}, journal: [] }
     : (JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString()) as Fingerprint)
 
-/** Returns a stored fingerprint as it is, or the empty one if it is damaged. */
+function withoutCustomValue(kind: Section['kind'], name: string, value: string): string {
+  if (kind === 'access')
+    return value
+      .split('\n')
+      .map((each) => redactAttributes(name, each))
+      .join('\n')
+  return kind === 'parameter' && value !== '' && isCustomSetting(name) ? '?' : value
+}
+
+/** Release 0.6 stored the values of applications' settings. Changes `fingerprint` in place. */
+function hideCustomValues({ members, catalog, journal }: Fingerprint): void {
+  for (const { kind, entries } of [catalog, ...members.map(({ sections }) => sections)].flatMap(Object.values<Section>))
+    for (const entry of entries) entry[1] = withoutCustomValue(kind, ...entry)
+  for (const change of journal)
+    for (const side of ['from', 'to'] as const)
+      change[side] &&= withoutCustomValue(change.kind, change.name, change[side])
+}
+
+/** Returns a stored fingerprint as this release would have stored it, or the empty one if it is damaged. */
 export function validated(stored: string): string {
   try {
-    return v.is(fingerprintSchema, unpack(stored)) ? stored : ''
+    const fingerprint = unpack(stored)
+    if (!v.is(fingerprintSchema, fingerprint)) return ''
+    hideCustomValues(fingerprint)
+    return pack(fingerprint)
   } catch {
     return ''
   }

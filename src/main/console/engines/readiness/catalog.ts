@@ -11,6 +11,8 @@ export interface Listing {
   readonly entries: [name: string, value: string][]
   /** Further objects follow the last entry. */
   readonly isTruncated: boolean
+  /** The attributes whose value is redacted. A digest means nothing outside this process, and is never stored. */
+  readonly hidden?: readonly { readonly name: string; readonly attribute: string; readonly digest: string }[]
 }
 
 export const CATALOG_LIMITS = { objects: 1_000, databases: 8, characters: 256 * 1_024, attribute: 200 } as const

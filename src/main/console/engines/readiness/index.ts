@@ -7,7 +7,7 @@ import type { Fix } from './fix'
 import { identityOf, type Gap, type Sheet } from './sheet'
 
 export { linesOf, onCommandLine, onEach, RESTART, type Fix, type Line } from './fix'
-export { identityOf, reasonOf, Sheet, type Gap, type Setting } from './sheet'
+export { digestOf, identityOf, reasonOf, Sheet, type Gap, type Setting } from './sheet'
 
 /** A member as checks see it. */
 export interface Member {

@@ -6,8 +6,8 @@ import {
   mapText,
   oneLine,
   redactMessage,
+  redactParameter,
   redactSecrets,
-  redactSetting,
   truncate,
   type Localized,
   type Text,
@@ -48,11 +48,10 @@ export const identityOf = ({ value, digest }: Setting): string => digest ?? valu
 export const reasonOf = (error: unknown): Text =>
   mapText(errorText(error), (each) => oneLine(redactMessage(truncate(each, LIMITS.reason))))
 
-/** A switch is no secret, whatever its name. */
 const shown = (name: string, raw: string): string =>
-  /^(on|off|true|false|yes|no|\d?)$/i.test(raw)
-    ? raw
-    : redactSetting(name, truncate(raw, LIMITS.value)).replace(/\p{Cc}/gu, ' ')
+  redactParameter(name, truncate(raw, LIMITS.value)).replace(/\p{Cc}/gu, ' ')
+
+export const digestOf = (raw: string): string => createHmac('sha256', KEY).update(raw).digest('base64')
 
 export class Sheet {
   /** These are compared between members, and over time. */
@@ -82,7 +81,7 @@ export class Sheet {
   set(name: string, raw: string, about: Pick<Setting, 'origin' | 'isStatic'> = {}, visible = raw): void {
     if (this.settings.size >= LIMITS.settings) return
     const value = shown(name, visible)
-    const digest = value !== raw && { digest: createHmac('sha256', KEY).update(raw).digest('base64') }
+    const digest = value !== raw && { digest: digestOf(raw) }
     this.settings.set(name.slice(0, LIMITS.name).replace(/[\s\p{Cc}]/gu, '_'), { ...about, value, ...digest })
   }
 

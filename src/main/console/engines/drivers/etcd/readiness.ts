@@ -44,6 +44,13 @@ variables=$(as_reader "$proc/environ" sed -zn 's/^ETCD_/\n&/p' "$proc/environ" 2
 file=$({ echo "$variables"; tr '\0' ' ' <"$proc/cmdline"; } | sed -nE 's/.*(ETCD_CONFIG_FILE=|-config-file[ =])([^ ]+).*/\2/p')
 if [ -n "$file" ]; then echo "config-file: $file"; as_reader "$file" grep '^[a-z]' "$file"; else echo "$variables"; fi`
 
+/** How etcd's own settings begin. It ignores other variables and keys, which images and their users define. */
+const OWN = named(`name data-dir wal-dir snapshot-* heartbeat-* election-* initial-* listen-* advertise-* max-* quota-*
+  backend-* grpc-* socket-* raft-* discovery* strict-* pre-vote auto-* enable-* v2-* (cert|key|ca|trusted-ca|config)-file
+  client-(cert|key|crl)-* peer-* self-signed-* cipher-suites tls-* cors host-whitelist auth-token* bcrypt-cost metrics
+  logger log-* debug force-new-cluster* unsafe-* experimental-* feature-gates proxy* compact* corrupt-* watch-*
+  warning-* distributed-tracing-* memory-mlock bootstrap-* downgrade-*`)
+
 function flagsIn(args: readonly string[]): [string, string][] {
   return args.flatMap((each, at): [string, string][] => {
     const [, name, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/.exec(each) ?? []
@@ -227,7 +234,8 @@ export const READINESS: EngineReadiness<EtcdControl> = {
       sheet.prefixes.push('')
     }
     const origin = file === undefined ? 'environment' : 'file'
-    for (const [name, value] of found) if (value !== '') sheet.set(name, value, { origin })
+    for (const [name, value] of found)
+      if (value !== '') sheet.set(name, value, { origin }, OWN.test(name) ? value : '?')
     for (const [name, value] of flags)
       if (value !== '' && (file === undefined || name === 'config-file')) sheet.set(name, value, { origin: 'flag' })
     const quotaOrigin = sheet.settings.get(QUOTA)?.origin

@@ -3,9 +3,9 @@
  * table that they describe, so no query calls them.
  */
 import * as v from 'valibot'
-import { redactSetting, t, TextError } from '#core/base'
-import type { Sheet } from '#console/engines/readiness'
-import { ACCESS, CATALOG_LIMITS, listingOf, type CatalogObject } from '#console/engines/readiness/catalog'
+import { isPlaceholder, redactSetting, t, TextError } from '#core/base'
+import { digestOf, type Sheet } from '#console/engines/readiness'
+import { ACCESS, CATALOG_LIMITS, listingOf, type CatalogObject, type Listing } from '#console/engines/readiness/catalog'
 import { quoted } from '../connection'
 import type { PostgresControl } from '../operations/control'
 
@@ -81,12 +81,22 @@ const contentsSchema = v.object({
   totals: v.nullable(v.array(v.string())),
 })
 
-const withoutSecrets = ([name, settings]: CatalogObject): CatalogObject => [
-  name,
-  settings.map((each) =>
-    each.replace(/^(.*?)=(.*)/s, (_, key: string, raw: string) => `${key}=${redactSetting(key, raw)}`),
-  ),
-]
+const redactAssignment = (assignment: string): string =>
+  assignment.replace(
+    /^(.*?)=(.*)/s,
+    (_, key: string, raw: string) => `${key}=${isPlaceholder(key) ? '?' : redactSetting(key, raw)}`,
+  )
+
+export function listSettings(objects: readonly CatalogObject[]): Listing {
+  const hidden = objects.flatMap(([name, assignments]) =>
+    assignments.flatMap((each) => {
+      const attribute = redactAssignment(each)
+      return attribute.endsWith('=?') ? { name, attribute, digest: digestOf(each) } : []
+    }),
+  )
+  const redacted = objects.map(([name, assignments]): CatalogObject => [name, assignments.map(redactAssignment)])
+  return { ...listingOf('access', redacted), hidden }
+}
 
 export async function readCatalog(control: PostgresControl, sheet: Sheet, isLeader: boolean): Promise<void> {
   const { reloaded } = await control.read(RELOAD_TIME, v.object({ reloaded: v.number() }))
@@ -95,7 +105,7 @@ export async function readCatalog(control: PostgresControl, sheet: Sheet, isLead
   if (!shared) return
   sheet.catalog.set('roles', listingOf('access', shared.roles))
   sheet.catalog.set('databases', listingOf('access', shared.databases))
-  sheet.catalog.set('role settings', listingOf('access', shared.settings.map(withoutSecrets)))
+  sheet.catalog.set('role settings', listSettings(shared.settings))
   for (const [at, [name, mayConnect]] of shared.connectable.entries()) {
     const grant = mayConnect ? null : `GRANT CONNECT ON DATABASE ${quoted(name)} TO ${quoted(shared.user)};`
     await sheet.attempt({ code: `schema.${name}`, title: t`Schema of ${name}`, grant }, async () => {

@@ -1,6 +1,6 @@
 /** Reads a server's settings, its configuration files, and the objects that replication does not carry. */
 import * as v from 'valibot'
-import { localize, t, TextError } from '#core/base'
+import { isPlaceholder, localize, t, TextError } from '#core/base'
 import {
   SAVED_FILES,
   ALL_SETTINGS,
@@ -131,6 +131,10 @@ export async function readServer(
     if (isPending || (followsFile && saved !== null && !isRunning(saved, setting))) sheet.setSaved(name, saved ?? '?')
     if (name === 'primary_conninfo') sheet.note('standby name', parseConninfo(value)['application_name'] ?? '')
   }
+  // An application's settings are not in pg_settings.
+  const known = new Set(settings.map(({ name }) => name.toLowerCase()))
+  for (const [name = '', value = ''] of written)
+    if (isPlaceholder(name) && !known.has(name)) sheet.set(name, value, {}, '?')
 
   const title = t`Differences in pg_hba.conf`
   const hba = await readView({ code: 'hba', title }, 'pg_hba_file_rules', 'pg_hba_file_rules', HBA)
