@@ -70,6 +70,23 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await expect.poll(seen, { timeout: PATIENCE_MS }).toEqual({ state: 'quorate', alerts: [] })
   })
 
+  test('an unlock repeats the readiness check that lacked the database password', async () => {
+    await watchedWell()
+    const [folder, passphrase] = [temporaryFolder(), 'open sesame, please']
+    const first = await startConsole(folder, { transport: 'desktop' })
+    value(await first.client.call('secrets.setPassphrase', { passphrase }))
+    const target = { ...cluster.target(), dbAuth: MONITOR }
+    const { id: clusterId } = value(await first.client.call('engines.attach', { name: 'shop', target }))
+    await first.service.stop()
+
+    const { client } = await startConsole(folder, { transport: 'desktop' })
+    const unread = async () =>
+      value(await client.call('readiness.get', { clusterId, isFresh: false })).unchecked.filter((each) => each.isUnread)
+    expect(await unread()).not.toEqual([])
+    value(await client.call('secrets.unlock', { passphrase }))
+    await expect.poll(unread, { timeout: 30_000 }).toEqual([])
+  })
+
   test('a scheduled switchover, a pending restart and a pause are told', async () => {
     const watched = await watchedWell()
     const [leader, [candidate = '']] = [await cluster.leader(), await cluster.standbys()]

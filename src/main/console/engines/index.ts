@@ -277,6 +277,7 @@ export class Engines {
       for (const [id, attached] of opened) this.#attached.set(id, attached)
       for (const { info, isNew } of planned) {
         onExpected(info.id, this.#attached.get(info.id)?.observed.expected ?? [])
+        if (!isNew && opened.has(info.id)) this.#ports.onNewCredentials?.(info.id)
         if (!isNew) continue
         this.#ports.onAttaching(info.id)
         onAttached(info)

@@ -128,6 +128,7 @@ export class EnginesModule implements Module {
         resources.of(operationSettingsCollection).forget(clusterId, false)
         modules.operations.settings.managers.forget(clusterId)
       },
+      onNewCredentials: (clusterId) => this.reconnected.publish(clusterId),
       onReconnected: (clusterId) => {
         this.reconnected.publish(clusterId)
         this.canaries.disconnect(clusterId)

@@ -140,6 +140,8 @@ export interface EnginesPorts {
   readonly onObservation: (observation: NodeObservation) => void
   /** Called when the expected members change, or one of them reports its id. */
   readonly onExpected: (clusterId: string, expected: readonly ExpectedMember[]) => void
+  /** Called when a cluster goes on with a password or certificate that was locked, missing or different before. */
+  readonly onNewCredentials?: (clusterId: string) => void
   readonly onAttached: (info: ClusterInfo) => void
   readonly onDetached: (clusterId: string) => void
 }

@@ -1,4 +1,5 @@
 /** Whether the next failover or restart will work: findings, parameters and backups. */
+import { isDeepStrictEqual } from 'node:util'
 import { needsAttention, type Readiness, type readinessContract, type ReadinessSummary } from '#contract/readiness'
 import { fail, ok, t } from '#core/base'
 import { knownOr } from '#core/observation'
@@ -15,6 +16,7 @@ import type { HostsModule } from '../hosts/module'
 import type { Lifecycle, Module } from '../module'
 import type { OperationsModule } from '../operations/module'
 import type { Participant } from '../operations/participants'
+import { operationSettingsCollection } from '../operations/settings'
 import { isReadOnly, runsForCommand } from '../options'
 import { runInBackground } from '../platform/background'
 import type { PlatformModule } from '../platform/module'
@@ -85,6 +87,7 @@ export class ReadinessModule implements Module {
       },
     })
     engines.reconnected.subscribe((clusterId) => this.#expire(clusterId))
+    this.#watchAccess()
     alerting.hooks.overdue.register((clusterId) => this.backups.issuesOf(clusterId))
     alerting.hooks.findings.register((clusterId) => this.issuesOf(clusterId))
   }
@@ -152,9 +155,23 @@ export class ReadinessModule implements Module {
       clusters.live.reevaluate(clusterId)
   }
 
+  /** Another operator's login or host may be allowed what the last one was denied. */
+  #watchAccess(): void {
+    const settings = this.#modules.platform.resources.of(operationSettingsCollection)
+    const current = () => new Map(settings.all().map((each) => [each.clusterId, [each.operator, each.services]]))
+    let known = current()
+    settings.watch(() => {
+      const before = known
+      known = current()
+      for (const [clusterId, access] of known)
+        if (this.checker.has(clusterId) && !isDeepStrictEqual(access, before.get(clusterId))) this.#expire(clusterId)
+    })
+  }
+
   #expire(clusterId: string): void {
     this.checker.outdated.add(clusterId)
     this.#schedule.expire(clusterId)
+    this.backups.expire(clusterId)
     this.#modules.diagnosis.changes.expire(clusterId)
   }
 

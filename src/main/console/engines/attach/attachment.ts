@@ -184,6 +184,7 @@ export class Attachment {
     this.#tlsState = { tls: read.value, withheld: null }
     this.#observed = this.#createObservedCluster(this.#tlsState)
     before.close()
+    this.#ports.onNewCredentials?.(this.#info.id)
   }
 
   /** Call it once the secret store is usable. Saves the secrets that are only in memory, and reads the missing ones. */
@@ -201,6 +202,7 @@ export class Attachment {
     this.#secrets = secrets
     this.#tlsState = tlsState
     this.replaceMembership(this.#record.membership)
+    this.#ports.onNewCredentials?.(this.#info.id)
     return ok(null)
   }
 

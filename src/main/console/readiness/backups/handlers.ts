@@ -195,6 +195,11 @@ export class ClusterBackups {
     return read
   }
 
+  /** Makes the next read due. */
+  expire(clusterId: string): void {
+    this.#dueAtMs.delete(clusterId)
+  }
+
   forget(clusterId: string): void {
     this.#checks.delete(clusterId)
     this.#dueAtMs.delete(clusterId)
