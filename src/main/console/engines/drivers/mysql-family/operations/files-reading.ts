@@ -26,6 +26,7 @@ import { proverOf, isSet, memberIn, readInstallation, targetOf, type Installatio
 import { membersOf, replicasOf } from './layout'
 import { compareGtids, isWrittenBy, LIST_GTIDS, merged, parseGtids, type Gtids } from './logged-gtids'
 import type { RepairDialect, StoredOptions } from './repair-dialect'
+import { standInDecoder } from './stand-in-decoder'
 import { observationOf, respondsIn, type Member } from './state'
 
 /** A state that is much older than the data is left over from an earlier set-up. */
@@ -45,6 +46,9 @@ log=$(logs | tail -n 1); [ -n "$log" ] || exit 0
 case $decoder in *mariadb-binlog) set -- --loose-gtid-strict-mode=0 ;; esac
 { timeout ${DECODE_SECONDS} "$decoder" --no-defaults "$@" --base64-output=decode-rows "$log" </dev/null && echo decoded; } |
   awk '${LIST_GTIDS}' && echo isDecoded=yes || echo isDecoded=no`
+
+const WITHOUT_DECODER = `${standInDecoder(DECODE_SECONDS)}
+{ "$decoder" "$(logs | tail -n 1)" && echo decoded; } | awk '${LIST_GTIDS}' && echo isDecoded=yes || :`
 
 interface Server {
   readonly files: Files
@@ -104,14 +108,16 @@ async function readStopped(context: SqlContext, dialect: RepairDialect, repair: 
   const fields = fieldsOf(output)
   if (fields['isGalera']) return { files: parseGaleraState(output) }
   const role = roleOf(fields, options)
-  if (fields['isDecoded'] === 'no')
+  const isDecoded = fields['isDecoded'] !== 'no'
+  const listed = isDecoded ? output : await readHost(context, target, WITHOUT_DECODER).catch(() => '')
+  if (!isDecoded && fieldsOf(listed)['isDecoded'] !== 'yes')
     return {
       files: {
         ...role,
         why: t`${name}’s last binary log could not be decoded in time, or at all. Check that mysqlbinlog is installed, or specify its folder ${remedy.with('cluster service')}`,
       },
     }
-  const ranges = parseGtids(output)
+  const ranges = parseGtids(listed)
   if (ranges.length === 0)
     return {
       files: {

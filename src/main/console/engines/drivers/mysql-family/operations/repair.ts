@@ -45,6 +45,7 @@ import {
 } from './lost-writes'
 import { planRebuild, type CopyFacts } from './rebuild'
 import type { GtidRange, RepairDialect, StoredOptions } from './repair-dialect'
+import { lacksDecoder, standInDecoder } from './stand-in-decoder'
 import { demotedWarnings } from './start-role'
 import { respondsIn, stateOrNull } from './state'
 import { listingScript, withoutHeld } from './lost-commits'
@@ -63,6 +64,11 @@ interface RejoinFacts {
   /** Null for a running server that only has to follow. */
   readonly files: { readonly installation: Installation; readonly survey: Survey } | null
   readonly copy: (CopyFacts & { readonly why: Translations }) | null
+}
+
+interface Scan extends Comparison {
+  /** The host has no program that writes transactions as SQL. */
+  readonly isUndecoded?: boolean
 }
 
 interface StartFacts {
@@ -93,7 +99,7 @@ async function compare(
   dialect: RepairDialect,
   repair: Rejoin,
   installation: Installation,
-): Promise<Comparison> {
+): Promise<Scan> {
   const [{ cluster, member, leader }, target] = [repair, targetOf(dialect, repair, installation)]
   const positions = await readPositions(context, dialect, repair)
   // A running replica goes on to log what the leader writes.
@@ -104,8 +110,11 @@ async function compare(
     first,
     grows(source) ? Number.MAX_SAFE_INTEGER : last,
   ])
-  const output = await readHost(context, target, `${scanner({ ...positions, held })}\nscan`)
-  return parseScan(output, isSynced(dialect, installation))
+  const script = `${scanner({ ...positions, held })}\nscan`
+  const decoded = parseScan(await readHost(context, target, script), isSynced(dialect, installation))
+  if (decoded.writes.count !== null) return decoded
+  const output = await readHost(context, target, `${standInDecoder()}\n${script}`).catch(() => '')
+  return lacksDecoder(output) ? { ...parseScan(output, isSynced(dialect, installation)), isUndecoded: true } : decoded
 }
 
 /** Null if it can follow as it is. */
@@ -148,7 +157,7 @@ async function inspect(
   const target = targetOf(dialect, repair, installation)
   const [found, logs] = await Promise.all([
     survey(context, target),
-    withTimeoutOr(compare(context, dialect, repair, installation), SCAN_TIMEOUT_MS, UNCOMPARED),
+    withTimeoutOr<Scan>(compare(context, dialect, repair, installation), SCAN_TIMEOUT_MS, UNCOMPARED),
   ])
   const why = whyCopy(
     repair,
@@ -166,9 +175,11 @@ async function inspect(
   const [donor, own, saved] = await Promise.all([
     copier.readDonor(context, rebuild),
     readOwnState(context, copier, rebuild),
-    measureSave(context, target, sizeOfSave(logs, dialect.exclude([]).length > 0)),
+    measureSave(context, target, sizeOfSave(logs.isUndecoded ? UNCOMPARED : logs, dialect.exclude([]).length > 0)),
   ])
-  return { ...facts, copy: { why, donor, own, saved } }
+  const [decoder = ''] = dialect.programs.decoder.split(' ')
+  const undecoded = t`${member.name} has no ${decoder}, so its lost writes will not be written as SQL. All its binary logs will be saved instead. Decode them on a machine that has ${decoder}.`
+  return { ...facts, warnings: logs.isUndecoded ? [undecoded] : [], copy: { why, donor, own, saved } }
 }
 
 function plan(
@@ -244,6 +255,7 @@ function plan(
     ...(rebuild.loss && { loss: rebuild.loss }),
     ...(delaySeconds > 0 && { delayedBy: delayed }),
     warnings: [
+      ...warnings,
       ...(cluster.operatorUser === null ? [] : [sendsPassword(repair, cluster.operatorUser)]),
       ...rebuild.warnings,
       ...(delaySeconds > 0
@@ -282,11 +294,12 @@ export const repairHookOf = (dialect: RepairDialect, copier: Copier): SqlRepairH
   async listLostCommits(context, repair, writes) {
     const target = targetOf(dialect, repair, await readInstallation(context, dialect, repair))
     const positions = await readPositions(context, dialect, repair)
-    const commits = await readCommits(
-      context,
-      target,
-      listingScript(writes, positions, dialect.exclude(positions.held)),
-    )
+    const script = listingScript(writes, positions, dialect.exclude(positions.held))
+    const decoded = await readCommits(context, target, script)
+    const commits =
+      decoded.length > 0
+        ? decoded
+        : await readCommits(context, target, `{ ${standInDecoder()}\n} >/dev/null\n${script}`)
     // Once the member has led again, the leader's positions cover the lost ids too.
     return commits.length > (writes.count ?? 0) ? withoutHeld(commits, positions) : commits
   },
