@@ -56,7 +56,7 @@ export function countClients(
     writes: (last?.writes ?? 0) + committed,
     failedWrites: (last?.failedWrites ?? 0) + ended - committed,
     suspectedWrites: (last?.suspectedWrites ?? 0) + rollbacks,
-    lifetimeWrites: Math.min(primary.xidAge, (counters?.transactions ?? 0) - (counters?.rollbacks ?? 0)),
+    lifetimeWrites: Math.min(primary.xidAge ?? Infinity, (counters?.transactions ?? 0) - (counters?.rollbacks ?? 0)),
     errors: { ...errorsOf(now), INSERT: (last?.errors['INSERT'] ?? 0) + inserts.length },
     kinds,
   }

@@ -14,11 +14,16 @@ const rounded = (value: bigint | number): number => Number(Number(value).toPreci
 export const connectionUsage = ({ open, allowed }: Readonly<Record<'open' | 'allowed', number>>): number =>
   Math.round((100 * open) / Math.max(1, allowed)) / 100
 
+/** The higher of the two ages that lead to a wraparound. Undefined on a standby, and if it was not read. */
+export const wraparoundAgeOf = ({ primary }: Status): number | undefined =>
+  primary?.xidAge === undefined ? undefined : Math.max(primary.xidAge, primary.multixactAge ?? 0)
+
 /** Create one per session. */
 export function createMetricsCollector(): (status: Status) => Values {
   const ratesOf = createRates<keyof Values>()
   return (status) => {
     const { nowMs, primary, standby, sessions, counters, slots } = status
+    const age = wraparoundAgeOf(status)
     const backlog = standby === null ? null : knownOr(walBytesAfter(status, standby.replayed), null)
     return {
       ...ratesOf({
@@ -37,10 +42,8 @@ export function createMetricsCollector(): (status: Status) => Values {
           ...slots.map((slot) => rounded(knownOr(toSlotObservation(status, slot).keptBytes, 0n))),
         ),
       }),
-      ...(primary && {
-        'postgres.xid-age': rounded(Math.max(primary.xidAge, primary.multixactAge)),
-        ...(sessions && { 'postgres.commit-waits': sessions.commitWaits }),
-      }),
+      ...(age !== undefined && { 'postgres.xid-age': rounded(age) }),
+      ...(primary && sessions && { 'postgres.commit-waits': sessions.commitWaits }),
       ...(backlog !== null && { 'postgres.replay-backlog': rounded(backlog) }),
     }
   }

@@ -27,7 +27,7 @@ import {
   type PollResult,
 } from './identity'
 import { upstreamLiveness, type Liveness, type PollHistory } from './liveness'
-import { connectionUsage } from './metric-values'
+import { connectionUsage, wraparoundAgeOf } from './metric-values'
 import { peerReadings, promotionRiskOf, buildDownstream, type Downstream } from './peers'
 import { walEndOf, positionOnCurrentTimeline, positionOnTimeline, timelineOf } from './wal-positions'
 import { CAPACITY_SETTINGS, isTableCopy, isUnread, servesStandby, type WalSender, type Status } from './queries'
@@ -71,6 +71,7 @@ function pauseReading({ capacities }: Status, upstream: KnownMember | undefined)
 
 function ownReadings({ status, isPooled = false }: PollResult, upstream: KnownMember | undefined): Reading[] {
   const { primary, standby, senders, sessions, notArchived, unread } = status
+  const age = wraparoundAgeOf(status)
   // A primary without a free connection has a rule of its own.
   const reportsUsage = sessions && (primary === null || sessions.open < sessions.allowed)
   return [
@@ -79,10 +80,7 @@ function ownReadings({ status, isPooled = false }: PollResult, upstream: KnownMe
       rule: 'postgres.unread',
       detail: [...new Set(unread.map(({ error }) => error))].join('; '),
     }),
-    ...when(primary !== null, {
-      rule: 'postgres.wraparound',
-      value: Math.max(primary?.xidAge ?? 0, primary?.multixactAge ?? 0),
-    }),
+    ...(age === undefined ? [] : [{ rule: 'postgres.wraparound', value: age } as const]),
     ...when(standby?.isPaused === true, pauseReading(status, upstream)),
     ...when(notArchived !== null, { rule: 'postgres.archiver', detail: notArchived ?? '' }),
     ...status.stuckSubscriptions.map(({ name, worker }): Reading => ({

@@ -303,8 +303,8 @@ export const statusSchema = v.pipe(
         written: lsn,
         flushed: lsn,
         promotedAt: v.nullable(lsn),
-        xidAge: number,
-        multixactAge: number,
+        xidAge: v.optional(number),
+        multixactAge: v.optional(number),
       }),
     ),
     standby: v.nullable(

@@ -83,16 +83,15 @@ export class InstanceReader {
   }
 
   #metricsOf(status: Status): NonNullable<MemberResponse['report']['metrics']> {
-    const { 'postgres.xid-age': age, ...current } = this.#measure(status)
+    const current = this.#measure(status)
     if (this.#signs.sample === undefined) return current
     const { commits = NaN, rollbacks = NaN, blockReads = NaN, atMs, ...sample } = this.#signs.sample
-    const { connections: open, connectionsMax: allowed, xidAge } = sample
+    const { connections: open, connectionsMax: allowed } = sample
     return {
       ...current,
       ...this.#ratesOf({ 'postgres.transactions': commits + rollbacks, 'postgres.block-reads': blockReads }, atMs),
       ...(open !== undefined &&
         allowed !== undefined && { 'postgres.connections': connectionUsage({ open, allowed }) }),
-      ...(xidAge !== undefined && age !== undefined && { 'postgres.xid-age': age }),
     }
   }
 
