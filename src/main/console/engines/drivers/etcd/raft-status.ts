@@ -10,6 +10,11 @@ const index = v.pipe(
   v.transform((text) => BigInt(text)),
 )
 const id = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,16}$/))
+/** Before 3.4 it is `ProgressStateReplicate`. */
+const state = v.pipe(
+  v.string(),
+  v.transform((text) => text.replace(/^Progress/, '')),
+)
 const raftStatusSchema = v.object({
   id: v.optional(id),
   lead: v.optional(id),
@@ -17,7 +22,7 @@ const raftStatusSchema = v.object({
   leadtransferee: v.optional(id),
   raftState: v.string(),
   term: index,
-  progress: v.optional(v.record(v.string(), v.object({ match: index, next: index, state: v.string() })), {}),
+  progress: v.optional(v.record(v.string(), v.object({ match: index, next: index, state })), {}),
 })
 export type RaftStatus = v.InferOutput<typeof raftStatusSchema>
 

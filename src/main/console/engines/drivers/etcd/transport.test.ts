@@ -148,6 +148,12 @@ describe('/debug/vars', () => {
     })
   })
 
+  test('the states of 3.3 get today’s names', () => {
+    const text =
+      '"raft.status":{"term":2,"raftState":"StateLeader","progress":{"8e":{"match":1,"next":2,"state":"ProgressStateSnapshot"}}}'
+    expect(parseDebugVars(text)?.progress['8e']?.state).toBe('StateSnapshot')
+  })
+
   test.each(['', '{}', '{"raft.status":', '{"raft.status":{"id":1}}', '{"raft.status": 7}'])('%j is none', (text) => {
     expect(parseDebugVars(text)).toBeNull()
   })

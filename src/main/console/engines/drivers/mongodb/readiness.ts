@@ -18,6 +18,7 @@ import {
   type Gap,
   type Member,
 } from '../../readiness'
+import { isVersionAtLeast } from '../../versions'
 import { readCatalog } from './catalog'
 import type { MongoControl } from './operations/control'
 
@@ -41,6 +42,7 @@ const OPLOG_MB_MIN = 990
 function waitForMajority(it: Member): Fix {
   if (it.number('prompt voters') <= it.number('majority'))
     return t`First add a data-bearing voting member. Until then, writes that wait for a majority will stop if one member fails.`
+  if (it.get('has default concern') === 'false') return t`Before MongoDB 4.4, each client has to ask for w: "majority".`
   const timeoutMs = it.number('defaultWriteConcern.wtimeout')
   const concern = `{ w: "majority"${timeoutMs > 0 ? `, wtimeout: ${timeoutMs}` : ''} }`
   return `db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: ${concern} }) // on the primary`
@@ -238,7 +240,7 @@ export const READINESS: EngineReadiness<MongoControl> = {
     )
     const voters = members.filter(({ votes }) => Number(votes) > 0)
     const isPrompt = (each: (typeof members)[number]): boolean =>
-      !each.arbiterOnly && !Number(each['secondaryDelaySecs'])
+      !each.arbiterOnly && !Number(each['secondaryDelaySecs'] ?? each['slaveDelay'])
     sheet.note('voters', voters.length)
     sheet.note('majority', Math.floor(voters.length / 2) + 1)
     sheet.note('prompt voters', voters.filter(isPrompt).length)
@@ -253,7 +255,11 @@ export const READINESS: EngineReadiness<MongoControl> = {
       sheet.attempt({ ...about, grant }, () => control.read(command))
     const status = await control.read({ serverStatus: 1, metrics: 0, wiredTiger: 0, tcmalloc: 0, locks: 0 })
     const withData = voters.filter(({ arbiterOnly }) => !arbiterOnly).length
-    const hasImplicitOne = withData < voters.length && withData <= Math.floor(voters.length / 2) + 1
+    const version = v.parse(v.optional(v.string(), '5.0'), status['version'])
+    sheet.note('has default concern', isVersionAtLeast(version, '4.4'))
+    const waitsByDefault = isVersionAtLeast(version, '5.0')
+    const hasImplicitOne =
+      !waitsByDefault || (withData < voters.length && withData <= Math.floor(voters.length / 2) + 1)
     const concern = v.parse(v.optional(record, {}), status['defaultRWConcern'])
     sheet.setAll('defaultWriteConcern', concern['defaultWriteConcern'] ?? { w: hasImplicitOne ? 1 : 'majority' })
     const parameters = await ask(ALL_SETTINGS, { getParameter: '*' })

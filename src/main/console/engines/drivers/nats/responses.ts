@@ -160,7 +160,11 @@ export const jszSchema = v.object({
   messages: optionalMetric,
   api: v.optional(v.object({ errors: optionalMetric })),
   meta_cluster: v.nullish(
-    v.object({ ...cluster.entries, cluster_size: v.pipe(v.optional(count, 1), v.maxValue(MEMBERS_MAX)) }),
+    v.pipe(
+      v.object({ ...cluster.entries, cluster_size: v.optional(v.pipe(count, v.maxValue(MEMBERS_MAX))) }),
+      // Early versions lack the size, but every server lists the others.
+      v.transform((meta) => ({ ...meta, cluster_size: meta.cluster_size ?? meta.replicas.length + 1 })),
+    ),
   ),
   account_details: listOf(account),
 })
