@@ -176,3 +176,8 @@ test.each([
   const { groups } = jetStreamStateOf(v.parse(jszSchema, parseExactJson(text)), server, new GroupCache())
   expect(seen({ ...about('n3'), ...buildObservation({ rttMs: 1, version: '2.15.3', groups }) }).writes).toBe(writes)
 })
+
+test('without a reported size, the meta group needs a majority of the known servers', () => {
+  const text = '{"config":{"max_memory":1,"max_storage":1},"memory":0,"storage":0,"meta_cluster":{}}'
+  expect(read('n1', text).groups[0]?.needed).toBe(2)
+})

@@ -79,7 +79,7 @@ export interface ReportedGroup extends Cluster {
   readonly isReadOnly?: boolean
   readonly account?: string
   /** The size of the meta group, whose followers list no replicas. */
-  readonly size?: number
+  readonly size?: number | undefined
   /** Also the stream of a consumer. */
   readonly stream?: Stream
   readonly consumer?: Consumer
@@ -105,7 +105,7 @@ export function reportedGroups(jsz: Jsz, self: string, writeErrors?: Health['wri
       raft_group: META_RAFT_GROUP,
       groupId: META,
       kind: 'meta',
-      size: meta?.cluster_size ?? 1,
+      size: meta ? meta.cluster_size : 1,
     },
     ...streams.map(({ account, stream, groupId }): ReportedGroup => ({
       ...(stream.cluster ?? standalone),
@@ -210,7 +210,7 @@ function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCac
   const [{ groupId, kind, leader, replicas, lastSequence, raft }, { self, known }] = [reported, server]
   const isLeader = leader === self
   const listed = [...new Set([self, ...replicas.map(({ name }) => name)])]
-  const size = reported.size ?? listed.length
+  const size = reported.size ?? Math.max(listed.length, kind === 'meta' ? known.length : 0)
   const needed = leader === '' ? Math.floor(size / 2) + 1 : unreachableQuorumOf(reported, size, isLeader)
   // Without a leader, servers that were never seen are not assumed to form a majority.
   const names =

@@ -160,11 +160,8 @@ export const jszSchema = v.object({
   messages: optionalMetric,
   api: v.optional(v.object({ errors: optionalMetric })),
   meta_cluster: v.nullish(
-    v.pipe(
-      v.object({ ...cluster.entries, cluster_size: v.optional(v.pipe(count, v.maxValue(MEMBERS_MAX))) }),
-      // Early versions lack the size, but every server lists the others.
-      v.transform((meta) => ({ ...meta, cluster_size: meta.cluster_size ?? meta.replicas.length + 1 })),
-    ),
+    // Early versions lack the size.
+    v.object({ ...cluster.entries, cluster_size: v.optional(v.pipe(count, v.maxValue(MEMBERS_MAX))) }),
   ),
   account_details: listOf(account),
 })

@@ -65,6 +65,8 @@ const locally = (it: Member, key: string, value: string): Line[] => [
 ]
 const isOn = (value = ''): boolean => /^(true|on|yes|1|quorum)$/i.test(value)
 const isOff = (_: Member, value: string): boolean => !isOn(value)
+/** Such a version has no failsafe mode, and ignores the settings that say `primary`. */
+const isBefore3 = (it: Member): boolean => !isVersionAtLeast(it.get('patroni version') ?? '3', '3')
 const leastTtl = (it: Member): number => it.number('patroni.loop_wait') + 2 * it.number('patroni.retry_timeout')
 
 const REMOVES_DATA = t`If a former primary cannot be rewound, Patroni deletes its data directory, including its unreplicated writes`
@@ -108,7 +110,7 @@ const CHECKS: readonly Check[] = [
     severity: 'info',
     area: 'failover',
     of: ['patroni.failsafe_mode'],
-    when: isOff,
+    when: (it, value) => !isBefore3(it) && isOff(it, value),
     title: t`failsafe_mode is off`,
     harm: t`A DCS outage would demote the primary`,
     needs: t`Each member must be able to reach the REST API of all others.`,
@@ -165,7 +167,7 @@ const CHECKS: readonly Check[] = [
     when: (_, value) => Number(value) > 60,
     title: t`primary_start_timeout is {value} s`,
     harm: t`If PostgreSQL crashes while Patroni keeps running, a failover can be delayed for the whole timeout`,
-    fix: '60',
+    fix: (it) => edit(`${isBefore3(it) ? 'master' : 'primary'}_start_timeout=60`),
     source: DYNAMIC,
   },
   {
@@ -252,6 +254,7 @@ export const READINESS: EngineReadiness<PatroniControl> = {
     const { tags, pending_restart: isPending, patroni } = await control.status()
     sheet.setAll('tags', tags)
     sheet.prefixes.push('tags.')
+    sheet.note('patroni version', patroni.version)
     sheet.note('scope', patroni.scope)
     sheet.note('pending_restart', isPending)
     await sheet.attempt({ code: 'dcs', title: t`The dynamic configuration`, grant: null }, async () => {
