@@ -27,6 +27,8 @@ interface Case {
   readonly changes: readonly string[]
   /** Its session stays open during the incident. */
   readonly lock?: string
+  /** The console runs during the changes, as it must to notice those of hidden values. */
+  readonly isWatched?: true
   readonly expected: readonly string[]
 }
 
@@ -50,6 +52,10 @@ const ON_POSTGRES = {
     'The configuration was reloaded',
   ],
 }
+const setPlaceholders = (value: string): string[] => [
+  `alter role app set shop.signing = '${value}'`,
+  `copy (select $$shop.stripe = '${value}'$$) to program 'cat >>postgresql.auto.conf'`,
+]
 const MANY_TABLES = `do $$ begin for n in 1..1200 loop
   execute format('create table t%s (id int) partition by list (id)', n); end loop; end $$`
 const ON_MYSQL = {
@@ -81,6 +87,17 @@ const CASES: readonly Case[] = [
     engine: postgres,
     setUp: [...ON_POSTGRES.setUp, MANY_TABLES],
     expected: [...ON_POSTGRES.expected, 'pg_class in postgres', 'The catalog is large'],
+  },
+  {
+    name: 'an application’s settings',
+    engine: postgres,
+    isWatched: true,
+    setUp: [
+      'grant select on pg_file_settings to quorate; grant execute on function pg_show_all_file_settings() to quorate',
+      ...setPlaceholders(`${PASSWORD}-old`),
+    ],
+    changes: [...setPlaceholders(PASSWORD), 'select pg_reload_conf()'],
+    expected: ['added shop.signing=?', 'shop.stripe on n1 has changed.'],
   },
   { ...ON_POSTGRES, engine: patroni },
   { ...ON_MYSQL, engine: mariadb },
@@ -135,7 +152,7 @@ const run = (db: Database, statement: string): Promise<string> =>
     ? db.bed.switch.run(`etcdctl --endpoints=${db.endpoint('n1')} ${statement}`)
     : db.query('n1', statement)
 
-for (const { engine, name = engine.name, setUp, changes, lock, expected } of CASES)
+for (const { engine, name = engine.name, setUp, changes, lock, isWatched, expected } of CASES)
   test.runIf(canRun(engine)).concurrent(`an incident on ${name} lists what changed`, async ({ expect }) => {
     const serviceOptions = { ...engine.serviceOptions, configFile: CONFIG_FILE }
     await using site = await deploy({ ...engine, serviceOptions }, { consoles: 0, sshUser: 'sudoer' })
@@ -150,7 +167,7 @@ for (const { engine, name = engine.name, setUp, changes, lock, expected } of CAS
     // A check waits only briefly for its fingerprint, which a busy machine may not have finished.
     await check().then(check).then(check)
 
-    await quorate.host.stop('quorate')
+    if (!isWatched) await quorate.host.stop('quorate')
     for (const statement of changes) await run(db, statement)
     if (lock) await (await db.open('n1')).query(lock)
     await quorate.start()

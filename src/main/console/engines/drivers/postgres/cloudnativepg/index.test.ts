@@ -45,6 +45,7 @@ function observe(api: MockApiServer, membership = newMembership(['pg-rw:5432']),
       causes: derived.issues.map(({ cause }) => cause),
       reasons: moment.observations.flatMap(({ reason }) => reason ?? []).join(' '),
       services: moment.observations.map(({ extras }) => extras?.['primaryService']),
+      readings: moment.observations.flatMap(({ readings = [] }) => readings.map(({ rule }) => rule)),
       ids: moment.expected.map(({ id }) => id),
       endpoints: moment.expected.map(({ endpoint }) => endpoint),
     }
@@ -319,6 +320,14 @@ test('a forbidden port-forward hides no failure, even after something has tried 
   for (const each of open.mock.results) if (each.type === 'return') await each.value.dial()
   operator.faults.set('pg-1', SHUTTING_DOWN)
   expect((await look()).text).toContain('pg-1 is refusing connections')
+})
+
+test('without metrics, the age of transaction IDs is unknown', async () => {
+  const { api } = await MockOperator.start()
+  api.forbidden = /metrics/
+  const { readings, canLose } = await observe(api)()
+  expect(canLose).toBe(2)
+  expect(readings).not.toContain('postgres.wraparound')
 })
 
 test('an unreachable API server is no outage', async () => {
