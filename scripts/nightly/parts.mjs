@@ -1,7 +1,13 @@
 // The parts of `npm run nightly`. Each is one entry of the ledger, or one for each of its engines.
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { MANAGED_STORIES } from '../e2e.mjs'
-import { ensureCurrentEngines, OLDEST_ETCD, requirePreviousEngines } from '../setup/engines.mjs'
+import {
+  ensureCurrentEngines,
+  LINGERING_VERSIONS,
+  OLDEST_ETCD,
+  OLDEST_VERSIONS,
+  requirePreviousEngines,
+} from '../setup/engines.mjs'
 import { ensureMongosh } from '../setup/mongosh.mjs'
 import { NEEDS, requireNeeds, wishFor } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
@@ -621,6 +627,16 @@ export const PARTS = {
     guards: [SIMULATOR],
     engines: PROTOCOLS,
     of: (protocol) => ({ argv: [inRoot('scripts', 'sim.mjs'), '--planted', `--protocol=${protocol}`] }),
+  },
+  'oldest-engines': {
+    about: 'A writer, readiness and a kill on the [oldest version](../reference/engines/README.md) of each engine',
+    guards: [OBSERVING, ALL_DRIVERS, modules('readiness'), BED],
+    argv: vitest('--project=nightly', 'test/nightly/oldest-versions.test.ts'),
+    env: { ENGINE_VERSIONS: 'oldest', TEST_CONCURRENCY: '2' },
+    estimatedSeconds: 420,
+    before: async () => {
+      for (const each of [OLDEST_VERSIONS, LINGERING_VERSIONS]) await ensureCurrentEngines(Object.keys(each), each)
+    },
   },
   'previous-engines': {
     about: 'Agreement and verbs on etcd 3.5, Kafka 3.9 and MySQL 8.4',

@@ -20,11 +20,17 @@ function goModule(name, version, prefix) {
   return [['go', 'build', '-C', folder, '-ldflags=-s -w', '-o', `${prefix}/bin/${name}`, 'tool']]
 }
 
+const driverOf = (patroni) => (patroni.startsWith('2.') ? 'psycopg2-binary==2.9.9' : 'psycopg[binary]==3.3.11')
+
 /** With the system's Python, because the user `postgres` cannot run one in root's home. */
 const patroniFromPyPi = (_name, version, prefix) => [
   ['/usr/bin/python3', '-m', 'venv', `${prefix}/venv`],
-  [`${prefix}/venv/bin/pip`, 'install', '-q', `patroni[etcd3]==${version}`, 'psycopg[binary]==3.3.11'],
+  [`${prefix}/venv/bin/pip`, 'install', '-q', `patroni[etcd3]==${version}`, driverOf(version)],
   ['install', '-D', '-t', `${prefix}/bin`, `${prefix}/venv/bin/patroni`, `${prefix}/venv/bin/patronictl`],
+]
+
+const natsFromGo = (name, version, prefix) => [
+  ['env', `GOBIN=${prefix}/bin`, 'go', 'install', '-ldflags=-s -w', `github.com/nats-io/${name}/v2@v${version}`],
 ]
 
 /** By default, Maven only warns of a wrong checksum. */
@@ -96,13 +102,37 @@ export const CURRENT_VERSIONS = {
 /** Earlier release lines that are still widely run. `ENGINE_VERSIONS=previous` selects them. */
 export const PREVIOUS_VERSIONS = { etcd: '3.5.37', kafka: '3.9.2', 'mysql-server': '8.4.2' }
 
-/** Patroni's and Spilo's images still have this line, whose Status lacks several fields. */
+/** The oldest in common use: Patroni's and Spilo's images still have this line, whose Status lacks several fields. */
 export const OLDEST_ETCD = '3.3.15'
+
+/** Tested beside `OLDEST_VERSIONS`. */
+export const LINGERING_VERSIONS = { etcd: OLDEST_ETCD, postgresql: '14.1' }
+
+/** Of the versions that the drivers accept, the oldest that a source has. `ENGINE_VERSIONS=oldest` selects them. */
+export const OLDEST_VERSIONS = {
+  etcd: '3.1.12',
+  postgresql: '12.2',
+  patroni: '2.0.0',
+  'redis-server': '6.2.5',
+  mongodb: '4.2.15',
+  'mysql-server': '8.0.29',
+  'rabbitmq-server': '3.8.12',
+  zookeeper: '3.5.5',
+  kafka: '2.4.0',
+  'nats-server': '2.2.0',
+  opensearch: '2.19.1',
+  elasticsearch: '7.10.0',
+  'kubernetes-server': '1.17.2',
+  consul: '1.7.3',
+  nomad: '1.3.14',
+  vault: '1.19.0',
+}
 
 const SELECTED_VERSIONS = {
   ...CURRENT_VERSIONS,
   ...TOOL_VERSIONS,
   ...(process.env.ENGINE_VERSIONS === 'previous' && PREVIOUS_VERSIONS),
+  ...(process.env.ENGINE_VERSIONS === 'oldest' && OLDEST_VERSIONS),
 }
 
 /** Debian's versions of these are years old, and conda-forge has no newer ones. All tests use the makers' instead. */
@@ -111,7 +141,10 @@ const FROM_MAKERS = { etcd: goModule, 'nats-server': goModule, patroni: patroniF
 const SOURCES = {
   ...FROM_MAKERS,
   [`etcd ${OLDEST_ETCD}`]: condaForge,
+  [`etcd ${OLDEST_VERSIONS.etcd}`]: condaForge,
+  [`nats-server ${OLDEST_VERSIONS['nats-server']}`]: natsFromGo,
   kafka: mavenJars,
+  zookeeper: mavenJars,
   elasticsearch: elasticsearchFromMaven,
   cloudnativepg: cloudNativePgFromGo,
 }

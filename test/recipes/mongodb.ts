@@ -1,5 +1,5 @@
 import path from 'node:path'
-import { programsOf } from '../integration/engines/support/versions'
+import { IS_OLDEST, programsOf } from '../integration/engines/support/versions'
 import type { Place } from './place'
 
 const SET = 'rs'
@@ -9,7 +9,7 @@ export const serveMongodb = <Spawned>(place: Place<Spawned>, dataDir: string, fl
     path.join(programsOf('mongodb') ?? '', 'mongod'),
     ...['--replSet', SET, '--dbpath', dataDir, '--wiredTigerCacheSizeGB', '0.25', '--oplogSize', '64'],
     '--setParameter=diagnosticDataCollectionEnabled=false',
-    '--setParameter=shutdownTimeoutMillisForSignaledShutdown=100',
+    ...(IS_OLDEST ? [] : ['--setParameter=shutdownTimeoutMillisForSignaledShutdown=100']),
     ...flags,
   ])
 

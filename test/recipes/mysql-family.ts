@@ -14,7 +14,7 @@ export const SMALL_MARIADB = [
 ]
 export const SMALL_MYSQL = [
   '--innodb-buffer-pool-size=16M',
-  '--innodb-redo-log-capacity=8M',
+  '--loose-innodb-redo-log-capacity=8M',
   '--innodb-log-buffer-size=1M',
   '--innodb-doublewrite=OFF',
   '--mysqlx=OFF',
@@ -84,6 +84,8 @@ export const galeraOptions = (address: string, seeds: readonly string[], provide
 
 /** The names in `settings` lack the prefix `group-replication-`. */
 export const groupOptions = (settings: Readonly<Record<string, string | number>>): string[] => [
+  // Old packages of conda-forge have a wrong default.
+  `--plugin-dir=${path.join(MYSQLD, '../../lib/plugin')}`,
   '--plugin-load-add=group_replication.so',
   ...Object.entries({ 'recovery-use-ssl': 'ON', 'start-on-boot': 'OFF', ...settings }).map(
     ([name, value]) => `--group-replication-${name}=${value}`,

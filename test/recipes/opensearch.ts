@@ -1,6 +1,6 @@
 import { globSync } from 'node:fs'
 import path from 'node:path'
-import { programsOf } from '../integration/engines/support/versions'
+import { IS_OLDEST, programsOf } from '../integration/engines/support/versions'
 import type { Command, Place } from './place'
 
 export const PROGRAMS = programsOf('opensearch')
@@ -17,10 +17,11 @@ const homeScript = (home: string): string => `mkdir -p ${home} && cd ${home}
 
 /** Without the launcher's further JVMs and its Java agent, which double the time to start. */
 const serverCommand = (home: string, name: string, settings: readonly string[], voters: readonly string[]): Command => [
-  `${PROGRAMS}/java`,
+  // Version 2 needs the security manager, which the package's own Java no longer has.
+  IS_OLDEST ? 'java' : `${PROGRAMS}/java`,
   ...'-Xms384m -Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xverify:none'.split(' '),
   ...'--enable-native-access=ALL-UNNAMED -Dlog4j2.disable.jmx=true -Dlog4j.shutdownHookEnabled=false'.split(' '),
-  `-Xbootclasspath/a:${globSync(`${INSTALLED}/agent/*-bootstrap-*.jar`).join(':')}`,
+  ...globSync(`${INSTALLED}/agent/*-bootstrap-*.jar`).map((jar) => `-Xbootclasspath/a:${jar}`),
   `-Djava.io.tmpdir=${home}/tmp`,
   `-Dopensearch.path.home=${home}`,
   `-Dopensearch.path.conf=${home}/config`,

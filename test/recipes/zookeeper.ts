@@ -1,5 +1,7 @@
+import { chosenPrograms } from '../integration/engines/support/versions'
 import type { Command, Place } from './place'
 
+const FROM_MAVEN = chosenPrograms('zookeeper')
 const NETTY = ['netty-codec', 'netty-resolver', 'netty-transport-native-unix-common']
 
 /** The command before a class name. The first compiler alone and the simplest collector start fastest. */
@@ -10,7 +12,9 @@ export const java = (loggerJars = ['slf4j-simple']): Command => [
   '-XX:+UseSerialGC',
   '-XX:-UsePerfData',
   '-cp',
-  ['zookeeper', ...loggerJars, ...NETTY].map((name) => `/usr/share/java/${name}.jar`).join(':'),
+  FROM_MAVEN === null
+    ? ['zookeeper', ...loggerJars, ...NETTY].map((name) => `/usr/share/java/${name}.jar`).join(':')
+    : `${FROM_MAVEN}/*`,
 ]
 
 interface Server {

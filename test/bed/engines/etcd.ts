@@ -4,10 +4,12 @@ import { Agent, request, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { serveEtcd } from '../../recipes/etcd'
 import { installed } from '../../integration/engines/support/servers'
+import { IS_OLDEST } from '../../integration/engines/support/versions'
 import type { Bed } from '../bed'
 import { Database } from '../database'
 import { BULK, MEMBERS, type Engine, type Query, type Settings } from '../engine'
 
+const GATEWAY = IS_OLDEST ? 'v3alpha' : 'v3'
 const PEER_PORT = 2380
 const READ_ALL = `kv/range ${JSON.stringify({ key: btoa('written/'), range_end: btoa('written0'), keys_only: true })}`
 
@@ -47,7 +49,7 @@ export const etcd: Engine = {
     const agent = Object.assign(new Agent({ keepAlive: true, maxSockets: 1 }), { createConnection: () => socket })
     return async (statement) => {
       const [method, ...body] = statement.split(' ')
-      const sent = request({ agent, method: 'POST', path: `/v3/${method}` }).on('error', () => undefined)
+      const sent = request({ agent, method: 'POST', path: `/${GATEWAY}/${method}` }).on('error', () => undefined)
       const [response] = (await once(sent.end(body.join(' ')), 'response')) as [IncomingMessage]
       if (response.statusCode !== 200) throw new Error(await text(response))
       return text(response)

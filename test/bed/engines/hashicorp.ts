@@ -93,7 +93,7 @@ export const nomad: Engine = {
   async start(db, settings) {
     await serve(db, serveNomad, `${DATA}/nomad`, settings)
     await db.until('n1', 'operator/raft/configuration', THREE_VOTERS)
-    await db.until('n1', 'var/ready {"Items":{"a":"b"}}', /ready/)
+    await db.until('n1', 'namespace {"Name":"ready"}', /^/)
   },
   write: (query, key) => query(`var/w/${key} {"Items":{"a":"b"}}`),
   // A variable holds at most 64 KiB.

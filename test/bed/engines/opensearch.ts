@@ -14,7 +14,7 @@ const loopbackOf = (member: string): string => `127.0.1.${member.slice(1)}`
  * With its transport on another address than loopback, a node needs 65,535 open files, which containers often deny.
  * So a proxy on each host carries the transport.
  */
-async function startNode(db: Database, host: Host, settings: Settings): Promise<void> {
+async function startNode(db: Database, host: Host, settings: Settings, serve: typeof serveOpenSearch): Promise<void> {
   const relays = MEMBERS.map((member) => {
     const ends = [`${loopbackOf(member)}:9300`, db.endpoint(member, 9300)]
     const [from, to] = member === host.name ? ends.toReversed() : ends
@@ -23,7 +23,7 @@ async function startNode(db: Database, host: Host, settings: Settings): Promise<
   const defaults = 'global\n maxconn 500\n nbthread 1\ndefaults\n retries 0\n timeout connect 30s\n'
   host.write('/tmp/transport.cfg', defaults + relays.join(''))
   await host.serve('transport', ['haproxy', '-q', '-db', '-f', '/tmp/transport.cfg'])
-  await serveOpenSearch(host.place('opensearch', { user: USER, toolUser: USER }), SERVER_HOME, [
+  await serve(host.place('opensearch', { user: USER, toolUser: USER }), SERVER_HOME, [
     `http.host=${host.address}`,
     `transport.host=${loopbackOf(host.name)}`,
     `discovery.seed_hosts=${MEMBERS.map(loopbackOf).join()}`,
@@ -37,6 +37,15 @@ async function index(query: Query, key: string, document: object): Promise<void>
   if (JSON.parse(response).errors) throw new Error(response)
 }
 
+export const startWith =
+  (serve: typeof serveOpenSearch): Engine['start'] =>
+  async (db, settings) => {
+    await Promise.all(db.hosts.map((host) => startNode(db, host, settings, serve)))
+    await db.until('n1', 'GET /_cluster/health?wait_for_nodes=3&timeout=2s', /green/)
+    const definition = { settings: { number_of_replicas: 2, max_result_window: 1e6 }, mappings: { enabled: false } }
+    await db.query('n1', `PUT /written?wait_for_active_shards=all ${JSON.stringify(definition)}`)
+  }
+
 export const opensearch: Engine = {
   name: 'opensearch',
   port: 9200,
@@ -45,12 +54,7 @@ export const opensearch: Engine = {
   users: {},
   isInstalled: hasOpenSearch,
   address: (db) => `opensearch://${db.endpoint('n1')}`,
-  async start(db, settings) {
-    await Promise.all(db.hosts.map((host) => startNode(db, host, settings)))
-    await db.until('n1', 'GET /_cluster/health?wait_for_nodes=3&timeout=2s', /green/)
-    const definition = { settings: { number_of_replicas: 2, max_result_window: 1e6 }, mappings: { enabled: false } }
-    await db.query('n1', `PUT /written?wait_for_active_shards=all ${JSON.stringify(definition)}`)
-  },
+  start: startWith(serveOpenSearch),
   async logIn(socket) {
     const agent = Object.assign(new Agent({ keepAlive: true, maxSockets: 1 }), { createConnection: () => socket })
     return async (statement) => {

@@ -5,9 +5,11 @@ import type { Api } from 'kafka-ts/dist/utils/api.js'
 import { Decoder } from 'kafka-ts/dist/utils/decoder.js'
 import { Encoder } from 'kafka-ts/dist/utils/encoder.js'
 import { present } from '#core/base'
+import { IS_OLDEST } from './versions'
 
 const TIMEOUT_MS = 30_000
 const FETCH_BYTES = 8 * 1_024 * 1_024
+const VERSIONS = IS_OLDEST ? { createTopics: 5, produce: 8 } : { createTopics: 7, produce: 9 }
 const RESOURCES = { topic: 2, group: 3, cluster: 4 }
 const OPERATIONS = { Read: 3, Alter: 7, Describe: 8, DescribeConfigs: 10 }
 const [LITERAL, ALLOW] = [3, 3]
@@ -67,7 +69,7 @@ export class KafkaClient {
       assignments: replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     }
-    await this.send(API.CREATE_TOPICS, 7, { topics: [topic], timeoutMs: TIMEOUT_MS })
+    await this.send(API.CREATE_TOPICS, VERSIONS.createTopics, { topics: [topic], timeoutMs: TIMEOUT_MS })
   }
 
   async allow(user: string, acls: readonly Acl[]): Promise<void> {
@@ -100,7 +102,12 @@ export class KafkaClient {
       records: [{ attributes: 0, timestampDelta: 0n, offsetDelta: 0, key: null, value, headers: [] }],
     }
     const topicData = [{ name, topicId: '', partitionData: [batch] }]
-    await this.send(API.PRODUCE, 9, { transactionalId: null, acks: -1, timeoutMs: TIMEOUT_MS, topicData })
+    await this.send(API.PRODUCE, VERSIONS.produce, {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: TIMEOUT_MS,
+      topicData,
+    })
   }
 
   /** The values below the high watermark. */
