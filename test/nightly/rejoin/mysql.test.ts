@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { canRun, deploy } from '../../bed'
+import { canRun, deploy, MEMBERS } from '../../bed'
 import { REPAIRABLE } from '../../bed/engines/repairable'
 import { expectWhole, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
-import { outputOf } from '../../integration/engines/support/operations'
+import { blockersOf, outputOf } from '../../integration/engines/support/operations'
 import { describeRejoin } from './binary-logs'
 
 describeRejoin(REPAIRABLE.mysql)
@@ -18,10 +18,9 @@ test.runIf(canRun(REPAIRABLE.mysql))(
     const writer = await site.startWriter()
     const errant = (key: string): string => `INSERT INTO shop.written VALUES ('${key}')`
     await db.query('n3', `SET GLOBAL read_only = 0; ${errant('errant')}; FLUSH LOCAL BINARY LOGS; ${errant('stray')}`)
-    for (const member of ['n2', 'n3']) await bed.host(member).run(REMOVE_DECODER)
+    for (const member of MEMBERS) await bed.host(member).run(REMOVE_DECODER)
 
     await bed.host('n2').kill(db.engine.service)
-    expect(outputOf(await quorate.plan('start', db.endpoint('n2')))).not.toContain('mysqlbinlog')
     expect((await performOnce(site, 'rejoin', db.endpoint('n2'))).summary).toContain('has not diverged')
 
     await bed.host('n3').kill(db.engine.service)
@@ -34,6 +33,12 @@ test.runIf(canRun(REPAIRABLE.mysql))(
       /errant\s+stray/,
     )
     await expectWhole(site, { writer, lost: [] })
+
+    await bed.host('n1').kill(db.engine.service)
+    await quorate.attachAfresh()
+    const start = await quorate.plan('start', db.endpoint('n1'))
+    expect(outputOf(start)).not.toContain('mysqlbinlog')
+    expect(start.plan && blockersOf(start.plan)).toEqual([])
   },
   600_000,
 )
