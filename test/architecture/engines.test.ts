@@ -8,11 +8,11 @@ const IDS = ENGINES.map(({ id }) => id).filter((id) => id !== 'k8s')
 const NAMES = new RegExp(`(?<![a-z])(${IDS.join('|')})`, 'i')
 /**
  * Words of published formats: an alert's code, the kind of an epoch, a field of old files, an option of HAProxy, a
- * network interface, a host's container client, the library whose specification the simulator follows, and
- * the import of the Engine API's client.
+ * network interface, a host's container client, the library whose specification the simulator follows,
+ * the import of the Engine API's client, and the names of stored settings, which are redacted when they are read.
  */
 const FORMATS =
-  /\/docker(?=['/])|docker-proxy|discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
+  /\/docker(?=['/])|docker-proxy|discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch|(?:patroni|postgresql)(?=\\\.[($])/g
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 /** The tables of engines and of their managers, tests, and the made-up console, which plays a user's clusters. */

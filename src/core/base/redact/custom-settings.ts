@@ -1,22 +1,23 @@
 /** Settings that an application defines, and the engine only keeps. Their names say nothing about their values. */
 import { anyOf, oneOf } from './rules'
 
-const PATRONI_TAG = oneOf(
+/** Patroni's tags, and the keys of its dynamic configuration. */
+const OWN_TAG = oneOf(
   String.raw`no(?:failover|loadbalance|sync|stream) (?:clone|replicate)from (?:failover|sync)_priority`,
 )
-const PATRONI_POSTGRESQL = oneOf(String.raw`
+const OWN_SERVER_KEY = oneOf(String.raw`
   use_\w+ pg_hba pg_ident pg_ctl_timeout remove_data_directory_on_\w+ (?:parameters|recovery_conf|callbacks|basebackup)\.[\w-]+
   basebackup pg_rewind create_replica_methods? pre_promote before_stop`)
-const PATRONI_KEY = oneOf(String.raw`
+const OWN_KEY = oneOf(String.raw`
   ttl loop_wait retry_timeout pause check_timeline failsafe_mode max_timelines_history member_slots_ttl ignore_slots
   maximum_lag_on_(?:failover|syncnode) (?:primary|master)_(?:start|stop)_timeout primary_race_backoff
   synchronous_(?:mode|mode_strict|node_count) slots\.\w+\.(?:type|database|plugin|cluster_type)
   standby_cluster\.(?:host|port|primary_slot_name|create_replica_methods|\w+_command|recovery_min_apply_delay)
-  postgresql\.${PATRONI_POSTGRESQL}`)
+  postgresql\.${OWN_SERVER_KEY}`)
 
 const CUSTOM = new RegExp(
   `^${anyOf(
-    new RegExp(String.raw`tags\.(?!${PATRONI_TAG}$)|patroni\.(?!${PATRONI_KEY}$)`),
+    new RegExp(String.raw`tags\.(?!${OWN_TAG}$)|patroni\.(?!${OWN_KEY}$)`),
     // MongoDB's, and OpenSearch's.
     /member\.tags\./,
     /(?:cluster\.metadata|node\.attr|archived)\./,

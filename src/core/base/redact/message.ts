@@ -17,9 +17,9 @@ const FULL_WIDTH = String.raw`“\u3000-\u9FFF\uFF00-\uFF65`
 
 const command = (_match: string, lead = '', words = ''): string => lead + redactCommand(words)
 /** PostgreSQL, in its translations, and Patroni log the new value of a placeholder at a reload. */
-const OF_POSTGRESQL = /p[aá]r[aá]m|парам|参数|パラメータ|매개 ?변수|^Changed /i
+const OF_PARAMETER = /p[aá]r[aá]m|парам|参数|パラメータ|매개 ?변수|^Changed /i
 const setting = (_match: string, lead = '', name = '', value = ''): string =>
-  lead + (isPlaceholder(name) && OF_POSTGRESQL.test(lead) ? '?' : redactSetting(name, value))
+  lead + (isPlaceholder(name) && OF_PARAMETER.test(lead) ? '?' : redactSetting(name, value))
 
 /** What precedes a command that ends with its line. */
 const COMMAND_LEAD = anyOf(
