@@ -47,13 +47,21 @@ function daysSinceEpoch(year: number, month: number, day: number): number {
   return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469
 }
 
+/** Faster than `Number` on a fresh slice. */
+function integerOf(digits = ''): number {
+  let value = 0
+  for (let at = 0; at < digits.length; at++) value = 10 * value + digits.charCodeAt(at) - 48
+  return value
+}
+
 /** Groups 4 to 8 of `found` are the time of day and its zone. */
 function stampFrom(found: RegExpExecArray, year = '', month = '', day = ''): Stamp {
   const zone = zoneMinutesOf(found[8])
-  const days = daysSinceEpoch(Number(year) || LEAP_YEAR, Number(month) || MONTHS.indexOf(month) / 3 + 1, Number(day))
-  const minutes = (days * 24 + Number(found[4])) * 60 + Number(found[5]) - (zone ?? 0)
+  const monthOfYear = month.length === 3 ? MONTHS.indexOf(month) / 3 + 1 : integerOf(month)
+  const days = daysSinceEpoch(integerOf(year) || LEAP_YEAR, monthOfYear, integerOf(day))
+  const minutes = (days * 24 + integerOf(found[4])) * 60 + integerOf(found[5]) - (zone ?? 0)
   return {
-    atMs: (minutes * 60 + Number(found[6])) * 1_000 + Number(found[7]?.padEnd(3, '0') ?? 0),
+    atMs: (minutes * 60 + integerOf(found[6])) * 1_000 + integerOf(found[7]?.padEnd(3, '0')),
     clock: year === '' ? 'yearless' : zone === undefined ? 'local' : 'zoned',
     offsetMs: zone === undefined ? undefined : zone * 60_000,
     // What follows a time in capitals may be a level.

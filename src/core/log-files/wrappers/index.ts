@@ -10,6 +10,9 @@ export type { Framed }
 /** A file with few entries in a sample is sampled again, since a script's output may precede the log. */
 const SAMPLE = { lines: 1_000, characters: 256_000, entryShareMin: 0.2, countMax: 20 }
 const HEAD_CHARACTERS = 32_000
+/** A title or a spreadsheet's hint may precede a table or a document. It has no time of day. */
+const TITLE = /^(?!.*\d:\d\d:\d\d).{0,200}[\r\n]/
+const TITLE_LINES_MAX = 5
 const LINE_CHARACTERS_MAX = 128_000
 const LAYERS_MAX = 4
 /** A paste may mix a log with a journal. Later in a file, such a frame may be a client's text. */
@@ -92,12 +95,15 @@ export class Unwrapper {
   }
 
   #begin(text: string): void {
-    const head = withoutColours(text)
-    const delimiter = delimiterOf(head)
-    if (isDocument(head)) this.#splitter = new DocumentSplitter()
-    else if (delimiter) this.#splitter = new TableSplitter(delimiter)
     this.#head = null
-    this.#split(text.replace(/^\uFEFF/, ''))
+    let head = text.replace(/^\uFEFF/, '')
+    for (let left = TITLE_LINES_MAX; left >= 0; left--, head = head.replace(/^.*[\r\n]*/, '')) {
+      const delimiter = delimiterOf(head)
+      if (isDocument(head)) this.#splitter = new DocumentSplitter()
+      else if (delimiter) this.#splitter = new TableSplitter(delimiter)
+      if (this.#splitter || !TITLE.test(head) || beginsEntry(head)) break
+    }
+    this.#split(this.#splitter ? head : text)
   }
 
   #split(given: string): void {

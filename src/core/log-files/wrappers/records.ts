@@ -15,7 +15,7 @@ interface Column {
 /** Only the program that wrote a record knows these. Its message may be a client's, so it is never unwrapped. */
 const OWN_KEYS = ['error_severity', 'ctx', 'caller', 'logger', 'component', 'log.logger', '@module']
 const LEVEL_KEYS = ['level', '@level', 'levelname', 'log.level']
-const TEXT_KEY = /(?:^|\.)[@_]?(?:log|line|message|msg|text(?:payload)?|content|body|raw)$/i
+export const TEXT_KEY = /(?:^|\.)[@_]?(?:log|line|message|msg|text(?:payload)?|content|body|raw)$/i
 const LATER_TIME_KEY = /ingest|receive|observe/i
 const POD = /"(?:logging_pod|pod_name)":"([\w.-]{1,253})"/
 const DEPTH_MAX = 4
@@ -55,7 +55,7 @@ function columnsOf(records: readonly Fields[]): Column[] {
   return [...columns.values()]
 }
 
-const holdsEntry = (value: unknown): boolean =>
+export const holdsEntry = (value: unknown): boolean =>
   typeof value === 'string' && beginsDated(value) && stampOf(value) !== null && timeOf(value) === null
 
 /** Returns the fields in which entries begin, or else the one that is named like a text. */

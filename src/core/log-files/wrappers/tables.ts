@@ -1,25 +1,29 @@
 /** Turns CSV with a header into JSON Lines, as it is read. PostgreSQL's `csvlog` has no header, and stays as it is. */
 import { timeOf } from '../stamps'
 import { beginsDated } from './frames'
+import { holdsEntry, TEXT_KEY } from './records'
 
 const DELIMITERS = [',', ';', '\t']
 const HEADING = /^[@_\p{L}][\p{L}\d _.@:/()-]{0,80}$|^$/u
-/** A spreadsheet's hint at the delimiter. */
-const PREAMBLE = /^\s*(?:sep=.\r?\n)?/
 const ROW_CHARACTERS_MAX = 1_000_000
 
 export class TableSplitter {
+  readonly #delimiter: string
   readonly #cell: RegExp
   #headings: string[] | undefined
   #rest = ''
 
   constructor(delimiter: string) {
-    this.#cell = new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|(?!")([^${delimiter}\\r\\n]*))(${delimiter}|\\r?\\n)`, 'y')
+    this.#delimiter = delimiter
+    this.#cell = new RegExp(
+      ` *(?:"([^"]*(?:""[^"]*)*)"|(?![ "])([^${delimiter}\\r\\n]*))(${delimiter}|\\r\\n?|\\n)`,
+      'y',
+    )
   }
 
   /** Returns the rows that are complete. */
   rowsOf(chunk: string): string[][] {
-    const text = this.#headings ? this.#rest + chunk : chunk.replace(PREAMBLE, '')
+    const text = this.#rest + chunk
     const rows: string[][] = []
     let [row, end] = [[] as string[], 0]
     this.#cell.lastIndex = 0
@@ -31,7 +35,7 @@ export class TableSplitter {
         if (next === 0) break
         this.#cell.lastIndex = next
       } else row.push(quoted?.replaceAll('""', '"') ?? bare)
-      if (separator?.endsWith('\n') === false) continue
+      if (separator === this.#delimiter) continue
       if (row.length > 1 && separator) rows.push(row)
       ;[row, end] = [[], this.#cell.lastIndex]
     }
@@ -50,12 +54,13 @@ export class TableSplitter {
 /** Returns the delimiter, if the text begins with a header above rows that have times. */
 export function delimiterOf(head: string): string | undefined {
   return DELIMITERS.find((delimiter) => {
-    const headings = head.replace(PREAMBLE, '').split(/\r?\n/, 1)[0]?.replaceAll('"', '').split(delimiter) ?? []
-    if (headings.length < 2 || !headings.every((each) => HEADING.test(each))) return false
-    const rows = new TableSplitter(delimiter).rowsOf(`${head}\n`).slice(1)
+    const [headings = [], ...rows] = new TableSplitter(delimiter).rowsOf(`${head}\n`)
+    const isHeader = head.split(/[\r\n]/, 1)[0]?.includes(delimiter) && headings.every((each) => HEADING.test(each))
     const fitting = rows.filter(
       (row) => row.length === headings.length && row.some((each) => beginsDated(each) || timeOf(each)),
     )
-    return 2 * fitting.length > rows.length
+    // A sentence with a comma may precede lines that have one too.
+    const hasText = headings.some((each) => TEXT_KEY.test(each)) || fitting.some((row) => row.slice(1).some(holdsEntry))
+    return isHeader && hasText && 2 * fitting.length > rows.length
   })
 }

@@ -79,6 +79,11 @@ describe('wrappers', () => {
     ],
     ['CSV', `\uFEFFDate,Host,Service,Content\r\n${each(({ pod, line, iso }) => `${iso},${pod},pg,${quoted(line)}\r`)}`],
     ['CSV with semicolons', `sep=;\nmessage;logStream\n${each(({ pod, line }) => `${quoted(line)};db/${pod}/pg.log`)}`],
+    [
+      'CSV below a title',
+      `Export, of today\r\rtime, host, line\r${each(({ pod, line, iso }) => `${iso}, ${pod}, ${quoted(line)}`).replaceAll('\n', '\r')}`,
+    ],
+    ['a document in a fence', `\`\`\`json\n${JSON.stringify(ROWS, null, 2)}\n\`\`\``],
     ['pod and container', `+ n1 › pg\n${each(({ pod, line }) => `shop ${pod} pg ${line}`)}`],
     ['time and stream', each(({ pod, line, iso }) => `${iso.replace('Z', '000+00:00')} ${pod} ${line}`)],
     ['labels', each(({ pod, line, iso }) => `${iso} {app="pg", pod="${pod}"}  ${line}`)],
@@ -144,6 +149,7 @@ describe('wrappers', () => {
       each(({ iso, line, pod }) => `${iso.replace('T', ' ').replace('Z', ' UTC')},"${pod}","db",7,LOG,${quoted(line)}`),
     ],
     ['a prefix with two times', each(({ line }) => `${line.slice(0, 32)}2026-03-10 09:00:00 UTC LOG:  checkpoint`)],
+    ['a greeting with a comma', 'Hello, here it is\n2026-03-10 09:00:00,000 INFO: no action'],
     ['a prefix with the user', each(({ line, pod }) => `${pod}@shop ${line}`)],
     [
       'a client’s statement',
