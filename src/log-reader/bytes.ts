@@ -23,7 +23,8 @@ export class Unreadable extends Error {
   }
 }
 
-export const CHUNK_BYTES = 64 * 1024
+/** V8's garbage collector does not copy a text of this size. */
+export const CHUNK_BYTES = 256 * 1024
 
 export function concatenated(parts: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0))
@@ -31,11 +32,11 @@ export function concatenated(parts: readonly Uint8Array[]): Uint8Array {
   return whole
 }
 
-/** Cuts large chunks, which bounds what one of them can expand to, and reports the size of each. */
-export async function* metered(bytes: Bytes, onChunk: (length: number) => void): Bytes {
+/** Cuts large chunks, and reports the size of each. */
+export async function* metered(bytes: Bytes, onChunk: (length: number) => void, size = CHUNK_BYTES): Bytes {
   for await (const chunk of bytes)
-    for (let at = 0; at < chunk.length; at += CHUNK_BYTES) {
-      const part = chunk.subarray(at, at + CHUNK_BYTES)
+    for (let at = 0; at < chunk.length; at += size) {
+      const part = chunk.subarray(at, at + size)
       onChunk(part.length)
       yield part
     }

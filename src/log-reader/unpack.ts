@@ -44,6 +44,8 @@ type Format = keyof typeof SIGNATURES
 const SIGNATURE_BYTES = 265
 /** A download may have compressed a file again. */
 const COMPRESSIONS_MAX = 2
+/** A browser inflates a whole chunk at once, to as much as a thousand times its size. */
+const PACKED_CHUNK_BYTES = 64 * 1024
 
 function formatOf(head: Uint8Array): Format | undefined {
   const hex = Array.from(head.subarray(0, SIGNATURE_BYTES), (byte) => byte.toString(16).padStart(2, '0')).join('')
@@ -75,7 +77,7 @@ async function decompressorOf(format: Format, { inflate }: Visitor): Promise<(by
 async function* decompressed({ name, bytes }: Content, format: Format, visitor: Visitor): Bytes {
   const decompress = await decompressorOf(format, visitor)
   let [packed, unpacked] = [0, 0]
-  const output = guarded(decompress(metered(bytes, (length) => (packed += length))), name, format)
+  const output = guarded(decompress(metered(bytes, (length) => (packed += length), PACKED_CHUNK_BYTES)), name, format)
   yield* metered(output, (length) => {
     visitor.onUnpacked(length)
     unpacked += length

@@ -53,14 +53,15 @@ export class TableSplitter {
 
 /** Returns the delimiter, if the text begins with a header above rows that have times. */
 export function delimiterOf(head: string): string | undefined {
-  return DELIMITERS.find((delimiter) => {
+  const [header = ''] = /^.*/.exec(head) ?? []
+  if (/\d:\d\d/.test(header)) return undefined
+  return DELIMITERS.filter((each) => header.includes(each)).find((delimiter) => {
     const [headings = [], ...rows] = new TableSplitter(delimiter).rowsOf(`${head}\n`)
-    const isHeader = head.split(/[\r\n]/, 1)[0]?.includes(delimiter) && headings.every((each) => HEADING.test(each))
     const fitting = rows.filter(
       (row) => row.length === headings.length && row.some((each) => beginsDated(each) || timeOf(each)),
     )
     // A sentence with a comma may precede lines that have one too.
     const hasText = headings.some((each) => TEXT_KEY.test(each)) || fitting.some((row) => row.slice(1).some(holdsEntry))
-    return isHeader && hasText && 2 * fitting.length > rows.length
+    return headings.every((each) => HEADING.test(each)) && hasText && 2 * fitting.length > rows.length
   })
 }

@@ -3,17 +3,14 @@ import { pipeline } from 'node:stream'
 import { createGunzip, createInflateRaw } from 'node:zlib'
 import type { LogCorrection, LogFilesReport, LogFilesRequest } from '#contract/log-files'
 import { formatBytes } from '#core/observe'
-import { readLogs as read, type Inflate, type ReadLogs } from '#log-reader'
+import { CHUNK_BYTES, readLogs as read, type Inflate, type ReadLogs } from '#log-reader'
 import { abort, must } from '../outcome'
 import type { DiagnoseFlags } from './request'
 import { sourcesOf, STANDARD_INPUT } from './sources'
 
-/** Another thread unpacks this much while the digest is made. */
-const chunkSize = 256 * 1024
-
 // The pipeline's error reaches the reader of its last stream.
 const inflate: Inflate = (format, bytes) =>
-  pipeline(bytes, (format === 'gzip' ? createGunzip : createInflateRaw)({ chunkSize }), () => undefined)
+  pipeline(bytes, (format === 'gzip' ? createGunzip : createInflateRaw)({ chunkSize: CHUNK_BYTES }), () => undefined)
 
 export async function readLogs(words: readonly string[], progress: (text: string) => void): Promise<ReadLogs> {
   function onProgress(name: string, readBytes: number): boolean {
