@@ -14,6 +14,7 @@ import { LONG, Story } from '../compose/story'
 interface Variant {
   readonly name: string
   readonly stack: () => Stack
+  /** Of the checklist, that are done. `commands` is partial wherever a repair reads files, which takes `tr`. */
   readonly furtherItems?: readonly string[]
   /** Makes a server log `logged`. Default: it has since its start. */
   readonly statement?: string
@@ -35,7 +36,7 @@ const VARIANTS: readonly Variant[] = [
   { name: 'mysql', stack: () => unkindSql('mysql'), logged: /ready for connections/ },
   { name: 'mariadb', stack: () => unkindSql('mariadb'), logged: /ready for connections/ },
   { name: 'redis', stack: unkindSentinel, logged: /Ready to accept connections/ },
-  { name: 'mongodb', stack: unkindMongodb, logged: /transition/i },
+  { name: 'mongodb', stack: unkindMongodb, furtherItems: ['commands'], logged: /transition/i },
 ]
 
 describe.runIf(canRunDocker())('a Compose project that requires TLS, and has neither client tools nor tr', LONG, () => {
@@ -47,8 +48,9 @@ describe.runIf(canRunDocker())('a Compose project that requires TLS, and has nei
       const { code, json, stdout } = await quorate.cli('cluster', 'setup', `compose://${name}`, ...flags)
       expect.soft(code, toJson(json['problems'] ?? stdout)).toBe(0)
       const items = (json['checklist'] as { id: string; state: string }[]).map(({ id, state }) => `${id} ${state}`)
-      const wanted = ['members', ...(variant.furtherItems ?? []), 'logs', 'commands', 'operations', 'canary']
+      const wanted = ['members', ...(variant.furtherItems ?? []), 'logs', 'operations', 'canary']
       expect.soft(items).toEqual(expect.arrayContaining(wanted.map((id) => `${id} done`)))
+      expect.soft(items).toContain(variant.furtherItems?.includes('commands') ? 'commands done' : 'commands partial')
     })
     const { project, quorate } = story
     const { clusterId, observations } = (await story.view()).moment
