@@ -53,7 +53,7 @@ describe.each(TABLES)('%s', (engines, rules) => {
 
   test.each(rows)('$kind, by $source: $text', async ({ engine, kind, text }) => {
     expect((await linesOf(engine, text)).map((line) => line.kind)).toEqual([kind])
-    if (kind !== 'peer-lost') expect(stepInFiles({ kind, sentence: { key: '' } })).toBeDefined()
+    if (kind !== 'peer-lost' && kind !== 'routine') expect(stepInFiles({ kind, sentence: { key: '' } })).toBeDefined()
   })
 
   test('every pattern has a row', async () => {

@@ -83,6 +83,12 @@ test.each<[string, string[], string, string]>([
     'correct-host-name',
   ],
   [
+    'a member that its set does not list is not well for being ready',
+    [mongodb('I', 'This node is not a member of the config'), mongodb('I', 'Waiting for connections')],
+    'not-member',
+    'join-afresh',
+  ],
+  [
     'damage has a step',
     ['LOG:  invalid primary checkpoint record', 'PANIC:  could not locate a valid checkpoint record'],
     'corrupt',

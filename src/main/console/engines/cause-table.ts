@@ -19,6 +19,8 @@ export interface LineOptions {
   readonly isWrapped?: true
   /** The step of its kind in the engine's own terms, with what not to do. {name} is the member. */
   readonly advice?: Translations
+  /** A start logs it, and becomes ready all the same. */
+  readonly outlastsStart?: true
   /** It proves nothing alone, and is quoted beside another line of its kind. */
   readonly isDetail?: true
   /** The process logs this as it exits, so later lines belong to the next start. */

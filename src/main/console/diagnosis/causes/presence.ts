@@ -3,6 +3,7 @@ import { START_FAILURES } from '#core/observe/causes'
 import { TIMING } from './capture'
 import { isLastingFault } from './faults'
 import { hasManager, isTight, kindOf, type Finding, type Member } from './finding'
+import type { Line } from './lines'
 
 function inLog(kind: string, member: Member): boolean | undefined {
   const { lines, readAtMs, downtime } = member
@@ -10,7 +11,9 @@ function inLog(kind: string, member: Member): boolean | undefined {
     (line) => (line.kind === kind && !line.isDetail) || line.clears === kind || line.kind === 'ready',
   )
   if (last === undefined) return undefined
-  if (last.kind !== kind) return false
+  const hasOutlasted = (line: Line): boolean =>
+    line.kind === kind && !!line.outlastsStart && line.atMs >= last.atMs - TIMING.slackMs
+  if (last.kind !== kind) return lines.some(hasOutlasted) ? undefined : false
   // Only the next start shows whether it was corrected. A member that runs can lack permissions too.
   const hasKeptRunning = kind === 'no-permission' && !downtime?.refusedAtMs
   // A manager responds for its member while it keeps trying to start the engine.

@@ -81,6 +81,7 @@ export const EXPLAINED: readonly LineRule[] = [
     'not-member',
     /Locally stored replica set configuration does not have a valid entry|This node is not a member of the config/,
     {
+      outlastsStart: true,
       advice: t`No host in the replica set’s configuration maps to {name}. Restore its host name, port or DNS record, or correct its entry with rs.reconfig() on the primary. Force a reconfiguration only if no member can become primary.`,
     },
   ],

@@ -9,6 +9,8 @@ const receiver = ({ source }: RegExp): RegExp => new RegExp(`(Slave|Replica) I/O
 const group = ({ source }: RegExp): RegExp => new RegExp(`Plugin group_replication reported: '(${source})`)
 
 const OF_SERVER: readonly LineRule[] = [
+  // The server goes on without its query log, so that denial explains nothing.
+  ['routine', /Could not use \S+ for logging .*Turning logging off for the server process/],
   [
     'wrong-version',
     innodb(/Upgrade (after a crash is not supported|is not supported after a crash)/),
