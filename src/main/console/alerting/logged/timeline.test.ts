@@ -92,12 +92,14 @@ describe('the timeline of log files', { timeout: 60_000 }, () => {
       a: postgres([
         [0, READY],
         [60, 'checkpoint starting: time'],
+        [899.9, 'a line before the start'],
         [900, STARTING],
         [901, READY],
       ]),
     })
     expect(report.timeline.events).toContainEqual(expect.objectContaining({ parameters: { after: 'unknown' } }))
     expect(statesOf(report)).toEqual([['primary', 'unknown', 'starting', 'primary']])
+    expect(report.timeline.lanes[0]?.stays[1]).toMatchObject({ fromMs: at(60), toMs: at(900) })
   })
 
   test('a folded digest keeps the number of failed starts', async () => {

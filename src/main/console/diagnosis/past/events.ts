@@ -55,6 +55,8 @@ const STANDINGS: Partial<Record<EventKind, Standing>> = {
 }
 /** The engines' own names for the states in which a member copies data, and serves none. */
 const SYNCING_STATES = ['JOINER', 'STARTUP2', 'RECOVERING', 'ROLLBACK']
+/** Engines log each of these with several lines. */
+const ECHOED: readonly EventKind[] = ['peer-left', 'replicates', 'replication-stopped', 'demoted']
 /** These restate what holds, so they are events only if that has changed. */
 const RESTATEMENTS: readonly EventKind[] = ['leads', 'follows', 'leader-known']
 
@@ -93,6 +95,8 @@ const linesOfPromotions = ({ lines }: Witness, promotions: readonly Promotion[])
 }
 
 function standingAfter({ kind, parameters: { to } }: Happening, standing: Standing): Standing {
+  // A manager reports a demotion once the member has come back as a replica.
+  if (kind === 'demoted' && standing === 'follows') return standing
   if (kind !== 'state') return STANDINGS[kind] === undefined ? standing : STANDINGS[kind]
   return SYNCING_STATES.includes(to ?? '') ? 'syncing' : standing === 'syncing' ? null : standing
 }
@@ -115,8 +119,9 @@ export function courseOf(member: Witness, promotions: readonly Promotion[], coun
     // Every member leaves the majority as it shuts down.
     if (kind === 'quorum-lost') return state !== 'stopping' && state !== 'down'
     if (kind === 'promoted') return line.kind !== 'promoted' || promoted.has(line)
-    // Galera says so twice.
-    if (kind === 'peer-left') return events.at(-1)?.kind !== kind || events.at(-1)?.parameters.peer !== parameters.peer
+    const last = events.at(-1)
+    const isEcho = last?.kind === kind && last.parameters.peer === parameters.peer
+    if (ECHOED.includes(kind)) return !isEcho || line.atMs - last.line.atMs > TIMING.slackMs
     if (!RESTATEMENTS.includes(kind)) return true
     const differs = (['leader', 'term'] as const).some((name) => (parameters[name] ?? known[name]) !== known[name])
     return state !== 'down' && (differs || standingAfter(event, standing) !== standing)
@@ -130,7 +135,7 @@ export function courseOf(member: Witness, promotions: readonly Promotion[], coun
 
   for (const line of member.lines) {
     const turn = turns.get(line)
-    if (turn?.before) changes.push(turn.before)
+    if (turn?.before) changes.push({ ...turn.before, atMs: Math.max(turn.before.atMs, changes.at(-1)?.atMs ?? 0) })
     if (turn?.event) events.push(turn.event)
     if (turn && turn.state !== 'running') [standing, known] = [null, {}]
     state = turn?.state ?? state

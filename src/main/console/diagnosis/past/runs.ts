@@ -35,7 +35,7 @@ export interface Happening {
 
 export interface Turn {
   readonly state: ProcessState
-  /** The process was not in its previous state since this time, but in this one. */
+  /** The state of the process between its last sign of life and this start. */
   readonly before?: { readonly state: ProcessState; readonly atMs: number } | undefined
   readonly event?: Happening
 }
@@ -47,6 +47,9 @@ export const namesFault = ({ kind, isDetail }: Line): boolean =>
   ![...CONSEQUENCES, 'stopped', 'exited', 'switchover'].includes(kind ?? '')
 
 const isReason = (line: Line): boolean => namesFault(line) && !['crashed', 'killed'].includes(line.kind ?? '')
+
+const failsStart = (line: Line): boolean =>
+  isReason(line) && causeByKind(line.kind ?? '')?.prevents === 'start' && (line.severity ?? 'fatal') === 'fatal'
 
 /** Some engines log `exited` when they only drop a peer. */
 const endsProcess = (line: Line): boolean =>
@@ -111,7 +114,6 @@ export function turnsOf(member: Witness, countOf: CountOf): Map<Line, Turn> {
   const turns = new Map<Line, Turn>()
   let state: ProcessState = 'unknown'
   let ready: Line | undefined
-  let lastSign: Line | undefined
   // The lines before this index belong to a start that has been judged.
   let judged = 0
   // The reason of a failed start, while a digest has left out its repetitions.
@@ -129,8 +131,9 @@ export function turnsOf(member: Witness, countOf: CountOf): Map<Line, Turn> {
     const failed = { kind: 'start-failed', parameters: {}, line, reason } as const
     if (reason && state === 'running' && survivalOf(lines.slice(at), ready, member)) return { state, event: failed }
     const wasUp = state === 'running' || state === 'starting'
-    const before =
-      lastSign && state !== 'down' ? ({ state: wasUp ? 'unknown' : 'down', atMs: lastSign.atMs } as const) : undefined
+    // A process logs a few lines before it announces its start.
+    const lastSign = lines.findLast((each) => each.atMs < line.atMs - TIMING.preambleMs && isServers(each, table))
+    const before = { state: wasUp || state === 'unknown' ? 'unknown' : 'down', atMs: lastSign?.atMs ?? 0 } as const
     if (reason) return { state: 'down', before, event: failed }
     const verdict = verdictOfStart(lines.slice(at, at + NEAR_LINES))
     const unlogged = verdict ? 'stop' : 'unknown'
@@ -163,7 +166,14 @@ export function turnsOf(member: Witness, countOf: CountOf): Map<Line, Turn> {
         event: isRequested ? event('stopped') : endOf(line, lines.slice(Math.max(0, at - NEAR_LINES), at)),
       }
     }
-    const showsLife = isOwn(line) && line.severity !== null && !isError(line)
+    // An early failure precedes the line that would announce the start.
+    if (
+      state === 'down' &&
+      failsStart(line) &&
+      !(lines[at - 1]?.kind === line.kind && lines[at - 1]?.atMs === line.atMs)
+    )
+      return { state, event: event('start-failed') }
+    const showsLife = isServers(line, table) && line.severity !== null && !isError(line)
     return state === 'unknown' && showsLife ? { state: 'running' } : undefined
   }
 
@@ -171,7 +181,6 @@ export function turnsOf(member: Witness, countOf: CountOf): Map<Line, Turn> {
     const turn = turnAt(line, at)
     if (turn) turns.set(line, turn)
     state = turn?.state ?? state
-    if (isServers(line, table) && (lines[at + 1]?.kind !== 'starting' || line.severity !== null)) lastSign = line
   }
   return turns
 }

@@ -5,6 +5,7 @@ export default {
     first: 'First',
     member: 'Member',
     event: 'Event',
+    eventAndLine: 'Event and its log line',
     line: 'Line',
     count: 'Count',
     meaning: 'Meaning and step',

@@ -8,6 +8,7 @@ export default {
     first: '首次出现',
     member: '成员',
     event: '事件',
+    eventAndLine: '事件及其日志行',
     line: '日志行',
     count: '次数',
     meaning: '含义与处理步骤',

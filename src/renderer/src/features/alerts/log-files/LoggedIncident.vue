@@ -48,7 +48,7 @@ const saved = computed(() => ({
         </dd>
       </div>
     </dl>
-    <details class="q-fold">
+    <details class="q-fold" :open="incident.judgement.cause === null">
       <summary>{{ t('logTimeline.evidence') }}</summary>
       <IncidentCause :incident="{ ...incident, what: [] }" :saved="saved" />
     </details>
