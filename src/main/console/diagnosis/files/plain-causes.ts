@@ -3,6 +3,7 @@ import { rootCauseOf, type CauseLink, type Diagnosis } from '#contract/diagnosis
 import { causeByKind } from '#core/observe/causes'
 import { TIMING } from '../causes/capture'
 import { between, byTime, kindOf, type Finding } from '../causes/finding'
+import type { Line } from '../causes/lines'
 import { sentenceOf } from '../causes/sentence'
 import type { Witness } from '../past/evidence'
 import { namesFault } from '../past/runs'
@@ -44,17 +45,22 @@ export function faultOfBurst({ lines }: Burst, diagnosis: Diagnosis, members: re
   return finding ? [finding] : []
 }
 
-/** Returns what ailed the store when its manager lost it: its first fault, and its loss of quorum. */
+/** Returns what ailed the store when its manager lost it: its first fault or else its stop, and its loss of quorum. */
 export function faultsOfStore(diagnosis: Diagnosis, members: readonly Witness[]): Finding[] {
   const root = rootCauseOf(diagnosis)
   if (root?.kind !== 'store-lost') return []
-  const findings = members
-    .flatMap((member) =>
-      between(member.lines, root.atMs - STORE_RETRY_MS, root.atMs + TIMING.togetherMs)
-        .filter((line) => namesFault(line) || line.kind === 'quorum-lost')
-        .flatMap((line) => findingOf(line, member) ?? []),
-    )
-    .sort(byTime)
-  const isQuorum = ({ key }: Finding): boolean => key === 'quorum-lost'
-  return [findings.find((each) => !isQuorum(each)), findings.find(isQuorum)].filter((each) => each !== undefined)
+  const findings = (holds: (line: Line) => boolean): Finding[] =>
+    members
+      .flatMap((member) =>
+        between(member.lines, root.atMs - STORE_RETRY_MS, root.atMs + TIMING.togetherMs)
+          .filter(holds)
+          .flatMap((line) => findingOf(line, member) ?? []),
+      )
+      .sort(byTime)
+  const [fault] = findings(namesFault)
+  const [lostQuorum] = findings(({ kind }) => kind === 'quorum-lost')
+  const stops = findings(({ kind, atMs }) => kind === 'stopped' && atMs <= root.atMs)
+  // A store outlives the stop of a minority.
+  const isStopped = 2 * new Set(stops.map(({ member }) => member)).size > members.length
+  return [fault ?? (isStopped ? stops[0] : undefined), lostQuorum].filter((each) => each !== undefined)
 }

@@ -16,7 +16,7 @@ export default {
       path: '/log-files',
       name: 'log-files',
       component: () => import('./log-files/Page.vue'),
-      meta: { title: 'logFiles.title' },
+      meta: { title: 'logFiles.title', ownTime: true },
     },
     // Receivers link here.
     {

@@ -31,7 +31,10 @@ const leading = (time: string): Column<Repeated>[] => [
   { id: 'time', text: time, value: ({ atMs }) => text.time(atMs), mono: true, width: '1%' },
   { id: 'member', text: t('logTimeline.member'), value: ({ member }) => member, width: '1%' },
 ]
-const eventColumns = computed(() => [...leading(t('logTimeline.time')), { id: 'event', text: t('logTimeline.eventAndLine') }])
+const eventColumns = computed(() => [
+  ...leading(t('logTimeline.time')),
+  { id: 'event', text: t('logTimeline.eventAndLine') },
+])
 const errorColumns = computed((): Column<Repeated>[] => [
   ...leading(t('logTimeline.first')),
   {
