@@ -21,6 +21,10 @@ const percona = written(
   (second, text) => `${isoAt(second)} 0 ${text.replace(/^(?!\[)/, '[Note] [MY-000000] [Galera] ')}`,
 )
 const sentinel = written((second, text) => `1:X 02 May 2026 ${wallAt(second).slice(11)} # ${text}`)
+const etcd = written((second, text) => {
+  const [level, msg] = text.split('|')
+  return JSON.stringify({ level, ts: isoAt(second), caller: 'etcdserver/server.go:1', msg })
+})
 
 async function reportOf(files: Readonly<Record<string, readonly string[]>>): Promise<LogFilesReport> {
   const digester = new Digester()
@@ -199,6 +203,25 @@ describe('the timeline of log files', { timeout: 60_000 }, () => {
     ])
     const led = patroni([...vacant(0), [5, 'Lock owner: a; I am b'], ...vacant(600)])
     expect(titlesOf(await reportOf({ b: led }))).toEqual([])
+  })
+
+  test('the store’s slow disk is the first cause of losing it', async () => {
+    const report = await reportOf({
+      a: patroni([
+        [0, 'no action. I am (a), the leader with the lock'],
+        [110, 'ERROR: Error communicating with DCS'],
+        [110.1, 'demoted self because DCS is not accessible and I was a leader'],
+      ]),
+      store: etcd([
+        [1, 'info|8e9e05c52164694d became leader at term 4'],
+        [105, 'warn|slow fdatasync'],
+      ]),
+    })
+    const [found, ...others] = report.incidents
+    const cause = rootCauseOf(found?.incident.diagnosis)
+    expect([cause, others]).toMatchObject([{ kind: 'slow-disk', nodeIds: ['store'] }, []])
+    expect(found?.evidence?.members.flatMap(({ lines }) => lines.map(({ id }) => id))).toContain(cause?.lineIds[0])
+    expect(report.timeline.lanes.map(({ engine }) => engine)).toEqual(['patroni', 'etcd'])
   })
 
   test.each([
