@@ -40,3 +40,13 @@ it.each([
   expect(digests).toMatchObject([{ lineCount: 30_001, isTruncated }])
   expect(JSON.stringify(digests).includes('PANIC')).toBe(!isTruncated)
 })
+
+it('makes one digest of many rotations, in their order', () => {
+  const digester = new Digester()
+  const lines = Array.from({ length: 20 }, (_, at) => `2026-03-01 12:00:${10 + at} LOG:  line`)
+  for (const [at, line] of lines.entries()) {
+    digester.beginFile(`a.log.${at}`)
+    digester.write(line)
+  }
+  expect(digester.finish()).toMatchObject([{ laterFiles: { length: 19 }, entries: lines.map((text) => ({ text })) }])
+})

@@ -46,7 +46,7 @@ export interface MemberDigest {
 interface Entry extends Omit<DigestEntry, 'count' | 'tag'> {
   text: string
   tag: Framed['tag']
-  readonly index: number
+  index: number
   /** Null while `text` may be a slice that keeps a whole chunk of the file in memory. */
   bytes: number | null
 }
@@ -86,7 +86,7 @@ interface OpenFile {
   isDated: boolean
 }
 
-/** Further files of a series share a digest, so that hundreds of them take no more room than a few. */
+/** Beyond these numbers, all files of a series share a digest, so that hundreds take no more room than one. */
 const APART_MAX = { rotations: 8, numbered: DIGEST_LIMITS.membersMax }
 /** A longer text without a time is no log, unless somebody says so. */
 const UNDATED_LINES_MAX = 200
@@ -169,6 +169,18 @@ function keptOf({ shapes }: Member): Map<Entry, number> {
   return counts
 }
 
+function append(whole: Member, part: Member): void {
+  for (const entry of keptOf(part).keys()) entry.index += whole.lineCount
+  for (const [key, { runs, isFolded }] of part.shapes) {
+    const known = whole.shapes.get(key)
+    whole.shapes.set(key, { runs: [...(known?.runs ?? []), ...runs], isFolded: isFolded || known?.isFolded === true })
+  }
+  whole.laterFiles.push(part.file, ...part.laterFiles)
+  whole.lineCount += part.lineCount
+  whole.isTruncated ||= part.isTruncated
+  whole.previous = part.previous
+}
+
 /** A collector knows the zone and may be more precise, but it may also have got the line late. */
 function stampAmong(own: Stamp | null, collected: Stamp | null | undefined): Stamp | null | undefined {
   if (own === null || collected?.clock !== 'zoned') return own ?? collected
@@ -178,7 +190,7 @@ function stampAmong(own: Stamp | null, collected: Stamp | null | undefined): Sta
 
 export class Digester {
   #members: Member[] = []
-  readonly #series = new Map<string, { count: number; logs: OpenFile['logs'] }>()
+  readonly #series = new Map<string, { count: number; parts: OpenFile['logs'][] }>()
   #file: OpenFile | null = null
   #current: Member | undefined
   #origin: Omit<Framed, 'text'> = {}
@@ -193,12 +205,14 @@ export class Digester {
     this.endFile()
     const series = [false, true].map((isNumbered) => {
       const key = `${member} ${isNumbered} ${seriesOf(name, isNumbered)}`
-      const known = this.#series.get(key) ?? { count: 0, logs: new Map<string, Member>() }
+      const known = this.#series.get(key) ?? { count: 0, parts: [] }
       this.#series.set(key, known)
       return { known, isShared: known.count++ >= (isNumbered ? APART_MAX.numbered : APART_MAX.rotations) }
     })
-    const logs = series.find(({ isShared }) => isShared)?.known.logs ?? new Map<string, Member>()
-    for (const { known } of series) known.logs = logs
+    const parts = series.find(({ isShared }) => isShared)?.known.parts ?? []
+    const [logs = new Map<string, Member>()] = parts
+    for (const later of parts.splice(1)) this.#join(logs, later)
+    for (const { known } of series) if (!known.parts.includes(logs)) known.parts.push(logs)
     const unwrapper = new Unwrapper((line) => this.#add(file, line))
     const file: OpenFile = { name, member, isFound, unwrapper, logs, members: new Set(), isGuess: true, isDated: false }
     this.#file = file
@@ -254,6 +268,18 @@ export class Digester {
         }))
       return { name, isAssigned, file, laterFiles, isFound, hasWholeEntries, lineCount, isTruncated, entries }
     })
+  }
+
+  #join(logs: OpenFile['logs'], later: OpenFile['logs']): void {
+    for (const [key, part] of later) {
+      const whole = logs.get(key)
+      if (whole === undefined) logs.set(key, part)
+      else {
+        append(whole, part)
+        this.#members = this.#members.filter((each) => each !== part)
+      }
+    }
+    later.clear()
   }
 
   /** A line that was taken from another file counts as being in a file of that name within this one. */
