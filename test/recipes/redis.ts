@@ -1,11 +1,7 @@
 import path from 'node:path'
-import { IS_OLDEST } from '../integration/engines/support/versions'
 import type { Place } from './place'
 
 export type RedisProgram = 'redis-server' | 'redis-sentinel'
-
-/** Version 6.2 gives a new user all channels, and then rejects the grant of one. */
-const AS_SINCE_7 = IS_OLDEST ? ['acl-pubsub-default resetchannels'] : []
 
 interface Server {
   readonly program: RedisProgram
@@ -34,7 +30,7 @@ export const syncDelay = (seconds: number): string => `repl-diskless-sync-delay 
 export function serveRedis<Spawned>(place: Place<Spawned>, server: Server): Spawned {
   const { program, binDir, file, bind, port, password, settings } = server
   const ofData = program === 'redis-server' ? ['save ""', `masterauth ${password}`, syncDelay(0)] : []
-  place.write(file, [`bind ${bind}`, `requirepass ${password}`, `port ${port}`, ...AS_SINCE_7, ...ofData, ...settings])
+  place.write(file, [`bind ${bind}`, `requirepass ${password}`, `port ${port}`, ...ofData, ...settings])
   return place.serve([path.join(binDir, program), file])
 }
 

@@ -18,7 +18,7 @@ const setUser = ({ user, password }: Login, rules: string): string => `ACL SETUS
 
 const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
   ...Object.entries({
-    standalone: '+info +ping +client|list +pubsub|numsub +psubscribe +punsubscribe &__sentinel__:hello',
+    standalone: '+info +ping +client|list +pubsub|numsub +psubscribe +punsubscribe resetchannels &__sentinel__:hello',
     sentinel: '+info +sentinel|masters +sentinel|replicas +sentinel|sentinels +sentinel|ckquorum +sentinel|myid',
     cluster: '+info +ping +client|list +cluster|info +cluster|nodes',
   }).map(([mode, rules]): Grant => ({ role: 'monitoring', kinds: [mode], statements: [setUser(monitoring, rules)] })),
@@ -34,6 +34,10 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
   },
 ]
 
+/**
+ * Version 6.2 gives a new user all channels, and takes the grant of one only after `resetchannels`. That is left out
+ * here, since it would take away the channels of an existing login.
+ */
 const rulesFor = (mode: string, { statements, kinds }: Grant): string[] =>
   statements
     .filter((_, at) => kinds?.[at] === mode || (kinds?.[at] === 'data' && mode !== 'sentinel'))
