@@ -4,7 +4,7 @@ import { PAST } from './past'
 
 /** "Shrinking ISR" proves nothing: an isolated leader logs it too. */
 export const CAUSES: CauseTable = {
-  processes: /^java$/,
+  processes: /^(java|kafka\.Kafka)$/,
   past: PAST,
   advice: ADVICE,
   lines: [
