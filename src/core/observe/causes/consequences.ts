@@ -5,6 +5,11 @@ import { REPAIRS } from './steps'
 
 export const CONSEQUENCES = [
   { kind: 'peer-lost', text: t`{names} lost contact with a peer.` },
+  {
+    kind: 'peer-unreachable',
+    text: t`{names} could not connect to a peer or to the replication source.`,
+    repair: REPAIRS.reachPeers,
+  },
   { kind: 'quorum-lost', text: t`{names} lost contact with the majority.` },
   { kind: 'no-candidate', text: t`{names} found no replica that could be promoted.`, repair: REPAIRS.recoverPrimary },
   {

@@ -83,11 +83,4 @@ export const OUTCOMES = [
     text: t`{names} will stop writes soon, to prevent transaction ID wraparound.`,
     repair: LOG_STEPS.vacuum,
   },
-  {
-    kind: 'peer-unreachable',
-    leadsTo: [],
-    evidence: 'current',
-    text: t`{names} could not connect to a peer or to the replication source.`,
-    repair: REPAIRS.reachPeers,
-  },
 ] as const satisfies readonly Cause[]

@@ -93,7 +93,8 @@ export const remedyOf = (cause: CauseLink): Proposal | null =>
 
 /** The judge gives no step for what is over. The end of a file is no end of the fault, so its remedy still holds. */
 export function withRemedy(incident: Incident): Incident {
-  const cause = rootCauseOf(incident.diagnosis)
+  const cause =
+    rootCauseOf(incident.diagnosis) ?? incident.diagnosis?.chain.find(({ kind }) => causeByKind(kind)?.repair)
   const lasting = cause?.isPresent === false ? undefined : cause
   // A console would repair such a member by an operation, which its background describes.
   const detail = lasting && causeByKind(lasting.kind)?.leaves && causeByKind(lasting.kind)?.background

@@ -52,7 +52,8 @@ const mayBeFatal = ({ kind, line, member }: Reason): boolean =>
   (isError(line) || line.severity === null || !!causeByKind(kind)?.prevents || line === member.lines.at(-1))
 
 /** Lower ranks say more: a fault before what it has made fail, and an error before a warning. */
-const rankOf = ({ kind, line }: Reason): number => 2 * (1 + OUTCOMES.indexOf(kind)) + (isError(line) ? 0 : 1)
+const rankOf = ({ kind, line }: Reason): number =>
+  2 * (1 + [...OUTCOMES, 'peer-unreachable'].indexOf(kind)) + (isError(line) ? 0 : 1)
 
 function reasonsOf(member: Member, fromMs: number, untilMs: number): Reason[] {
   return between(member.lines, fromMs, untilMs).flatMap((line) => {
@@ -82,5 +83,7 @@ export function withLoggedReason(found: readonly Finding[], members: readonly Me
   if (best === undefined || best.kind === rootKind) return [...found]
   const { kind, line, member } = best
   const reason = { ...cause(kind, member, line.atMs, line), ...(line.by && { parameters: { program: line.by } }) }
-  return [reason, ...found.map(noCause)]
+  if (kind !== 'peer-unreachable') return [reason, ...found.map(noCause)]
+  // The peer may be down or cut off, and only its own log can say why.
+  return [...found.filter((each) => each.key !== 'peer-lost' || each.member !== member), noCause(reason)]
 }

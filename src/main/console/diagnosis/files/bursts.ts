@@ -1,6 +1,6 @@
 /** Finds the errors in log files that no failover or crash accounts for. A console would have noticed them by polls. */
 import { isUndated } from '#contract/logs'
-import { isCandidate, noveltyOf, speaksOfFailure } from '#core/evidence'
+import { carriesError, isCandidate, noveltyOf, speaksOfFailure } from '#core/evidence'
 import { causeByKind } from '#core/observe/causes'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING } from '../causes/capture'
@@ -84,7 +84,8 @@ function burstsOf(
   const spanMs = (counted.at(-1)?.entry.atMs ?? 0) - startMs
   const total = counted.reduce((sum, { count }) => sum + count, 0)
   const isExcerpt = explained.length === 0 && (total <= EXCERPT.entriesMax || spanMs <= EXCERPT.spanMsMax)
-  const complains = (line: Line): boolean => isCandidate(line) && (isError(line) || speaksOfFailure(line))
+  const complains = (line: Line): boolean =>
+    isCandidate(line) && (isError(line) || speaksOfFailure(line) || (line.severity === 'warning' && carriesError(line)))
   // Without times there are no episodes, so a promotion or a recovery is reported here.
   const isEvent = ({ atMs, kind }: Line): boolean => isUndated(atMs) && causeByKind(kind ?? '') !== undefined
   const phased = withPhases(counted.map(({ entry }) => recognise(entry, table)))

@@ -7,7 +7,7 @@ import { isOwn, recognise } from '../causes/lines'
 import { parseDigest } from './entries'
 
 const SAMPLE_MAX = 120
-const WEIGHTS = { parsed: 2, recognised: 3, named: 1 }
+const WEIGHTS = { parsed: 2, recognised: 3, explained: 1, named: 1 }
 const SHAPE_CHARACTERS = 160
 /** In a bundle, the logs of the package manager and of logins mention the engine too. */
 const NAMED_SHARE_MIN = 0.3
@@ -28,7 +28,10 @@ async function scoreOf(sample: MemberDigest, engine: Engine): Promise<number> {
   const recognised = (await parseDigest(sample, engine)).filter(
     ({ entry }) => isOwn(entry) && recognise(entry, table).kind !== recognise(entry, undefined).kind,
   )
-  const evidence = WEIGHTS.parsed * parsed.length + WEIGHTS.recognised * recognised.length
+  // All programs in one language crash with the same words.
+  const explained = recognised.filter(({ entry }) => recognise(entry, table).kind !== 'crashed')
+  const evidence =
+    WEIGHTS.parsed * parsed.length + WEIGHTS.recognised * recognised.length + WEIGHTS.explained * explained.length
   const naming = sample.entries.filter(
     ({ text, clock }) =>
       (clock !== 'none' || evidence > 0 || (!sample.isFound && LEVEL.test(text))) &&

@@ -4,7 +4,7 @@ import { causeByKind } from '#core/observe/causes'
 import { TIMING } from '../causes/capture'
 import { between, byTime, kindOf, type Finding } from '../causes/finding'
 import type { Line } from '../causes/lines'
-import { sentenceOf } from '../causes/sentence'
+import { adviceOf, sentenceOf } from '../causes/sentence'
 import type { Witness } from '../past/evidence'
 import { namesFault } from '../past/runs'
 import { findingOf } from '../past/timeline'
@@ -13,15 +13,19 @@ import type { Burst } from './bursts'
 /** A manager gives up on its store after its retries, which take at most this long by default. */
 const STORE_RETRY_MS = 30_000
 
-export const linkOf = (finding: Finding): CauseLink => ({
-  kind: kindOf(finding),
-  isCause: true,
-  atMs: Math.round(finding.atMs),
-  clusterId: finding.member.clusterId,
-  nodeIds: [finding.member.nodeId],
-  sentence: sentenceOf(finding, [finding.member]),
-  lineIds: finding.lines.map(({ id }) => id),
-})
+export function linkOf(finding: Finding): CauseLink {
+  const advice = adviceOf(finding)
+  return {
+    kind: kindOf(finding),
+    isCause: true,
+    atMs: Math.round(finding.atMs),
+    clusterId: finding.member.clusterId,
+    nodeIds: [finding.member.nodeId],
+    sentence: sentenceOf(finding, [finding.member]),
+    ...(advice && { advice }),
+    lineIds: finding.lines.map(({ id }) => id),
+  }
+}
 
 /** Puts the findings at the start of the chain. */
 export function ledBy(findings: readonly Finding[], diagnosis: Diagnosis): Diagnosis {

@@ -25,6 +25,8 @@ export const withUser =
 export const LOGS: EngineLogs = {
   parsers: [
     withUser(prefixed(/^(?:[\d-]{10}|\d{6}) +\d\S+ (?:\d+ )?\[(?<level>\w+)\] (?!\[MY-)/)),
+    // A paste without its times.
+    withUser(prefixed(/^\[(?<level>ERROR|Warning|Note)\] (?!\[MY-|\d{4}\/)/)),
     prefixed(/^\d{6} +[\d:]+ (?=\w+[-_]safe )/),
   ],
   quoting: 'backslash',
