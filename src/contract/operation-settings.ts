@@ -163,9 +163,9 @@ export const operationSettingsContract = {
     ['not-approved'],
     RECEIVER_LIMITS.consentTimeoutMs,
   ),
-  /** Null removes the member's host access. */
+  /** Null removes the member's host access. A new value without effect is refused, unless `keepsUnused` is set. */
   'operations.setService': settingsCall(
-    v.object({ clusterId, nodeId, service: v.nullable(serviceSchema) }),
+    v.object({ clusterId, nodeId, service: v.nullable(serviceSchema), keepsUnused: v.exactOptional(v.boolean()) }),
     ['not-approved'],
     RECEIVER_LIMITS.consentTimeoutMs,
   ),

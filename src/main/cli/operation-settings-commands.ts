@@ -278,10 +278,10 @@ async function runService(
   const { expected } = view.moment
   const former = Object.keys(before.services).filter((id) => !expected.some((each) => each.id === id))
   const members = [...expected, ...former.map((id) => ({ id, name: id, endpoint: 'no longer a member' }))]
-  const show = async (some: readonly Member[]): Promise<Outcome> => {
+  const show = async (some: readonly Member[], settings = before): Promise<Outcome> => {
     // An earlier release does not have this call.
     const reports = await context.attempt('operations.facts', { clusterId })
-    return servicesOutcome(cluster, some, before, reports.ok ? reports.value : [])
+    return servicesOutcome(cluster, some, settings, reports.ok ? reports.value : [])
   }
   if (memberName === undefined) return flags.detect ? detectServices(context, cluster, undefined, flags) : show(members)
   const member = must(findMember(members, memberName, cluster))
@@ -290,8 +290,14 @@ async function runService(
   const own = before.services[member.id]
   const given = parsed && { ...parsed, host: parsed.host ?? own?.host ?? must<string>(lacking('--host')) }
   const service = given && (await withSshConfig(context, clusterId, merged(own, given)))
-  const saved = await context.call('operations.setService', { clusterId, nodeId: member.id, service })
-  const outcome = servicesOutcome(cluster, [member], saved)
+  // Scripts may pass a flag that has no effect, so the result names that flag, and the command succeeds.
+  const saved = await context.call('operations.setService', {
+    clusterId,
+    nodeId: member.id,
+    service,
+    keepsUnused: true,
+  })
+  const outcome = await show([member], saved)
   if (!service || own?.daemon !== undefined) return outcome
   // A server reaches the host with its own SSH set-up, which this machine cannot test.
   const warning = isRemote() ? {} : await connectionWarning(service, flags)

@@ -130,7 +130,8 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
         ...(replication !== undefined && { replication: await seal(replication) }),
       })
     },
-    'operations.setService': ({ clusterId, ...change }, { caller }) => this.#setServices(clusterId, [change], caller),
+    'operations.setService': ({ clusterId, keepsUnused, ...change }, { caller }) =>
+      this.#setServices(clusterId, [change], caller, keepsUnused),
     'operations.setServices': ({ clusterId, services }, { caller }) => this.#setServices(clusterId, services, caller),
   } satisfies Handlers<typeof operationSettingsContract>
 
@@ -256,6 +257,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     clusterId: string,
     changes: readonly ServiceChange[],
     caller: Caller,
+    keepsUnused = false,
   ): Promise<Result<OperationSettings, CommonErrorCode | 'not-approved'>> {
     const cluster = this.#ports.cluster(clusterId)
     if (!cluster) return NO_CLUSTER
@@ -267,7 +269,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     if (services.some(({ service: { stop, start } }) => (stop === undefined) !== (start === undefined)))
       return fail('invalid-input', t`Specify the stop and start commands together.`)
     const refusal =
-      (await this.#whyNoEffect(clusterId, services)) ??
+      (keepsUnused ? null : await this.#whyNoEffect(clusterId, services)) ??
       (await this.whyUnapproved({ id: clusterId, name: cluster.name }, services, caller))
     if (refusal !== null) return refusal
     for (const [nodeId, service] of byId) if (service === null) this.#ports.onRemoved?.(clusterId, nodeId)
