@@ -34,6 +34,12 @@ const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`
 const PODS = ['n1', 'n2']
 
 describe('wrappers', () => {
+  it('drops the mark of code with which a paste begins', () => {
+    expect(Object.values(linesOf('`a.BrokenException: no\n\tat a.Main'))).toEqual([
+      ['a.BrokenException: no', '\tat a.Main'],
+    ])
+  })
+
   it.each<[string, string]>([
     ['labelled JSON Lines', each(({ pod, line, iso }) => ({ labels: { app: 'pg', pod }, line, timestamp: iso }))],
     ['fields of unknown names', each(({ pod, line, atMs }) => ({ wann: atMs, wer: pod, was: line, level: 'info' }))],

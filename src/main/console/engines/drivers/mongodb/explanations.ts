@@ -24,6 +24,11 @@ export const EXPLAINED: readonly LineRule[] = [
     /Version incompatibility detected|unsupported WiredTiger file version|Cannot start server(\. Detected data files in| with an unknown storage engine)/,
   ),
   ofStart(
+    'corrupt',
+    /old lock file, terminating/,
+    t`{name} was not shut down cleanly, and has no journal. Copy its dbPath aside. Then resync it from another member, or else run mongod --repair. Do not just delete mongod.lock.`,
+  ),
+  ofStart(
     'data-in-use',
     /Unable to (lock (the lock )?file|acquire lock)|WiredTiger database is already being managed by another process/,
   ),
@@ -48,6 +53,7 @@ export const EXPLAINED: readonly LineRule[] = [
     /Read security file failed/,
     { field: /^error.*(too open|[Ee]rror opening file|bad file)/, advice: KEY_FILE },
   ],
+  ['missing-file', /Read security file failed/, { field: /^error.*No such file/, advice: KEY_FILE }],
   ['no-permission', /permissions on \S+ are too open|error opening file: \S+ bad file/, { advice: KEY_FILE }],
   [
     'bad-setting',

@@ -10,7 +10,8 @@ const RECEIVER_ERRORS = [
   ['same-id', /.*(with the same server_(uu)?id|have equal \w+ server (id|UUID)s)/],
   ['login-refused', /[Ee]rror (re)?connecting .*Access denied/],
 ] as const
-const APPLIER_ERROR = /(Could not execute|Error '|Worker \d+ failed executing)/
+const APPLIER_ERROR =
+  /(Could not execute|Error '|Error during XID COMMIT|Query caused different errors|Worker \d+ failed executing)/
 
 /** The lines that MySQL has too. */
 export const SHARED_LINES: readonly LineRule[] = [

@@ -115,6 +115,13 @@ export const EXPLAINED: readonly LineRule[] = [
     },
   ],
   [
+    'join-failed',
+    /(Master|Primary) is currently unable to PSYNC but should be in the future: -NOMASTERLINK/,
+    {
+      advice: t`{name} follows a replica that has no primary. Find the primary with INFO replication, and point both at it. Do not promote a member before you have compared their offsets.`,
+    },
+  ],
+  [
     'no-candidate',
     /Currently unable to failover: Disconnected from (master|primary) for longer than allowed/,
     {
