@@ -42,7 +42,7 @@ export interface SetupHost {
 export interface SetupFinding {
   readonly cluster: string
   readonly hosts: readonly string[]
-  readonly fields: Omit<Service, 'host' | 'sshConfig' | 'deployment'>
+  readonly fields: Omit<Service, 'host' | 'sshConfig' | 'deployment' | 'reported'>
 }
 
 export interface SetupChoice {

@@ -108,6 +108,23 @@ export async function serveKafka(nodes: readonly KafkaNode[], password: string, 
   for (const { place, file } of nodes) await place.serve([...java('INFO', version), 'kafka.Kafka', file])
 }
 
+/** For versions without KRaft. `store` is the address of ZooKeeper. */
+export async function serveZooKeeperBroker(
+  place: Place,
+  { id, endpoint, store, logDir }: { id: number; endpoint: string; store: string; logDir: string },
+): Promise<void> {
+  place.write('server.properties', [
+    `broker.id=${id}`,
+    `listeners=PLAINTEXT://${endpoint}`,
+    `zookeeper.connect=${store}`,
+    'zookeeper.connection.timeout.ms=60000',
+    `log.dirs=${logDir}`,
+    'log.cleaner.enable=false',
+    'min.insync.replicas=2',
+  ])
+  await place.serve([...java('INFO'), 'kafka.Kafka', 'server.properties'])
+}
+
 /** The ACLs of the guide. */
 export async function grant(client: KafkaClient): Promise<void> {
   await client.allow('quorate', MONITOR_ACLS)

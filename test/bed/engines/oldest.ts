@@ -1,7 +1,7 @@
 /** The engines whose oldest version cannot start as the current one does. */
 import { PostgresServer, QUICK_INIT } from '../../recipes/postgres'
 import { serveEtcd } from '../../recipes/etcd'
-import { java, spreadOver } from '../../recipes/kafka'
+import { java, serveZooKeeperBroker, spreadOver } from '../../recipes/kafka'
 import { serveZooKeeper } from '../../recipes/zookeeper'
 import { until } from '../../integration/support/until'
 import { PATIENCE_MS } from '../database'
@@ -94,21 +94,13 @@ export const oldKafka: Engine = {
       jvm: java('INFO'),
       settings: ['clientPort=2181'],
     })
-    for (const [at, host] of db.hosts.entries()) {
-      host.write(
-        'server.properties',
-        [
-          `broker.id=${at + 1}`,
-          `listeners=PLAINTEXT://${db.endpoint(host.name)}`,
-          `zookeeper.connect=${store.address}:2181`,
-          'zookeeper.connection.timeout.ms=60000',
-          `log.dirs=${DATA}/kafka`,
-          'log.cleaner.enable=false',
-          'min.insync.replicas=2',
-        ].join('\n'),
-      )
-      await host.serve('kafka', [...java('INFO'), 'kafka.Kafka', 'server.properties'])
-    }
+    for (const [at, host] of db.hosts.entries())
+      await serveZooKeeperBroker(host.place('kafka'), {
+        id: at + 1,
+        endpoint: db.endpoint(host.name),
+        store: `${store.address}:2181`,
+        logDir: `${DATA}/kafka`,
+      })
     for (const host of db.hosts)
       await until(`${host.name} to start`, PATIENCE_MS, () => /KafkaServer id=\d+\] started/.test(host.log('kafka')))
     // Only the controller creates topics.
