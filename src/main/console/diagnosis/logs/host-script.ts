@@ -18,16 +18,24 @@ const POOLER_BYTES_MAX = 128 * 1024
 /** The kind of source in the output that stands for a pooler's file. */
 export const POOLER = 'pooler'
 
+const DATED = /20\d\d-?[01]\d-?[0-3]\d(?:[-_T]\d+)*|\d{10,}|(?<=[-_.])(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)(?![a-z])/g
+
+export const isDated = (name: string): boolean => name.search(DATED) >= 0
+
 /** Matches the names that a log has before and after rotation. Other numbers, such as a port, tell logs apart. */
 export function rotationPattern(name: string): string {
-  const dated = /20\d\d-?[01]\d-?[0-3]\d(?:[-_T]\d+)*|\d{10,}|(?<=[-_.])(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)(?![a-z])/g
   const { name: stem, ext } = path.posix.parse(name)
   const pattern = (text: string): string =>
     text
       .replace(/[\\^$.*+?()[{|]/g, '\\$&')
-      .replace(dated, (date) => (/\d/.test(date) ? '[0-9][-0-9_T]{7,}' : '[A-Z][a-z]{2}'))
+      .replace(DATED, (date) => (/\d/.test(date) ? '[0-9][-0-9_T]{7,}' : '[A-Z][a-z]{2}'))
   return `^${pattern(stem)}(-[0-9][-0-9T.]{9,})?${pattern(ext)}([-._]([0-9][-0-9T_.:]*|old))?(\\.(gz|zst|xz|bz2))?$`
 }
+
+/** True for two names that one log has before and after rotation. */
+export const isSameSeries = (one: string, other: string): boolean =>
+  path.posix.dirname(one) === path.posix.dirname(other) &&
+  rotationPattern(path.posix.basename(one)) === rotationPattern(path.posix.basename(other))
 
 /** A reader of files may be another user, who gets these definitions on standard input. */
 const DEFINITIONS = String.raw`

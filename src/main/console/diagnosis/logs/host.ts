@@ -2,13 +2,13 @@
 import { posix } from 'node:path'
 import type { LogProblem, LogSourceKind } from '#contract/logs'
 import type { Service } from '#contract/operation-settings'
-import { fail, localize, ok, t, type Failure, type Result } from '#core/base'
+import { fail, localize, ok, t, type Failure, type Result, type Translations } from '#core/base'
 import { missingPermission } from '#main/ssh/shell'
 import { intercept } from '../../platform/seam'
 import type { LogLine, PoolerLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
-import { findCurrentLogs, type CurrentLogs } from '../../hosts/places/current-logs'
-import { hostScript, POOLER, rotationPattern } from './host-script'
+import { findCurrentLogs, NO_CURRENT_LOGS, type CurrentLogs } from '../../hosts/places/current-logs'
+import { hostScript, isDated, isSameSeries, POOLER } from './host-script'
 import {
   LINE_BYTES_MAX,
   shifted,
@@ -92,24 +92,40 @@ function parseSection(section: string, offsetMs: number): RawLog {
 
 /** Adds the current logs. One replaces the earlier names of its own series, whose files are read with it. */
 function withCurrentLogs(service: Service, { own }: CurrentLogs): Service {
-  const isReplaced = (file: string): boolean =>
-    own.some(
-      (each) =>
-        posix.dirname(each) === posix.dirname(file) &&
-        rotationPattern(posix.basename(each)) === rotationPattern(posix.basename(file)),
-    )
-  const others = (service.logFiles ?? []).filter((file) => !isReplaced(file))
+  const others = (service.logFiles ?? []).filter((file) => !own.some((each) => isSameSeries(each, file)))
   return own.length === 0 ? service : { ...service, logFiles: [...others, ...own] }
 }
 
-const foreignLog = (file: string): RawLog =>
+/** A saved file that is gone is no problem if it was an earlier log: one with a date, or beside the current one. */
+function withoutExpired(logs: readonly RawLog[]): RawLog[] {
+  const folders = logs.flatMap(({ isCurrent, problem, name }) => (isCurrent && !problem ? posix.dirname(name) : []))
+  const isExpired = ({ kind, name, problem }: RawLog): boolean =>
+    kind === 'file' &&
+    problem?.code === 'missing' &&
+    folders.some((folder) => folder === posix.dirname(name) || isDated(posix.basename(name)))
+  return logs.filter((log) => !isExpired(log))
+}
+
+const refusedLog = (file: string, message: Translations): RawLog =>
   unreadable('file', file, {
     code: 'permission',
-    ...localize({
-      message: t`The server says that it logs to ${file}, but that file does not belong to the owner of its data.`,
-      hint: t`If that is its log, add it to the member’s host access settings.`,
-    }),
+    ...localize({ message, hint: t`If that is its log, add it to the member’s host access settings.` }),
   })
+
+const refusedLogs = ({ foreign, unapproved }: CurrentLogs): RawLog[] => [
+  ...foreign.map((file) =>
+    refusedLog(
+      file,
+      t`The server says that it logs to ${file}, but that file does not belong to the owner of its data.`,
+    ),
+  ),
+  ...unapproved.map((file) =>
+    refusedLog(
+      file,
+      t`The server says that it logs to ${file}, but a file with such a name is read only after approval.`,
+    ),
+  ),
+]
 
 export interface HostLogFormat {
   readonly pooler?: PoolerLogs | undefined
@@ -137,7 +153,7 @@ export class HostReader {
     const logs = turn.then(async (offset) => {
       if (!offset.ok) return lost(offset.error)
       const onHost = shifted(selection, offset.value)
-      let current: CurrentLogs = { own: [], foreign: [] }
+      let current = NO_CURRENT_LOGS
       const ran = await intercept('host-logs', { service, selection: onHost }, async () => {
         current = await findCurrentLogs((script) => this.#outputOf(service, script), service, await loadLogList?.())
         const whole = withCurrentLogs(service, current)
@@ -153,7 +169,7 @@ export class HostReader {
       const read = sections
         .map((section) => parseSection(section, offset.value))
         .map((log): RawLog => (current.own.includes(log.name) ? { ...log, isCurrent: true } : log))
-      return [...read, ...current.foreign.map(foreignLog)]
+      return [...withoutExpired(read), ...refusedLogs(current)]
     })
     this.#turns.set(
       key,

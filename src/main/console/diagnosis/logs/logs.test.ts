@@ -24,7 +24,7 @@ const pg = (seconds: number, text: string): string =>
 const unused = () => Promise.reject(new Error('unused'))
 
 function member(engine: string, service: Partial<Service> = {}, ports: Partial<LogsPorts> = {}) {
-  const folder = mkdtempSync(path.join(tmpdir(), "quorate logs'"))
+  const folder = mkdtempSync(path.join(tmpdir(), "quorate member's "))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const at = (name: string): string => path.join(folder, name)
   const write = (name: string, content: string | Buffer, seconds = 100): void => {
@@ -78,6 +78,35 @@ describe.runIf(process.platform === 'linux')('a server that names its log', () =
       expect(await messages()).toEqual(['ending log output to stderr', name])
       expect((await read()).sources.filter(({ isCurrent }) => isCurrent)).toMatchObject([{ name: at(`${name}.log`) }])
     }
+  })
+
+  test('is read instead of its earlier logs that are gone', async () => {
+    const service: Partial<Service> = {
+      logFiles: ['pg-2025-06-01.log', 'b-1200.csv', 'old/pg-Mon.log', 'old/manager.log'],
+    }
+    const { at, write, read, messages } = member('postgres', service)
+    Object.assign(service, { reported: { dataDir: at('.'), logFiles: [at('now.log')] } })
+    const missing = async () =>
+      (await read()).sources
+        .filter(({ problem }) => problem?.code === 'missing')
+        .map(({ name }) => name)
+        .filter((name) => name.startsWith(at('.')))
+    expect(await missing()).toHaveLength(5)
+    write('now.log', line('now'))
+    expect(await messages()).toEqual(['now'])
+    expect(await missing()).toEqual([at('old/manager.log')])
+  })
+
+  test.each([
+    [[], [], { problem: { code: 'permission' } }],
+    [['e.txt'], ['own'], { problem: null, isCurrent: true }],
+  ])('needs an approval for a file with an unusual name (%j)', async (logFiles, expected, source) => {
+    const service: Partial<Service> = { logFiles }
+    const { at, write, read, messages } = member('postgres', service)
+    Object.assign(service, { reported: { dataDir: at('.'), logFiles: [at('e.txt')] } })
+    write('e.txt', line('own'))
+    expect(await messages()).toEqual(expected)
+    expect((await read()).sources.find(({ kind }) => kind === 'file')).toMatchObject(source)
   })
 
   test.each([

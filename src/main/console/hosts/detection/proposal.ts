@@ -4,7 +4,7 @@ import { isControlled, LOG_FILES_MAX, type ReportedFiles, type Service } from '#
 import { fail, t, type Failure, type Text } from '#core/base'
 import { missingPermission, shellQuote } from '#main/ssh'
 import type { MemberHosts } from '../member-hosts'
-import { isNamedLikeLog } from '../places/current-logs'
+import { isNamedLikeLog, needsApproval, ownedFiles } from '../places/current-logs'
 import type { Layout } from './layout'
 import type { HostProcess } from './probe'
 import type { Examined } from './processes'
@@ -83,6 +83,19 @@ function permissionScript({ logFiles = [] }: Service, control: Layout['control']
   ].join('\n')
 }
 
+/** Those that the server names. One with an unusual name must belong to the owner of the data. */
+async function namedLogs(
+  hosts: Pick<MemberHosts, 'read'>,
+  service: Service,
+  { logFiles = [] }: ReportedFiles,
+): Promise<string[]> {
+  const run = async (script: string): Promise<string> => {
+    const read = await hosts.read(service, script)
+    return read.ok ? read.value.output : ''
+  }
+  return [...logFiles.filter(isNamedLikeLog), ...(await ownedFiles(run, service, logFiles.filter(needsApproval)))]
+}
+
 /** The commands that `before` has stay, and so does whatever was not detected. */
 export async function propose(
   hosts: Pick<MemberHosts, 'read'>,
@@ -96,7 +109,7 @@ export async function propose(
   if (layout === null || (finding.kind !== 'found' && isKnown)) return withoutProcess(before, examined)
   const { dataDir, binDir, ...fields } = layout.fields
   const isOnHost = finding.kind === 'found' && finding.main.facts('contained').length === 0
-  const current = isOnHost ? (reported.logFiles ?? []).filter(isNamedLikeLog) : []
+  const current = isOnHost ? await namedLogs(hosts, { ...before, ...layout.fields }, reported) : []
   const logFiles = [...new Set([...(fields.logFiles ?? []), ...current, ...(before.logFiles ?? [])])].slice(
     0,
     LOG_FILES_MAX,
