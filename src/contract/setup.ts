@@ -19,6 +19,8 @@ export interface ChecklistItem {
   readonly title: Translations
   /** What is in place, or what the item would add. */
   readonly text: Translations
+  /** Its check has found that a repair would be refused, or a path that does not exist. */
+  readonly blocksRepairs?: true
 }
 
 export const LOGIN_ROLES = ['monitoring', 'canary', 'operator', 'replication'] as const

@@ -46,11 +46,13 @@ describe.runIf(canRunDocker())('a Compose project that requires TLS, and has nei
     const story = await Story.begin(context, name, 'desktop', stack, async (quorate) => {
       const flags = ['--env-passwords', '--yes', '--operations', '--canary']
       const { code, json, stdout } = await quorate.cli('cluster', 'setup', `compose://${name}`, ...flags)
-      expect.soft(code, toJson(json['problems'] ?? stdout)).toBe(0)
+      const canRepair = variant.furtherItems?.includes('commands')
+      expect.soft([code, json['problems']], stdout).toEqual([canRepair ? 0 : 1, []])
       const items = (json['checklist'] as { id: string; state: string }[]).map(({ id, state }) => `${id} ${state}`)
       const wanted = ['members', ...(variant.furtherItems ?? []), 'logs', 'operations', 'canary']
       expect.soft(items).toEqual(expect.arrayContaining(wanted.map((id) => `${id} done`)))
-      expect.soft(items).toContain(variant.furtherItems?.includes('commands') ? 'commands done' : 'commands partial')
+      expect.soft(items).toContain(canRepair ? 'commands done' : 'commands partial')
+      if (!canRepair) expect.soft(toJson(json['checklist'])).toMatch(/\btr\b/)
     })
     const { project, quorate } = story
     const { clusterId, observations } = (await story.view()).moment

@@ -2,13 +2,15 @@
 import { parse, stringify } from 'yaml'
 import { serviceArguments } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
-import type { GrantsPlan, Setup } from '#contract/setup'
+import type { GrantsPlan, Setup, SetupWishes } from '#contract/setup'
 import { english } from '#core/base'
 import { verbatim } from '#main/terminal/screen'
 import { publicIdentity } from '../attached-clusters'
 import { formatColumns } from '../columns'
 
 const MARKS = { done: '✓', partial: '!', missing: '✗', off: '-' } as const
+/** These say that something is missing which no permission would bring. */
+const REMARKS = ['no-commands', 'unsupported']
 
 export const paragraphs = (...parts: readonly (string | false)[]): string => parts.filter(Boolean).join('\n\n')
 
@@ -24,6 +26,19 @@ export const formatProblems = ({ problems, notes }: Setup): string =>
     ...problems.map(({ message, hint }) => `! ${message}${hint ? `\n  What to do: ${hint}` : ''}`),
     ...notes.map(english),
   ].join('\n')
+
+/** Says how to go on. Null if the setup is complete. */
+export function remainderOf(
+  { stage, problems, checklist }: Setup,
+  { operations }: Pick<SetupWishes, 'operations'>,
+): string | null {
+  const lacksStore = checklist.some(({ id, state }) => id === 'store' && state !== 'done')
+  if (stage !== 'done' || lacksStore || problems.some(({ code }) => !REMARKS.includes(code)))
+    return 'To continue, repeat this command. Add --script to print the grants script.'
+  return operations && checklist.some(({ blocksRepairs }) => blocksRepairs)
+    ? 'Repairs are not ready. Fix what Host commands names, and repeat this command.'
+    : null
+}
 
 export const formatHosts = ({ hosts }: Setup): string =>
   formatColumns(
@@ -42,6 +57,7 @@ export const formatFindings = ({ findings }: Setup): string =>
       ...serviceArguments({ host: '', ...fields })
         .slice(1)
         .map((each) => `  ${verbatim(commandLine(each))}`),
+      ...(Object.keys(fields).length === 0 ? ['  No files or commands were found. Only the host is saved.'] : []),
     ])
     .join('\n')
 

@@ -19,14 +19,13 @@ import {
   formatSteps,
   paragraphs,
   publicSetup,
+  remainderOf,
   yamlOf,
 } from './format'
 import { keepPasswords } from './password-files'
 import { requestOf, type SetupFlags } from './request'
 
 const PATIENTLY = { timeoutMs: SETUP_TIMEOUT_MS }
-/** These say that something is missing which no permission would bring. */
-const REMARKS = ['no-commands', 'unsupported']
 
 class SetupRun {
   readonly #context: Context<SetupFlags>
@@ -210,8 +209,8 @@ class SetupRun {
   async #result(setup: Setup): Promise<Outcome> {
     const { call, flags } = this.#context
     const { stage, problems, checklist, clusters } = setup
-    const lacksStore = checklist.some(({ id, state }) => id === 'store' && state !== 'done')
-    const isComplete = stage === 'done' && !lacksStore && problems.every(({ code }) => REMARKS.includes(code))
+    const remainder = remainderOf(setup, this.#wishes)
+    const isComplete = remainder === null
     const fatal = stage === 'login' ? problems[0] : undefined
     const exitCode = fatal ? exitCodeOf(fatal.code) : isComplete ? EXIT.ok : EXIT.refused
     const off = checklist.flatMap(({ id, state }) => (state === 'off' ? `--${id}` : []))
@@ -220,9 +219,7 @@ class SetupRun {
       formatChecklist(setup) || 'Nothing is attached yet.',
       formatProblems(setup),
       this.#passwordDirectory !== undefined && `The passwords for new logins are in ${this.#passwordDirectory}.`,
-      isComplete
-        ? off.length > 0 && `To turn on the remaining features: ${again}`
-        : 'To continue, repeat this command. Add --script to print the grants script.',
+      remainder ?? (off.length > 0 && `To turn on the remaining features: ${again}`),
     )
     if (flags.script) return { exitCode, stderr: `${text}\n` }
     if (!flags.yaml) return printed(text, exitCode, publicSetup(setup, isComplete))

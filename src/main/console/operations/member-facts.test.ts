@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Service } from '#contract/operation-settings'
-import { configFileOf, factsOf, namedDirectory, type FactSubject } from './member-facts'
+import { configFileOf, disagreementIn, factsOf, namedDirectory, type FactSubject } from './member-facts'
 import type { Target } from './repair/hook'
 import { readHost } from './repair/host'
 import { overImplied, unusedFields } from './settings/unused-fields'
@@ -43,6 +43,11 @@ test('two configuration files are a refusal that names both', () => {
   expect(() => configFileOf(subjectOf({ configFile: '/a.conf', start: 'db /b.conf' }), SYNTAX)).toThrow(
     /\/a\.conf.*\/b\.conf/,
   )
+})
+
+test('the advice for a contradiction ends with its command', () => {
+  const output = 'quorate: The data directory is /a (user), but /b (server).'
+  expect(JSON.stringify(disagreementIn(output, 'n1'))).toContain('quorate cluster service"')
 })
 
 describe.runIf(process.platform === 'linux')('a script of a repair', () => {

@@ -44,8 +44,8 @@ export function describeClaim({ value, source }: Claim): Translations {
 
 function contradiction(message: Translations): OperationError {
   const advice = joined(
-    t`Correct the one that is wrong. The host access settings are changed ${remedy.with('cluster service')}`,
     t`If the files were moved while the member was stopped, remove its host access and set it up again.`,
+    t`Otherwise, correct the one that is wrong. The host access settings are changed ${remedy.with('cluster service')}`,
   )
   return new OperationError({ message, advice })
 }

@@ -7,8 +7,9 @@ import type { Attachment } from '../engines/attach/attachment'
 import { itemOf, offersFor } from './options'
 import { setupOf, type Needs } from './session'
 import { unreadLogs } from './verified-logs'
+import { absentPaths } from './verified-paths'
 
-type Status = Pick<ChecklistItem, 'state' | 'text'>
+type Status = Pick<ChecklistItem, 'state' | 'text' | 'blocksRepairs'>
 
 const NAMES_MAX = 5
 const REASONS_MAX = 3
@@ -38,6 +39,10 @@ function databaseStatus({ record, secretsHeld }: Attachment): Status {
   return secretsHeld === 'missing' ? PASSWORD_MISSING : { state: 'done', text: t`Logs in as ${user}.` }
 }
 
+/** A text may end with a command, which has no full stop unless more follows. */
+const inSentences = (texts: readonly Translations[]): Translations =>
+  joined(...texts.map((text, at) => (at < texts.length - 1 ? mapText(text, asSentence) : text)))
+
 /** Says each reason once, with the members that share it. */
 function reasonsOf(
   { observed }: Attachment,
@@ -47,8 +52,8 @@ function reasonsOf(
   const groups = [...Map.groupBy(found, ({ reason }) => reason.en).values()]
   const members = (some: typeof found) =>
     observed.expected.filter(({ id }) => some.some((each) => each.memberId === id))
-  const shown = groups.slice(0, REASONS_MAX).map((alike) => alike[0]?.reason)
-  return found.length === 0 ? [] : [joined(lead(namesOf(members(found))), ...shown)]
+  const shown = groups.slice(0, REASONS_MAX).flatMap((alike) => alike[0]?.reason ?? [])
+  return found.length === 0 ? [] : [inSentences([lead(namesOf(members(found))), ...shown])]
 }
 
 /** Done only if no member is `lacking` it, and its verification has found no `faults`. */
@@ -63,7 +68,7 @@ function hostStatus(
   const missing = lacking.length > 0 ? [t`Missing for ${namesOf(lacking)}.`, texts.wouldAdd] : []
   return missing.length + faults.length === 0
     ? { state: 'done', text: texts.done }
-    : { state: 'partial', text: joined(...missing, ...faults) }
+    : { state: 'partial', text: inSentences([...missing, ...faults]) }
 }
 
 const hasLogs = ({ daemon, unit, container, logFiles }: Service): boolean =>
@@ -94,14 +99,25 @@ async function commandsStatus({ hosts, operations }: Needs, attachment: Attachme
   })
   const { obstacles, whyNotOffered } = await operations.rehearseRepairs(info.id)
   const [refused, unchecked] = [true, false].map((is) => obstacles.filter(({ isRefusal }) => isRefusal === is))
+  const checks = hosts.members
+    .inCluster(info.id)
+    .filter(({ nodeId }) => observed.expected.some(({ id }) => id === nodeId))
+    .map(async ({ nodeId, service }) => {
+      const reasons = await hosts.processes.inTurn(service.host, () => absentPaths(hosts.members, service))
+      return reasons.map((reason) => ({ memberId: nodeId, reason }))
+    })
+  const absent = (await Promise.all(checks)).flat()
   const faults = [
+    ...reasonsOf(attachment, absent, (names) => t`The host access settings of ${names} are wrong.`),
     ...reasonsOf(attachment, refused ?? [], (names) => t`A repair of ${names} would be refused.`),
     ...reasonsOf(attachment, unchecked ?? [], (names) => t`Quorate could not check whether it can repair ${names}.`),
   ]
-  return hostStatus(attachment, lacking, faults, {
+  const status = hostStatus(attachment, lacking, faults, {
     done: joined(t`Set up for every member.`, whyNotOffered && t`Rejoin is not offered: ${whyNotOffered}`),
     wouldAdd: t`Set this up to let operations stop, start and repair members.`,
   })
+  const isBlocked = absent.length > 0 || obstacles.some(({ isRefusal }) => isRefusal)
+  return status.state === 'partial' && isBlocked ? { ...status, blocksRepairs: true } : status
 }
 
 async function operationsStatus({ operations }: Needs, { info, record, engine }: Attachment): Promise<Status> {

@@ -3,13 +3,14 @@ import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import { endpointSchema } from '#contract/engines'
 import type { HostSuggestion } from '#contract/hosts'
-import { withoutCommands, type Service } from '#contract/operation-settings'
+import { LOG_FILES_MAX, withoutCommands, type Service } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
 import type { SetupFinding, SetupHost } from '#contract/setup'
 import { fail, listed, t, textOf, type Failure } from '#core/base'
 import { sshHostOf } from '#core/observe'
 import { splitAddress } from '../hosts/detection/probe'
 import { resolveNames, suggestHost } from '../hosts/detection/suggest'
+import { needsApproval } from '../hosts/places/current-logs'
 import { findHost } from '../hosts/used-hosts'
 import { missingPermissions } from './permissions'
 import { clustersOf, failuresOf, setupOf, type Reading, type Step } from './session'
@@ -137,7 +138,10 @@ function additions({ session, hosts }: Step): (Reading & { readonly service: Ser
   return session.readings.flatMap((reading) => {
     const saved = hosts.members.serviceOf(reading.clusterId, reading.nodeId)
     if (reading.service === null || (saved !== null && saved.host !== reading.host)) return []
-    const service = { ...reading.service, ...saved }
+    // Any other log that a server names is read without being saved.
+    const toApprove = reading.service.logFiles?.filter(needsApproval) ?? []
+    const logFiles = saved?.logFiles && [...new Set([...saved.logFiles, ...toApprove])].slice(0, LOG_FILES_MAX)
+    const service = { ...reading.service, ...saved, ...(logFiles && { logFiles }) }
     return isDeepStrictEqual(service, saved) ? [] : { ...reading, service, isNew: saved === null }
   })
 }
@@ -148,7 +152,7 @@ export function findingsOf(step: Step): SetupFinding[] {
     const { host, sshConfig: _sshConfig, ...fields } = service
     const key = JSON.stringify([clusterId, fields])
     const cluster = step.clusters.registry.get(clusterId)?.name ?? clusterId
-    findings.set(key, { cluster, fields, hosts: [...(findings.get(key)?.hosts ?? []), host] })
+    findings.set(key, { cluster, fields, hosts: [...new Set([...(findings.get(key)?.hosts ?? []), host])] })
   }
   return [...findings.values()]
 }

@@ -18,5 +18,19 @@ test.each([
   ['a log that only the running server serves', [FILE], [{ ...READY, source: 'engine' }], false],
 ])('the verification of %s', async (_what, sources, entries, isVerified) => {
   const read = () => Promise.resolve({ sources, entries } as unknown as LogExcerpt)
-  expect((await whyLogUnread(read, {}, ['ending log output'])) === null).toBe(isVerified)
+  expect((await whyLogUnread(read, {}, ['ending log output'], () => Promise.resolve(undefined))) === null).toBe(
+    isVerified,
+  )
 })
+
+test.each([
+  ['a file', [FILE], false],
+  ['a file that the server names', [{ ...FILE, isCurrent: true }], true],
+  ['a journal', [{ ...FILE, kind: 'journal' }], true],
+])(
+  'the verification of %s with recent entries, while the process logs elsewhere',
+  async (_what, sources, isVerified) => {
+    const read = () => Promise.resolve({ sources, entries: [READY] } as unknown as LogExcerpt)
+    expect((await whyLogUnread(read, {}, [], () => Promise.resolve('/own.log'))) === null).toBe(isVerified)
+  },
+)

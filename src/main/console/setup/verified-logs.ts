@@ -2,7 +2,10 @@
 import type { LogExcerpt, LogQuery } from '#contract/logs'
 import { joined, t, textOf, type Translations } from '#core/base'
 import type { NodeObservation } from '#core/observation'
+import { shellQuote } from '#main/ssh/shell'
+import { isSameSeries } from '../diagnosis/logs/host-script'
 import type { Attachment } from '../engines/attach/attachment'
+import type { HostedMember } from '../hosts/member-hosts'
 import type { Needs } from './session'
 
 const TIMEOUT_MS = 15_000
@@ -17,11 +20,15 @@ export type ReadLog = (query: Pick<LogQuery, 'sinceMs' | 'anyOf'>) => Promise<Lo
 /** What a server serves itself ends with it. */
 const isLasting = (kind: string): boolean => kind !== 'kernel' && kind !== 'engine'
 
-/** Null if the log was read. `movedLog` are the phrases with which a log says that it continues elsewhere. */
+/**
+ * Null if the log was read. `movedLog` are the phrases with which a log says that it continues elsewhere. `logInstead`
+ * returns the log of the member's process, unless that is among the given files.
+ */
 export async function whyLogUnread(
   read: ReadLog,
   { startedAtMs = 0 }: Pick<NodeObservation, 'startedAtMs'>,
   movedLog: readonly string[],
+  logInstead: (files: readonly string[]) => Promise<string | undefined>,
 ): Promise<Translations | null> {
   const sinceMs = Math.max(0, startedAtMs - START_SLACK_MS)
   const excerpt = await read({ sinceMs })
@@ -29,6 +36,9 @@ export async function whyLogUnread(
   const problem = sources.find((each) => each.problem !== null)?.problem
   if (problem) return joined(textOf(problem, 'message'), textOf(problem, 'hint'))
   if (sources.some(({ isCurrent }) => isCurrent)) return null
+  const isInFiles = sources.length > 0 && sources.every(({ kind }) => kind === 'file')
+  const other = isInFiles ? await logInstead(sources.map(({ name }) => name)) : undefined
+  if (other !== undefined) return t`Its process logs to ${other}. Put that file in its host access settings.`
   const entries = excerpt.entries.filter(({ source, program }) => isLasting(source) && !SUPERVISORS.includes(program))
   if (entries.length === 0)
     return t`Its known logs have no entry since it started. Add its current log to its host access settings.`
@@ -40,6 +50,22 @@ export async function whyLogUnread(
   return entries.some((each) => each.program === notice.program && each.atMs >= notice.atMs && !isNotice(each))
     ? null
     : t`Its log only says that logging has moved. Let the SSH user read its data directory, or add its current log to its host access settings.`
+}
+
+/** For a server that does not name its log. Undefined also if its process does not show one. */
+async function logOfProcess(
+  { hosts }: Pick<Needs, 'hosts'>,
+  member: HostedMember,
+  files: readonly string[],
+): Promise<string | undefined> {
+  if (member.service.daemon !== undefined) return undefined
+  const configFile = hosts.reported.of(member.clusterId, member.nodeId)?.configFile ?? member.service.configFile
+  const examined = await hosts.processes.examine(member, { configFile })
+  const own = (examined.ok ? examined.value.layout?.fields.logFiles : undefined) ?? []
+  if (own.length === 0 || own.some((each) => files.some((file) => isSameSeries(each, file)))) return undefined
+  const links = own.flatMap((each) => files.map((file) => `[ ${shellQuote(each)} -ef ${shellQuote(file)} ]`))
+  const compared = await hosts.members.read(member.service, `${links.join(' || ')} || echo other`)
+  return compared.ok && /^other$/m.test(compared.value.output) ? own[0] : undefined
 }
 
 /** By member id. Each running member is first asked where it logs. */
@@ -62,7 +88,9 @@ export async function unreadLogs(
         AbortSignal.timeout(TIMEOUT_MS),
       )
     const reason = await hosts.processes.inTurn(service?.host ?? nodeId, () =>
-      whyLogUnread(read, report ?? {}, movedLog),
+      whyLogUnread(read, report ?? {}, movedLog, async (files) =>
+        service ? logOfProcess({ hosts }, { clusterId: info.id, nodeId, service }, files) : undefined,
+      ),
     )
     return reason ? [{ memberId: nodeId, reason }] : []
   })

@@ -48,6 +48,7 @@ export default {
       note: 'Approval 2 of 2',
       on: '{cluster} on {hosts}',
       files: 'Directories and files',
+      nothing: 'No files or commands were found. Only the host is saved.',
       approve: 'Approve and finish',
       run: 'Approve and run the plan',
     },

@@ -45,6 +45,7 @@ export default {
       note: '第 2 次确认，共 2 次',
       on: '{hosts} 上的 {cluster}',
       files: '目录和文件',
+      nothing: '未找到文件或命令，仅保存主机。',
       approve: '批准并完成',
       run: '批准并执行计划',
     },

@@ -21,7 +21,8 @@ const rowsOf = ({ fields }: SetupFinding, isProminent: boolean) =>
     <ul class="q-divided">
       <li v-for="(finding, at) of findings" :key="at" class="q-stack tight q-inset">
         <h3>{{ t('setup.findings.on', { cluster: finding.cluster, hosts: translate(listed(finding.hosts)) }) }}</h3>
-        <dl class="q-facts">
+        <p v-if="Object.keys(finding.fields).length === 0">{{ t('setup.findings.nothing') }}</p>
+        <dl v-else class="q-facts">
           <template v-for="{ label, value } of rowsOf(finding, true)" :key="label">
             <dt>{{ label }}</dt>
             <dd><code>{{ value }}</code></dd>

@@ -1,7 +1,7 @@
 /** A server as it is set up on its host: its options, its files, and how to make it start read-only. */
 import path from 'node:path'
 import type { Explanation } from '#contract/plans'
-import { present, t } from '#core/base'
+import { errorText, present, t } from '#core/base'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { factsOf } from '#console/operations/member-facts'
 import type { Locator, Named, Repair, Target } from '#console/operations/repair/hook'
@@ -14,7 +14,16 @@ import { OperationError, type ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'
 import { FACTS } from './facts'
 import type { RepairDialect, StoredOptions } from './repair-dialect'
-import { isOn, readLaunch, readOptions, readPidFile, runnerOf, seriesOf, type Launch } from './start-options'
+import {
+  isOn,
+  MissingProgram,
+  readLaunch,
+  readOptions,
+  readPidFile,
+  runnerOf,
+  seriesOf,
+  type Launch,
+} from './start-options'
 import type { Member } from './state'
 
 const USUAL = { datadir: '/var/lib/mysql', port: '3306' }
@@ -59,8 +68,12 @@ export async function readInstallation(
   assertNotContained(repair)
   await context.shell(member.id, 'true')
   const run = runnerOf(context, member, TRY)
-  const unknown = (): never => {
-    throw unknownConfiguration(repair)
+  const unknown = (error: unknown): never => {
+    if (!(error instanceof MissingProgram)) throw unknownConfiguration(repair)
+    throw new OperationError({
+      message: t`Quorate cannot read ${member.name}’s options. ${errorText(error)}`,
+      advice: t`Install it on the member’s host, or in its image.`,
+    })
   }
   const pidFile = known ? null : await readPidFile(context, cluster, member).catch(() => null)
   const launch = known ?? (await readLaunch(run, { ...service, pidFile }).catch(unknown))

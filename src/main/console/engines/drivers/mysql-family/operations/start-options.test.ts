@@ -4,7 +4,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
-import { modeBy, preambleFor, readOptions } from './start-options'
+import { MissingProgram, modeBy, preambleFor, readOptions, runnerOf } from './start-options'
 
 /** `DIR` stands for the directory of the files. */
 function host(files: Readonly<Record<string, string>>) {
@@ -66,5 +66,13 @@ test.each(['./start.sh', 'mariadbd --read-only $OPTIONS', 'systemctl start mysql
   'without a process, those of "%s" are unknown',
   async (start) => {
     await expect(host({}).modeOf(start)).rejects.toThrow('unknown')
+  },
+)
+
+test.each(['sh: 7: tr: not found', 'sh: 1: eval: tr: not found', '/bin/bash: line 7: tr: command not found'])(
+  'a script that succeeds with "%s" has not read the options',
+  async (output) => {
+    const context = { shell: () => Promise.resolve({ exitCode: 0, output }) }
+    await expect(runnerOf(context as never, { id: 'n1' } as never, '')('')).rejects.toBeInstanceOf(MissingProgram)
   },
 )

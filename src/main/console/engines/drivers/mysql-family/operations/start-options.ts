@@ -216,11 +216,18 @@ export async function readOptions(
   return options
 }
 
-/** `preamble` defines `try`. */
+/** A shell's complaint. */
+const NOT_FOUND = /^[\w/]*sh: (?:[\w ]+: )*([\w.-]+): (?:command )?not found$/m
+
+export class MissingProgram extends TextError {}
+
+/** `preamble` defines `try`. A pipeline that lacks a program succeeds, and would leave out options. */
 export const runnerOf =
   (context: SqlContext, { id }: Member, preamble: string): Run =>
   async (script) => {
     const { exitCode, output } = await context.shell(id, `${preamble}\n${script}`)
+    const program = NOT_FOUND.exec(output)?.[1]
+    if (program !== undefined) throw new MissingProgram(t`The program ${program} is missing.`)
     if (exitCode !== 0 || output.length > OUTPUT_CHARACTERS_MAX) throw new TextError(t`A file cannot be read`)
     return output.split('\n').filter(Boolean)
   }
