@@ -40,7 +40,7 @@ export const SETUP: EngineSetup = {
   grants: (logins) =>
     POSTGRES.grants(logins).filter(({ role, buys }) => role !== 'operator' || !buys || buys === FEATURES.sessions),
   hasApiOperator: true,
-  operationsNote: t`If Patroni has restapi.authentication, enter that login as the login for changes.`,
+  operationsNote: t`If Patroni has restapi.authentication, that login must be the cluster’s own login or the login for changes.`,
   administrator: {
     usualName: 'postgres',
     async connect({ endpoint, clientAddress }, access) {

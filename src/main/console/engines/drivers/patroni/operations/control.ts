@@ -1,4 +1,5 @@
 /** The connection of an operation to one member's REST API. Only changes carry the operator login. */
+import { isDeepStrictEqual } from 'node:util'
 import type { Explanation } from '#contract/plans'
 import { bySurface, errorText, listedNames, remedy, t, TextError, truncate } from '#core/base'
 import { namesOf } from '#console/operations/members'
@@ -6,7 +7,7 @@ import { OperationError, type Condition, type Context } from '#console/operation
 import type { HttpClient } from '#console/engines/connection/http-client'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import { splitEndpoint } from '#console/engines/connection/transport'
-import type { ConnectionConfig } from '#console/engines/engine'
+import type { ControlConfig } from '#console/engines/engine'
 import { readCasualties, type Casualties } from '../../postgres/operations/casualties'
 import type { PostgresControl } from '../../postgres/operations/control'
 import { databaseAccess } from '../database'
@@ -60,7 +61,7 @@ export interface PatroniControl {
 }
 export type PatroniContext = Context<PatroniControl>
 
-export function openControl(endpoint: string, access: ConnectionConfig): PatroniControl {
+export function openControl(endpoint: string, access: ControlConfig): PatroniControl {
   const connection = new MemberConnection(endpoint, access)
   const clients = { reads: connection.httpClient(), changes: connection.httpClient({ auth: access.auth }) }
   let isClosed = false
@@ -114,7 +115,12 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
     casualties: (address) => inDatabase(address, readCasualties).catch(() => UNCHECKED),
     async send({ method, path, body }) {
       const request = { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }
-      const { status, text: answer } = await clients.changes.get(path, CHANGE_TIMEOUT_MS, request)
+      const sendWith = (client: HttpClient) => client.get(path, CHANGE_TIMEOUT_MS, request)
+      const first = await sendWith(clients.changes)
+      // The login for changes may be a database role, and the cluster's own login that of restapi.authentication.
+      const { monitoringAuth: auth } = access
+      const triesOwn = first.status === 401 && auth && !isDeepStrictEqual(auth, access.auth)
+      const { status, text: answer } = triesOwn ? await sendWith(connection.httpClient({ auth })) : first
       const isPlain = status >= 300 && !answer.trimStart().startsWith('<')
       return { status, reason: isPlain ? truncate(answer, ANSWER_CHARACTERS_MAX).replace(/\s+/g, ' ').trim() : '' }
     },
