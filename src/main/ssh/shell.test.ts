@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { shellQuote, SHELL_COMMAND, scriptLine } from './shell'
+import { missingLogPermission, shellQuote, SHELL_COMMAND, scriptLine } from './shell'
 
 /** As the server of a host runs it: by the user's own shell. */
 const runs = (script: string, input = ''): string =>
@@ -28,4 +28,11 @@ it.skipIf(process.platform === 'win32')('a shell gets every word as it was given
 
 it.skipIf(process.platform === 'win32')('what follows the script is left for the script to read', () => {
   expect(runs('read -r first\ncat', 'one\ntwo\nthree')).toBe('two\nthree')
+})
+
+it('does not advise every command for reading a log', () => {
+  const advice = (line: string) =>
+    JSON.stringify(missingLogPermission(`quorate: no permission. Add to sudoers: ${line}`))
+  expect(advice('ops ALL=(mysql) NOPASSWD: ALL')).not.toMatch(/NOPASSWD|^null$/)
+  expect(advice('ops ALL=(root) NOPASSWD: /usr/bin/dmesg')).toContain('/usr/bin/dmesg')
 })

@@ -70,3 +70,10 @@ export function missingPermission(output: string): Text | null {
   const [, user, group] = /^(\S+) to the group (.+)\.$/.exec(grant) ?? []
   return user && group ? t`Add ${user} to the group ${group}.` : `Add ${grant}`
 }
+
+/** Like `missingPermission`, but a log is no reason to allow every command as the owner of the data. */
+export function missingLogPermission(output: string): Text | null {
+  return /^quorate: no permission\. Add to sudoers: .*: ALL$/m.test(output)
+    ? t`If the log is inside the data directory, have the server write it elsewhere. Then let a group of the SSH user read it, or run the host section of the grants script.`
+    : missingPermission(output)
+}

@@ -72,7 +72,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     await setSource(site, '--log-file', file('log'))
     expect
       .soft(await logsOf(site, db.endpoint('n1')))
-      .toMatchObject({ code: 5, stderr: expect.stringContaining('ops ALL=(postgres) NOPASSWD: ALL') })
+      .toMatchObject({ code: 5, stderr: expect.stringContaining('inside the data directory') })
     bed.host('n1').write('/etc/sudoers.d/logs', 'ops ALL=(postgres) NOPASSWD: ALL\n')
 
     for (const statement of [

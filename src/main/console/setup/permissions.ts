@@ -1,4 +1,5 @@
 /** Finds the permissions that the SSH user lacks for a member, and writes the commands that grant them. */
+import { posix } from 'node:path'
 import { dataDirectoryOf, isControlled } from '#contract/operation-settings'
 import { shellQuote } from '#main/ssh/shell'
 import { factsOf } from '../hosts/detection/probe'
@@ -70,8 +71,9 @@ export async function missingPermissions(
   const worksInData = examined?.ok && examined.value.sought.signature.layout?.worksInData
   const hiddenUnit = isRepairable && !data && worksInData ? service.unit : undefined
   const rootReaders = lacks('readers') ? line('root', readers) : []
+  const isInData = (file: string): boolean => file.startsWith(posix.join(dataDirectoryOf(service) ?? '.', '/'))
   const sharing = logFiles
-    .filter((file) => facts('unread').includes(file))
+    .filter((file) => facts('unread').includes(file) && !isInData(file))
     .map((file) => `share ${login} ${owner} ${shellQuote(file)} ${shellQuote(dataDirectoryOf(service) ?? '')}`)
   return {
     login,
@@ -95,7 +97,11 @@ export async function missingPermissions(
  * `allow LINE` adds a line once, and only if sudo can parse it. sudo-rs before 0.2.11 checks no standard input.
  *
  * `share LOGIN OWNER LOG DATA` lets a user read a log: through a group for logs, or else through ACLs. The owner sets
- * those, so that a symbolic link leads to nothing of root's. In the data directory they would open the data.
+ * those, so that a symbolic link leads to nothing of root's. Nobody else may gain access, so there is no ACL:
+ * - on or in a data directory, whose mode PostgreSQL checks and passes on to its files;
+ * - where a mask limits other entries, since setfacl would widen it;
+ * - by default for new files, unless all files there are private. A default ACL replaces the umask, so it has to deny
+ *   the group and others everything.
  */
 export const HOST_FUNCTIONS = String.raw`allow() {
   draft=$(mktemp)
@@ -104,21 +110,42 @@ export const HOST_FUNCTIONS = String.raw`allow() {
   rm -f "$draft"
   grep -qsxF -- "$1" ${SUDOERS_FILE} || (umask 337; printf '\n%s\n' "$1" >>${SUDOERS_FILE})
 }
+acl_of() { getfacl -cp -- "$@" | grep -v "^\(default:\)\{0,1\}user:$reader:"; }
+may_change() {
+  [ "$(stat -Lc %U -- "$1")" = "$owner" ] && [ ! -e "$1/PG_VERSION" ] && ! acl_of "$1" | grep -q '#effective'
+}
+may_share() {
+  command -v setfacl >/dev/null && [ -n "$data" ] && may_change "$log" || return
+  case $log in "$(realpath -m -- "$data")"/*) return 1 ;; esac
+  above=$log
+  while above=$(dirname -- "$above"); [ "$above" != / ]; do
+    runuser -u "$reader" -- test -x "$above" || may_change "$above" || return
+  done
+}
+has_only_private_files() {
+  [ -z "$(find "$1" -mindepth 1 -maxdepth 1 -type d)" ] &&
+    ! { getfacl -dcp -- "$1"; find "$1" -mindepth 1 -maxdepth 1 -type f -exec getfacl -cp -- {} +; } |
+      grep -qv "^user::\|^user:$reader:\|^mask:\|:---$\|^$"
+}
+add_acl() { runuser -u "$owner" -- setfacl -m "$1" -- "$2"; }
 share() {
   case $(stat -Lc '%G %A' -- "$3") in
     'adm '????r*) usermod -aG adm "$1"; echo "$1 has joined adm. Restart Quorate to use that." >&2; return ;;
   esac
-  folder=$(dirname -- "$(realpath -m -- "$3")")
-  case $folder/ in "$([ -z "$4" ] || realpath -m -- "$4")"/*) is_apart=false ;; *) is_apart=true ;; esac
-  if $is_apart && runuser -u "$2" -- setfacl -m "u:$1:r" -- "$3"; then
-    [ "$(stat -Lc %U -- "$folder")" != "$2" ] || runuser -u "$2" -- setfacl -m "u:$1:rx,d:u:$1:r" -- "$folder"
-    while folder=$(dirname -- "$folder"); [ "$folder" != / ]; do
-      runuser -u "$1" -- test -x "$folder" || [ "$(stat -Lc %U -- "$folder")" != "$2" ] ||
-        runuser -u "$2" -- setfacl -m "u:$1:x" -- "$folder"
-    done
-    echo "$1 can read $3, and new files beside it if they are created with mode 0640." >&2
+  reader=$1 owner=$2 log=$(realpath -m -- "$3") data=$4
+  folder=$(dirname -- "$log")
+  instead="Have the server write its logs outside the data directory, for the group adm with mode 0640, and add $1 to adm."
+  may_share && add_acl "u:$1:r" "$log" || { echo "$1 cannot be given $3 alone. $instead" >&2; return; }
+  above=$log
+  while above=$(dirname -- "$above"); [ "$above" != / ]; do
+    runuser -u "$1" -- test -x "$above" || add_acl "u:$1:x" "$above"
+  done
+  ! may_change "$folder" || add_acl "u:$1:rx" "$folder"
+  if may_change "$folder" && has_only_private_files "$folder"; then
+    add_acl "d:u::rwx,d:u:$1:r,d:g::-,d:o::-" "$folder"
+    echo "$1 can read $3, and new files beside it, which no other user but $2 can read." >&2
   else
-    echo "$1 cannot be given $3 alone. That needs setfacl, and a log outside a data directory that the setup has found." >&2
+    echo "$1 can read $3 until it is rotated. $instead" >&2
   fi
 }`
 

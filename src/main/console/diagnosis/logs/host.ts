@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { LogProblem, LogSourceKind } from '#contract/logs'
 import type { Service } from '#contract/operation-settings'
 import { fail, localize, ok, t, type Failure, type Result, type Translations } from '#core/base'
-import { missingPermission } from '#main/ssh/shell'
+import { missingLogPermission } from '#main/ssh/shell'
 import { intercept } from '../../platform/seam'
 import type { LogLine, PoolerLogs } from '../../engines/log-format'
 import type { MemberHosts } from '../../hosts/member-hosts'
@@ -39,7 +39,7 @@ export function unwrap(kind: LogSourceKind, atMs: number | null, whole: string):
 }
 
 function problemOf(name: string, marks: ReadonlyMap<string, string>, errors: string): LogProblem | null {
-  const [hint, absent] = [missingPermission(errors), marks.get('absent')]
+  const [hint, absent] = [missingLogPermission(errors), marks.get('absent')]
   if (hint !== null || marks.has('denied'))
     return {
       code: 'permission',

@@ -2,7 +2,7 @@
 import type { ServiceProposal } from '#contract/hosts'
 import { isControlled, LOG_FILES_MAX, type ReportedFiles, type Service } from '#contract/operation-settings'
 import { fail, t, type Failure, type Text } from '#core/base'
-import { missingPermission, shellQuote } from '#main/ssh'
+import { missingLogPermission, shellQuote } from '#main/ssh/shell'
 import type { MemberHosts } from '../member-hosts'
 import { isNamedLikeLog, needsApproval, ownedFiles } from '../places/current-logs'
 import type { Layout } from './layout'
@@ -22,14 +22,16 @@ const JOURNAL_GROUP = 'systemd-journal'
 const commandOf = (words: readonly string[]): string =>
   words.map((word) => (/^[\w@./-]+$/.test(word) ? word : shellQuote(word))).join(' ')
 
-const sudoersHint = (login: string, user: string, commands = 'ALL'): Text =>
+const sudoersHint = (login: string, user: string, commands: string): Text =>
   t`Add to sudoers: ${login} ALL=(${user}) NOPASSWD: ${commands}`
 
 /** A unit that gives its process capabilities or a user namespace hides its files even from its own user. */
 const openFilesHint = (login: string, process: HostProcess | null): Text =>
-  process?.facts('confined').length
-    ? sudoersHint(login, 'root', '/usr/bin/readlink, /usr/bin/ls')
-    : sudoersHint(login, process?.user ?? 'root')
+  sudoersHint(
+    login,
+    process === null || process.facts('confined').length > 0 ? 'root' : process.user,
+    '/usr/bin/readlink, /usr/bin/ls',
+  )
 
 function withoutProcess(service: Service, { finding, probe, sought: { endpoint } }: Examined): Proposed {
   const { host } = service
@@ -165,7 +167,7 @@ export async function propose(
       fail('no-permission', t`The SSH user cannot see the member’s open files.`, openFilesHint(login, finding.main)),
     )
   for (const [at, file] of logFiles.entries()) {
-    const remedy = missingPermission(after(`log ${at} `))
+    const remedy = missingLogPermission(after(`log ${at} `))
     if (remedy !== null) problems.push(fail('no-permission', t`The SSH user cannot read ${file}.`, remedy))
   }
   if (service.unit && lines.includes('no-journal') && !isIn('adm', JOURNAL_GROUP, 'wheel'))
