@@ -1,12 +1,12 @@
 /** The setup's logins on single servers: by version, by the administrator's rights, and through the printed script. */
 import { execFile } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { inspect } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { currentPrograms } from '#scripts/setup/engines.mjs'
 import { startRedis } from '../../integration/engines/support/lone-redis'
-import { hasMariadb } from '../../integration/engines/support/mariadb'
+import { hasMariadb, MariadbCluster } from '../../integration/engines/support/mariadb'
 import { hasMongodb, ReplicaSet, ROOT } from '../../integration/engines/support/mongodb'
 import { hasMysql } from '../../integration/engines/support/mysql'
 import { OperatedConsole } from '../../integration/engines/support/operations'
@@ -48,7 +48,12 @@ async function userOf(address: string) {
       const { code, stdout } = await run(...flags, '--json')
       const { checklist, problems } = JSON.parse(stdout) as Record<string, Record<string, string>[]>
       const items = Object.fromEntries((checklist ?? []).map(({ id, state, text }) => [id, `${state}: ${text}`]))
-      return { code, ...items, problems: problems?.map((each) => each['code']) }
+      return {
+        code,
+        ...items,
+        problems: problems?.map((each) => each['code']),
+        messages: problems?.map((each) => each['message']).join(),
+      }
     },
     /** Prints the script, and runs its database part. */
     async runScript(flags: string[], argv: string[], env: NodeJS.ProcessEnv) {
@@ -144,6 +149,56 @@ test.skipIf(!installed('postgresql', path.join(BINARIES, 'postgres')))('PostgreS
   expect(inClear(log() + hosted.script + whole.script)).toEqual([])
 })
 
+test.skipIf(!installed('postgresql', path.join(BINARIES, 'postgres')))(
+  'the administrator need not monitor',
+  LONG,
+  async () => {
+    const { setUp, as, sql } = await startPostgres(BINARIES)
+    // Version 16 requires the admin option, which need not be inherited.
+    if (Number(await sql('show server_version_num')) >= 160_000)
+      await sql('grant pg_monitor to dba with admin true, inherit false')
+    expect(await setUp(...as('dba'))).toMatchObject({ code: 0, members: expect.stringMatching(/^done/) })
+  },
+)
+
+test.skipIf(!hasMariadb())('a replica’s own login gets nothing, and replication goes on', LONG, async () => {
+  const cluster = await MariadbCluster.start(() => ['--report-host=127.0.0.1'])
+  onTestFinished(() => cluster.close())
+  await cluster.sql(
+    1,
+    `DROP USER quorate; CREATE USER boss IDENTIFIED BY '${ADMIN_PASSWORD}'; GRANT ALL ON *.* TO boss WITH GRANT OPTION;
+    CREATE USER blind IDENTIFIED BY '${ADMIN_PASSWORD}'; GRANT CREATE USER, PROCESS, CONNECTION ADMIN ON *.* TO blind WITH GRANT OPTION`,
+  )
+  await cluster.catchUp(2, 1)
+  await cluster.sql(2, "SET sql_log_bin = 0; CREATE USER quorate_operator IDENTIFIED BY 'theirs'")
+  const { setUp, as, runScript } = await userOf(`mariadb://${cluster.endpoint(1)}`)
+  const expectUntouched = async (): Promise<void> => {
+    await cluster.catchUp(2, 1)
+    expect(await cluster.sql(2, 'SHOW GRANTS FOR quorate_operator')).toMatch(/^GRANT USAGE ON [^\n]*$/)
+  }
+  expect(await setUp(...as('boss'))).toMatchObject({ code: 0 })
+
+  // This one may neither look for accounts nor grant replication.
+  const refused = { code: 1, operations: expect.stringMatching(/^off/) }
+  expect(await setUp('--operations', ...as('blind'))).toMatchObject({
+    ...refused,
+    problems: ['auth-failed', 'no-rights'],
+    messages: expect.stringContaining('GRANT OPTION'),
+  })
+  await expectUntouched()
+  await cluster.sql(1, 'SET sql_log_bin = 0; DROP USER quorate_operator')
+  await cluster.sql(3, 'SET sql_log_bin = 0; DROP USER quorate_operator')
+
+  const client = ['-h127.0.0.1', `-P${cluster.port(1)}`, '-uboss']
+  expect(await runScript(['--operations'], client, { MYSQL_PWD: ADMIN_PASSWORD })).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining(cluster.endpoint(2)),
+  })
+  expect(await setUp('--operations', ...as('boss'))).toMatchObject({ ...refused, problems: ['auth-failed'] })
+  await expectUntouched()
+  expect(await cluster.sql(1, "SELECT user FROM mysql.user WHERE user = 'quorate_operator'")).toBe('')
+})
+
 for (const engine of ['mariadb', 'mysql'] as const) {
   const clients = engine === 'mysql' ? programsOf('mysql-client') : '/usr/bin'
   test.skipIf(!(engine === 'mysql' ? hasMysql() && clients : hasMariadb()))(`${engine}, by script`, LONG, async () => {
@@ -200,6 +255,21 @@ test.skipIf(!installed('redis-server', 'redis-server'))('Redis that cannot save 
   })
   const { code, script } = await runScript(ALL, ['-u', address], { REDISCLI_AUTH: ADMIN_PASSWORD })
   expect([code, inClear(script)]).toEqual([1, []])
+})
+
+test.skipIf(!installed('redis-server', 'redis-server'))('a Redis operator gets its grants back', LONG, async () => {
+  const servers = serversOf('grants')
+  const users = path.join(servers.directory, 'users.acl')
+  writeFileSync(users, `user default on >${ADMIN_PASSWORD} ~* &* +@all\nuser dba on >${ADMIN_PASSWORD} +acl\n`)
+  const address = `redis://${await startRedis(servers, 'r1', (port) => ['--port', port, '--aclfile', users])}`
+  const { setUp, as } = await userOf(address)
+  const done = { code: 0, operations: expect.stringMatching(/^done/) }
+  expect(await setUp('--operations', ...as('dba'))).toMatchObject(done)
+  for (const rule of ['-@all', '-replicaof']) {
+    await servers.run(['redis-cli', '-u', address, '-a', ADMIN_PASSWORD, 'acl', 'setuser', 'quorate-operator', rule])
+    expect(await setUp('--operations')).toMatchObject({ operations: expect.stringMatching(/^partial/) })
+    expect(await setUp('--operations', ...as('dba'))).toMatchObject(done)
+  }
 })
 
 test.skipIf(!hasMongodb())('MongoDB grants nothing to a user with another password', LONG, async () => {

@@ -296,7 +296,10 @@ export class Engines {
   }
 
   async prepareNew(name: string, target: Target, files: PasswordFiles, allowDown = false) {
-    return this.#whyNoRoom(name) ?? this.connector.prepareNew(name, target, files, allowDown)
+    return (
+      this.#whyNoRoom(name) ??
+      this.connector.prepareNew(name, target, files, ({ report }) => allowDown && Boolean(report.mayBeDown))
+    )
   }
 
   async prepareChange(clusterId: string, target: Target, files: PasswordFiles, options: ChangeOptions) {

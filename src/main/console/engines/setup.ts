@@ -59,8 +59,15 @@ export interface GrantConnection {
   run(grant: Grant, user: string): Promise<void>
   /** For members that forget their logins at a restart. */
   save?(): Promise<void>
-  /** Whether this connection's own login holds the grant. Changes nothing, and is not asked about the canary's. */
-  holds?(grant: Grant): Promise<boolean>
+  /**
+   * Whether this connection's own login holds the grant; null if that cannot be told. Changes nothing, and is not asked
+   * about the canary's.
+   */
+  holds?(grant: Grant): Promise<boolean | null>
+  /** Whether the login exists. Only where replicas apply statements, and so may have logins of their own. */
+  has?(user: string): Promise<boolean>
+  /** Needs no privilege. Omitted if only those who hold the monitoring grants can give them. */
+  isPrimary?(): Promise<boolean>
   close(): void
 }
 
@@ -88,6 +95,8 @@ export interface SetupWith<Access> {
   }
   /** Logins are not replicated. `saving` names the commands that make a member keep them. */
   readonly perMember?: { readonly saving: string }
+  /** Replicas apply the statements to logins of their own, and stop at one that fails. */
+  readonly replaysStatements?: true
   /** A cluster that admits clients without a login needs no grants. */
   readonly mayBeOpen?: true
   /** What operations may need besides the grants. */

@@ -4,9 +4,10 @@ import type { SetupWishes } from '#contract/setup'
 import { fail, joined, ok, t, textOf, type Result } from '#core/base'
 import { retry } from '../platform/time/wait'
 import { attach, attachedAt, freeName, withAllMembers } from './attach'
-import { KEPT_PASSWORD, REPLICATION_WAIT, RUN_THE_SCRIPT, runGrants } from './grants'
+import { KEPT_PASSWORD, RUN_THE_SCRIPT, runGrants } from './grants'
 import type { Credentials } from './member-access'
 import { wantedGrants, type Wanted } from './plan'
+import { REPLICATION_WAIT } from './recipients'
 import { bestWay, type Trial } from './routes'
 import { failuresOf, type Candidate, type Step } from './session'
 
@@ -68,7 +69,7 @@ export async function connectAs(step: Step, chosen: Candidate, login: Credential
   return use(step, chosen, await bestWay(step, waysOf(step, chosen, login)), {})
 }
 
-/** The administrator finds the members on connections of which nothing is stored. */
+/** The administrator finds the members on connections of which nothing is stored. It may lack the rights to poll. */
 async function createLogins(
   step: Step,
   chosen: Candidate,
@@ -77,7 +78,7 @@ async function createLogins(
 ): Promise<Result<unknown>> {
   const { connector } = step.engines.engines
   const { target } = await bestWay(step, waysOf(step, chosen, admin))
-  const prepared = await connector.prepareNew(chosen.name, target, {})
+  const prepared = await connector.prepareNew(chosen.name, target, {}, ({ failure }) => failure?.code === 'no-rights')
   if (!prepared.ok) return prepared
   const ran = await connector.withTrial(prepared.value.attachment, (trial) => runGrants(step, trial, wanted, admin))
   const [error] = ran.ok ? ran.value.values() : failuresOf(ran)

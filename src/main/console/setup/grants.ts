@@ -9,10 +9,15 @@ import { retry } from '../platform/time/wait'
 import { lackedBy, onMember, reasonOf, recipientsOf, type Credentials } from './member-access'
 import type { Offer } from './options'
 import { administratorOf, type Wanted } from './plan'
+import {
+  lookForLogin,
+  recipientsFor,
+  replayersOf,
+  REPLICATION_WAIT,
+  requireOwnLogin,
+  type Administrator,
+} from './recipients'
 import { setupOf, type Step } from './session'
-
-/** How long replicas get to apply a new login. */
-export const REPLICATION_WAIT = { timeoutMs: 5_000, intervalMs: 1_000 }
 
 export const RUN_THE_SCRIPT = bySurface(
   t`Print the grants script with --script and run it yourself, or specify --admin-user and --admin-password-file.`,
@@ -32,13 +37,14 @@ const NEEDS_RIGHTS = bySurface(
   t`Repeat the setup with an administrator that has these rights, or enter an existing login.`,
 )
 
-interface Run {
+interface Run extends Administrator {
   readonly step: Step
-  readonly cluster: Attachment
-  readonly admin: Credentials
-  readonly connect: NonNullable<EngineSetup['administrator']>['connect']
+  /** The members that apply the statements by replication, to logins of their own. */
+  readonly replicas: readonly NodeObservation[]
   /** The members on which this run has created the login. */
   readonly createdOn: NodeObservation[]
+  /** The replicas on which the login may be somebody else's, or be missing. */
+  unverified: readonly NodeObservation[]
 }
 
 const justLogIn = (): void => undefined
@@ -58,7 +64,7 @@ async function claimLogin(run: Run, wanted: LoginGrants, member: NodeObservation
   if (created.ok && created.value === 'unneeded') return ok([])
   if (created.ok && created.value === 'created') run.createdOn.push(member)
   const tested = await onMember(cluster, member, login, connect, (connection) =>
-    role === 'canary' ? null : lackedBy(connection, grants),
+    role === 'canary' ? null : lackedBy(connection, grants, 'lacked'),
   )
   // An administrator may be unable to create a login that is there already.
   if (tested.ok) return ok(tested.value ?? grants)
@@ -93,6 +99,10 @@ async function setUpLogin(
   wanted: LoginGrants,
   members: readonly NodeObservation[],
 ): Promise<Result<unknown>> {
+  const { lacking, having } = await lookForLogin(run, wanted, run.replicas)
+  const isOwn = await requireOwnLogin(run, wanted, having)
+  if (!isOwn.ok) return isOwn
+  run.unverified = run.replicas.filter((each) => !having.includes(each) && !lacking.includes(each))
   const needed = new Map<NodeObservation, readonly Grant[]>()
   for (const member of members) {
     if (run.step.signal.aborted) return CANCELLED
@@ -100,6 +110,11 @@ async function setUpLogin(
     if (!claimed.ok) return claimed
     if (claimed.value.length > 0) needed.set(member, claimed.value)
   }
+  // A replica that lags gets a new login before its grants.
+  if (run.createdOn.length === 0) run.unverified = [...run.unverified, ...lacking]
+  const isReplicated = await requireOwnLogin(run, wanted, needed.size > 0 ? run.unverified : [])
+  if (!isReplicated.ok) return isReplicated
+  run.unverified = []
   for (const [member, grants] of needed) {
     const given = await giveGrants(run, { ...wanted, grants }, member)
     if (!given.ok) return given
@@ -107,9 +122,12 @@ async function setUpLogin(
   return ok()
 }
 
-/** Its password may be gone by the next setup, which would then take the login for somebody else's. */
-async function dropNewLogin({ cluster, admin, connect, createdOn }: Run, user: string): Promise<void> {
-  for (const member of createdOn)
+/**
+ * Its password may be gone by the next setup, which would then take the login for somebody else's. It stays, without
+ * rights, if a replica might drop somebody else's with it.
+ */
+async function dropNewLogin({ cluster, admin, connect, createdOn, unverified }: Run, user: string): Promise<void> {
+  for (const member of unverified.length === 0 ? createdOn : [])
     await onMember(cluster, member, admin, connect, async (connection) => {
       await connection.drop(user)
       await connection.save?.()
@@ -127,7 +145,7 @@ export async function runGrants(
   if (connect === undefined)
     return fail('forbidden', t`Quorate cannot create the logins for this cluster.`, t`Run the grants script instead.`)
   await cluster.observed.observeAll()
-  const members = recipientsOf(cluster, wanted.setup.perMember !== undefined)
+  const members = await recipientsFor({ cluster, admin, connect }, wanted.setup)
   if (!members.ok) return members
   for (const member of members.value) {
     const loggedIn = await onMember(cluster, member, admin, connect, justLogIn)
@@ -139,8 +157,9 @@ export async function runGrants(
       )
   }
   const failures = new Map<LoginRole, Failure>()
+  const replicas = replayersOf(cluster, wanted.setup, members.value)
   for (const each of wanted.logins) {
-    const run = { step, cluster, admin, connect, createdOn: [] }
+    const run = { step, cluster, admin, connect, replicas, createdOn: [], unverified: [] }
     const done = await setUpLogin(run, each, members.value)
     if (done.ok) step.session.grantedRoles.add(each.role)
     else {
@@ -160,10 +179,16 @@ export async function runOffer(
 ): Promise<Failure[]> {
   const setup = await setupOf(cluster.engine)
   const connect = setup && administratorOf(step, { setup })?.connect
-  if (!admin || connect === undefined) return [fail('no-rights', t`${title} is not set up yet.`, RUN_THE_SCRIPT).error]
+  if (!admin || !setup || connect === undefined)
+    return [fail('no-rights', t`${title} is not set up yet.`, RUN_THE_SCRIPT).error]
   await cluster.observed.observeAll()
   const members = grant.isSetting ? ok(cluster.observed.moment().observations) : recipientsOf(cluster, false)
   if (!members.ok) return [members.error]
+  const stranger = replayersOf(cluster, setup, members.value).find(({ reachability }) => reachability !== 'ok')
+  if (stranger !== undefined) {
+    const message = t`${title} was not set up, because ${stranger.name} would apply the grants too, but rejects ${user}.`
+    return [fail('auth-failed', message, FIX_AND_REPEAT).error]
+  }
   const failures: Failure[] = []
   for (const member of members.value) {
     if (step.signal.aborted) return [CANCELLED.error]

@@ -92,9 +92,10 @@ export function recipientsOf({ observed }: Attachment, isPerMember: boolean): Re
 export async function lackedBy(
   { holds }: Pick<GrantConnection, 'holds'>,
   grants: readonly Grant[],
+  unknownIs: 'held' | 'lacked' = 'held',
 ): Promise<Grant[] | null> {
   if (holds === undefined) return null
   const lacked: Grant[] = []
-  for (const grant of grants) if (!(await holds(grant))) lacked.push(grant)
+  for (const grant of grants) if (!((await holds(grant)) ?? unknownIs === 'held')) lacked.push(grant)
   return lacked
 }

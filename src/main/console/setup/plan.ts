@@ -82,7 +82,10 @@ function hostCommands(step: Step, wishes: SetupWishes): Map<string, string[]> {
 }
 
 function titleOf({ perMember }: EngineSetup, { login: { user }, isInUse }: LoginGrants): Translations {
-  if (isInUse) return t`On the primary, add the grants that ${user} lacks`
+  if (isInUse)
+    return perMember
+      ? t`On every member, add the grants that ${user} lacks`
+      : t`On the primary, add the grants that ${user} lacks`
   return perMember
     ? t`On every member, create ${user} unless it exists, and add its grants if Quorate can log in with it`
     : t`On the primary, create ${user} unless it exists, and add its grants if Quorate can log in with it`

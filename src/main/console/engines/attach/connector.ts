@@ -47,6 +47,8 @@ export interface ChangeOptions {
   readonly endpointsToTest?: readonly string[]
 }
 
+type Tolerance = (tested: TestedTarget) => boolean
+
 export class Connector {
   readonly #ports: Ports
 
@@ -65,10 +67,11 @@ export class Connector {
     return tested.ok ? ok({ engine, ...tested.value }) : tested
   }
 
-  async prepareNew(name: string, given: Target, files: PasswordFiles, allowDown = false): Attempt<Prepared> {
+  /** `tolerates` accepts a test that has failed. */
+  async prepareNew(name: string, given: Target, files: PasswordFiles, tolerates?: Tolerance): Attempt<Prepared> {
     const { clusters, nowMs } = this.#ports
     const target = await this.withActualEngine(given)
-    const tested = await this.#requireAttachable(target, allowDown)
+    const tested = await this.#requireAttachable(target, tolerates)
     if (!tested.ok) return tested
     const { report, engine } = tested.value
     const via = networkOf(target)
@@ -140,9 +143,9 @@ export class Connector {
     }
   }
 
-  async #requireAttachable(target: Target, allowDown = false): Attempt<TestedTarget> {
+  async #requireAttachable(target: Target, tolerates?: Tolerance): Attempt<TestedTarget> {
     const tested = await this.test(target)
-    if (allowDown && tested.ok && tested.value.report.mayBeDown) return tested
+    if (tested.ok && tolerates?.(tested.value)) return tested
     return tested.ok && tested.value.failure !== null ? { ok: false, error: tested.value.failure } : tested
   }
 

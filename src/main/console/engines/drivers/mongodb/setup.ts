@@ -157,6 +157,7 @@ export const SETUP: EngineSetup = {
         async run(grant, user) {
           for (const command of commandsOf([grant], user, source)) await createsAnew(command)
         },
+        isPrimary: async () => v.is(v.object({ ismaster: v.literal(true) }), await client.command({ isMaster: 1 })),
         async holds({ proof = '' }) {
           const status = v.parse(statusSchema, await client.command({ connectionStatus: 1, showPrivileges: true }))
           const held = status.authInfo.authenticatedUserPrivileges.flatMap(({ actions }) => actions)

@@ -1,8 +1,9 @@
 /** How accounts are created, and the grants that MySQL and MariaDB share. */
 import * as v from 'valibot'
 import type { Login } from '#contract/engines'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
+import { DriverError } from '../../connection/errors'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineSetup } from '../../engine'
 import {
@@ -18,17 +19,21 @@ import {
   type SetupLogins,
   type SetupOption,
 } from '../../setup'
-import { Client, ignoreErrnos } from './connection'
+import { Client } from './connection'
 import type { Dialect } from './dialect'
 import { NATIVE_PLUGIN, withNativeHash, withSha2Hash } from './setup-hashes'
 import { areHeld } from './setup-privileges'
 import { CANARY_TABLE } from './spec'
 
-const USER_EXISTS = 1396
+/** The notes of MariaDB and MySQL after CREATE USER IF NOT EXISTS. Without that clause, a replica could stop. */
+const USER_EXISTS = ['1973', '3163']
+const WITH_NOTES = 'SET SESSION sql_notes = 1;'
 /** Matches default_authentication_plugin, and authentication_policy, which has replaced it. */
 const DEFAULT_PLUGIN = "SHOW GLOBAL VARIABLES LIKE '%authentication_p%'"
 /** In another mode, MariaDB creates an account without a password for a grant to one that does not exist. */
 const NO_IMPLICIT_ACCOUNT = "SET SESSION sql_mode = 'NO_AUTO_CREATE_USER';"
+
+const countAccounts = (user: string): string => `SELECT COUNT(*) FROM mysql.user WHERE user = '${user}' AND host = '%'`
 
 const rowsSchema = v.array(v.record(v.string(), v.nullable(v.string())))
 
@@ -66,6 +71,21 @@ const exitOnReplica = (program: string): string[] => [
   `[ -z "$source" ] || { echo 'This server is a replica. Run the script on the primary.' >&2; exit 1; }`,
 ]
 
+/** Defines `replicas_with COUNT [OPTIONS]`, which prints the replicas that have so many accounts named $user. */
+const replicaLookup = (program: string, isMysql: boolean): string[] => [
+  `replicas=$(${program} "$@" -Ne '${isMysql ? 'SHOW REPLICAS' : 'SHOW REPLICA HOSTS'}' 2>/dev/null) ||`,
+  `  ${warn('The replicas could not be listed, so their accounts are not checked.')}`,
+  'replicas_with() {',
+  '  wanted=$1; shift',
+  String.raw`  for replica in $(printf '%s\n' "$replicas" | awk -F '\t' 'NF { print $2 ":" $3 }'); do`,
+  '    host=${replica%:*} port=${replica##*:}',
+  `    if [ -n "$host" ] && count=$(${program} "$@" --protocol=tcp --connect-timeout=5 --host="$host" --port="$port" \\`,
+  `      -Ne "${countAccounts('$user')}" 2>/dev/null); then [ "$count" != "$wanted" ] || echo "$replica"`,
+  '    else echo "The replica $replica could not be checked for $user." >&2; fi',
+  '  done',
+  '}',
+]
+
 /** These statements cannot be rolled back, so an account that was just created is dropped if a required one fails. */
 function scriptOf({ login, isInUse, grants }: LoginGrants, client: string, isMysql: boolean): string[] {
   const run = (own: readonly Grant[], otherwise: string): string[] =>
@@ -73,19 +93,35 @@ function scriptOf({ login, isInUse, grants }: LoginGrants, client: string, isMys
       ? []
       : withInput(client, [...preludeOf(isMysql), ...forExistingUser(own)], otherwise)
   const optional = grants.flatMap((each) => (each.buys ? run([each], warn(`${skippedMessage(each.buys)}.`)) : []))
-  if (isInUse) return [...run(requiredOf(grants), 'status=1'), ...optional]
   const { user, password } = login
+  const unlessOnReplicas = (count: number, otherwise: string): string =>
+    `user=${user}; found=$(replicas_with ${count} "$@"); if [ -n "$found" ]; then ${otherwise}; else`
+  if (isInUse) {
+    const lines = [...run(requiredOf(grants), 'status=1'), ...optional]
+    const refusal = 'echo "$user was granted nothing, because it is missing on" $found >&2; status=1'
+    return grants.every(({ isSetting }) => isSetting) ? lines : [unlessOnReplicas(0, refusal), ':', ...lines, 'fi']
+  }
   const assign = (identified: string): string => `identified=${shellQuote(identified)}`
   return [
+    unlessOnReplicas(1, `echo "${existsMessage(user)} It is on" $found >&2`),
     assign(withNativeHash(password)),
     ...(isMysql ? [`case $plugins in *${NATIVE_PLUGIN}*) ;; *) ${assign(withSha2Hash(password))} ;; esac`] : []),
-    `if reply=$(printf '%s\\n' "CREATE USER ${user} IDENTIFIED $identified;" | ${client} 2>&1); then`,
+    `creation="${WITH_NOTES} CREATE USER IF NOT EXISTS ${user} IDENTIFIED $identified; SHOW WARNINGS;"`,
+    `if ! reply=$(printf '%s\\n' "$creation" | ${client} 2>&1); then echo "$reply" >&2; status=1`,
+    `elif printf '%s\\n' "$reply" | grep -qwE '${USER_EXISTS.join('|')}'; then ${warn(existsMessage(user))}`,
+    'else',
     'is_kept=true',
-    ...run(requiredOf(grants), `{ is_kept=false; status=1; ${client} -e 'DROP USER ${user}' || :; }`),
+    ...run(requiredOf(grants), `{ is_kept=false; status=1; ${client} -e 'DROP USER IF EXISTS ${user}' || :; }`),
     ...(optional.length > 0 ? ['if $is_kept; then', ...optional, 'fi'] : []),
-    `else case $reply in *'ERROR ${USER_EXISTS} '*) ${warn(existsMessage(user))} ;; *) echo "$reply" >&2; status=1 ;; esac`,
+    'fi',
     'fi',
   ]
+}
+
+/** A global GRANT that the user may not give gets the error of a wrong password. */
+function asMissingRight(error: unknown): never {
+  if (!(error instanceof DriverError && error.connectionError.needsPassword)) throw error
+  throw new TextError(t`The administrator needs these privileges itself, with GRANT OPTION.`)
 }
 
 export const ACTIVITY_OFFER = {
@@ -102,13 +138,16 @@ export const setupOf = (
   options: readonly SetupOption[],
 ): EngineSetup => ({
   separator: '_',
+  replaysStatements: true,
   grants,
   options,
   script(wanted) {
     const client = `${program} "$@"`
     const isMysql = dialect.spec.id === 'mysql'
     return [
-      ...(wanted.every((each) => each.grants.every(({ isSetting }) => isSetting)) ? [] : exitOnReplica(program)),
+      ...(wanted.every((each) => each.grants.every(({ isSetting }) => isSetting))
+        ? []
+        : [...exitOnReplica(program), ...replicaLookup(program, isMysql)]),
       ...(isMysql ? [`plugins=$(${client} -Ne "${DEFAULT_PLUGIN}")`] : []),
       ...wanted.flatMap((each) => scriptOf(each, client, isMysql)),
     ]
@@ -130,12 +169,15 @@ export const setupOf = (
         async create({ login: { user, password } }) {
           const isNative = !isMysql || (await read(DEFAULT_PLUGIN)).join().includes(NATIVE_PLUGIN)
           const identified = isNative ? withNativeHash(password) : withSha2Hash(password)
-          const creation = client.query(`CREATE USER ${user} IDENTIFIED ${identified}`)
-          return (await ignoreErrnos([USER_EXISTS], creation)) === null ? 'exists' : 'created'
+          await client.query(WITH_NOTES)
+          await client.query(`CREATE USER IF NOT EXISTS ${user} IDENTIFIED ${identified}`)
+          return (await read('SHOW WARNINGS')).some((each) => USER_EXISTS.includes(each)) ? 'exists' : 'created'
         },
-        drop: (user) => client.query(`DROP USER ${user}`),
+        drop: (user) => client.query(`DROP USER IF EXISTS ${user}`),
+        has: async (user) => (await read(countAccounts(user)))[0] !== '0',
         async run(grant) {
-          for (const statement of [...preludeOf(isMysql), ...forExistingUser([grant])]) await client.query(statement)
+          for (const statement of [...preludeOf(isMysql), ...forExistingUser([grant])])
+            await client.query(statement).catch(asMissingRight)
         },
         holds: async ({ statements }) => areHeld(statements, await read('SHOW GRANTS')),
         close,

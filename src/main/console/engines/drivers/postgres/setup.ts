@@ -174,6 +174,7 @@ export async function connect(
       // One query is one transaction, so a grant is given whole or not at all.
       await connection.query([OWN_CATALOG, ...statements.flatMap(forExistingRole)].join('\n'))
     },
+    isPrimary: async () => (await connection.query('SELECT 1 WHERE NOT pg_catalog.pg_is_in_recovery()'))?.length === 1,
     // A grant by one who does not own the object only warns, so its success proves nothing.
     holds: async ({ proof = 'true' }) =>
       (await connection.query(`SELECT 1 WHERE ${IS_SUPERUSER} OR (${proof})`))?.length === 1,

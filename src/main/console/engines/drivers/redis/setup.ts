@@ -5,10 +5,8 @@ import { t, TextError } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineSetup } from '../../engine'
 import { existsMessage, orClose, type Grant, type LoginGrants } from '../../setup'
-import { errorReplyOf } from './connection'
+import { errorReplyOf, type RedisConnection } from './connection'
 import { CANARY, DEFAULT_USER } from './constants'
-import { parseFields, parseString } from './fields'
-import { modeOf } from './info'
 import { logIn } from './login'
 
 /** The modes that INFO reports. `data` stands for both that hold keys. */
@@ -79,6 +77,32 @@ grant() {
   save "$@" || echo "$user will be lost when the server restarts: it cannot save its users." >&2
 }`
 
+/** ACL DRYRUN checks the number of arguments. */
+const ARGUMENTS: Readonly<Record<string, number>> = {
+  '+client|pause': 1,
+  '+client|kill': 1,
+  '+replicaof': 2,
+  '+config|set': 2,
+  '+config|get': 1,
+}
+
+/** Null if only a part is known to be allowed: sentinels, clusters and version 6 get no ACL DRYRUN. */
+async function areAllowed(
+  connection: RedisConnection,
+  user: string,
+  rules: readonly string[],
+): Promise<boolean | null> {
+  for (const rule of rules.includes('+acl|dryrun') ? rules : []) {
+    const command = [...rule.slice(1).split('|'), ...Array<string>(ARGUMENTS[rule] ?? 0).fill('0')]
+    const verdict = connection.call('acl', 'dryrun', user, ...command)
+    if ((await errorReplyOf(verdict)) !== null) break
+    if ((await verdict) !== 'OK') return false
+    if (rule === rules.at(-1)) return true
+  }
+  // Every mode's grant has this command. The server checks the permission before it rejects the type.
+  return (await errorReplyOf(connection.call('client', 'kill', 'type', 'none')))?.code === 'NOPERM' ? false : null
+}
+
 const rewriteOf = (mode: string): [string, string] =>
   mode === 'sentinel' ? ['SENTINEL', 'FLUSHCONFIG'] : ['CONFIG', 'REWRITE']
 
@@ -112,8 +136,11 @@ export const SETUP: EngineSetup = {
     async connect({ endpoint }, access) {
       const transport = new MemberConnection(endpoint, { ...access, mayChange: true })
       const connection = await orClose(logIn(transport), transport)
-      const readMode = async (): Promise<string> =>
-        modeOf(parseFields(parseString(await connection.call('info', 'server')))) ?? 'standalone'
+      /** HELLO needs no permission, unlike INFO. */
+      async function readMode(): Promise<string> {
+        const fields = [await connection.call('hello', '2')].flat().map(String)
+        return MODES.find((each) => each === fields[fields.indexOf('mode') + 1]) ?? 'standalone'
+      }
       async function save(): Promise<void> {
         const rejection = await errorReplyOf(connection.call('acl', 'save'))
         const unsaved = rejection?.message.includes(NO_ACL_FILE)
@@ -140,6 +167,10 @@ export const SETUP: EngineSetup = {
             if (rejection !== null && !NEEDLESS.some((each) => rejection.message.includes(each))) throw rejection
           }
         },
+        holds: async (grant) =>
+          grant.role === 'operator'
+            ? areAllowed(connection, access.auth?.user ?? DEFAULT_USER, rulesFor(await readMode(), grant))
+            : null,
         save,
         close: () => transport.close(),
       }
