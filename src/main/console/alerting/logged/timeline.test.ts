@@ -253,11 +253,12 @@ describe('the timeline of log files', { timeout: 60_000 }, () => {
 
   test('a fault that no incident cites keeps its meaning and step', async () => {
     const tooMany = (second: number): Log => [[second, 'FATAL:  sorry, too many clients already']]
-    expect(await reportOf({ a: postgres([...tooMany(0), ...tooMany(9_000)]) })).toMatchObject({
+    const report = await reportOf({ a: postgres([...tooMany(0), ...tooMany(9_000)]) })
+    const step = report.incidents[0]?.incident.judgement.nextStep
+    expect(step?.code).toBe('free-connections')
+    expect(report).toMatchObject({
       incidents: [{ incident: { sinceMs: at(9_000) } }],
-      otherErrors: [
-        { atMs: at(0), count: 1, cause: { kind: 'connection-limit' }, step: { key: 'step.free-connections' } },
-      ],
+      otherErrors: [{ atMs: at(0), count: 1, cause: { kind: 'connection-limit' }, step: step?.sentence }],
     })
   })
 })
