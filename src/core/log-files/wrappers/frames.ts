@@ -21,8 +21,9 @@ export type Unframe = (line: string) => Framed | null
 
 const SERVICE = /^(?:([a-z][\w.-]{0,99}) +\||\[pod\/([\w.-]{1,253})\/[\w-]+\])(?: |$)/i
 const EXITED = /^([\w.-]{1,100}) exited with code (\d+)/
-/** Engines print at most microseconds. */
-const RUNTIME_TIME = /^[\d-]{10}T[\d:]{8}\.\d{7,9}(?:Z|[+-][\d:]+)(?: std(?:out|err) [FP])?(?: |$)/
+/** Engines print at most microseconds. Before the name of a stream, a time may have any precision. */
+const RUNTIME_TIME =
+  /^[\d-]{10}T[\d:]{8}(?:(?:\.\d{1,9})?(?:Z|[+-][\d:]+) std(?:out|err) [FP]|\.\d{7,9}(?:Z|[+-][\d:]+))(?: |$)/
 const JOURNAL =
   /^(\w{3} +\d+ [\d:.]+|[\d-]{10}T\S+|\w{3} [\d-]{10} [\d:]+ \S+|\d{10}\.\d+) (?:([a-z\d][\w.-]{0,99}) )?(?:([\w./@()-]+)\[\d+\]|(kernel)):(?: |$)/i
 /** Syslog numbers the lines of an entry, and escapes tabs. */

@@ -1,6 +1,7 @@
-/** Learns which field of a JSON record holds the program's line, and which tell its time and origin. */
+/** Learns which field of a record in JSON or logfmt holds the program's line, and which tell its time and origin. */
 import { stampOf, timeOf } from '../stamps'
 import { beginsDated, isWrapper, writerOf, type Unframe } from './frames'
+import { logfmtOf } from './logfmt'
 import { originAmong, originOf } from './origins'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -24,10 +25,9 @@ const isFields = (value: unknown): value is Fields => typeof value === 'object' 
 const isOwn = (record: Fields): boolean => OWN_KEYS.some((key) => key in record)
 
 function recordOf(line: string): Fields | null {
-  if (!line.startsWith('{')) return null
   try {
-    const record = JSON.parse(line) as Fields
-    return isOwn(record) ? null : record
+    const record = line.startsWith('{') ? (JSON.parse(line) as Fields) : logfmtOf(line)
+    return record === null || isOwn(record) ? null : record
   } catch {
     return null
   }
@@ -64,7 +64,7 @@ function textsAmong(columns: readonly Column[], records: readonly Fields[]): Col
     .map((column) => ({ column, count: column.values.filter(holdsEntry).length }))
     .sort((one, other) => other.count - one.count)
   const dated = scored.filter(({ column, count }) => 2 * count > column.values.length)
-  const hasLevels = records.every((record) => LEVEL_KEYS.some((key) => key in record))
+  const hasLevels = 2 * records.filter((record) => LEVEL_KEYS.some((key) => key in record)).length > records.length
   if (hasLevels && 2 * (dated[0]?.count ?? 0) <= records.length) return []
   const named = scored.find(({ column }) => TEXT_KEY.test(column.key))
   return scored.filter((each) => dated.includes(each) || each === named).map(({ column }) => column)

@@ -90,6 +90,13 @@ describe('wrappers', () => {
       `Export, of today\r\rtime, host, line\r${each(({ pod, line, iso }) => `${iso}, ${pod}, ${quoted(line)}`).replaceAll('\n', '\r')}`,
     ],
     ['a document in a fence', `\`\`\`json\n${JSON.stringify(ROWS, null, 2)}\n\`\`\``],
+    ['logfmt', each(({ pod, line, iso }) => `ts=${iso} host=${pod} line=${JSON.stringify(line)}`)],
+    [
+      'a runtime’s files with short times',
+      PODS.map((pod) => `==> ${pod}/0.log <==\n${each(({ iso, line }) => `${iso} stderr F ${line}`, of(pod))}\n`).join(
+        '',
+      ),
+    ],
     ['pod and container', `+ n1 › pg\n${each(({ pod, line }) => `shop ${pod} pg ${line}`)}`],
     ['time and stream', each(({ pod, line, iso }) => `${iso.replace('Z', '000+00:00')} ${pod} ${line}`)],
     ['labels', each(({ pod, line, iso }) => `${iso} {app="pg", pod="${pod}"}  ${line}`)],
@@ -154,6 +161,7 @@ describe('wrappers', () => {
       'csvlog',
       each(({ iso, line, pod }) => `${iso.replace('T', ' ').replace('Z', ' UTC')},"${pod}","db",7,LOG,${quoted(line)}`),
     ],
+    ['Docker', `a=1 b=2\n${each(({ iso, pod }) => `time="${iso}" level=error msg="no leader" node=${pod}`)}`],
     ['a prefix with two times', each(({ line }) => `${line.slice(0, 32)}2026-03-10 09:00:00 UTC LOG:  checkpoint`)],
     ['a greeting with a comma', 'Hello, here it is\n2026-03-10 09:00:00,000 INFO: no action'],
     ['a prefix with the user', each(({ line, pod }) => `${pod}@shop ${line}`)],
