@@ -8,6 +8,14 @@ export const OFFSET_MS_MAX = 14 * UNIT_MS.h
 /** Neighbouring lines that differ by whole quarters of an hour, give or take this, were written together. */
 const TOGETHER_MS = 30_000
 
+const FRACTIONAL_HOURS = [-9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75]
+
+/** True if some place keeps its clocks this far ahead of UTC. */
+export function isZoneOffset(offsetMs: number): boolean {
+  const hours = offsetMs / UNIT_MS.h
+  return Number.isInteger(hours) ? hours >= -11 && hours <= 14 : FRACTIONAL_HOURS.includes(hours)
+}
+
 /** Returns a function from a wall-clock time in this zone to UTC; null if there is no such zone. */
 export function zoneNamed(timeZone: string): ((wallMs: number) => number) | null {
   let format: Intl.DateTimeFormat
@@ -33,7 +41,7 @@ function offsetFromNeighbours(entries: readonly DigestEntry[], clock: Clock): nu
     (entry.clock === clock ? [entries[at - 1], entries[at + 1]] : []).flatMap((other) => {
       const apartMs = other?.clock === 'zoned' ? entry.atMs - other.atMs : Infinity
       const offsetMs = Math.round(apartMs / QUARTER_MS) * QUARTER_MS
-      return Math.abs(offsetMs) <= OFFSET_MS_MAX && Math.abs(apartMs - offsetMs) <= TOGETHER_MS ? offsetMs : []
+      return isZoneOffset(offsetMs) && Math.abs(apartMs - offsetMs) <= TOGETHER_MS ? offsetMs : []
     }),
   )
   return offsets.sort((one, other) => one - other)[offsets.length >> 1]

@@ -10,10 +10,11 @@ import { copiedIdsOf } from '../causes/copies'
 import type { Period } from '../past/evidence'
 import { aligned, type ClockedLog } from './alignment'
 import { chooseLogs, ENGINE_IDS } from './choice'
-import { onOneClock, zoneNamed } from './clocks'
+import { onOneClock, zoneNamed, type FileZone } from './clocks'
 import { withStoresApart } from './concatenated'
 import { corrected } from './corrections'
 import { parseDigest, type CountedEntry } from './entries'
+import { withoutOtherFormats } from './formats'
 import { filesOf, pathsOf } from './listing'
 import { withMembers } from './members'
 import { oldestFirst, withoutPrependedLogs, withoutRepeats } from './order'
@@ -62,13 +63,19 @@ async function withCompanionsApart<Log extends MemberDigest>(digests: readonly L
 const inOrder = (logs: readonly (readonly CountedEntry[])[]): CountedEntry[] =>
   logs.flat().sort((one, other) => one.entry.atMs - other.entry.atMs)
 
-async function parseLogs(digests: readonly (MemberDigest & Pick<ClockedLog, 'isAssumed'>)[], engine: Engine) {
+type ZonedDigest = MemberDigest & { readonly isAssumed: boolean; readonly zone: FileZone | null }
+
+async function parseLogs(digests: readonly ZonedDigest[], engine: Engine) {
   const logs: ClockedLog[] = []
   let key = 0
   for (const [name, parts] of Map.groupBy(digests, (each) => each.name))
     for (const [isAssumed, alike] of Map.groupBy(parts, (each) => each.isAssumed)) {
-      const parsed = await Promise.all(withoutRepeats(alike).map((each) => parseDigest(each, engine, key++)))
-      logs.push({ name, isAssumed, counted: inOrder(parsed) })
+      const parsed = withoutRepeats(alike).map(async (each) => ({
+        file: each.file,
+        counted: await parseDigest(each, engine, key++),
+      }))
+      const counted = inOrder(withoutOtherFormats(await Promise.all(parsed)))
+      logs.push({ name, isAssumed, offsetMs: alike[0]?.zone?.offsetMs ?? 0, counted })
     }
   return logs
 }
@@ -98,14 +105,23 @@ async function translatedAmong(digests: readonly MemberDigest[], engine: Engine)
   return [...new Set(found.map(({ name }) => name))]
 }
 
+const PATH_ORDER = new Intl.Collator('en', { numeric: true })
+
+/** The files are sorted, so that the order in which they were given decides nothing. */
+export async function chooseAmong(digests: readonly MemberDigest[], engine: Engine | undefined) {
+  const given = digests
+    .map((each) => oldestFirst({ ...each, file: oneLine(each.file) }))
+    .sort((one, other) => PATH_ORDER.compare(one.file, other.file))
+  return chooseLogs(await withStoresApart(given), engine)
+}
+
 export async function readLogFiles(
   request: LogFilesRequest,
   nowMs: number,
 ): Promise<Result<LogFiles, 'invalid-input'>> {
   const settings = checkSettings(request)
   if (!settings.ok) return settings
-  const given = request.digests.map((each) => oldestFirst({ ...each, file: oneLine(each.file) }))
-  const chosen = await chooseLogs(await withStoresApart(given), settings.value.engine)
+  const chosen = await chooseAmong(request.digests, settings.value.engine)
   if (!chosen.ok) return chosen
   const { engine, likelier } = chosen.value
   const all = await withMembers(chosen.value.logs, engine)

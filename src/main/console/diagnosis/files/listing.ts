@@ -23,6 +23,16 @@ function zoneOf({ zone, timeZone }: ReadLog, shiftMs: number, assumed: string): 
   return { zone: name ?? nameOfOffset(offsetMs), zoneSource: source }
 }
 
+/** A log goes by its file where its name is that of a member, or of a directory or archive. */
+function labelOf({ name, file }: ChosenLog, read: readonly ReadFile[]): string[] {
+  const folders = file.split(/[\\/]/).slice(0, -1)
+  const isShared =
+    folders.some((each) => `${each}.`.startsWith(`${name}.`)) ||
+    read.some(({ member, detectedMember }) => member === name || detectedMember === name)
+  if (!isShared) return [name]
+  return read.some((each) => each.file === file) ? [] : [file]
+}
+
 export function filesOf(
   read: readonly ReadLog[],
   all: readonly ChosenLog[],
@@ -42,12 +52,11 @@ export function filesOf(
       listed.add(file)
       skipped.push({ file, reason })
     }
-  // Within a member's directory, the name of another program's log is that of the member.
-  const labelOf = ({ name, file }: ChosenLog): string => (read.some((each) => each.name === name) ? file : name)
+  const ignored = all.flatMap((each) => (each.use === 'other-program' ? labelOf(each, files) : []))
   return {
     files,
     skipped,
-    ignored: all.flatMap((each) => (each.use === 'other-program' ? labelOf(each) : [])),
+    ignored: [...new Set(ignored)],
     emptyFiles: skipped.flatMap(({ file, reason }) => (reason === 'empty' ? file : [])),
   }
 }
