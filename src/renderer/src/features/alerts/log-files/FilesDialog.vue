@@ -41,17 +41,16 @@ const zones = [...new Set([chosen.timeZone, 'UTC', ...Intl.supportedValuesOf('ti
   text: value,
 }))
 
-const series = Map.groupBy(
-  props.report?.files ?? [],
-  ({ file, detectedMember }) => `${detectedMember} ${seriesOf(file)}`,
-)
-const rows = reactive(
-  [...series].flatMap(([key, [first, ...rest]]): Row[] => {
+function rowsOf(files: readonly ReadFile[]): Row[] {
+  const series = Map.groupBy(files, ({ file, detectedMember }) => `${detectedMember} ${seriesOf(file)}`)
+  return [...series].flatMap(([key, [first, ...rest]]): Row[] => {
     const given = first?.zoneSource === 'given' ? first.zone : null
     return first ? [{ key, first, count: rest.length + 1, member: first.member, timeZone: given ?? '' }] : []
-  }),
-)
-const skipped = props.report?.skipped ?? []
+  })
+}
+/** The report may arrive while the dialog is open. */
+const rows = computed(() => reactive(rowsOf(props.report?.files ?? [])))
+const skipped = computed(() => props.report?.skipped ?? [])
 
 const zoneText = ({ zone, zoneSource }: ReadFile): string =>
   zoneSource ? t(`logInputs.zones.${zoneSource}`, { zone }) : t('logInputs.zones.none')
@@ -83,7 +82,7 @@ function correctionOf({ first, member, timeZone: zone }: Row) {
 
 function apply() {
   // Another engine reads other files, and may name them otherwise.
-  chosen.corrections = engine.value === chosen.engine ? rows.flatMap(correctionOf) : []
+  chosen.corrections = engine.value === chosen.engine ? rows.value.flatMap(correctionOf) : []
   chosen.engine = engine.value
   chosen.timeZone = timeZone.value
   return ok()
