@@ -1,11 +1,13 @@
 /** Streams files and archives into a digest, for the command line and the window. Nothing is written to disk. */
-import { LOG_FILE_LIMITS as LIMITS, skipTextOf, type SkippedFile } from '#contract/log-files'
+import { LOG_FILE_LIMITS as LIMITS, type SkippedFile } from '#contract/log-files'
 import { fail, ok, oneLine, t, type Failure, type Result } from '#core/base'
 import { Digester, DIGEST_LIMITS, logDecoder, type MemberDigest } from '#core/log-files'
 import { metered, Unreadable, type Bytes, type Slices } from './bytes'
+import { isTelling, refusalOf } from './refusal'
 import { Halt, unpack, type Inflate, type Visitor } from './unpack'
 
-export { bytesOf, CHUNK_BYTES, streamOf, Unreadable, type Bytes, type Slices } from './bytes'
+export { bytesOf, CHUNK_BYTES, Unreadable, type Bytes, type Slices } from './bytes'
+export { inflateInBrowser } from './browser-inflate'
 export type { Inflate }
 
 export interface LogSource {
@@ -23,6 +25,8 @@ export interface ReadOptions {
   readonly inflate: Inflate
   /** Gets the bytes read from all sources so far. The reading waits for it, and ends if it returns false. */
   onProgress(name: string, readBytes: number): boolean | Promise<boolean>
+  /** Tells whether any of these is an engine's log. Asked only if another file could not be read. */
+  hasLog(digests: MemberDigest[]): Promise<boolean>
 }
 
 export interface ReadLogs {
@@ -40,6 +44,8 @@ class Reading implements Visitor {
   /** Why the whole reading was given up. */
   failure: Failure | undefined
   hasWholeFile = false
+  /** The files that were begun, and not read to their end. */
+  readonly #unfinished = new Set<string>()
   readonly #options: ReadOptions
   #member: string | undefined
   #isFound = false
@@ -91,12 +97,14 @@ class Reading implements Visitor {
     const decoder = logDecoder(head, name)
     if (!decoder.ok) throw new Unreadable('binary', { ...decoder.error, code: 'invalid-input' })
     this.digester.beginFile(name, this.#member, this.#isFound || isInArchive)
+    this.#unfinished.add(name)
     for await (const chunk of bytes) {
       this.digester.write(decoder.value(chunk))
       if (await this.#options.onProgress(name, this.#readBytes)) continue
       this.failure = fail('cancelled', t`The reading was cancelled.`).error
       throw new Halt()
     }
+    this.#unfinished.delete(name)
     if (!this.digester.endFile()) throw new Unreadable('not-a-log')
     this.hasWholeFile = true
   }
@@ -105,13 +113,19 @@ class Reading implements Visitor {
     this.skipped.set(oneLine(name), why)
   }
 
+  /** A digest may be named after a file that a wrapper mentions, within the file that was read. */
+  isWhole({ file, laterFiles = [] }: MemberDigest): boolean {
+    const unfinished = [...this.#unfinished]
+    return [file, ...laterFiles].some((path) => !unfinished.some((each) => `${path}/`.startsWith(`${each}/`)))
+  }
+
   #refuse(message: ReturnType<typeof t>): never {
     this.failure = fail('invalid-input', message, t`Choose the directories or files that hold the logs.`).error
     throw new Halt()
   }
 }
 
-/** Fails if no file can be read, or if there are too many. What precedes the damage in a file is kept. */
+/** Fails if no log can be read whole, or if there are too many. What precedes the damage in a file is kept. */
 export async function readLogs(sources: Iterable<LogSource>, options: ReadOptions): Promise<Result<ReadLogs>> {
   const reading = new Reading(options)
   for (const source of sources) {
@@ -119,9 +133,10 @@ export async function readLogs(sources: Iterable<LogSource>, options: ReadOption
     if (reading.failure) return { ok: false, error: reading.failure }
   }
   const skipped = [...reading.skipped].map(([file, { reason }]) => ({ file, reason }))
-  if (reading.hasWholeFile) return ok({ digests: reading.digester.finish(), skipped })
-  const telling = [...reading.skipped].filter(([, { reason }]) => !['binary', 'not-a-log', 'special'].includes(reason))
-  const [file, why] = telling.at(-1) ?? (skipped.length === 1 ? [...reading.skipped][0] : undefined) ?? []
-  if (why?.failure) return { ok: false, error: why.failure }
-  return fail('invalid-input', why ? t`${file ?? ''} cannot be read: ${skipTextOf(why.reason)}.` : t`No log was found.`)
+  if (!reading.hasWholeFile) return refusalOf(reading.skipped)
+  const digests = reading.digester.finish()
+  const isInDoubt = skipped.some(({ reason }) => isTelling(reason))
+  if (isInDoubt && !(await options.hasLog(digests.filter((each) => reading.isWhole(each)))))
+    return refusalOf(reading.skipped)
+  return ok({ digests, skipped })
 }

@@ -2,13 +2,12 @@ import { Uint8ArrayReader, Uint8ArrayWriter, ZipWriter } from '@zip.js/zip.js'
 import { packTar } from 'modern-tar'
 import { describe, expect, it } from 'vitest'
 import { LOG_FILE_LIMITS } from '#contract/log-files'
-import { bytesOf, readLogs, streamOf, type Inflate } from '.'
+import { inflateInBrowser as inflate, readLogs } from '.'
 import { COMPRESSED, LINES, WIDE_WINDOW, ZEROS } from './compressed.fixture'
 
 type Files = Record<string, Uint8Array>
 
 const LOG = Buffer.from(LINES.join('\n'))
-const inflate: Inflate = (format, bytes) => bytesOf(streamOf(bytes).pipeThrough(new DecompressionStream(format)))
 
 const gzip = async (bytes: Uint8Array): Promise<Uint8Array> =>
   new Uint8Array(
@@ -31,7 +30,7 @@ async function* chunksOf(bytes: Uint8Array) {
 
 async function read(files: Files, onProgress = () => true) {
   const sources = Object.entries(files).map(([name, bytes]) => ({ name, bytes: chunksOf(bytes) }))
-  const result = await readLogs(sources, { inflate, onProgress })
+  const result = await readLogs(sources, { inflate, onProgress, hasLog: async () => true })
   if (!result.ok) return { code: result.error.code }
   const { digests, skipped } = result.value
   return {

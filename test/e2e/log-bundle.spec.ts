@@ -12,12 +12,13 @@ import { dropFile, inBothThemes } from './support/story'
 const PATRONI = '2026-03-01 20:00:05,000 INFO: no action. I am (pg1), the leader with the lock'
 
 async function bundle(): Promise<Buffer> {
-  const files = Object.values(COMPRESSED).map((body, at) => ({
+  // Stored as it is, the inner gzip file looks like another member of the outer one.
+  const files = [...Object.values(COMPRESSED), gzipSync(LINES.join('\n'))].map((body, at) => ({
     header: { name: `db${at + 1}/postgresql.log`, size: body.length },
     body,
   }))
   const writer = new ZipWriter(new Uint8ArrayWriter(), { useWebWorkers: false })
-  await writer.add('logs.tar.gz', new Uint8ArrayReader(gzipSync(await packTar(files))))
+  await writer.add('logs.tar.gz', new Uint8ArrayReader(gzipSync(await packTar(files), { level: 0 })))
   await writer.add('pg1.log', new Uint8ArrayReader(Buffer.from(PATRONI)))
   await writer.add('secret.log', new Uint8ArrayReader(Buffer.from(PATRONI)), { password: 'x', zipCrypto: true })
   return Buffer.from(await writer.close())
@@ -35,7 +36,7 @@ test('a bundle is read, and its members and zones can be corrected', async ({ tr
   try {
     await dropFile(page, 'bundle.zip', await bundle())
     await openDialog('secret.log was skipped')
-    await expect(dialog.getByRole('textbox')).toHaveCount(4)
+    await expect(dialog.getByRole('textbox')).toHaveCount(5)
     await inBothThemes(page, 'log-files-dialog')
     await dialog.getByLabel('Member of bundle.zip/pg1.log').fill('alpha')
     await dialog.getByLabel('Time zone of bundle.zip/pg1.log').selectOption({ label: 'Asia/Shanghai' })
@@ -43,6 +44,10 @@ test('a bundle is read, and its members and zones can be corrected', async ({ tr
     await openDialog('alpha')
     await expect(dialog.getByLabel('Time zone of').locator('option:checked')).toHaveText('Asia/Shanghai')
     await dialog.getByRole('button', { name: 'Cancel' }).click()
+
+    const many = `${LINES.join('\n')}\n`.repeat(500)
+    await dropFile(page, 'joined.log.gz', Buffer.concat([gzipSync(many), gzipSync(''), gzipSync(many)]))
+    await expect(page.getByRole('main')).toContainText(`joined · Lines: ${(1_000 * LINES.length).toLocaleString('en')}`)
 
     for (const member of ['east', 'west']) {
       mkdirSync(path.join(folder, member))

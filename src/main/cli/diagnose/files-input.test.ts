@@ -1,22 +1,23 @@
 /** `quorate diagnose --logs` on bundles: whose log each file is, in which zone, and what is skipped. */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { afterAll, describe, expect, it } from 'vitest'
 import { runProgram } from '../program'
 
 const root = mkdtempSync(path.join(os.tmpdir(), 'quorate-log-bundles-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
-type Files = Record<string, readonly string[]>
+type Files = Record<string, Uint8Array | readonly string[]>
 type Log = readonly (readonly [second: number, text: string])[]
 
 function folderOf(files: Files): string {
   const folder = mkdtempSync(path.join(root, 'run-'))
   for (const [name, lines] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true })
-    writeFileSync(path.join(folder, name), lines.join('\n'))
+    writeFileSync(path.join(folder, name), lines instanceof Uint8Array ? lines : lines.join('\n'))
   }
   return folder
 }
@@ -26,7 +27,7 @@ async function run(...words: string[]) {
   const write = { out: (text) => (printed.out += text), err: (text) => (printed.err += text) }
   const options = { version: '1.0.0', dataDirectory: root, environment: {}, write, simulator: { isTerminal: false } }
   const code = await runProgram(['diagnose', '--logs', '--json', '--timezone', 'UTC', ...words], options)
-  return { code, out: printed.out, ...JSON.parse(printed.out || '{}') }
+  return { code, ...printed, ...JSON.parse(printed.out || '{}') }
 }
 const reportOf = (files: Files, ...flags: string[]) => run(folderOf(files), ...flags)
 
@@ -144,6 +145,85 @@ describe('diagnose --logs on a bundle', { timeout: 60_000 }, () => {
       'pg2 patroni -05:00 inferred',
       'pg2 postgres -05:00 stated',
     ])
+  })
+
+  const unzoned = (log: Log, hours: number) => postgres(log, 'CST', hours)
+  it.each([
+    [
+      [5.5, 0, -5],
+      ['+05:30', 'UTC', '-05:00'],
+    ],
+    [
+      [8, 0, 0],
+      ['+08:00', 'UTC', 'UTC'],
+    ],
+    [
+      [0, 0, -3],
+      ['UTC', 'UTC', '-03:00'],
+    ],
+    [
+      [0, 0, -10.5],
+      ['+10:30', '+10:30', 'UTC'],
+    ],
+  ])('chooses the reference among clocks at %j, in any order', async (hours, zones) => {
+    const logs = { a: unzoned(PG1, hours[0]), b: unzoned(PG2, hours[1]), c: unzoned(PG2.slice(0, 2), hours[2]) }
+    const folder = folderOf(logs)
+    const paths = Object.keys(logs).map((name) => path.join(folder, name))
+    const report = await run(...paths)
+    expect(report.files.map(({ zone }) => zone)).toEqual(zones)
+    expect(await run(...paths.toReversed())).toEqual(report)
+  })
+
+  it('matches no zone that does not exist', async () => {
+    expect(await reportOf({ pg1, pg2: unzoned(PG2, -10.5) })).toMatchObject({
+      shiftedMembers: [],
+      unalignedMembers: ['pg2'],
+    })
+  })
+
+  it('counts an entry once that is logged in several formats', async () => {
+    const error = 'ERROR:  column "a" does not exist'
+    const log: Log = [[0, 'LOG:  starting PostgreSQL 16.2'], PG1[0], [5.5, error], [5.5, error]]
+    const rows = log.map(([second, text]) => [`${wall(second)} UTC`, ...text.split(':  ')])
+    const report = await reportOf({
+      'pg.log': postgres(log).map((line) => line.replace(/\.\d+ UTC/, ' UTC').replace(/exist$/, '$& at character 8')),
+      'pg.csv': rows.map(([time, level, text]) => `${time},,,7,,,,,,,,${level},,"${text.replaceAll('"', '""')}",,`),
+      'pg.json': rows.map(([timestamp, error_severity, message]) =>
+        JSON.stringify({ timestamp, error_severity, message }),
+      ),
+    })
+    const alone = await reportOf({ 'pg.csv': readFileSync(report.files[0].file) })
+    expect(report.timeline).toEqual(alone.timeline)
+    expect(report.otherErrors).toEqual(alone.otherErrors)
+  })
+
+  it('refuses for the files that it could not read, whatever junk lies beside them', async () => {
+    const tar = (body: Uint8Array) => execFileSync('tar', ['-cf', '-', '-C', folderOf({ in: body }), 'in'])
+    const junk = { README: ['It failed. ERROR everywhere'], 'dpkg.log': [`${wall(0)} status installed less`] }
+    const cut = gzipSync(Array(2_000).fill(pg1).flat().join('\n')).subarray(0, -20)
+    const deep = tar(tar(tar(Buffer.from(pg1.join('\n')))))
+    const refusal = (text: RegExp) => ({ code: 2, out: expect.stringMatching(text) })
+    expect(await reportOf({ cut, ...junk })).toMatchObject(refusal(/cut is a damaged/))
+    expect(await reportOf({ a: deep, b: deep, ...junk })).toMatchObject(refusal(/a.in.in .*nested.*b.in.in .*nested/))
+    const excerpt = ['PANIC:  could not locate a valid checkpoint record']
+    expect(await reportOf({ cut, excerpt })).toMatchObject({ code: 1, skipped: [{ reason: 'damaged' }] })
+    const undetected = [`${wall(0)} something happened`]
+    expect(await reportOf({ cut, undetected }, '--engine', 'redis')).toMatchObject({ skipped: [{ reason: 'damaged' }] })
+  })
+
+  it('lists another program’s log by a name that is its own', async () => {
+    const redis = ['7:M 10 Mar 2026 09:00:00.000 * Ready to accept connections']
+    const others = ['pg2/cache.log', 'r1/redis.log', 'r1/sentinel.log', 'r2/redis.log', 'r2/sentinel.log']
+    const folder = folderOf({
+      'pg1/pg.log': [...manager1, ...pg1],
+      'pg2/pg.log': pg2,
+      ...Object.fromEntries(others.map((name) => [name, redis])),
+    })
+    const { ignored } = await run(folder, '--member', 'tokyo=pg2')
+    expect(ignored).toEqual(others.map((name) => path.join(folder, name)))
+    expect(
+      await reportOf({ 'pg1.log': pg1, 'pg2.log': pg2, 'cache.log': redis }, '--engine', 'postgres'),
+    ).toMatchObject({ ignored: ['cache'] })
   })
 
   it('lets the user correct members and zones', async () => {

@@ -25,7 +25,7 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
   must(checkSettings(settings))
   if (words.length === 0 && process.stdin.isTTY) processTerminal().printLine('Paste the log, then press Ctrl-D.')
   limitHeapGrowth()
-  const { digests, skipped } = await readLogs(words.length > 0 ? words : ['-'], progress)
+  const { digests, skipped } = await readLogs(words.length > 0 ? words : ['-'], progress, settings.engine)
   const report = withSkipped(must(await diagnoseLogFiles({ ...settings, digests, sinceMs }, Date.now())), skipped)
   const { incidents, engine, members } = report
   const ends = members.flatMap(({ period }) => period?.toMs ?? [])

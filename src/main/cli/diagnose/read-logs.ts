@@ -1,6 +1,7 @@
 /** Reads the log files on a command line, and what its flags say about them. */
 import { pipeline } from 'node:stream'
 import { createGunzip, createInflateRaw } from 'node:zlib'
+import { checkSettings, chooseAmong } from '#console/diagnosis/files'
 import type { LogCorrection, LogFilesReport, LogFilesRequest } from '#contract/log-files'
 import { formatBytes } from '#core/observe'
 import { CHUNK_BYTES, readLogs as read, type Inflate, type ReadLogs } from '#log-reader'
@@ -12,12 +13,18 @@ import { sourcesOf, STANDARD_INPUT } from './sources'
 const inflate: Inflate = (format, bytes) =>
   pipeline(bytes, (format === 'gzip' ? createGunzip : createInflateRaw)({ chunkSize: CHUNK_BYTES }), () => undefined)
 
-export async function readLogs(words: readonly string[], progress: (text: string) => void): Promise<ReadLogs> {
+export async function readLogs(
+  words: readonly string[],
+  progress: (text: string) => void,
+  engine?: string,
+): Promise<ReadLogs> {
   function onProgress(name: string, readBytes: number): boolean {
     progress(`${name}: ${formatBytes(readBytes)} read`)
     return true
   }
-  const { digests, skipped } = must(await read(sourcesOf(words), { inflate, onProgress }))
+  const named = must(checkSettings({ engine, timeZone: 'UTC' })).engine
+  const hasLog = async (whole: ReadLogs['digests']): Promise<boolean> => (await chooseAmong(whole, named)).ok
+  const { digests, skipped } = must(await read(sourcesOf(words), { inflate, onProgress, hasLog }))
   return {
     digests: digests.map((each) => (each.file === STANDARD_INPUT ? { ...each, name: each.name || 'stdin' } : each)),
     skipped,

@@ -3,21 +3,18 @@ import type { Result } from '#core/base'
 import { memberNamesOf } from '#core/log-files'
 import {
   bytesOf,
+  inflateInBrowser,
   readLogs,
-  streamOf,
   Unreadable,
   type Bytes,
-  type Inflate,
   type LogSource,
   type ReadLogs,
+  type ReadOptions,
 } from '#log-reader'
 import type { ChosenFile } from '#renderer/composables/incidents/log-files'
 
 /** How long the window may be kept from drawing. */
 const SLICE_MS = 40
-
-const inflate: Inflate = (format, bytes) =>
-  bytesOf((streamOf(bytes) as ReadableStream<BufferSource>).pipeThrough(new DecompressionStream(format)))
 
 async function* contentOf(file: File | null): Bytes {
   try {
@@ -49,6 +46,7 @@ export function readFiles(
   files: readonly ChosenFile[],
   signal: AbortSignal,
   onRead: (readBytes: number) => void,
+  hasLog: ReadOptions['hasLog'],
 ): Promise<Result<ReadLogs>> {
   let pausedAtMs = performance.now()
   async function onProgress(_name: string, readBytes: number): Promise<boolean> {
@@ -59,5 +57,5 @@ export function readFiles(
     }
     return !signal.aborted
   }
-  return readLogs(sourcesOf(files), { inflate, onProgress })
+  return readLogs(sourcesOf(files), { inflate: inflateInBrowser, onProgress, hasLog })
 }

@@ -17,14 +17,21 @@ export function useLogReport() {
 
   const { run, busy, failure, value } = useRequest(async (signal) => {
     const { files, engine, timeZone, corrections } = chosen
+    function diagnose(digests: ReadLogs['digests'], given: typeof corrections) {
+      const input = { digests, timeZone, corrections: given, ...(engine && { engine }) }
+      return client.call('logs.diagnose', input, { signal, timeoutMs: LOG_FILE_LIMITS.timeoutMs })
+    }
+    async function hasLog(digests: ReadLogs['digests']): Promise<boolean> {
+      const result = await diagnose(digests, [])
+      return result.ok || result.error.code !== 'invalid-input'
+    }
     const known = digested.get(files)
     if (!known) readBytes.value = 0
-    const read = known ? ok(known) : await readFiles(files, signal, (bytes) => (readBytes.value = bytes))
+    const read = known ? ok(known) : await readFiles(files, signal, (bytes) => (readBytes.value = bytes), hasLog)
     if (!read.ok) return read
     digested.set(files, read.value)
     readBytes.value = totalBytes.value
-    const input = { digests: read.value.digests, timeZone, corrections, ...(engine && { engine }) }
-    const report = await client.call('logs.diagnose', input, { signal, timeoutMs: LOG_FILE_LIMITS.timeoutMs })
+    const report = await diagnose(read.value.digests, corrections)
     return report.ok ? ok(withSkipped(report.value, read.value.skipped)) : report
   })
   watch(
