@@ -45,8 +45,20 @@ export const verbInputSchema = v.strictObject({
   session: v.exactOptional(marked(line(128), 'audited')),
   /** An absolute path on the console's machine. */
   file: v.exactOptional(marked(line(4_096), 'audited', 'local')),
-  /** An SSH host, as `ssh` knows it. */
+  /** An SSH host, as `ssh` knows it. Default for a new replica: the host of `address`. */
   host: v.exactOptional(marked(line(1_024), 'address')),
+  /**
+   * Where Quorate reaches a new replica: `HOST` or `HOST:PORT`, by default with the primary's port. The server there
+   * gets the cluster's logins, and its host runs commands, even if those are taken from the other members.
+   */
+  address: v.exactOptional(marked(line(300), 'audited', 'address', 'local')),
+  /** The name under which a new PostgreSQL standby replicates. Default: derived from `address`. */
+  name: v.exactOptional(marked(line(63), 'audited')),
+  /** The host commands and paths of a new replica, as in its `Service`. Default: what the other members share. */
+  start: v.exactOptional(marked(line(4_096), 'local')),
+  stop: v.exactOptional(marked(line(4_096), 'local')),
+  dataDir: v.exactOptional(marked(line(4_096), 'local')),
+  configFile: v.exactOptional(marked(line(4_096), 'local')),
   /** Options of a managed cluster: `forwarding=on snapshot-after=5000`. */
   set: v.exactOptional(marked(line(1_024), 'audited')),
   /** A resharding: `add`, `remove 2`, `move 0-41,300 to 2`, `balance`, `continue` or `undo`. */

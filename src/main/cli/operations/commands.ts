@@ -55,6 +55,12 @@ interface PlanFlags extends Flags {
   readonly session?: string
   readonly file?: string
   readonly host?: string
+  readonly address?: string
+  readonly name?: string
+  readonly start?: string
+  readonly stop?: string
+  readonly dataDir?: string
+  readonly configFile?: string
   readonly set?: readonly string[]
   readonly change?: string
 }
@@ -144,6 +150,12 @@ async function plan(context: Context<PlanFlags>, _cluster: string, typed?: strin
     slot,
     file,
     host,
+    address: flags.address,
+    name: flags.name,
+    start: flags.start,
+    stop: flags.stop,
+    dataDir: flags.dataDir,
+    configFile: flags.configFile,
     rebuild,
     maxRate,
     saveTo,
@@ -322,13 +334,22 @@ export const planCommand = (): Command =>
     .option('--accept-loss', 'accept the data loss stated in the plan')
     .option('--for <duration>', 'stop: send a warning if the member is down for longer than this; default: 24h')
     .option('--rebuild', 'rejoin: rebuild the member from the leader')
-    .option('--max-rate <rate>', 'rejoin: maximum copy rate in bytes per second, such as 50M')
+    .option('--max-rate <rate>', 'rejoin, add: maximum copy rate in bytes per second, such as 50M')
     .option('--save-to <directory>', "directory on the member's host in which to save lost writes")
     .option('--peer-url <url>', 'the peer URL of a new member')
     .option('--slot <name>', 'a replication slot')
     .option('--session <id>', 'cancel, terminate: a session ID from `quorate sessions`')
     .option('--file <path>', 'the backup file')
-    .option('--host <host>', "the SSH host for a managed cluster's new member")
+    .option('--address <host[:port]>', "add: the address of a new replica; default port: the primary's")
+    .option('--host <host>', "the SSH host of a new member; default for a replica: its address's host")
+    .option('--name <name>', 'add: the name of a new PostgreSQL standby; default: derived from its address')
+    .option('--start <command>', "add: the command that starts the new replica; default: the other members'")
+    .option('--stop <command>', "add: the command that stops the new replica; default: the other members'")
+    .option('--data-dir <path>', "add: the new replica's data directory; default: detected, or the other members'")
+    .option(
+      '--config-file <path>',
+      "add: the new replica's configuration file; default: detected, or the other members'",
+    )
     .option('--set <option=value...>', 'options: the new option values')
     .option('--change <change>', 'reshard: add, "remove GROUP", "move SLOTS to GROUP", balance, continue or undo')
     .addOption(verboseOption())
