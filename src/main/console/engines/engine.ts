@@ -16,6 +16,7 @@ import type { FilesReader, RestartHook, StartReader, StartReading } from '../ope
 import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
+import type { Formation } from './formation'
 import type { EngineLogs } from './log-format'
 import type { PrometheusMapping } from './prometheus-series'
 import type { MemberSource, ReadinessRules, Sheet } from './readiness'
@@ -205,6 +206,8 @@ export interface EngineSpec extends EngineDescription {
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
   /** The log lines that explain its failures. */
   loadCauses?(): Promise<{ readonly CAUSES: CauseTable }>
+  /** Loads the reader of what its members declare, which explains one that does not join. */
+  loadFormation?(): Promise<{ readonly FORMATION: Formation }>
   /** Loads the code that lists and ends sessions, through the control of `loadOperations`. */
   loadSessions?(): Promise<{ readonly SESSIONS: EngineSessions }>
   /** Loads its readiness checks. Default: only versions, voters and failure domains. It needs `loadOperations`. */
