@@ -138,6 +138,11 @@ export const PARTS = {
     estimatedSeconds: 300,
     before: ensureRepairTools,
   }),
+  changes: byFile('changes', {
+    about: 'Settings, and new and retired replicas, on separate hosts under a writer',
+    guards: [OPERATING, HOSTS, BED],
+    estimatedSeconds: 300,
+  }),
   nemesis: byFile('nemesis', {
     about: 'Up to ten random rounds of [the nemesis](nemesis.md)',
     guards: [

@@ -26,6 +26,23 @@ export const DURATION_INPUTS = {
 const duration = ({ minMs, maxMs }: { readonly minMs: number; readonly maxMs: number }) =>
   marked(v.pipe(v.number(), v.minValue(minMs), v.maxValue(maxMs)), 'audited')
 
+export const ASSIGNMENTS_MAX = 32
+/** A value may be a secret until the engine's catalogue has accepted its name, so no audit record or error quotes it. */
+const assignment = v.strictObject(
+  {
+    name: marked(v.pipe(v.string('Expected a name'), v.regex(/^[a-z_][\w.-]{0,127}$/i, 'Expected a name')), 'audited'),
+    value: marked(v.pipe(v.string('Expected a string'), v.maxLength(4_096)), 'text'),
+  },
+  'Expected a name and a value',
+)
+export type Assignment = v.InferOutput<typeof assignment>
+
+/** Splits `NAME=VALUE` at its first `=`. Null if it has none. The value may be empty. */
+export function parseAssignment(text: string): Assignment | null {
+  const at = text.indexOf('=')
+  return at < 0 ? null : { name: text.slice(0, at).trim(), value: text.slice(at + 1).trim() }
+}
+
 /** The arguments of all verbs. Each verb takes some of them. */
 export const verbInputSchema = v.strictObject({
   /** A member's id, name or address. Verbs receive its id. */
@@ -61,6 +78,10 @@ export const verbInputSchema = v.strictObject({
   configFile: v.exactOptional(marked(line(4_096), 'local')),
   /** Options of a managed cluster: `forwarding=on snapshot-after=5000`. */
   set: v.exactOptional(marked(line(1_024), 'audited')),
+  /** The settings of an engine that `set` changes. */
+  settings: v.exactOptional(
+    v.pipe(v.array(assignment, 'Expected a list'), v.minLength(1), v.maxLength(ASSIGNMENTS_MAX)),
+  ),
   /** A resharding: `add`, `remove 2`, `move 0-41,300 to 2`, `balance`, `continue` or `undo`. */
   change: v.exactOptional(marked(line(8_192), 'audited')),
   /** Rebuilds from the leader, even if the member could follow or rewind. */
@@ -112,6 +133,7 @@ export const VERB_IDS = [
   'restart',
   'restart-terms',
   'resume',
+  'set',
   'start',
   'stop',
   'switchover',
@@ -203,6 +225,16 @@ export interface ExpectedEffect {
   readonly lastStep: number
 }
 
+/** One setting on one member, in the engine's spelling. */
+export interface PlannedSetting {
+  readonly memberId: string
+  readonly name: string
+  /** The running value. It equals `after` if the member has the value already, saved or not. */
+  readonly before: string
+  readonly after: string
+  readonly needsRestart: boolean
+}
+
 export interface Plan {
   readonly id: string
   readonly clusterId: string
@@ -229,6 +261,8 @@ export interface Plan {
   readonly loss: Translations | null
   /** How to reverse it afterwards, or why that is impossible. */
   readonly undo: Translations
+  /** Only for `set`: each named setting on each member. */
+  readonly settings?: readonly PlannedSetting[]
   readonly conditions: readonly PlanCondition[]
   readonly warnings: readonly Translations[]
   readonly steps: readonly PlanStep[]

@@ -137,6 +137,8 @@ export interface ParameterRow {
   readonly status: 'differs' | 'expected' | 'same'
   /** Of the finding that names it. */
   readonly severity: Severity | null
+  /** The catalogue of `set` has it. The verb may still be unavailable, or refuse a value. */
+  readonly canSet?: true
   /** In the order of the members; null where it is absent or was not read. `saved` applies after a restart. */
   readonly values: readonly ({ readonly value: string; readonly origin?: string; readonly saved?: string } | null)[]
 }

@@ -5,7 +5,9 @@ import * as v from 'valibot'
 import { HA_CONDITION } from '#contract/ha'
 import { PREFLIGHT_TIMEOUT_MS, type Refusable } from '#contract/operations'
 import {
+  ASSIGNMENTS_MAX,
   codeSchema,
+  parseAssignment,
   planId,
   DURATION_INPUTS,
   verbInputSchema,
@@ -129,9 +131,23 @@ function replanLines({ command }: Context, { conditions }: Plan): string[] {
     : []
 }
 
-async function plan(context: Context<PlanFlags>, _cluster: string, typed?: string, member?: string): Promise<Outcome> {
+async function plan(
+  context: Context<PlanFlags>,
+  _cluster: string,
+  typed?: string,
+  operands: readonly string[] = [],
+): Promise<Outcome> {
   const { flags } = context
   const verb = typed?.toLowerCase()
+  const [member, ...excess] = verb === 'set' ? [] : operands
+  const settings = verb === 'set' && operands.length > 0 ? operands.map(parseAssignment) : undefined
+  // These errors quote no argument, since it may be a secret.
+  if (excess.length > 0) return usageError('Too many arguments: only set takes more than one.', 'See --help.')
+  if (typed?.includes('=') || !v.is(verbInputSchema, settings ? { settings } : {}))
+    return usageError(
+      `Specify up to ${ASSIGNMENTS_MAX} settings after the verb set, each as NAME=VALUE.`,
+      "Quote a value that has spaces: quorate plan CLUSTER set 'NAME=A B'",
+    )
   const { to, group, all, acceptLoss, peerUrl, slot, host, rebuild, maxRate, saveTo, waive = [] } = flags
   const durationOf = (name: keyof typeof DURATION_INPUTS, text?: string): number | undefined =>
     text === undefined ? undefined : must(parseDuration(text, DURATION_INPUTS[name]))
@@ -140,6 +156,7 @@ async function plan(context: Context<PlanFlags>, _cluster: string, typed?: strin
   const given = {
     session: flags.session,
     member,
+    settings,
     to,
     group,
     all,
@@ -321,7 +338,7 @@ export const planCommand = (): Command =>
   })
     .argument('<cluster>', 'name or id of the cluster')
     .argument('[verb]', 'the operation to plan; default: list the verbs available for the cluster')
-    .argument('[member]', 'id, name or address of the member that the verb applies to')
+    .argument('[member...]', 'id, name or address of the member that the verb applies to; for set: NAME=VALUE…')
     .option('--to <member>', 'the new leader; default: the best candidate')
     .option('--group <name>', 'the replication group, if the cluster has several')
     .option('--all', 'apply the operation to every member, one at a time')

@@ -13,6 +13,7 @@ import type { Locator, RepairHook } from '../operations/repair/hook'
 import type { FactSources } from '../hosts/reported-files'
 import type { LaunchReader } from '../operations/deployment'
 import type { FilesReader, RestartHook, StartReader, StartReading } from '../operations/restart/hook'
+import type { SetHook } from '../operations/set/hook'
 import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
@@ -305,6 +306,8 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   readonly readLaunch?: LaunchReader
   readonly facts?: FactSources<Control>
   readonly repairHook?: RepairHook<Control>
+  /** With it, the engine gets the verb `set`. */
+  readonly setHook?: SetHook<Control>
   /** For engines with a rejoin, so that the checklist can tell beforehand whether it would be refused. */
   locate?(this: void, ...args: Parameters<Locator<Control>>): ReturnType<Locator<Control>>
   /** What must hold, beyond what polls show, before the host of these members goes into maintenance. */

@@ -25,6 +25,7 @@ const SPELLINGS: Readonly<Record<InputName, string>> = {
   dataDir: '--data-dir PATH',
   configFile: '--config-file PATH',
   set: '--set OPTION=VALUE',
+  settings: 'NAME=VALUE…',
   change: '--change CHANGE',
   rebuild: '--rebuild',
   maxRate: '--max-rate RATE',

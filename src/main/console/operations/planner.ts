@@ -330,6 +330,7 @@ function describePlan(
     pause: pause === undefined ? null : { expectedMs: pause.expectedMs, budgetMs },
     loss,
     undo,
+    ...(procedure.settings && { settings: procedure.settings }),
     warnings: [
       ...warnings,
       ...(budgetMs < (input.maxPauseMs ?? 0) ? [capped] : []),

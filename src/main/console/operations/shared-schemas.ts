@@ -35,6 +35,17 @@ const planSchema = v.object({
   pause: v.nullable(v.object({ expectedMs: v.number(), budgetMs: v.number() })),
   loss: v.nullable(translationsSchema),
   undo: translationsSchema,
+  settings: v.exactOptional(
+    v.array(
+      v.object({
+        memberId: v.string(),
+        name: v.string(),
+        before: v.string(),
+        after: v.string(),
+        needsRestart: v.boolean(),
+      }),
+    ),
+  ),
   conditions: v.array(
     v.object({
       code: v.string(),

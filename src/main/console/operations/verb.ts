@@ -161,6 +161,7 @@ export interface Procedure<Control> {
   readonly pause?: { readonly expectedMs: number; readonly capMs?: number }
   readonly loss?: Translations
   readonly undo: Translations
+  readonly settings?: NonNullable<Plan['settings']>
   /** Shown as they are: redact what they quote from a member or a host. */
   readonly warnings?: readonly Translations[]
   /** See `Plan.isPersistent`. */

@@ -250,6 +250,9 @@ export const RESOURCES = {
     risk: v.picklist(['none', 'pauses-writes', 'can-lose-data']),
     loss: described(optionalText, 'Null if nothing can be lost.'),
     undo: text,
+    settings: v.optional(
+      described(v.array(object), 'Only for `set`: `memberId`, `name`, `before`, `after` and `needsRestart`.'),
+    ),
     warnings: v.array(text),
     candidate: described(v.nullable(v.looseObject({ memberId: text, why: optionalText })), 'May be null.'),
     tolerates: described(object, 'Failures tolerated `now`, `during` and `after`; null if unknown.'),

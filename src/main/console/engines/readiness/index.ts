@@ -3,6 +3,7 @@ import { t, type Translations } from '#core/base'
 import { HOST_ACCESS_GRANT, type Failover, type ReadinessFinding, type FindingArea } from '#contract/readiness'
 import type { NodeObservation } from '#core/observation'
 import type { Severity } from '#core/observe'
+import type { Catalogue } from '../../operations/set/catalogue'
 import type { Fix } from './fix'
 import { identityOf, type Gap, type Sheet } from './sheet'
 
@@ -98,6 +99,8 @@ export interface ReadinessRules {
   readonly copyable?: RegExp
   /** Limits that are copied too, but only to raise them. */
   readonly raisable?: RegExp
+  /** That of the engine's `setHook`. Ask it with `isSettable` or `whyRefused`. */
+  readonly catalogue?: Catalogue
   /** What a setting needs before it is changed. */
   readonly needs?: readonly (readonly [RegExp, Translations])[]
   /** Returns the commands that set and save a value, in the place where the member has that setting. */

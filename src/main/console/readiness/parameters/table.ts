@@ -3,6 +3,7 @@ import { SEVERITY_ORDER, type ReadinessFinding, type ParameterRow, type Paramete
 import { localize, textOf } from '#core/base'
 import { identityOf, type Member, type ReadinessRules } from '../../engines/readiness'
 import { deviates, settingNames } from '../../engines/readiness/members'
+import { isSettable } from '../../operations/set/catalogue'
 
 const rankOf = ({ severity, status }: ParameterRow): number =>
   [...SEVERITY_ORDER, 'differs', 'expected', 'same'].indexOf(severity ?? status)
@@ -25,6 +26,7 @@ export function parameterTable(
       name,
       status: differs ? 'differs' : isSame ? 'same' : 'expected',
       severity: differs || isFaulty ? severity : null,
+      ...(isSettable(rules?.catalogue ?? [], name) && { canSet: true }),
       values: settings.map((each) => {
         if (each === undefined) return null
         const { digest: _digest, isStatic: _isStatic, ...shown } = each
