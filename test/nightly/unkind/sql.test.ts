@@ -1,7 +1,8 @@
 /** One `cluster setup` on SQL clusters that allow little: no superuser, TLS required, unusual logs and no systemd. */
 import { describe, expect, test } from 'vitest'
 import { rootCauseOf } from '#contract/diagnosis'
-import { canRun, CLUSTER, DATA, deploy, MEMBERS, PATIENCE_MS, type Site } from '../../bed'
+import { canRun, CLUSTER, DATA, deploy, MEMBERS, PASSWORD, PATIENCE_MS, type Site } from '../../bed'
+import { mariadb } from '../../bed/engines/mysql'
 import { ADMINISTRATOR, CSV_FOLDER, unkindMariadb, unkindMysql, unkindPostgres } from '../../bed/engines/unkind-sql'
 import { built } from '../../integration/support/built'
 import { until } from '../../integration/support/until'
@@ -96,6 +97,27 @@ describe.concurrent('an unkind cluster', () => {
       expect((await asOps(command)).code, command).not.toBe(0)
     expect(await scriptOf(site, EVERYTHING)).toContain('ops ALL=(postgres) NOPASSWD: ALL')
     await expectKillDiagnosed(site)
+  })
+
+  test.skipIf(!canRun(mariadb))('MariaDB, watched, with its log inside the data directory', LONG, async () => {
+    const settings = () => ['user=mysql', `pid-file=${DATA}/db/pid`, `log-error=${DATA}/db/error.log`]
+    await using site = await deploy(mariadb, { consoles: 0, sshUser: 'plain', settings })
+    await site.db.query(
+      'n1',
+      `DROP USER quorate; GRANT ALL ON *.* TO ${ADMINISTRATOR} IDENTIFIED BY '${PASSWORD}' WITH GRANT OPTION`,
+    )
+    for (const name of MEMBERS) await site.db.until(name, 'SELECT user FROM mysql.user', new RegExp(ADMINISTRATOR))
+    await startConsole(site)
+    await setUp(site, WATCHING)
+    const script = await scriptOf(site, WATCHING)
+    for (const name of MEMBERS) await site.bed.host(name).run(`cat >grants.sh; sh grants.sh host ${name}`, script)
+
+    // No script can help, so none is offered again.
+    const { states, output } = await setUp(site, WATCHING)
+    expect(states, output).toMatchObject({ members: 'done', logs: expect.not.stringMatching('done') })
+    expect(output).toContain('inside the data directory')
+    expect(script + output).not.toContain('NOPASSWD: ALL')
+    expect(await scriptOf(site, WATCHING)).toBe('')
   })
 
   for (const engine of [unkindMysql, unkindMariadb])
