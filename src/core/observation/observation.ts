@@ -21,7 +21,7 @@ import type { MemberLocation } from './location'
 import type { Manager } from './managers'
 import type { MemberMetricName } from './member-metrics'
 import type { Persistence } from './persistence'
-import type { ProgressCode, ProgressObservation } from './progress'
+import type { Joining, ProgressCode, ProgressObservation } from './progress'
 import type { UntestedProduct } from './untested'
 
 /** Why a quantity is not known. */
@@ -608,6 +608,8 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly clientWrites?: ClientWrites
   /** Added by `core/progress/`. */
   readonly progress?: ProgressObservation
+  /** Added by `core/progress/`, also to a member that cannot respond before it has its copy. */
+  readonly joining?: Joining
   /** Added by the console to the observation of every member. */
   readonly operation?: UnfinishedOperation
   /** Added by the console to a member that claims to be the primary: the id of the one that the resolver keeps. */

@@ -182,6 +182,15 @@ export interface ProgressFinding
   readonly stops?: 'all' | 'some'
 }
 
+/** The state of a member that has never replicated, while its first copy advances. It is no fault. */
+export interface Joining {
+  /** `preparing`: its source makes a checkpoint or a snapshot. `catching-up`: it loads the copy, or replays the log. */
+  readonly stage: 'preparing' | 'copying' | 'catching-up'
+  readonly copiedBytes?: number
+  /** The source's estimate, which `copiedBytes` may exceed. */
+  readonly totalBytes?: number
+}
+
 /** What the console has concluded from a member's facts so far. */
 export interface ProgressObservation extends Localized<'rejectsClients'> {
   /** When it was last seen to commit, to the second; null if never. Omitted if commits cannot be seen. */

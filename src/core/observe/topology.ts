@@ -36,6 +36,7 @@ function nodeOf(member: MemberState): TopologyNode {
     ...node,
     ...(location === NOWHERE ? {} : { location }),
     ...(member.observation?.plannedStop && { plannedStop: member.observation.plannedStop }),
+    ...(member.observation?.joining && !stale && { joining: member.observation.joining }),
     ...(half === undefined ? {} : { half }),
     ...(group?.refill === undefined ? {} : { isRefilling: true as const }),
   }

@@ -6,6 +6,7 @@ import type {
   Epoch,
   GroupKind,
   Ineligibility,
+  Joining,
   KeyExchange,
   Lag,
   LeaderlessObservation,
@@ -112,6 +113,8 @@ export interface TopologyNode {
   /** The addresses of its replicas that the console cannot reach. They have no nodes of their own. */
   readonly unreachedPeers?: readonly string[]
   readonly plannedStop?: PlannedStop
+  /** Its first copy advances. It raises no issue, counts toward no tolerance, and gets no route. */
+  readonly joining?: Joining
   /** It reports being the leader, but another member leads in a later epoch. */
   readonly isDeposed?: true
   /** Another member holds a verifiable proof that this one violated the protocol. */
