@@ -4,7 +4,7 @@ import { PostgresCluster, MONITOR, NAMES, program } from '../integration/engines
 import { installed } from '../integration/engines/support/servers'
 import { expect, screenshotPath, test } from './support'
 import { startSshHost } from './support/ssh-host'
-import { chooseLanguage, sentence } from './support/story'
+import { chooseLanguage, goTo, sentence } from './support/story'
 
 let postgres: PostgresCluster
 test.skip(!installed('postgresql', program('postgres')))
@@ -39,6 +39,9 @@ test('a pasted command loses its password, and each failure says what to do', as
   await page.getByRole('button', { name: 'Attach', exact: true }).click()
   await expect(sentence(page)).toContainText('p1')
 
+  // Until the user opens a page, the window would follow a fault of the first polls to its incident.
+  await goTo(page, 'Health')
+  await goTo(page, 'Topology')
   await postgres.breakOne()
   await page.getByRole('button', { name: /^p3/ }).first().click()
   await expect(page.getByRole('button', { name: 'Remove from the list' })).toBeVisible()
