@@ -15,11 +15,12 @@ import { until } from './support/until'
 
 const TIMEOUT_MS = 60_000
 /**
- * Commands that are only parsed (test/architecture/reference.test.ts). They need SSH hosts, another engine, a pager
- * or a configuration file, or would start a second console. functions.test.ts runs the examples of functions.
+ * Commands that are only parsed (test/architecture/reference.test.ts). They need SSH hosts, Docker, another engine, a
+ * pager or a configuration file, or would start a second console. functions.test.ts runs the examples of functions, and
+ * the nightly part `examples` those of Compose.
  */
 const NOT_RUN =
-  /\b(db\d|db\/pg|etcd2|cache|billing|shop|west|hosts|serve|discovery|publish|freeze|check quorate\.yaml|PLAN_ID)\b|\.example[:/]/
+  /\b(db\d|db\/pg|etcd2|cache|billing|shop|patroni-demo|west|hosts|serve|discovery|publish|freeze|check quorate\.yaml|PLAN_ID)\b|\.example[:/]/
 /** A reader repeats these until the cluster has settled, as does the test. */
 const REPEATABLE = /^quorate (status|observe)\b/
 /** Placeholders for IDs, and the list in which a reader finds each. */
