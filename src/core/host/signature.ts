@@ -14,6 +14,8 @@ export interface ProcessSignature {
    * "listen".
    */
   readonly port: RegExp
+  /** For a server that opens its client port only once it has joined: its default ports. */
+  readonly whileJoining?: { readonly clientPort: number; readonly peerPorts: readonly number[] }
   readonly layout?: ProcessLayout
 }
 

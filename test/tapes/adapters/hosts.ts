@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { Transform } from 'node:stream'
 import type { Service } from '#contract/operation-settings'
 import { fail, ok, type Result } from '#core/base'
+import { BOUND_PORTS } from '#console/hosts/detection/probe'
 import type { Selection } from '#console/hosts/places/log-source'
 import { runScript, shellQuote, type Connection, type ScriptResult } from '#main/ssh'
 import type { Deck } from '../deck'
@@ -13,6 +14,13 @@ const CLOCK_SCRIPT = 'date +%s.%N'
 const PORT_LIST = /(?<=isMember = index\(")[^"]*/
 /** The present time, in the names of a repair's folders. */
 const FOLDER_STAMP = /\d{8}T\d{6}\.\d{3}Z/g
+/** What a script says now, and what it said when the tapes were recorded. */
+const REWORDINGS = [
+  [BOUND_PORTS, ''],
+  [`case $listeners in '' | `, 'case $listeners in '],
+] as const
+const asRecorded = (text: string): string =>
+  REWORDINGS.reduce((rest, [now, then]) => rest.replace(now, () => then), text)
 const METRICS_TIMEOUT_MS = 30_000
 /** A tape holds whole logs instead of the reads of their ranges. */
 const readingLogs = new AsyncLocalStorage<true>()
@@ -29,7 +37,7 @@ export function hostScript(deck: Deck, subject: { host: string; script: string; 
   if (readingLogs.getStore()) return send()
   return deck.exchange({
     peer: `ssh ${host}`,
-    request: script.replace(PORT_LIST, ''),
+    request: asRecorded(script).replace(PORT_LIST, ''),
     role: 'script',
     send: () => send().finally(() => signal.throwIfAborted()),
     // A console that stops closes its connections, which says nothing about the host.

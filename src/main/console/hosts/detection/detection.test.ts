@@ -67,6 +67,37 @@ it.each([
   ],
 ])('detection with %s', (_what, lines, expected) => expect(detect(lines)).toEqual(expected))
 
+const JOINER = { ...SERVER, whileJoining: { clientPort: 5432, peerPorts: [4567] } }
+const IDLE = 'process 10 100 db S db|cwd /data|setting db'
+
+it.each([
+  ['names the port', `${IDLE} --port=5432`, FOUND],
+  [
+    'names the port, beside another instance',
+    `process 9 100 db S db|setting db --port=5433|${IDLE} --port=5432`,
+    FOUND,
+  ],
+  ['overrides the port of its file', `${IDLE} --port=5433|config /db.conf|setting --port=5432`, 'absent'],
+  ['has the default port, and talks to its peers', `${IDLE}|bound 11D7`, FOUND],
+  ['seems to have the default port, but serves another', `${IDLE}|bound 1539`, 'absent'],
+  ['has another port in the usual file', `${IDLE}|process end|usual --port=5433`, 'absent'],
+  ['is one of two that name the port', `process 9 100 db S db|setting db --port=5432|${IDLE} --port=5432`, 'hidden'],
+  ['cannot be examined', 'process 10 100 db S db|setting db', 'hidden'],
+  ['listens on loopback only', `listens 0100007F:1538 100 77|${IDLE}|socket 77`, FOUND],
+  ['listens on another address', `listens 0200000A:1538 100 77|${IDLE} --port=5432|socket 77`, 'absent'],
+])('a process without the client port that %s', (_what, lines, expected) =>
+  expect(detect(lines, JOINER)).toEqual(expected),
+)
+
+it('does not take a process with other data for the member', () => {
+  const probe = parseProbe(`login ops|local 10.0.0.1|${IDLE} --port=5432`.replaceAll('|', '\n'))
+  const sought = { endpoint: '10.0.0.1:5432', signature: JOINER, sshAddress: 'db1' }
+  expect(['/data', '/other'].map((dataDir) => findProcess(probe, { ...sought, dataDir }).kind)).toEqual([
+    'found',
+    'absent',
+  ])
+})
+
 it('takes the unit of a manager, and the data of its own server', () => {
   const servers = 'process 8 100 db S db|cwd /other|process 9 100 db S db|unit ha.service|cwd /data'
   const manager = 'process 10 100 db S manager|unit ha.service|main MainPID=10|cwd /|socket 77'

@@ -6,7 +6,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { PRIVILEGES } from '#main/ssh'
-import { findProcess, parseProbe, probeScript, processesOf } from './probe'
+import { findProcess, parseProbe, probeScript, processesOf, splitAddress } from './probe'
 
 const NAME = `db${process.pid}`
 /** It prints the server's pid and port, and forks for two clients. All its processes end with standard input. */
@@ -43,6 +43,16 @@ describe.runIf(process.platform === 'linux')('the process that owns the socket',
     const probe = run(`${PRIVILEGES}\n${probeScript(sought)}`)
     expect(findProcess(probe, sought)).toMatchObject({ kind: 'found', main: { pid } })
     expect(processesOf(probe, sought.signature).map((each) => each.pid)).toEqual([pid])
+  })
+
+  it('is not taken for a joiner with the default port, unless it listens on a port for peers', async () => {
+    const { sought } = await serve('serve')
+    const kindWith = (peerPorts: number[]): string => {
+      const signature = { ...sought.signature, whileJoining: { clientPort: 1, peerPorts } }
+      const joiner = { ...sought, endpoint: '127.0.0.1:1', signature }
+      return findProcess(run(`${PRIVILEGES}\n${probeScript(joiner)}`), joiner).kind
+    }
+    expect([kindWith([]), kindWith([splitAddress(sought.endpoint).port])]).toEqual(['absent', 'found'])
   })
 
   it('is told from its launcher without privileges', async () => {

@@ -1,4 +1,4 @@
-/** Lists an engine's processes on a Linux host, and finds the one that listens on a member's address. Pure. */
+/** Lists an engine's processes on a Linux host, and finds the one of a member's address. Pure. */
 import { isIP } from 'node:net'
 import type { ProcessSignature } from '#core/host'
 import { addressHostOf } from '#core/observe'
@@ -16,6 +16,8 @@ export interface Sought {
   readonly sshAddress: string
   /** Where the member says that its configuration is. */
   readonly configFile?: string | undefined
+  /** The member's data directory, if it is known. It tells a process that does not listen from another instance. */
+  readonly dataDir?: string | undefined
 }
 
 /** The values of the lines that begin with a word. */
@@ -57,10 +59,15 @@ settings() {
     grep -viE '^[^/]*(pass|secret|token|jaas|user_)' | cut -c 1-300 | tag "$2" 60
 }`
 
+/** Prints the ports on which a process listens, in hexadecimal, if nothing listens on the member's. */
+export const BOUND_PORTS = String.raw`
+    [ -n "$listeners" ] || { printf '%s\n' "$open" | sed -nE 's/.* socket:\[([0-9]+)\]$/\1/p'; cat /proc/net/tcp /proc/net/tcp6; } |
+      awk 'NF == 1 { own[$1] } $4 == "0A" && $10 in own { sub(/.*:/, "", $2); print $2 }' | tag bound 64`
+
 /**
  * Some engines fork for each client, so a fork with its parent's name is left out, unless it has the socket and its
  * parent does not. A launcher's child has executed a program, which clears bit 64 of its flags, and is no fork. Files
- * are read only for those whose user may own the socket. A JVM's own options name no configuration of its engine.
+ * are read only for those whose user may own the socket, if there is one. A JVM's own options name no configuration of its engine.
  */
 export function probeScript({ endpoint, signature, configFile }: Sought): string {
   const { host, port } = splitAddress(endpoint)
@@ -131,13 +138,13 @@ sort -n | while read -r pid parent uid state executed name; do
 {{range .Mounts}}{{.Destination}}:{{.Source}}{{println}}{{end}}'
     grep -q docker $p/cgroup &&
       { docker inspect -f "$format" $id || as_user root docker inspect -f "$format" $id; } | tag docker 40
-  else id=; case $listeners in *" $uid "* | *" 0 "*) ;; *) continue ;; esac; fi
+  else id=; case $listeners in '' | *" $uid "* | *" 0 "*) ;; *) continue ;; esac; fi
   cwd=; for who in '' "$user" root; do cwd=$(as_user "$who" readlink $p/cwd) && break; done
   if [ -n "$cwd" ]; then
     printf '%s\n' "$cwd" | tag cwd 1
     loggers=$(echo "$children" | sed 's#.*#/proc/&/cmdline#' | xargs grep -las ' logger' | sed 's/cmdline$/fd/')
     open=$(as_user "$who" ls -lq $p/exe $p/cwd/ $p/fd $loggers)
-    printf '%s\n' "$open" | sed -nE "s/.* socket:\[($sockets)\]$/\1/p" | tag socket 64
+    printf '%s\n' "$open" | sed -nE "s/.* socket:\[($sockets)\]$/\1/p" | tag socket 64${BOUND_PORTS}
     printf '%s\n' "$open" | sed -n 's/^l\(...\).* \([^ ]*\) -> \(\/.*\)/\1 \2 \3/p' | sort | tag link 300
   elif as_user "$user" true; then echo "confined $user"; fi
   set -f
@@ -247,7 +254,43 @@ function serverOf(probe: Probe, main: HostProcess, signature: ProcessSignature):
   )
 }
 
-export function findProcess(probe: Probe, { endpoint, signature, sshAddress }: Sought): ProcessFinding {
+const isLoopback = (hex: string): boolean => /^(7f.{6}|0+1)$/.test(hex)
+
+/**
+ * Whether a process that does not listen on the member's address is set up for it, as a server that waits for its
+ * peers is. Undefined if that depends on what the SSH user cannot see.
+ */
+function isMeantFor(probe: Probe, process: HostProcess, sought: Sought, names: readonly string[]): boolean | undefined {
+  const { signature, dataDir } = sought
+  const { whileJoining, layout } = signature
+  const { facts, settings } = process
+  const { port } = splitAddress(sought.endpoint)
+  const [cwd] = facts('cwd')
+  const [ownDir] = [...(layout?.worksInData && cwd ? [cwd] : []), ...valuesIn(settings, layout?.dataDir)]
+  if (facts('contained').length > 0 || (dataDir && ownDir?.startsWith('/') && ownDir !== dataDir)) return false
+  const held = listenersOf(probe).filter(({ socket }) => facts('socket').includes(socket))
+  const isRemote = !names.map(hexOf).some(isLoopback)
+  if (held.length > 0) return isRemote && held.every(({ address }) => isLoopback(address))
+
+  const isUsual = facts('config').length === 0 && processesOf(probe, signature).length === 1
+  const usual = whileJoining && isUsual ? probe.facts('usual').join('\n') : ''
+  // The command line overrides the files.
+  const source = [facts('setting')[0] ?? '', settings, usual].find((each) => valuesIn(each, signature.port).length > 0)
+  const naming = Array.from(source?.matchAll(new RegExp(signature.port, 'gm')) ?? []).filter(([text, value]) => {
+    const [address = '0.0.0.0'] = /\d+(\.\d+){3}(?=:\d+$)/.exec(text) ?? []
+    const isOwn = ['0.0.0.0', ...names].includes(address) || (isRemote && isLoopback(hexOf(address)))
+    return value === String(port) && isOwn
+  })
+  if (source === undefined ? whileJoining?.clientPort !== port : naming.length === 0) return false
+  if (source !== undefined && source !== usual) return true
+  // A default may be overridden in a file that was not read. The process then serves another port.
+  if (cwd === undefined) return undefined
+  const peerPorts = [...(whileJoining?.peerPorts ?? []), ...`${settings} ${usual}`.split(/\D+/).map(Number)]
+  return facts('bound').every((hex) => peerPorts.includes(Number.parseInt(hex, 16)))
+}
+
+export function findProcess(probe: Probe, sought: Sought): ProcessFinding {
+  const { endpoint, signature, sshAddress } = sought
   const { host, port } = splitAddress(endpoint)
   if (port === 0 || probe.facts('login').length === 0) return { kind: 'unsupported' }
   const found = (main: HostProcess): ProcessFinding => ({
@@ -277,13 +320,17 @@ export function findProcess(probe: Probe, { endpoint, signature, sshAddress }: S
     all.find(({ address }) => addresses.includes(address)) ??
     all.find(({ address }) => /^0+$/.test(address)) ??
     // Behind NAT, or where a host's own name resolves to loopback.
-    (host === sshAddress || !isIP(host)
-      ? only(all.filter(({ address }) => !/^(7f.{6}|0+1)$/.test(address)))
-      : undefined)
+    (host === sshAddress || !isIP(host) ? only(all.filter(({ address }) => !isLoopback(address))) : undefined)
   const owner = listener && candidates.find(({ facts }) => facts('socket').includes(listener.socket))
   if (owner) return found(owner)
   const activated = only(candidates.filter(({ socketUnits }) => socketUnits.some((each) => each.port === port)))
   if (activated && listener?.uid === '0') return found(activated)
+  if (listener === undefined) {
+    const possible = candidates.filter((each) => isMeantFor(probe, each, sought, names) !== false)
+    const sole = only(possible)
+    if (sole && isMeantFor(probe, sole, sought, names)) return found(sole)
+    if (possible[0]) return { kind: 'hidden', process: possible[0] }
+  }
   const hidden = candidates.filter(({ uid, facts }) => uid === listener?.uid && facts('cwd').length === 0)
   if (hidden[0] === undefined) {
     const isInContainer = candidates.some(({ facts }) => facts('contained').length > facts('docker').length)

@@ -80,7 +80,13 @@ export class MemberProcesses {
     ]
     if (signature === undefined) return fail('unsupported', t`The processes of this engine cannot be detected.`)
     const { address: sshAddress } = await findHost(service.host, service.sshConfig ?? null)
-    const sought = { endpoint, signature, sshAddress, configFile: isHostPath(configFile) ? configFile : undefined }
+    const sought = {
+      endpoint,
+      signature,
+      sshAddress,
+      configFile: isHostPath(configFile) ? configFile : undefined,
+      dataDir: this.#recall(member)?.layout.fields.dataDir ?? service.dataDir ?? service.pgdata,
+    }
     const read = await this.#ports.hosts.read(service, probeScript(sought), {
       signal,
       timeoutMs: 20_000,

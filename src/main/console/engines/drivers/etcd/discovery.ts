@@ -18,6 +18,7 @@ export const DISCOVERY: EngineDiscovery = {
     programs: ['etcd'],
     files: ['/etc/default/etcd', '/etc/etcd/*.conf', '/etc/etcd/*.yml', '/etc/etcd/*.yaml'],
     port: /(?:listen-client-urls|LISTEN_CLIENT_URLS)\W+https?:\/\/[^\s,]+:(\d+)/,
+    whileJoining: { clientPort: 2379, peerPorts: [2380] },
     layout: {
       units: /etcd/,
       dataMarker: 'member/snap/db',

@@ -44,6 +44,7 @@ export const DISCOVERY = {
     programs: ['mariadbd', 'mysqld'],
     files: ['/etc/mysql/mariadb.conf.d/*server.cnf', '/etc/my.cnf.d/*server.cnf', '/etc/my.cnf'],
     port: /(?:^\s*|--)port\s*=\s*(\d+)/,
+    whileJoining: { clientPort: 3306, peerPorts: [4567, 4568, 4444] },
     layout: {
       units: /mysql|mariadb/,
       dataMarker: 'ibdata1',
