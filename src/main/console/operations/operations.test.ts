@@ -156,6 +156,13 @@ async function crashAt(world, phase, stepId) {
   return { id, next: world.startConsole() }
 }
 
+test('no verb names the server of another cluster', async () => {
+  const world = setUp()
+  world.polled = (each) => (each.nodeId === 'n2' ? { ...unreachable('n2', 'unknown'), isOtherCluster: true } : each)
+  expect(await world.console.request({ to: 'n2' })).toMatchObject({ refusal: { code: 'not-offered' } })
+  expect(await world.console.request({ to: 'n3' })).toHaveProperty('plan')
+})
+
 test('a plan changes nothing, runs once, and its end is audited', async () => {
   const { console, cluster, audit } = setUp()
   const plan = await console.plan({ to: 'N2' })

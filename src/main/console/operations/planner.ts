@@ -28,7 +28,7 @@ import { checkConditions, isSatisfied } from './preflight'
 import { INSPECTION_TIMED_OUT, NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
 import { AttemptTimeout, Session } from './session'
 import { electionConditions } from './shared'
-import { snapshotOf, withDeployments } from './snapshot'
+import { snapshotOf, whyNotItsMember, withDeployments } from './snapshot'
 import { stallWarnings, successorConditions } from './stalled-members'
 import {
   argumentFor,
@@ -163,6 +163,8 @@ export async function makePlan(
   if ('code' in snapshot) return snapshot
   const resolved = resolveArguments(verb, given, snapshot.moment.expected)
   if ('code' in resolved) return resolved
+  const foreign = whyNotItsMember(snapshot, resolved.input)
+  if (foreign !== null) return foreign
   const whyNot = verb.whyNot?.(snapshot) ?? null
   if (whyNot !== null) return { code: 'not-offered', ...whyNot }
   const { info } = cluster

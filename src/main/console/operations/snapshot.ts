@@ -1,7 +1,8 @@
 /** Takes the snapshot of a cluster from which plans are derived, and in which the gate judges. */
 import { controlledServices, readableServices } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
-import { asTranslations, textOf } from '#core/base'
+import type { VerbInput } from '#contract/plans'
+import { asTranslations, t, textOf } from '#core/base'
 import { withFewerGroups } from '../clusters/leadership/stored'
 import type { OperableCluster, OperationsPorts } from './ports'
 import type { ClusterSnapshot } from './verb'
@@ -20,6 +21,20 @@ const withReports = (services: Services, { info }: OperableCluster, ports: Opera
     }),
   )
 
+const otherClustersIn = ({ observations }: ClusterSnapshot['moment']) =>
+  observations.filter(({ isOtherCluster }) => isOtherCluster)
+
+/** The server of another cluster is only compared. No verb may name it, and a snapshot has no commands for it. */
+export function whyNotItsMember({ moment }: ClusterSnapshot, { member, to }: VerbInput): Refusal | null {
+  const named = otherClustersIn(moment).find(({ nodeId }) => nodeId === member || nodeId === to)
+  if (named === undefined) return null
+  return {
+    code: 'not-offered',
+    message: t`The server at ${named.source.endpoint} belongs to another cluster, so Quorate does not act on it.`,
+    advice: t`Check which cluster that server should belong to, and correct it on its host.`,
+  }
+}
+
 /** For reading files, which needs no host commands. */
 export const readableSnapshotOf = (cluster: OperableCluster, ports: OperationsPorts): ClusterSnapshot => ({
   ...snapshotOf(cluster, ports),
@@ -29,12 +44,14 @@ export const readableSnapshotOf = (cluster: OperableCluster, ports: OperationsPo
 export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, view = cluster.view()): ClusterSnapshot {
   const { services, operatorUser, replicationUser } = ports.settings(cluster.info.id)
   const { moment, derivation } = view
+  const others = new Set(otherClustersIn(moment).map(({ nodeId }) => nodeId))
+  const own = Object.fromEntries(Object.entries(services).filter(([id]) => !others.has(id)))
   const succession = ports.fleet.successionOf(cluster.info.id)
   return {
     info: cluster.info,
     moment,
     derivation,
-    services: withReports(controlledServices(services), cluster, ports),
+    services: withReports(controlledServices(own), cluster, ports),
     operatorUser: operatorUser ?? cluster.monitoringUser,
     lacksOperator: operatorUser === null,
     replicationUser,

@@ -46,6 +46,7 @@ interface Attaching {
   readonly name: string
   readonly target: Target
   readonly held?: string
+  readonly allowDown?: true
   readonly passwordFiles?: PasswordFiles
 }
 

@@ -23,6 +23,9 @@ function waysOf({ session, engines }: Step, { servers }: Candidate, auth: Target
   return ways.map((each) => each.map((target) => ({ ...target, auth })))
 }
 
+/** No member responds, but the user has listed them, so their hosts can tell why. */
+const mayBeUnformed = ({ target, report }: Trial): boolean => report?.mayBeDown === true && target.endpoints.length > 1
+
 async function use(step: Step, chosen: Candidate, trial: Trial, secrets: Secrets): Promise<Result<unknown>> {
   const { session } = step
   if (session.clusterId !== null)
@@ -31,6 +34,7 @@ async function use(step: Step, chosen: Candidate, trial: Trial, secrets: Secrets
   const attached = await attach(step, {
     name,
     target: chosen.origin ? withAllMembers(trial) : trial.target,
+    ...(mayBeUnformed(trial) && { allowDown: true }),
     ...secrets,
   })
   if (attached.ok) session.clusterId = attached.value
@@ -55,7 +59,8 @@ export async function connectAsGiven(step: Step, chosen: Candidate): Promise<Res
   const trial = await bestWay(step, waysOf(step, chosen, target.auth), held)
   const { failure, isRejected, responding } = trial
   const isDatabaseLogin = isRejected && responding.length > 0 && target.dbAuth !== undefined
-  if (failure !== null && (isRejected || responding.length === 0)) {
+  const isAttachable = session.clusterId === null && mayBeUnformed(trial)
+  if (failure !== null && (isRejected || (responding.length === 0 && !isAttachable))) {
     if (SILENT_CODES.includes(failure.code)) return { ok: false, error: failure }
     session.problems.login = isRejected && target.auth === null && !isDatabaseLogin ? [] : [failure]
     if (!isDatabaseLogin) return ok()

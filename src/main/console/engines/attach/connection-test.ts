@@ -17,6 +17,7 @@ import type { ConnectionConfig, MemberResponse, PollResult, Engine } from '../en
 import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
 import { ObservedCluster } from '../polling/observed-cluster'
 import { endpointId } from '../polling/membership'
+import { showsWorkingCluster } from '../polling/other-cluster'
 import { loadTls } from '../connection/tls'
 import { pathOf, type Tunnels } from '../ports'
 import { engineLabel } from '../polling/observation-builders'
@@ -112,11 +113,12 @@ interface EndpointResponse {
 const successfulResponses = (reports: readonly EndpointReport[]): readonly EndpointResponse[] =>
   reports.flatMap(({ endpoint, outcome }) => (outcome.ok ? [{ endpoint, answer: outcome.response }] : []))
 
+/** Members that have not formed a cluster may each have another id, so only working clusters are told apart. */
 function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorCode> | null {
   const errors = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.connectionError]))
   const clusters = new Map(
     successfulResponses(reports).flatMap(({ endpoint, answer }) =>
-      answer.clusterId === null ? [] : [[answer.clusterId, endpoint] as const],
+      answer.clusterId === null || !showsWorkingCluster(answer.report) ? [] : [[answer.clusterId, endpoint] as const],
     ),
   )
   if (clusters.size > 1) {
@@ -127,7 +129,8 @@ function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorC
       hint: 'Attach each cluster separately.',
     }
   }
-  if (errors.length < reports.length && !errors.some(({ code }) => code === 'auth-failed')) return null
+  const isForming = reports.length > 1 && errors.some(({ isUnjoined }) => isUnjoined)
+  if ((errors.length < reports.length || isForming) && !errors.some(({ code }) => code === 'auth-failed')) return null
   const first = ERROR_PRIORITY.map((code) => errors.find((each) => each.code === code)).find(
     (each) => each !== undefined,
   )
@@ -137,7 +140,7 @@ function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorC
 const mayBeDown = ({ outcome }: EndpointReport): boolean =>
   !outcome.ok &&
   outcome.connectionError.reachability !== 'tunnel-down' &&
-  SILENT_CODES.includes(outcome.connectionError.code)
+  (SILENT_CODES.includes(outcome.connectionError.code) || outcome.connectionError.isUnjoined === true)
 
 /** A report must fit into one message, even if each member has thousands of groups. */
 const REPORTED_GROUPS_MAX = 10
@@ -195,7 +198,7 @@ export async function runConnectionTest(
     ),
   )
   const responses = successfulResponses(reports)
-  const first = responses[0]?.answer
+  const first = (responses.find(({ answer }) => showsWorkingCluster(answer.report)) ?? responses[0])?.answer
   const members = new Map(responses.flatMap(({ answer }) => answer.members ?? []).map((member) => [member.id, member]))
   const report: ConnectionTestReport = {
     reachable: first !== undefined,

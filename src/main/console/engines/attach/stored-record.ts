@@ -25,6 +25,8 @@ const membershipFields = {
   lists: v.record(text, v.array(v.object({ id: text, voter: v.boolean() }))),
   removed: texts,
   unreached: v.exactOptional(texts),
+  outsiders: v.exactOptional(texts),
+  isUnformed: v.exactOptional(v.literal(true)),
   vouched: v.exactOptional(texts),
   untested: v.exactOptional(v.object({ name: text, unknownClaims: v.pipe(v.array(v.picklist(CLAIMS)), v.readonly()) })),
 }

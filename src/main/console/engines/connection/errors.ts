@@ -55,6 +55,8 @@ export interface ConnectionError extends Localized<'message' | 'hint'> {
   readonly unreachedHost?: string
   /** The driver has found that the endpoint serves another cluster. */
   readonly isOtherCluster?: true
+  /** The server runs as this engine, and waits to become the member of a cluster. */
+  readonly isUnjoined?: true
   /** For 'wrong-engine': the id of the engine that runs there, if the driver can tell. */
   readonly otherEngine?: string
   /** For 'wrong-engine': the unsupported product that speaks the engine's protocol there. */

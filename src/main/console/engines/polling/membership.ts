@@ -37,6 +37,10 @@ export interface Membership {
   readonly vouched?: readonly string[]
   /** The members that were polled, but have never responded. */
   readonly unreached?: readonly string[]
+  /** The given endpoints whose servers have not joined the cluster. They are shown, but have no vote. */
+  readonly outsiders?: readonly string[]
+  /** The cluster was never seen working, so its id may be one that the operator has yet to replace. */
+  readonly isUnformed?: true
   /** What members run in place of the engine. Stored, so that it is known while they are down. */
   readonly untested?: UntestedProduct
 }
@@ -53,7 +57,7 @@ const NODE_ID_CHARACTERS_MAX = 64
 const ADDRESSES_MAX = 8
 /** Marks a given endpoint that returned the member list without identifying its own member. */
 export const BOOTSTRAP_ENDPOINT = '(entrance)'
-/** The note with a guess at a member's address. It counts only if the user gave that address. */
+/** The note with a guess at a member's address, or at its host. It counts only if the user gave that address. */
 export const LIKELY_ADDRESS = 'likely'
 /** The note with the address that its manager keeps for a member. Any other may come to lead elsewhere. */
 export const FIXED_ADDRESS = 'fixedAddress'
@@ -103,8 +107,10 @@ function endpointOf(membership: Membership, member: KnownMember): string {
   const unclaimed = membership.given.filter((endpoint) => membership.answeredAt[endpoint] === undefined)
   const given = unclaimed.find((endpoint) => member.addresses.some((each) => sameAddress(each, endpoint)))
   const isLikely = (endpoint: string): boolean => {
+    const host = canonicalHost(endpoint)
+    const names = unclaimed.filter((each) => canonicalHost(each) === host).length > 1 ? [endpoint] : [endpoint, host]
     const [only, other] = membership.members.filter(({ addresses, notes }) =>
-      [...addresses, notes?.[LIKELY_ADDRESS] ?? ''].some((each) => sameAddress(each, endpoint)),
+      [...addresses, notes?.[LIKELY_ADDRESS] ?? ''].some((each) => names.some((name) => sameAddress(each, name))),
     )
     return only === member && other === undefined
   }
@@ -137,20 +143,26 @@ const BY_NAME = new Intl.Collator('en', { numeric: true })
 /**
  * Returns the members to show: the given endpoints until a member list is known, then the members. An endpoint that
  * matches no member is still polled, but does not count as another voter. If the engine forgets members, the given
- * endpoints count as well.
+ * endpoints count as well. An outsider is always shown, and never counts.
  */
 export function expectedMembersOf(membership: Membership, forgetsMembers = false): readonly ExpectedMember[] {
   const voterOf = new Map(membership.members.map((member) => [member.id, member.voter]))
+  const isOutsider = ({ endpoint }: PollTarget): boolean => membership.outsiders?.includes(endpoint) === true
   return pollTargetsOf(membership)
-    .filter((target) => forgetsMembers || target.memberId !== null || membership.members.length === 0)
+    .filter((each) => forgetsMembers || each.memberId !== null || membership.members.length === 0 || isOutsider(each))
     .sort((one, other) => BY_NAME.compare(one.name, other.name))
     .map((target) => ({
       id: target.nodeId,
       name: target.name,
       endpoint: target.endpoint,
-      voter: target.memberId === null ? true : (voterOf.get(target.memberId) ?? true),
+      voter: target.memberId === null ? !isOutsider(target) : (voterOf.get(target.memberId) ?? true),
     }))
 }
+
+export const withOutsider = (membership: Membership, endpoint: string): Membership =>
+  membership.outsiders?.includes(endpoint) || !membership.given.includes(endpoint)
+    ? membership
+    : { ...membership, outsiders: [...(membership.outsiders ?? []), endpoint] }
 
 type MemberList = Membership['lists'][string]
 export const memberListKey = (list: MemberList): string =>
@@ -289,6 +301,7 @@ export function applyMembershipReport(
         : each,
     ),
     answeredAt: isGiven ? { ...membership.answeredAt, [report.endpoint]: report.memberId } : membership.answeredAt,
+    ...(membership.outsiders && { outsiders: membership.outsiders.filter((each) => each !== report.endpoint) }),
   }
   const ignoresList = report.members === null || membership.removed.includes(report.memberId)
   const next = forgetsMembers

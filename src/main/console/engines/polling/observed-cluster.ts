@@ -32,6 +32,7 @@ import {
   pollTargetsOf,
   RACK_NOTE,
   withoutMember,
+  withOutsider,
   type MembershipReport,
   type Membership,
   type PollTarget,
@@ -45,7 +46,7 @@ import { connectMember } from '../connection/tunnel'
 import { destinationOf } from '../connection/transport'
 import { untrustedHostError, notRelayedError, connectionError, type ConnectionError } from '../connection/errors'
 import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
-import { hasSeceded, prevailingReports } from './other-cluster'
+import { hasSeceded, prevailingReports, showsWorkingCluster, type FirstReport } from './other-cluster'
 import { locationFromTags } from './observation-builders'
 import { PollTimeout } from './poll-timeout'
 import { RegressionDetector } from './position-regression'
@@ -117,6 +118,8 @@ export class ObservedCluster {
   readonly #unreachedHints = new Set<string>()
   /** The given endpoints that refused their last connection. */
   readonly #closedPorts = new Set<string>()
+  /** The given endpoints whose servers wait to join a cluster. */
+  readonly #unjoined = new Set<string>()
   /** When each hinted endpoint was last tried. */
   readonly #hintTriedAtMs = new Map<string, number>()
   /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
@@ -131,7 +134,7 @@ export class ObservedCluster {
   /** Derived from the membership and cached: every response needs it, and it rarely changes. */
   #roster: Roster
   /** What the endpoints report in one round of a first look; null at other times. */
-  #firstReports: MembershipReport[] | null = null
+  #firstReports: FirstReport[] | null = null
   /** A member has turned a poll away, and the others may not have named it as their leader yet. */
   #hasUnconfirmedRejection = false
   #suspectedAtMs: number | null = null
@@ -239,6 +242,28 @@ export class ObservedCluster {
 
   /** Runs one polling round. A poll that is still in flight is awaited, not repeated. */
   async observeAll(): Promise<readonly NodeObservation[]> {
+    if (this.#isReplaced()) this.#startOver()
+    return this.#membership.members.length === 0 && this.#firstReports === null
+      ? this.#observeFirst()
+      : this.#observeRound()
+  }
+
+  /** True if a cluster that never worked was set up again: wherever a member has responded, another cluster does now. */
+  #isReplaced(): boolean {
+    if (!this.#membership.isUnformed) return false
+    const ids = Object.values(this.#membership.answeredAt)
+    return (
+      ids.length > 0 &&
+      ids.every((id) => this.#latest.get(id)?.isOtherCluster) &&
+      [...this.#latest.values()].every(({ reachability }) => reachability !== 'ok')
+    )
+  }
+
+  #startOver(): void {
+    this.#setMembership(newMembership(this.#membership.given))
+  }
+
+  async #observeRound(): Promise<readonly NodeObservation[]> {
     if (this.#closed) return []
     const targets = [...this.#roster.targets, ...this.#dueHints()]
     this.#closeUnusedClients(targets)
@@ -317,16 +342,15 @@ export class ObservedCluster {
   }
 
   /** The first response defines the cluster. If most endpoints serve another, that one takes its place. */
-  async #observeFirst(): Promise<void> {
-    const reports: MembershipReport[] = (this.#firstReports = [])
-    await this.observeAll()
-    this.#firstReports = null
+  async #observeFirst(): Promise<readonly NodeObservation[]> {
+    const reports = (this.#firstReports ??= [])
+    const observations = await this.#observeRound().finally(() => (this.#firstReports = null))
     const { forgetsMembers = false } = this.#options.engine
     const prevailing = prevailingReports(reports, forgetsMembers)
-    if (prevailing.length === reports.length) return
+    if (prevailing.length === reports.length) return this.#keepUnjoined() ? this.#observeRound() : observations
     if (!prevailing.some(({ memberId }) => this.#roster.known.some(({ id }) => id === memberId))) {
-      const fresh = newMembership(this.#membership.given)
-      this.#setMembership(fresh)
+      this.#startOver()
+      const fresh: Membership = { ...this.#membership, isUnformed: true }
       this.#setMembership(prevailing.reduce((all, each) => applyMembershipReport(all, each, forgetsMembers), fresh))
       // A list of one confirms itself, so the members that may confirm the prevailing list are polled first.
       const loyal = this.#roster.targets.filter(
@@ -334,8 +358,27 @@ export class ObservedCluster {
       )
       await Promise.all(loyal.map((target) => this.#observe(target)))
     }
+    for (const { endpoint, clusterId } of reports)
+      if (clusterId !== this.#membership.engineClusterId) this.#setMembership(withOutsider(this.#membership, endpoint))
+    this.#keepUnjoined()
     // A member that has seceded shows only against the others, once they have responded.
-    await this.observeAll()
+    return this.#observeRound()
+  }
+
+  /**
+   * A given endpoint that matches no member may be another name of one, and is not shown. It is no such name if its
+   * server waits to join, or if the only member has responded elsewhere. Returns true if it has found any.
+   */
+  #keepUnjoined(): boolean {
+    const before = this.#membership
+    const [sole, another] = before.members
+    if (sole === undefined || this.#options.engine.forgetsMembers) return false
+    const isAlone = another === undefined && Object.values(before.answeredAt).includes(sole.id)
+    const unjoined = this.#roster.targets.filter(
+      ({ memberId, endpoint }) => memberId === null && (isAlone || this.#unjoined.has(endpoint)),
+    )
+    this.#setMembership(unjoined.reduce((all, { endpoint }) => withOutsider(all, endpoint), before))
+    return this.#membership !== before
   }
 
   /**
@@ -485,6 +528,8 @@ export class ObservedCluster {
     const counts = this.expected.some((member) => member.id === polled.nodeId)
     if (!counts && polled.reachability === 'auth-failed') this.#refusedHints.set(target.endpoint, polled)
     else this.#refusedHints.delete(target.endpoint)
+    if (outcome.ok || !outcome.connectionError.isUnjoined) this.#unjoined.delete(target.endpoint)
+    else if (this.#membership.given.includes(target.endpoint)) this.#unjoined.add(target.endpoint)
     if (polled.reachability !== 'refused') this.#closedPorts.delete(target.endpoint)
     else if (this.#membership.given.includes(target.endpoint)) this.#closedPorts.add(target.endpoint)
     if (this.#closed || !counts || !isEvidence) return polled
@@ -647,14 +692,20 @@ export class ObservedCluster {
     }
     const { clusterId, memberId, report, allowedEndpoints, dataPosition, replaces = [], ...reported } = outcome.response
     const own = this.#membership.engineClusterId
+    const isWorking = showsWorkingCluster(report)
     if (clusterId !== null && memberId !== null && reported.members !== null && !reported.namesSome)
-      this.#firstReports?.push({ endpoint: target.endpoint, clusterId, memberId, members: reported.members })
+      this.#firstReports?.push({ endpoint: target.endpoint, clusterId, memberId, members: reported.members, isWorking })
     const hasOtherId = own !== null && clusterId !== null && own !== clusterId
+    // The address of a member that was removed may serve another cluster by now, and is not shown again.
+    if (hasOtherId && target.memberId === null && (this.#membership.isUnformed || this.#options.engine.forgetsMembers))
+      this.#setMembership(withOutsider(this.#membership, target.endpoint))
+    // Nothing of its report is passed on, so it adds to no quorum, and no route or plan can choose it.
     if (hasOtherId || hasSeceded(target.nodeId, outcome.response, this.#latest)) {
       const why = hasOtherId ? t`${clusterId}, not ${own}` : t`it is the leader of a separate group`
       const reason = t`${target.endpoint} belongs to another cluster (${why}). If that is intended, detach the cluster and attach it again.`
       return { ...unreachableObservation(about, 'unknown', reason), isOtherCluster: true }
     }
+    if (clusterId !== null) this.#noteFormation(isWorking)
     if (memberId === null) {
       this.#setMembership(
         applyBootstrapResponse(this.#membership, { endpoint: target.endpoint, clusterId, members: reported.members }),
@@ -684,7 +735,8 @@ export class ObservedCluster {
       dropsNobody: reported.namesSome ?? this.#options.engine.forgetsMembers,
     })
     for (const { id } of this.#membership.members)
-      if (id !== memberId && replaces.includes(id)) this.#setMembership(withoutMember(this.#membership, id))
+      if (id !== memberId && replaces.includes(id) && !this.#respondsElsewhere(id, target.endpoint))
+        this.#setMembership(withoutMember(this.#membership, id))
     if (target.memberId !== null && target.memberId !== memberId) {
       return unreachableObservation(
         about,
@@ -703,6 +755,24 @@ export class ObservedCluster {
       name: name === '' ? memberId : name,
       ...(added.length > 0 && { readings: [...(report.readings ?? []), ...added] }),
     }
+  }
+
+  /** Call it before a response sets the cluster's id. */
+  #noteFormation(isWorking: boolean): void {
+    if (!isWorking && this.#membership.engineClusterId === null)
+      this.#setMembership({ ...this.#membership, isUnformed: true })
+    if (!isWorking || !this.#membership.isUnformed) return
+    const { isUnformed: _isUnformed, ...formed } = this.#membership
+    this.#setMembership(formed)
+  }
+
+  /** Servers that advertise the same address, such as loopback, are still different ones. */
+  #respondsElsewhere(memberId: string, endpoint: string): boolean {
+    const { given, answeredAt } = this.#membership
+    return (
+      given.some((each) => each !== endpoint && answeredAt[each] === memberId) &&
+      (this.#latest.get(memberId)?.reachability ?? 'ok') === 'ok'
+    )
   }
 
   #rejectedLogins({ certainHints = [] }: MemberResponse): Reading[] {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { GroupObservation } from '#core/observation'
+import type { ClusterMoment, GroupObservation } from '#core/observation'
+import { DEFAULT_THRESHOLDS, INITIAL_DERIVATION_STATE, resolveCluster } from '#core/observe'
 import type { EngineSpec, MemberResponse } from '../engine'
 import { buildLogObservation, buildObservation } from './observation-builders'
 import { replayCluster } from './replay.fixture'
@@ -71,4 +72,47 @@ test('the last member may be forced to go on alone', async () => {
   await look(HEALTHY)
   await look({})
   expect((await look({ 'c:1': server('c', 'c', ['c']) })).codes).not.toContain('other-cluster')
+})
+
+describe('a cluster that has never formed', () => {
+  const GIVEN = ['a:1', 'b:1', 'c:1']
+  const waiting = (id: string) => server(id, null, ALL, `of ${id}`)
+  const APART = { 'a:1': waiting('a'), 'b:1': waiting('b'), 'c:1': waiting('c') }
+  const endpointsOf = ({ moment }: { moment: ClusterMoment }) => moment.expected.map(({ endpoint }) => endpoint).sort()
+
+  test('keeps every address, and becomes an ordinary one under a new id', async () => {
+    const look = replayCluster(TOY, ...GIVEN)
+    for (const responses of [{}, APART, APART, {}]) expect(endpointsOf(await look(responses))).toEqual(GIVEN)
+    await look(HEALTHY)
+    const formed = await look(HEALTHY)
+    expect(formed).toMatchObject({ codes: [], margin: { voters: 3, canLose: 1 } })
+    expect(endpointsOf(formed)).toEqual(GIVEN)
+  })
+
+  test('is not replaced by another once it has worked', async () => {
+    const look = replayCluster(TOY, ...GIVEN)
+    await look({ 'a:1': server('a', null) })
+    await look(HEALTHY)
+    await look(APART)
+    expect((await look(APART)).moment.observations.filter((each) => each.isOtherCluster)).toHaveLength(3)
+  })
+
+  test('shows the addresses that have not joined its only member, until they do', async () => {
+    const look = replayCluster(TOY, ...GIVEN)
+    const alone = await look({ 'a:1': server('a', 'a', ['a']) })
+    expect(endpointsOf(alone)).toEqual(GIVEN)
+    expect(alone.margin).toMatchObject({ voters: 1 })
+    expect(await look(HEALTHY)).toMatchObject({ codes: [], margin: { voters: 3 } })
+  })
+
+  test.each([false, true])('neither counts an outsider nor routes to it (forgets members: %s)', async (forgets) => {
+    const look = replayCluster({ ...TOY, ...(forgets && { forgetsMembers: true }) }, 'x:1', ...GIVEN)
+    const outsider = { 'x:1': server('x', 'x', ['x'], 'two') }
+    const all = await look({ ...outsider, ...HEALTHY })
+    expect(endpointsOf(all)).toEqual([...GIVEN, 'x:1'])
+    expect(all.margin).toMatchObject({ voters: 3, canLose: 1 })
+    const { moment } = await look(outsider)
+    const input = { moment, thresholds: DEFAULT_THRESHOLDS, prior: INITIAL_DERIVATION_STATE, isManaged: false }
+    expect(resolveCluster(input, null, null)).toMatchObject({ last: null })
+  })
 })

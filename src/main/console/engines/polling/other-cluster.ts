@@ -6,6 +6,15 @@ import { memberListKey, type MembershipReport } from './membership'
 const votersOf = ({ groups: [group] }: Pick<NodeObservation, 'groups'>): readonly string[] =>
   knownOr(group?.members ?? [], []).flatMap(({ id, voter }) => (voter ? [id] : []))
 
+/** False only if the server says that it neither leads nor has a leader, as one that waits for its peers does. */
+export const showsWorkingCluster = ({ groups }: Pick<NodeObservation, 'groups'>): boolean =>
+  groups.length === 0 ||
+  groups.some(({ role, leaderId }) => leaderId !== null || role === 'leader' || role === 'primary')
+
+export interface FirstReport extends MembershipReport {
+  readonly isWorking: boolean
+}
+
 /**
  * A forced restart keeps the cluster's id, and some engines have none. Such a server leads a group, or is about to,
  * without a majority that responds and still counts the member. The verdict stands while any of them does.
@@ -29,16 +38,21 @@ export function hasSeceded(
   return others.some((other) => latest.get(expectedId)?.isOtherCluster ?? 2 * others.length > votersOf(other).length)
 }
 
-/** Returns the reports of the cluster that most endpoints serve. The larger cluster wins a tie. */
-export function prevailingReports(
-  reports: readonly MembershipReport[],
-  forgetsMembers: boolean,
-): readonly MembershipReport[] {
-  const clusters = new Map<string, readonly MembershipReport[]>()
+/**
+ * Returns the reports of the cluster that most endpoints serve. The larger cluster wins a tie, and then a working one.
+ * Without an agreed member list the size says little, and comes last.
+ */
+export function prevailingReports(reports: readonly FirstReport[], forgetsMembers: boolean): readonly FirstReport[] {
+  const clusters = new Map<string, readonly FirstReport[]>()
   for (const report of reports) {
     const key = `${report.clusterId} ${forgetsMembers ? '' : memberListKey(report.members ?? [])}`
     clusters.set(key, [...(clusters.get(key) ?? []), report])
   }
   const sizeOf = ([first]: readonly MembershipReport[]): number => first?.members?.length ?? 0
-  return [...clusters.values()].sort((one, other) => other.length - one.length || sizeOf(other) - sizeOf(one))[0] ?? []
+  const works = (cluster: readonly FirstReport[]): number => Number(cluster.some(({ isWorking }) => isWorking))
+  const [best = []] = [...clusters.values()].sort((one, other) => {
+    const [bySize, byWork] = [sizeOf(other) - sizeOf(one), works(other) - works(one)]
+    return other.length - one.length || (forgetsMembers ? byWork || bySize : bySize || byWork)
+  })
+  return best
 }

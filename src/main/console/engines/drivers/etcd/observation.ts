@@ -15,7 +15,7 @@ import type {
 import { knownOr, unknown, untestedProduct } from '#core/observation'
 import { isDialable } from '../../polling/sanitize'
 import type { MemberResponse } from '../../engine'
-import type { KnownMember } from '../../polling/membership'
+import { canonicalHost, LIKELY_ADDRESS, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, startedAt } from '../../polling/observation-builders'
 import type { EtcdResponse } from './response'
 import { availabilityOf, isUnstarted, backendQuotaOf } from './availability'
@@ -118,12 +118,17 @@ export function clientUrlAddress(clientUrl: string): string | null {
   return `${match[1] ?? ''}:${match[2] ?? (clientUrl.startsWith('https') ? '443' : '80')}`
 }
 
-const toKnownMember = ({ ID, name, isLearner, clientURLs }: EtcdMember): KnownMember => ({
-  id: ID,
-  name,
-  voter: !isLearner,
-  addresses: clientURLs.map(clientUrlAddress).filter((address) => address !== null),
-})
+function toKnownMember({ ID, name, isLearner, clientURLs, peerURLs }: EtcdMember): KnownMember {
+  // A member that has never joined advertises only its peer address.
+  const peer = clientURLs.length === 0 ? clientUrlAddress(peerURLs[0] ?? '') : null
+  return {
+    id: ID,
+    name,
+    voter: !isLearner,
+    addresses: clientURLs.map(clientUrlAddress).filter((address) => address !== null),
+    ...(peer !== null && { notes: { [LIKELY_ADDRESS]: canonicalHost(peer) } }),
+  }
+}
 
 function membersOf(members: readonly EtcdMember[] | null): Measured<readonly ReportedMember[]> {
   if (members === null) return unknown('not-reported')

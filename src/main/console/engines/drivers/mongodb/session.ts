@@ -36,8 +36,8 @@ function recogniseHosted(connection: MemberConnection, address: string): void {
   if (name !== undefined) connection.untested = untestedProduct(name, 'quorum')
 }
 
-const notAMember = (message: Text, hint: Text): DriverError =>
-  new DriverError(connectionError('wrong-engine', 'unknown', 'status', message, hint))
+const notAMember = (message: Text, hint: Text, marks: { readonly isUnjoined?: true } = {}): DriverError =>
+  new DriverError({ ...connectionError('wrong-engine', 'unknown', 'status', message, hint), ...marks })
 
 function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pick<Identity, 'setName' | 'me'> {
   const { setName, me } = hello
@@ -51,6 +51,7 @@ function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pic
       ? notAMember(
           t`${endpoint} has no replica set configuration, or is not listed in it.`,
           t`The server may still be starting. If not, run rs.add() on the primary. If the replica set already exists, do not run rs.initiate(), which would start a second one.`,
+          { isUnjoined: true },
         )
       : notAMember(
           t`${endpoint} is a standalone MongoDB server, not a member of a replica set.`,
