@@ -15,6 +15,7 @@ export const MARIADB: EngineSpec = {
   loadSetup: () => import('./setup'),
   loadSessions: () => import('../mysql-family/sessions'),
   loadCauses: () => import('../mysql-family/causes'),
+  loadFormation: () => import('./formation'),
   loadReadiness: () => import('../mysql-family/readiness'),
   loadOperations: () => import('./operations'),
 }

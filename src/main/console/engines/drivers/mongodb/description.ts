@@ -70,6 +70,7 @@ export const MONGODB: EngineSpec = {
   loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
+  loadFormation: () => import('./formation'),
   loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),
 }

@@ -77,6 +77,7 @@ export const PATRONI: EngineSpec = {
   loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
+  loadFormation: () => import('./formation'),
   loadReadiness: () => import('./readiness'),
   loadBackups: () => import('./backups'),
   loadOperations: () => import('./operations'),

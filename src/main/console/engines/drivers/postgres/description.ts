@@ -55,6 +55,7 @@ export const POSTGRES: EngineSpec = {
   loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
+  loadFormation: () => import('./formation'),
   loadReadiness: () => import('./readiness'),
   loadBackups: () => import('./backups'),
   loadOperations: () => import('./operations'),

@@ -26,7 +26,7 @@ export const SIZE_QUERY = 'select to_json(sum(pg_database_size(oid))::text)::tex
 export const sizeSchema = int64
 
 /** primary_conninfo without its passwords, in either format, so that they never leave the server. */
-const CONNINFO = String.raw`regexp_replace(regexp_replace(current_setting('primary_conninfo'),
+export const CONNINFO = String.raw`regexp_replace(regexp_replace(current_setting('primary_conninfo'),
   $$password\s*=\s*('(\\.|[^'\\])*'|(\\.|[^\s\\])*)$$, '', 'g'), '://.*@', '://')`
 
 /** Settings that affect writes, and that a database or a role may override. */
