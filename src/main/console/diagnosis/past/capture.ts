@@ -10,6 +10,8 @@ import type { PastEvidence, Witness } from './evidence'
 export interface Scope extends Pick<Capture, 'sinceMs' | 'earliestMs' | 'nodeIds' | 'codes'> {
   /** Later lines belong to something else. */
   readonly untilMs: number
+  /** Later lines of a member that has not failed belong to the next episode. */
+  readonly othersUntilMs?: number
   readonly disruptions: readonly Disruption[]
 }
 
@@ -42,7 +44,8 @@ function capturedMember(witness: Witness, scope: Scope, { toMs }: PastEvidence):
     hostStates: saved.hostStates.filter(({ bootedAtMs }) => (bootedAtMs ?? 0) <= untilMs),
     ...(downtime && (logsRestart || logsShutdowns(witness, downtime.downAtMs)) && { loggedEarlier: true }),
   }
-  const added = addEntries(member, between(entries, 0, untilMs + TIMING.slackMs), { table, sinceMs })
+  const lastMs = Math.min(untilMs + TIMING.slackMs, own.length > 0 ? Infinity : (scope.othersUntilMs ?? Infinity))
+  const added = addEntries(member, between(entries, 0, lastMs), { table, sinceMs })
   // The evidence on the past is thinned, so its counts are lower bounds.
   return { ...member, lines: added.lines, messages: { ...added.messages, hasGaps: true } }
 }

@@ -1,5 +1,6 @@
 /** Finds the failovers, crashes and outages of an unobserved period, each with its bounds and diagnosis. Pure. */
 import type { Diagnosis } from '#contract/diagnosis'
+import { LOG_FILES_CLUSTER_ID } from '#contract/log-files'
 import type { DurationBounds } from '#contract/judgement'
 import type { Claim } from '#core/leadership'
 import type { GroupObservation } from '#core/observation'
@@ -23,7 +24,7 @@ import {
 } from './evidence'
 import { claimsOf, hasLaterTerm, wasPromotedBySentinel } from './leadership'
 
-const { slackMs, togetherMs, faultMs } = TIMING
+const { slackMs, leadMs, togetherMs, faultMs } = TIMING
 /** The newest are kept. */
 const EPISODES_MAX = 20
 /** The time that clients are given to find a new leader. */
@@ -89,7 +90,7 @@ function groupsOf(witnesses: readonly Witness[]): Witness[][] {
 }
 
 /** Disruptions belong together while writes are stopped, or if they begin together. So do the turns of a crash loop. */
-function joined(disruptions: readonly Disruption[], { toMs }: Period): Disruption[][] {
+function joined(disruptions: readonly Disruption[], { clusterId, toMs }: PastEvidence): Disruption[][] {
   const startOf = ({ atMs }: Disruption): number => atMs ?? toMs
   const reaches = (earlier: Disruption, later: Disruption): boolean => {
     if (earlier.isPlanned || later.isPlanned) return false
@@ -98,7 +99,13 @@ function joined(disruptions: readonly Disruption[], { toMs }: Period): Disruptio
     const openUntilMs = vacancy?.lastedUntilMs ? vacancy.lastedUntilMs + faultMs : toMs
     const endMs = vacancy ? (vacancy.resumedAtMs ?? openUntilMs) : startOf(earlier)
     const recurs = earlier.member === later.member && startOf(later) <= (earlier.absence?.backAtMs ?? 0) + faultMs
-    return recurs || startOf(later) <= endMs + togetherMs
+    // What fails after a successor has taken over cannot have caused that failover. A console has one incident for
+    // both if its polls missed the first, and needs the whole outage in one episode.
+    const isSucceeded =
+      clusterId === LOG_FILES_CLUSTER_ID &&
+      earlier.promotion !== undefined &&
+      earlier.promotion.member !== earlier.member
+    return recurs || startOf(later) <= endMs + (isSucceeded ? slackMs : togetherMs)
   }
   const runs: Disruption[][] = []
   for (const each of disruptions.toSorted((one, other) => startOf(one) - startOf(other))) {
@@ -204,9 +211,14 @@ function episodeOf(
     ({ absence, atMs }) =>
       absence && (absence.ending !== 'clean' || absence.hasFailedToStart || absence.downAtMs === atMs),
   )
+  const settledAtMs = Math.max(startMs, ...run.map(({ vacancy }) => vacancy?.resumedAtMs ?? 0))
+  const nextMs = Math.min(
+    ...all.flatMap((each) => (each.atMs === null || each.atMs <= settledAtMs || run.includes(each) ? [] : each.atMs)),
+  )
   const scope = {
     sinceMs: startMs,
     untilMs: untilMs ?? toMs,
+    othersUntilMs: Math.max(settledAtMs + slackMs, nextMs - leadMs),
     earliestMs: Math.max(startMs - faultMs, ...all.map(endOf).filter((each) => each < startMs)),
     nodeIds: members.map(({ nodeId }) => nodeId),
     codes: [hasFailed ? 'refused' : 'stepped-down', ...(vacancies.length > 0 ? ['no-leader'] : [])],
