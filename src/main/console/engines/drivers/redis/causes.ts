@@ -40,6 +40,7 @@ export const CAUSES: CauseTable = {
     ['switchover', /(Executing user requested FAILOVER|Manual failover requested by replica)/],
     ['peer-lost', /((MASTER|PRIMARY) timeout|Disconnecting timedout replica|Timeout connecting)/, { isTimeout: true }],
     ['peer-lost', /(\+[so]down |Connection with (master|primary|replica \S+) lost|Marking node .* as failing)/],
+    ['peer-lost', /(Error condition on socket for SYNC|Unable to connect to (MASTER|PRIMARY))/, { isOfSource: true }],
     ['no-candidate', /-failover-abort-no-good-slave/],
     ['promoted', /((MASTER|PRIMARY) MODE enabled|Failover election won)/],
     ['starting', /oO0OoO0OoO0Oo \w+ is starting/],

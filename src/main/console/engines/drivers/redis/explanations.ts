@@ -109,13 +109,6 @@ export const EXPLAINED: readonly LineRule[] = [
   ],
   [
     'join-failed',
-    /Error condition on socket for SYNC|Unable to connect to (MASTER|PRIMARY)/,
-    {
-      advice: t`{name} cannot connect to its primary. Check that the primary runs, that replicaof names its present address, and its bind, port and TLS settings.`,
-    },
-  ],
-  [
-    'join-failed',
     /(Master|Primary) is currently unable to PSYNC but should be in the future: -NOMASTERLINK/,
     {
       advice: t`{name} follows a replica that has no primary. Find the primary with INFO replication, and point both at it. Do not promote a member before you have compared their offsets.`,
@@ -148,5 +141,6 @@ export const ADVICE: Advice = {
   corrupt: t`Keep a copy of the damaged file on {name}, and examine it with redis-check-rdb. Restore it from a backup or a replica. Do not start a primary empty: its replicas would copy that.`,
   'no-permission': t`Give the server’s user write access to the directory and files named in the log on {name}. A dir that you did not set suggests an intruder. Do not restart a running server before a save succeeds.`,
   'buffer-limit': t`Raise client-output-buffer-limit for replicas on {name}, and repl-backlog-size, within its free memory. Otherwise each full sync fails in the same way.`,
+  'peer-unreachable': t`{name} cannot connect to its primary. Check that the primary runs, that replicaof names its present address, and its bind, port and TLS settings.`,
   'no-candidate': t`Bring back the primary, or check why no replica qualifies: Sentinel cannot reach or log in to it, its link was down too long, or its replica-priority is 0.`,
 }
