@@ -60,6 +60,10 @@ export const LOG_STEPS = {
     'create-slot',
     t`Create the replication slot for {name} on its current source, or correct the slot’s name.`,
   ),
+  awaitRecovery: inLog(
+    'await-recovery',
+    t`Let {name} finish its recovery, and raise the start timeout or the startup probe that would interrupt it. Do not restart it or delete its log files.`,
+  ),
   syncClocks: inLog('sync-clocks', t`Synchronize the clocks of {name} and its peers with NTP.`),
   findStall: inLog(
     'find-stall',

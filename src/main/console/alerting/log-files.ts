@@ -35,7 +35,7 @@ interface Found {
 }
 
 /** `store` has the members of the group's store. */
-function examine(group: LoggedGroup, store: readonly Witness[], sinceMs: number) {
+function examine(group: LoggedGroup, store: readonly Course[], sinceMs: number) {
   const { engine, members, past, courses } = group
   const { table, toMs } = past
   const dated = past.members.map((each) => ({ ...each, entries: each.entries.filter(({ atMs }) => !isUndated(atMs)) }))
@@ -46,7 +46,6 @@ function examine(group: LoggedGroup, store: readonly Witness[], sinceMs: number)
     lateMs: untilMs === null ? (failovers.at(-1)?.atMs ?? capture.sinceMs) + TIMING.faultMs : Infinity,
   }))
   const unfold = unfolding(members)
-  const witnesses = courses.map(({ member }) => member)
   function judged(capture: Capture, own: Diagnosis, judge: (diagnosis: Diagnosis) => Incident): Found {
     const ofStore = faultsOfStore(own, store)
     const diagnosis = ledBy(ofStore, own)
@@ -58,10 +57,10 @@ function examine(group: LoggedGroup, store: readonly Witness[], sinceMs: number)
       .map((each) =>
         judged(unfold(each.capture), each.diagnosis, (diagnosis) => incidentOfEpisode({ ...each, diagnosis })),
       ),
-    ...findBursts(members, table, explained, failuresOf(courses)).map((burst) => {
+    ...findBursts(members, courses, explained, failuresOf(courses)).map((burst) => {
       const capture = unfold(captureOfBurst(burst, past, engine))
       const linked = diagnose(capture, new Map([[engine.id, table]]))
-      const own = ledBy(faultOfBurst(burst, linked, witnesses), linked)
+      const own = ledBy(faultOfBurst(burst, linked, courses), linked)
       return judged(capture, own, (diagnosis) => incidentOfBurst(capture, diagnosis, burst))
     }),
   ]
@@ -131,7 +130,7 @@ export async function diagnoseLogFiles(
   if (!files.ok) return files
   const { sinceMs = 0 } = request
   const { own, stores, countOf } = await groupsOf(files.value)
-  const store = stores.flatMap(({ courses }) => courses.map(({ member }) => member))
+  const store = stores.flatMap(({ courses }) => courses)
   // The store is on the clock of the first set.
   const results = own.map((group, at) => examine(group, at === 0 ? store : [], sinceMs))
   const found = results.flatMap((each) => each.found)

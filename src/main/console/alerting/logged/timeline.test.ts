@@ -3,39 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { rootCauseOf } from '#contract/diagnosis'
 import type { LogFilesReport } from '#contract/log-files'
 import { calmText } from '#contract/log-timeline-texts'
-import { Digester } from '#core/log-files'
-import { diagnoseLogFiles } from '../log-files'
-
-type Log = readonly (readonly [second: number, text: string])[]
-
-const at = (second: number): number => Date.UTC(2026, 4, 2, 8) + second * 1_000
-const isoAt = (second: number): string => new Date(at(second)).toISOString()
-const wallAt = (second: number): string => isoAt(second).slice(0, 23).replace('T', ' ')
-const written = (format: (second: number, text: string) => string) => (log: Log) =>
-  log.map(([second, text]) => format(second, text))
-const postgres = written((second, text) => `${wallAt(second)} UTC [40] ${text.replace(/^(?![A-Z]+:)/, 'LOG:  ')}`)
-const patroni = written(
-  (second, text) => `${wallAt(second).replace('.', ',')} ${text.replace(/^(?![A-Z]+:)/, 'INFO: ')}`,
-)
-const percona = written(
-  (second, text) => `${isoAt(second)} 0 ${text.replace(/^(?!\[)/, '[Note] [MY-000000] [Galera] ')}`,
-)
-const sentinel = written((second, text) => `1:X 02 May 2026 ${wallAt(second).slice(11)} # ${text}`)
-const etcd = written((second, text) => {
-  const [level, msg] = text.split('|')
-  return JSON.stringify({ level, ts: isoAt(second), caller: 'etcdserver/server.go:1', msg })
-})
-
-async function reportOf(files: Readonly<Record<string, readonly string[]>>): Promise<LogFilesReport> {
-  const digester = new Digester()
-  for (const [name, lines] of Object.entries(files)) {
-    digester.beginFile(name, name)
-    digester.write(lines.join('\n'))
-  }
-  const report = await diagnoseLogFiles({ digests: digester.finish(), timeZone: 'UTC' }, at(1e7))
-  if (!report.ok) throw new Error('The files were refused.')
-  return report.value
-}
+import { at, etcd, patroni, percona, postgres, reportOf, sentinel, type Log } from './logs.fixture'
 
 const kindsOf = ({ timeline }: LogFilesReport): string[] =>
   timeline.events.map(({ member, kind, count }) => `${member} ${kind}${count > 1 ? ` ×${count}` : ''}`)

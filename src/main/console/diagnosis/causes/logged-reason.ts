@@ -25,7 +25,7 @@ const UNUSABLE_VALUES: readonly LoggedKind[] = ['no-permission', 'dns-failure']
 const OF_PEER = /\b(?:peer|prober|heartbeat)\b/i
 const NO_CONNECTION = /connection refused|no route to host|network is unreachable|i\/o timeout|connection timed out/i
 
-function failsToConnect(line: Line, { lines }: Member): boolean {
+export function failsToConnect(line: Line, { lines }: Member): boolean {
   const isRefused = [line.message, ...errorFieldsOf(line)].some((text) => NO_CONNECTION.test(text))
   if (line.kind !== 'peer-lost') return line.kind === null && isRefused && OF_PEER.test(line.message)
   return isRefused || !!line.isOfSource || (!!line.isTimeout && lines.some(({ kind }) => kind === 'quorum-lost'))

@@ -9,10 +9,12 @@ import { between } from '../causes/finding'
 import { isBlank, isError, isOfClient, recognise, type Line } from '../causes/lines'
 import { isOrderly, withPhases, type PhasedLine } from '../causes/phases'
 import { clientErrorOf } from '../client-errors/log-reading'
+import type { Course } from '../past/events'
 import type { Period } from '../past/evidence'
 import { namesFault } from '../past/runs'
 import type { FileMember } from '.'
 import type { Failure } from './failures'
+import { isPassing } from './passing'
 
 export interface Burst extends Period {
   /** The first line of each of its messages, oldest first. */
@@ -66,20 +68,21 @@ function surgeOf(lines: readonly CountedLine[], logStartMs: number): CountedLine
   return lines.slice(first.at).filter(({ atMs }) => atMs <= untilMs)
 }
 
-const lastSeriesOf = (lines: readonly CountedLine[]): CountedLine[] =>
-  lines.slice(
-    lines.findLastIndex(({ atMs }, at) => {
-      const before = lines[at - 1]
-      return !before || (before.count === 1 && atMs - before.atMs > TIMING.faultMs)
-    }),
-  )
+function seriesOf(lines: readonly CountedLine[]): CountedLine[][] {
+  const starts = lines.flatMap(({ atMs }, at) => {
+    const before = lines[at - 1]
+    return !before || (before.count === 1 && atMs - before.atMs > TIMING.faultMs) ? at : []
+  })
+  return starts.map((start, at) => lines.slice(start, starts[at + 1]))
+}
 
 function burstsOf(
   { counted }: FileMember,
-  table: CauseTable | undefined,
+  course: Course,
   explained: readonly Explained[],
   failures: readonly Failure[],
 ): Burst[] {
+  const { table } = course.member
   const startMs = counted[0]?.entry.atMs ?? 0
   const spanMs = (counted.at(-1)?.entry.atMs ?? 0) - startMs
   const total = counted.reduce((sum, { count }) => sum + count, 0)
@@ -118,9 +121,13 @@ function burstsOf(
   const byMessage = Map.groupBy(lines, (line) => `${keyOf(line)} ${failureAt.get(line.id)?.parameters.from}`)
   return [...byMessage.values()].flatMap((all) => {
     const isGrave = all.some((line) => namesFault(line) || hasFailed(line) || isServersError(line))
-    const series = isGrave || (isExcerpt && !isRemark(all)) ? lastSeriesOf(all) : surgeOf(all, startMs)
-    const [first] = series
-    if (first === undefined) return []
+    const candidates = isGrave || (isExcerpt && !isRemark(all)) ? seriesOf(all) : [surgeOf(all, startMs)]
+    // A failure that spans several lines has its own least duration.
+    const series = candidates.findLast(
+      (each) => each.some(({ id }) => failureAt.get(id)?.last) || !isPassing(each, course),
+    )
+    const first = series?.[0]
+    if (!series || !first) return []
     const own = series.flatMap((line) => (hasFailed(line) ? (failureAt.get(line.id) ?? []) : []))
     const last = phased.filter(({ id }) => id === own[0]?.last?.id)
     const toMs = Math.max(...[...series.slice(-1), ...last].map(({ atMs }) => atMs))
@@ -128,15 +135,15 @@ function burstsOf(
   })
 }
 
-/** Returns the latest ones, and the latest with a known fault or a failure. */
+/** Returns the latest ones, and the latest with a known fault or a failure. `courses` are those of `members`. */
 export function findBursts(
   members: readonly FileMember[],
-  table: CauseTable | undefined,
+  courses: readonly Course[],
   explained: readonly Explained[],
   failures: readonly Failure[],
 ): Burst[] {
   const all = members
-    .flatMap((each) => burstsOf(each, table, explained, failures))
+    .flatMap((each, at) => (courses[at] ? burstsOf(each, courses[at], explained, failures) : []))
     .sort((one, other) => one.fromMs - other.fromMs)
   const joined: Burst[] = []
   for (const burst of all) {

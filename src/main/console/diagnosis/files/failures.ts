@@ -6,9 +6,10 @@ import { between } from '../causes/finding'
 import type { Course } from '../past/events'
 import { PAUSE_MS_MAX } from '../past/folding'
 import type { Happening } from '../past/runs'
+import { fruitlessElectionsOf } from './elections'
 
 export interface Failure extends Happening {
-  /** For `no-leader`: the last line that still says so. */
+  /** For a time without a leader: the last line that still says so. */
   readonly last?: Happening['line']
 }
 
@@ -41,5 +42,10 @@ export function failuresOf(courses: readonly Course[]): Failure[] {
     if (kind === 'quorum-lost') return !between(ends, atMs, atMs + TIMING.slackMs).some((end) => end.nodeId === nodeId)
     return EVENT_WEIGHTS[kind] === 'grave' && kind !== 'transfer-failed'
   }
-  return [...all.filter(isFailure), ...courses.flatMap((each) => leaderlessOf(each, all))]
+  const elections = courses
+    .flatMap(fruitlessElectionsOf)
+    .flatMap(({ line, last, isLasting }): Failure[] =>
+      isLasting ? [{ kind: 'quorum-lost', parameters: {}, line, last }] : [],
+    )
+  return [...all.filter(isFailure), ...elections, ...courses.flatMap((each) => leaderlessOf(each, all))]
 }

@@ -5,10 +5,12 @@ import { TIMING } from '../causes/capture'
 import { between, byTime, kindOf, type Finding } from '../causes/finding'
 import type { Line } from '../causes/lines'
 import { adviceOf, sentenceOf } from '../causes/sentence'
-import type { Witness } from '../past/evidence'
+import type { Course } from '../past/events'
 import { namesFault } from '../past/runs'
 import { findingOf } from '../past/timeline'
 import type { Burst } from './bursts'
+import { findingOfElections, fruitlessElectionsOf } from './elections'
+import { unfinishedRecoveryOf } from './recoveries'
 
 /** A manager gives up on its store after its retries, which take at most this long by default. */
 const STORE_RETRY_MS = 30_000
@@ -36,7 +38,8 @@ export function ledBy(findings: readonly Finding[], diagnosis: Diagnosis): Diagn
 }
 
 /** Returns the first fault of a burst, unless its diagnosis already says more than how a process ended. */
-export function faultOfBurst({ lines }: Burst, diagnosis: Diagnosis, members: readonly Witness[]): Finding[] {
+export function faultOfBurst(burst: Burst, diagnosis: Diagnosis, courses: readonly Course[]): Finding[] {
+  const { lines } = burst
   const root = rootCauseOf(diagnosis)
   const isEnding = (kind: string | null): boolean => causeByKind(kind ?? '')?.ending === 'plain'
   if (root && !isEnding(root.kind)) return []
@@ -44,15 +47,24 @@ export function faultOfBurst({ lines }: Burst, diagnosis: Diagnosis, members: re
   const line =
     faults.find(({ kind, atMs }) => !isEnding(kind) && atMs <= (root?.atMs ?? Infinity)) ??
     (root ? undefined : (faults[0] ?? lines.find(({ kind }) => kind === 'no-candidate')))
-  const member = members.find(({ nodeId }) => nodeId === line?.nodeId)
+  const member = courses.find((each) => each.member.nodeId === line?.nodeId)?.member
   const finding = line && member && findingOf(line, member)
-  return finding ? [finding] : []
+  if (finding) return [finding]
+  const involved = courses.filter((each) => lines.some(({ nodeId }) => nodeId === each.member.nodeId))
+  const elections = involved.flatMap((course) =>
+    fruitlessElectionsOf(course).flatMap((each) =>
+      lines.some(({ id }) => id === each.line.id) ? findingOfElections(each, course) : [],
+    ),
+  )
+  const recoveries = involved.flatMap((each) => unfinishedRecoveryOf(each, burst))
+  return [...recoveries, ...(root ? [] : elections)].slice(0, 1)
 }
 
 /** Returns what ailed the store when its manager lost it: its first fault or else its stop, and its loss of quorum. */
-export function faultsOfStore(diagnosis: Diagnosis, members: readonly Witness[]): Finding[] {
+export function faultsOfStore(diagnosis: Diagnosis, courses: readonly Course[]): Finding[] {
   const root = rootCauseOf(diagnosis)
   if (root?.kind !== 'store-lost') return []
+  const members = courses.map(({ member }) => member)
   const findings = (holds: (line: Line) => boolean): Finding[] =>
     members
       .flatMap((member) =>
@@ -62,7 +74,12 @@ export function faultsOfStore(diagnosis: Diagnosis, members: readonly Witness[])
       )
       .sort(byTime)
   const [fault] = findings(namesFault)
-  const [lostQuorum] = findings(({ kind }) => kind === 'quorum-lost')
+  const elections = courses.flatMap((course) =>
+    fruitlessElectionsOf(course)
+      .filter(({ line, last }) => line.atMs <= root.atMs + TIMING.slackMs && last.atMs >= root.atMs - STORE_RETRY_MS)
+      .map((each) => findingOfElections(each, course)),
+  )
+  const [lostQuorum] = [...findings(({ kind }) => kind === 'quorum-lost'), ...elections]
   const stops = findings(({ kind, atMs }) => kind === 'stopped' && atMs <= root.atMs)
   // A store outlives the stop of a minority.
   const isStopped = 2 * new Set(stops.map(({ member }) => member)).size > members.length

@@ -146,7 +146,7 @@ export function courseOf(member: Witness, promotions: readonly Promotion[], coun
       standing = standingAfter(event, standing)
       const role = ['promoted', 'leads', 'follows'].includes(kind) ? roles[standing ?? ''] : undefined
       events.push(role ? { ...event, parameters: { ...parameters, role } } : event)
-      known = kind === 'no-leader' || kind === 'leader-lost' ? {} : { ...known, ...parameters }
+      known = ['no-leader', 'leader-lost', 'election'].includes(kind) ? {} : { ...known, ...parameters }
     }
     if (laneState() !== changes.at(-1)?.state) changes.push({ atMs: line.atMs, state: laneState() })
   }
