@@ -8,6 +8,7 @@ export default {
     zone: 'Time zone to assume if the logs omit it',
     reading: 'Reading the logs',
     readAs: 'Read as {engine} logs',
+    reportTitle: 'Diagnosis of {engine} logs',
     lines: 'Lines: {count}',
     drop: 'Drop the members’ log files here',
     formats: 'Files, folders, archives, or the export of a log service. Nothing is stored.',

@@ -10,6 +10,7 @@ export default {
     detect: '自动识别引擎',
     zone: '未注明时区的日志行所用的时区',
     reading: '正在读取日志',
+    reportTitle: '{engine} 日志诊断',
     readAs: '按 {engine} 读取',
     lines: '行数：{count}',
     drop: '把各成员的日志文件拖放到这里',

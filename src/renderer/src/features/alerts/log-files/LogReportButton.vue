@@ -3,7 +3,7 @@
 import { computed, toRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { FileText } from 'lucide-vue-next'
-import { quotedLines } from '#contract/diagnosis'
+import { newMessages, quotedLines, type CountedLine } from '#contract/diagnosis'
 import { caveatsOf, type ExplainedIncident, type LogFilesReport } from '#contract/log-files'
 import { calmText } from '#contract/log-timeline-texts'
 import { entryText, isUndated } from '#contract/logs'
@@ -33,19 +33,27 @@ function table(title: string, keys: readonly string[], rows: readonly string[][]
   return rows.length === 0 ? [] : [`## ${title}`, [...head, ...rows.map(rowOf)].join('\n'), ...note]
 }
 
+const list = (title: string, items: readonly string[]): string[] =>
+  items.length === 0 ? [] : [`### ${title}`, items.join('\n')]
+
 function sectionOf({ incident, evidence }: ExplainedIncident): string {
   const { engine, members } = props.report
   const cluster = { name: members.map(({ name }) => name).join(', '), engine: engine.name }
   const formatters = { ...format.value, t, formatMessage, dated, clock: text.time }
-  const ids = [
-    ...(incident.diagnosis?.chain ?? []).flatMap(({ lineIds }) => lineIds),
-    ...(evidence?.unrecognisedIds ?? []),
-  ]
-  const lines = quotedLines(evidence, ids).map(
-    (line) => `- ${escapeMarkdown(`${text.time(line.atMs)} ${line.member}: ${entryText(line)}`)}`,
-  )
-  const facts = incidentReportOf(incident, cluster, formatters, incident.untilMs ?? 0).replace(/^#/gm, '##')
-  return lines.length === 0 ? facts : `${facts}\n### ${t('incidents.why.title')}\n\n${lines.join('\n')}`
+  const quote = (line: CountedLine): string =>
+    `- ${escapeMarkdown(`${text.time(line.atMs)} ${line.member}: ${entryText(line)}`)}`
+  const chain = (incident.diagnosis?.chain ?? []).flatMap(({ sentence, lineIds }) => [
+    `- ${escapeMarkdown(formatMessage(sentence))}`,
+    ...quotedLines(evidence, lineIds).map((line) => `  ${quote(line)}`),
+  ])
+  const news = newMessages(evidence).map(quote)
+  return [
+    incidentReportOf(incident, cluster, formatters, incident.untilMs ?? 0)
+      .replace(/^#/gm, '##')
+      .trimEnd(),
+    ...list(t('incidents.why.title'), chain),
+    ...list(t('incidents.why.quotations', { count: news.length }), news),
+  ].join('\n\n')
 }
 
 function markdown(): string {
@@ -66,7 +74,7 @@ function markdown(): string {
   ])
   const period = text.period.value
   const blocks = [
-    `# ${t('logFiles.readAs', { engine: report.engine.name })}`,
+    `# ${t('logFiles.reportTitle', { engine: report.engine.name })}`,
     ...(period ? [`${dated(period.fromMs)} – ${dated(period.toMs)}`] : []),
     ...(incidents.length > 0 ? incidents.map(sectionOf) : [translate(calmText(report))]),
     ...table(t('incidents.course'), ['time', 'member', 'event', 'line'], events, timeline.omittedEvents),
