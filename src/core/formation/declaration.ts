@@ -39,6 +39,8 @@ export interface PeerList {
   readonly entries: readonly DeclaredPeer[]
   /** All members must have the same list. Otherwise the entries are seeds, of which any one will do. */
   readonly isComplete?: true
+  /** No setting holds the list: the member has learned it from its peers. */
+  readonly isLearned?: true
 }
 
 /** A value that all members must share. It is compared only with those of the same `setting`. */

@@ -1,3 +1,5 @@
 /** Why a member, or a whole cluster, does not join. */
-export { formatAddress, parseAddress } from './addresses'
+export { canonicalIp, formatAddress, isIp, parseAddress } from './addresses'
+export { whyNotJoined } from './compare'
 export type * from './declaration'
+export type * from './evidence'
