@@ -42,7 +42,7 @@ const unreadSchema = v.object({
   clusterId: v.string(),
   /** Names. */
   members: v.array(v.string()),
-  /** A `LogSourceKind`, or `sessions`. */
+  /** A `LogSourceKind`, `sessions`, or `formation` for what could not be compared about a member that has not joined. */
   source: v.string(),
   code: v.string(),
   message: v.string(),
@@ -135,7 +135,7 @@ export const diagnosisMessages = (diagnosis: Diagnosis): LocalizedMessage[] => [
 ]
 
 export const unreadMessage = ({ members, source }: UnreadSource): LocalizedMessage => ({
-  key: `diagnosis.unread.${['kernel', 'journal', 'sessions', 'host'].includes(source) ? source : 'log'}`,
+  key: `diagnosis.unread.${['kernel', 'journal', 'sessions', 'host', 'formation'].includes(source) ? source : 'log'}`,
   parameters: { names: members.join(', ') },
 })
 

@@ -112,6 +112,7 @@ export const JUDGEMENT_MESSAGES = {
   'title.entries': t`{count} entry | {count} entries`,
   'title.clusters': t`{count} clusters affected`,
   'title.unnamed': t`Cluster degraded`,
+  'title.not-formed': t`Cluster not formed: its {count} members are running, but none has joined`,
   'title.cluster-down': t`Cluster down: none of its {count} members is running`,
   'title.logged-errors': t`Errors in the log of {names}`,
   'title.logged-abort': t`Failover aborted: no replica took over from {name}`,

@@ -84,7 +84,8 @@ export const checkPeers = (all: readonly Participant[]): Outcome[] => [
 export function checkIdentities(all: readonly Participant[]): Outcome[] {
   const settings = all.flatMap(({ declaration }) => declaration?.identity.map(({ setting }) => setting) ?? [])
   return [...new Set(settings)].flatMap((setting) => {
-    const valueOf = ({ declaration }: Participant) => declaration?.identity.find((each) => each.setting === setting)?.value
+    const valueOf = ({ declaration }: Participant) =>
+      declaration?.identity.find((each) => each.setting === setting)?.value
     return disagreements(all, valueOf).map(({ joiner, peer }) => {
       const values = { declared: valueOf(joiner) ?? '', found: valueOf(peer) ?? '', setting }
       return { kind: 'identity', memberId: joiner.id, peerId: peer.id, ...values } as const

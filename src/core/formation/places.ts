@@ -9,7 +9,9 @@ export const hasJoined = ({ standing }: Participant): boolean => standing === 'm
 /** Returns the IP addresses of a host as `viewer` resolves it. Undefined if that is unknown. */
 export function resolve(host: string, viewer: Participant): readonly string[] | undefined {
   if (isIp(host)) return [canonicalIp(host)]
-  return host === 'localhost' ? ['127.0.0.1', '::1'] : viewer.network?.names.find(({ name }) => name === host)?.addresses
+  return host === 'localhost'
+    ? ['127.0.0.1', '::1']
+    : viewer.network?.names.find(({ name }) => name === host)?.addresses
 }
 
 /** Without those that every host has. */
@@ -49,7 +51,11 @@ export const leadsTo = ({ host, port }: Address, viewer: Participant, member: Pa
   (member.endpoint?.port === port || portsOf(member).some((each) => each.port === port))
 
 /** Returns the member that an entry of `viewer`'s list stands for, even if its address or its port is wrong. */
-export function memberAt(entry: DeclaredPeer, viewer: Participant, all: readonly Participant[]): Participant | undefined {
+export function memberAt(
+  entry: DeclaredPeer,
+  viewer: Participant,
+  all: readonly Participant[],
+): Participant | undefined {
   return [
     all.filter(({ declaration }) => entry.name !== undefined && declaration?.name === entry.name),
     all.filter((each) => leadsTo(entry, viewer, each)),

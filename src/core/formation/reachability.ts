@@ -34,7 +34,9 @@ function isNeeded(caller: Participant, owner: Participant, { purpose }: Advertis
   // Nobody replicates from a member that has not joined, and a transfer goes to the joiner.
   if (isJoiner(owner) && (purpose === 'peer' || purpose === 'transfer')) return true
   const isSource = hasJoined(owner) || othersListedBy(caller, all).length > 0
-  return (purpose === 'peer' || (purpose === 'replication' && isSource)) && isJoiner(caller) && needs(caller, owner, all)
+  return (
+    (purpose === 'peer' || (purpose === 'replication' && isSource)) && isJoiner(caller) && needs(caller, owner, all)
+  )
 }
 
 /** Those to the joiners come first. */

@@ -5,6 +5,7 @@ import type { Cause } from './cause'
 import { CONSEQUENCES as CONSEQUENCE_RECORDS } from './consequences'
 import { FAILURES } from './failures'
 import { FAULTS } from './faults'
+import { MISMATCHES, NOT_JOINED } from './formation'
 import { INFERENCES } from './inferences'
 import { OUTCOMES as OUTCOME_RECORDS } from './outcomes'
 import { REFUSED_STARTS } from './starts'
@@ -13,7 +14,7 @@ export type { Cause, SymptomClass } from './cause'
 export { FAULTS }
 
 const LOGGED = [...FAULTS, ...FAILURES, ...REFUSED_STARTS, ...CONSEQUENCE_RECORDS]
-const RECORDS = [...LOGGED, ...INFERENCES]
+const RECORDS = [...LOGGED, ...INFERENCES, ...MISMATCHES, NOT_JOINED]
 
 export const CAUSES: readonly Cause[] = RECORDS
 
@@ -36,6 +37,9 @@ export const START_FAILURES = kindsWhere(({ prevents }) => prevents === 'start')
 export const FATAL_FAULTS = kindsWhere(({ prevents }) => prevents === 'running')
 export const OUTCOMES: readonly LoggedKind[] = OUTCOME_RECORDS.map(({ kind }) => kind)
 export const CONSEQUENCES = CONSEQUENCE_RECORDS.map(({ kind }) => kind)
+
+/** True for what keeps a running member from joining. */
+export const isMismatch = (kind: string): boolean => MISMATCHES.some((each) => each.kind === kind)
 
 const BY_KIND = new Map(CAUSES.map((cause) => [cause.kind, cause]))
 

@@ -1,6 +1,8 @@
 /** All that is saved about an incident's cause. It is plain JSON, with times on the console's clock. */
 import type { CauseLink, SavedMember, UnreadSource } from '#contract/diagnosis'
+import type { LogEntry } from '#contract/logs'
 import type { Baseline } from '#core/evidence'
+import type { Comparison, Mismatch } from '#core/formation'
 import type { Counter } from '../../engines/cause-table'
 
 /** A period in which a member did not respond to polls. */
@@ -93,6 +95,27 @@ export interface CapturedMember extends SavedMember {
 export const isHostAway = ({ unread }: CapturedMember): boolean =>
   unread.some(({ source, code }) => source !== 'engine' && code === 'unreachable')
 
+/** The latest comparison of the members' declarations with their hosts. */
+export interface SavedFormation extends Pick<Comparison, 'uncompared'> {
+  readonly atMs: number
+  /** The members that have not joined and do not respond, although their process runs. */
+  readonly runningIds: readonly string[]
+  /** The console had seen them respond, in a healthy cluster. */
+  readonly hasWorked: boolean
+  /** The last mismatch. It stays once it is corrected, as the cause of the incident. */
+  readonly found?:
+    | {
+        readonly mismatch: Mismatch
+        readonly sinceMs: number
+        readonly seenAtMs: number
+        /** Undefined while the members are stopped. */
+        readonly isPresent: boolean | undefined
+        /** The latest line of its rejection. */
+        readonly line?: LogEntry | undefined
+      }
+    | undefined
+}
+
 export interface Capture {
   readonly clusterId: string
   /** The incident's start, or the failure that last reopened it. */
@@ -125,6 +148,8 @@ export interface Capture {
     readonly isOver?: boolean
   }[]
   readonly members: readonly CapturedMember[]
+  /** Only if a member had not joined. */
+  readonly formation?: SavedFormation | undefined
 }
 
 export const TIMING = {

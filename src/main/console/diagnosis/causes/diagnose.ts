@@ -23,6 +23,7 @@ import {
   type Finding,
   type Member,
 } from './finding'
+import { uncomparedOf, withFormation } from './formation/explain'
 import { recognise, type Line } from './lines'
 import { withLoggedReason } from './logged-reason'
 import { isPresent } from './presence'
@@ -170,7 +171,8 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
   const { sinceMs, earliestMs, lostStores } = capture
   const [members, incident] = [membersOf(capture, tables), caseOf(capture)]
   const inCluster = (id: string): Member[] => members.filter(({ clusterId }) => clusterId === id)
-  const found = withLoggedReason(explainCluster(inCluster(capture.clusterId), incident), members, incident)
+  const logged = withLoggedReason(explainCluster(inCluster(capture.clusterId), incident), members, incident)
+  const found = withFormation(logged, inCluster(capture.clusterId), capture)
   const unstarted = unexplainedStartsIn(found)
   const isOpen = (member: Member): boolean => !hasCause(found) || unstarted.includes(member)
   const quoted = members.some(isOpen) ? quotationsOf(inCluster(capture.clusterId), incident) : []
@@ -225,7 +227,7 @@ export function diagnose(capture: Capture, tables: Tables, willReadAgain = false
     links.slice(at + 1).some((each) => isDeepStrictEqual(each.sentence, sentence))
   return {
     chain: links.filter((link, at) => !isRepeated(link, at)).slice(0, SHOWN.linksMax),
-    unread: unreadOf(capture),
+    unread: [...unreadOf(capture), ...uncomparedOf(capture)],
     ...(quotedNodeIds.length > 0 && { quotedNodeIds: [...new Set(quotedNodeIds)] }),
     // The kernel's are there even if no log of a member is known.
     savedLines: capture.members.flatMap(({ lines }) => lines).filter(({ source }) => source !== 'kernel').length,

@@ -13,11 +13,14 @@ export async function tablesFor({ members }: Capture): Promise<Tables> {
 }
 
 /** An earlier release may have saved it, with less redaction. */
-async function shownOf(member: CapturedMember): Promise<SavedMember> {
+async function shownOf(member: CapturedMember, { formation }: Capture): Promise<SavedMember> {
   const { clusterId, nodeId, name, engine, hostStates } = member
   const format = (await engineOf({ engine })?.loadLogs?.())?.LOGS ?? {}
   const counted = (member.counters ?? []).map((each) => entryOfCounter(member, each))
-  const lines = [...member.lines, ...counted].map((each) => redactSavedEntry(each, format))
+  const rejection = [formation?.found?.line ?? []]
+    .flat()
+    .filter((line) => line.nodeId === nodeId && member.lines.every(({ id }) => id !== line.id))
+  const lines = [...member.lines, ...rejection, ...counted].map((each) => redactSavedEntry(each, format))
   const sessions = redactFields(member.sessions, ['statement', 'application', 'waitsFor', 'holds'])
   return { clusterId, nodeId, name, lines, hostStates, sessions }
 }
@@ -25,7 +28,7 @@ async function shownOf(member: CapturedMember): Promise<SavedMember> {
 export async function evidenceOf(capture: Capture, { chain }: Diagnosis): Promise<Evidence> {
   const quoted = quotationsIn(capture, await tablesFor(capture))
   return {
-    members: await Promise.all(capture.members.map(shownOf)),
+    members: await Promise.all(capture.members.map((each) => shownOf(each, capture))),
     quotations: quoted.map(({ lineId, novelty, count, isLowerBound, lastAtMs, link }) => ({
       lineId,
       novelty,

@@ -12,13 +12,14 @@ import { withEarlier } from './backdating'
 import { isHostAway, TIMING, type Capture, type Period } from './capture'
 import { diagnose, type Tables } from './diagnose'
 import { evidenceOf, tablesFor } from './evidence'
+import { followFormation, type FormationReaders } from './formation'
 import { readMember, type OpenMember, type Readers } from './read-member'
 import { Sightings } from './sightings'
 import { explainsItself, isMisdirected } from './symptoms'
 
 export { tablesFor }
 
-export interface CausePorts extends Readers {
+export interface CausePorts extends Readers, FormationReaders {
   readonly log: Log
   /** Null unless it is attached. */
   readonly cluster: (
@@ -122,7 +123,7 @@ export class Causes {
   /** By cluster: the past of an incident that is not published yet, because it waits for that of its store. */
   readonly #unclaimed = new Map<string, { readonly incidentId: string; readonly past: Capture }>()
   /** By host: its latest reads. */
-  readonly #lanes = new Map<string, Promise<void>[]>()
+  readonly #lanes = new Map<string, Promise<unknown>[]>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(ports: CausePorts) {
@@ -221,6 +222,7 @@ export class Causes {
         .slice(-LIMITS.earlierMax)
         .map(({ isPresent: _outdated, ...link }) => ({ ...link, isCause: false }))
       job.capture = { ...known, ...relapse, earlier, isOnsetUnseen: false, codes: [], lostStores: [], members: [] }
+      job.capture = { ...job.capture, formation: undefined }
       for (const member of this.#update(job).members)
         member.lines = known.members.find((each) => isSame(each, member))?.lines ?? []
       job.owner.publish(incidentId, { ...diagnosis, chain: earlier })
@@ -293,6 +295,7 @@ export class Causes {
       this.#publish(job, tables)
       if (job.stop.signal.aborted) return
     }
+    if (untilMs === null || before.formation) await this.#compare(job, tables)
     const capture = this.#update(job)
     const quietMs = performance.now() - job.newsAtMs
     const isAway =
@@ -305,6 +308,23 @@ export class Causes {
     const wantedMs = Math.min(Math.max(min, quietMs / 4), isAway || isDown ? whileDown : isPresent ? whilePresent : max)
     const pauseMs = Math.max(wantedMs, this.#jobs.size * LIMITS.pauseMsPerIncident)
     Object.assign(job, { isRunning: false, dueAtMs: Math.min(job.dueAtMs, performance.now() + pauseMs) })
+  }
+
+  /** Asks why members have not joined, once their processes have been looked for. */
+  async #compare(job: Job, tables: Tables): Promise<void> {
+    const { clusterId } = job.incident
+    const [cluster, sightings] = [this.#ports.cluster(clusterId), this.#sightings.get(clusterId)?.members]
+    if (!cluster?.isCaptured || sightings === undefined) return
+    const formation = await followFormation(this.#update(job), {
+      readers: this.#ports,
+      expected: cluster.members,
+      sightings,
+      signal: AbortSignal.any([job.stop.signal, AbortSignal.timeout(LIMITS.readMs)]),
+      inLane: ({ host }, read) => (host === null ? read() : this.#inLane(host, read)),
+    })
+    if (formation === undefined) return
+    job.capture = { ...this.#update(job), formation }
+    this.#publish(job, tables)
   }
 
   #isDue(member: OpenMember, { incident, reading }: Job): boolean {
@@ -332,6 +352,7 @@ export class Causes {
         isSuspect:
           member.downtime !== null ||
           member.wasLeader ||
+          capture?.formation !== undefined ||
           named.includes(member.nodeId) ||
           hasPresentCause(incident, member),
         quietMs: performance.now() - job.newsAtMs,
@@ -349,7 +370,7 @@ export class Causes {
     })
   }
 
-  #inLane(host: string, read: () => Promise<void>): Promise<void> {
+  #inLane<Value>(host: string, read: () => Promise<Value>): Promise<Value> {
     const lanes = this.#lanes.get(host) ?? []
     const done = Promise.resolve(lanes.length < LIMITS.lanesMax ? undefined : lanes.shift()).then(read, read)
     this.#lanes.set(host, [...lanes, done])
@@ -408,6 +429,7 @@ export class Causes {
       alertedNodeIds: [...new Set([...(known?.alertedNodeIds ?? []), ...alerts.flatMap(({ nodeId }) => nodeId ?? [])])],
       lostStores,
       members,
+      ...(known?.formation && { formation: known.formation }),
     })
   }
 

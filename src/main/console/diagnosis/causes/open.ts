@@ -54,6 +54,11 @@ export function openCauses(modules: Needs, logs: Logs): Causes {
       const read = service && (await hosts.members.read(service, script, { signal }))
       return read?.ok ? read.value.output : null
     },
+    serviceOf: (...member) => hosts.members.serviceOf(...member),
+    startupOf: async (service) => {
+      const definition = await hosts.members.placeAt(service).definition()
+      return (definition.ok && definition.value?.startup) || null
+    },
     logs: (...request) => logs.read(...request),
     sessions: async (clusterId, nodeId, signal) => {
       const seen = clusters.live

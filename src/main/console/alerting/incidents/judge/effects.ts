@@ -21,6 +21,10 @@ export function memberOf({ clusterId, facts }: BaseIncidentRecord, nodeId?: stri
   return found ? { clusterId, nodeId: found.nodeId, name: found.name } : null
 }
 
+/** Returns the link about those of the cluster's members whose process runs, although they do not respond. */
+export const notJoinedOf = ({ clusterId, diagnosis }: BaseIncidentRecord): CauseLink | undefined =>
+  diagnosis?.chain.find((link) => link.kind === 'not-joined' && link.clusterId === clusterId)
+
 /** An election can fall into a gap in observation, so that only the members' logs show it. */
 const mayHaveMissedStop = ({ clusterId, blindness, facts }: BaseIncidentRecord, chain: readonly CauseLink[]): boolean =>
   blindness?.isWhole === true ||

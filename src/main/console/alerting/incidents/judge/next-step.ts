@@ -6,12 +6,12 @@ import { restoreStoreStep } from '#contract/judgement-clusters'
 import { JUDGEMENT_MESSAGES, judgementMessage } from '#contract/judgement-messages'
 import { isDecision } from '#contract/plans'
 import { messageText, withoutManagerName } from '#core/observe'
-import { stepOfCause } from '#core/observe/causes'
+import { isMismatch, stepOfCause } from '#core/observe/causes'
 import { stepByCode } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord } from '../incident-record'
-import { memberOf, type Effects } from './effects'
+import { memberOf, notJoinedOf, type Effects } from './effects'
 import { askHosts, recoverCluster } from './cluster-down'
 import { recoverMajority } from './lost-majority'
 import { replacePrimary, replaceUnfitPrimary, withStartExplained } from './lost-primary'
@@ -103,6 +103,12 @@ const restoreStore: Choice = ({ record, facts, causes }) => {
   const cause = causes.find(({ clusterId, isPresent }) => clusterId !== record.clusterId && isPresent !== false)
   return [(cause && causeStep(record, cause)) ?? restoreStoreStep(facts.storeId ?? record.clusterId)]
 }
+
+/** Neither a start nor a recovery helps members that are running, and that a mismatch keeps apart. */
+const correctMismatch: Choice = ({ record, causes }) =>
+  causes
+    .filter(({ kind, clusterId, isPresent }) => isMismatch(kind) && clusterId === record.clusterId && isPresent)
+    .map((cause) => causeStep(record, cause))
 
 /** The polls name the present holder of a lock, and the diagnosis the first. */
 const releaseLock: Choice = ({ record, facts }) => {
@@ -209,6 +215,12 @@ const restoreBackup: Choice = ({ record, facts: { members, hasLeader, takeover }
     ? [step(record, 'restore-backup', open('topology'))]
     : []
 
+/** The advice of a rule would take such a member for stopped. */
+const awaitJoin: Choice = ({ record }) => {
+  const waiting = notJoinedOf(record)
+  return [waiting && causeStep(record, waiting)]
+}
+
 const followAdvice: Choice = ({ record, facts: { symptoms } }) => [symptoms[0] && symptomStep(record, symptoms[0])]
 
 /** Any other member that is left here has no primary to follow, so waiting would not repair it. */
@@ -231,6 +243,7 @@ const REMEDIES: readonly Choice[] = [
   clearLabFault,
   protectData,
   restoreStore,
+  correctMismatch,
   askHosts,
   recoverMajority,
   recoverCluster,
@@ -245,7 +258,7 @@ const REMEDIES: readonly Choice[] = [
   repairMember,
 ]
 /** These know less than a remedy that is blocked. */
-const FALLBACKS: readonly Choice[] = [restoreBackup, followAdvice, awaitCatchUp]
+const FALLBACKS: readonly Choice[] = [restoreBackup, awaitJoin, followAdvice, awaitCatchUp]
 
 /** Adds what has to come before the chosen step. */
 function withPrerequisites(chosen: NextStep, { effect }: Proposal, { record, facts }: Case): NextStep {

@@ -9,12 +9,12 @@ import { repairVerbOf, type RepairSubject } from '#contract/repair-choice'
 import type { Text } from '#core/base'
 import { messageText, sharedRule } from '#core/observe'
 import { adviceTargetOf, type AdviceTarget } from '#core/observe/advice-targets'
-import { backgroundKeyOf, causeByKind, stepInFiles, stepOfCause } from '#core/observe/causes'
+import { backgroundKeyOf, causeByKind, isMismatch, stepInFiles, stepOfCause } from '#core/observe/causes'
 import { stepByCode, type Step } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, stepOfAdvice } from '#console/engines/rule-records'
 import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord } from '../incident-record'
-import { judgedLossOf, memberOf, type Effects } from './effects'
+import { judgedLossOf, memberOf, notJoinedOf, type Effects } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 
 type Unprefixed<Key> = Key extends `step.${infer Code}` ? Code : never
@@ -114,13 +114,17 @@ export function causeStep(record: BaseIncidentRecord, cause: CauseLink): Proposa
   if (remedy === undefined) return null
   const isOwn = clusterId === record.clusterId
   const member = isOwn ? memberOf(record, nodeIds[0]) : null
-  const { names, session, setting, command = '' } = sentence.parameters
+  const { names, session, setting, command = '', peer = '', declared = '' } = sentence.parameters
   if (kind === 'quota' && isOwn && offers(record, 'free-space')) return freeSpaceStep(record)
   // A holder that is only inferred is not one to terminate unseen.
   const terminating = sentence.key === 'diagnosis.lock' ? terminateStep(record, member, session?.toString()) : null
   if (terminating) return terminating
   const action = openFor(record, remedy.opens, member)
-  const removal = namedStep(cause, remedy, action, member, { command, ...(names && { name: names }) })
+  const removal = namedStep(cause, remedy, action, member, {
+    command,
+    ...(isMismatch(kind) && { peer, declared }),
+    ...(names && { name: names }),
+  })
   return {
     ...removal,
     ...(setting &&
@@ -218,6 +222,8 @@ export function repairStep(record: BaseIncidentRecord, member: PendingRepair): P
   const { facts } = record
   const fact = factOf(record, member)
   if (facts === undefined || fact === undefined || member.state === 'catching-up') return null
+  const waiting = notJoinedOf(record)
+  if (waiting?.nodeIds.includes(member.nodeId)) return causeStep(record, waiting)
   if (fact.mayRun) return step(record, 'reach-member', open('member'), member)
   const subject = subjectOf(record, facts, member, fact)
   const verb = repairVerbOf(subject, facts.verbs)

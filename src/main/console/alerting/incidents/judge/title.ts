@@ -18,7 +18,7 @@ import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
 import { estimatedDowntimeMs } from '../outages'
 import { HOST_AWAY } from '../symptoms'
-import { memberOf, remainingSymptom, type Effects } from './effects'
+import { memberOf, notJoinedOf, remainingSymptom, type Effects } from './effects'
 import type { MemberFact, SymptomFact } from './facts'
 import { hostPhraseOf } from './host-title'
 
@@ -258,6 +258,9 @@ function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessag
   const [{ facts, head }, { writes, lostWrites }] = [record, effects]
   if (facts?.downEngine !== undefined && record.untilMs === null && facts.members.length > 1)
     return [message('title.cluster-down', { count: facts.members.length })]
+  const waitingCount = record.untilMs === null ? (notJoinedOf(record)?.nodeIds.length ?? 0) : 0
+  if (waitingCount > 1 && waitingCount === facts?.members.length && !facts.wasObserved)
+    return [message('title.not-formed', { count: waitingCount })]
   const split = facts?.symptoms.find(({ code }) => code === 'two-primaries')
   if (split) return namingsOf(record, split.nodeIds).map((names) => message('title.split', { names }))
   const [duration, isStopped] = [durationOf(record, effects), writes.state === 'stopped']

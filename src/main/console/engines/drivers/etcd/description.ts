@@ -56,6 +56,7 @@ export const ETCD: EngineSpec = {
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSetup: () => import('./setup'),
+  loadFormation: () => import('./formation'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),

@@ -70,6 +70,7 @@ export const REDIS: EngineSpec = {
   loadDiscovery: () => import('./discovery'),
   loadSetup: () => import('./setup'),
   loadSessions: () => import('./sessions'),
+  loadFormation: () => import('./formation'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),
