@@ -40,7 +40,7 @@ export type Assignment = v.InferOutput<typeof assignment>
 /** Splits `NAME=VALUE` at its first `=`. Null if it has none. The value may be empty. */
 export function parseAssignment(text: string): Assignment | null {
   const at = text.indexOf('=')
-  return at < 0 ? null : { name: text.slice(0, at).trim(), value: text.slice(at + 1).trim() }
+  return at < 0 ? null : { name: text.slice(0, at).trim(), value: text.slice(at + 1).trimStart() }
 }
 
 /** The arguments of all verbs. Each verb takes some of them. */
@@ -144,6 +144,9 @@ export type VerbId = (typeof VERB_IDS)[number]
 
 /** True for a verb that only records a decision. It sends nothing to a member, so a read-only cluster allows it. */
 export const isDecision = (verb: string | undefined): boolean => verb === 'confirm-primary' || verb === 'declare-lost'
+
+/** True for a verb that starts each member that it stops, and whose leader may hand over first. */
+export const isRestarting = (verb: string): boolean => verb === 'restart' || verb === 'set'
 
 export interface VerbDescription {
   readonly id: string

@@ -179,10 +179,24 @@ function formatExpectedPause({ pause, steps }: Plan): string {
   return `${about}; ${isMoot ? '' : `${budget}, but `}the console cannot roll this pause back`
 }
 
+/** A row for each setting. Members with the same old and new value share one. */
+function settingRows({ settings = [], members }: Plan): string[][] {
+  const groups = Map.groupBy(settings, ({ memberId: _id, ...change }) => JSON.stringify(change))
+  const shown = (value: string): string => (/^\S+$/.test(value) ? value : JSON.stringify(value))
+  return [...groups.values()].flatMap((same) =>
+    same.slice(0, 1).map(({ name, before, after, needsRestart }) => {
+      const names = same.map(({ memberId }) => members[memberId] ?? memberId).join(', ')
+      const change = before === after ? `stays ${shown(after)}` : `${shown(before)} → ${shown(after)}`
+      return ['Setting', oneLine(`${name}: ${change} on ${names}${needsRestart ? ', with a restart' : ''}`)]
+    }),
+  )
+}
+
 export function formatPlan(plan: Plan, isVerbose?: boolean): string {
   const { candidate, tolerates } = plan
   const count = (failures: number | null): string => String(failures ?? 'unknown')
   const costs = [
+    ...settingRows(plan),
     ['Write pause', formatExpectedPause(plan)],
     ['Data loss', plan.loss?.en ?? 'none'],
     [

@@ -5,6 +5,7 @@ import { rejoinVerb } from '../operations/repair/rejoin'
 import { startVerb, withStartChecks } from '../operations/repair/start'
 import { stopVerb } from '../operations/repair/stop'
 import { restartVerb } from '../operations/restart'
+import { setVerb } from '../operations/set'
 import type { Attachment } from './attach/attachment'
 import { openControl } from './control'
 import { sessionVerbs } from './sessions/verbs'
@@ -29,6 +30,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     withStartChecks(restartVerb(find('switchover'), restartHook), repairHook),
     start,
     stopVerb(find('switchover'), restartHook),
+    ...(operations?.setHook ? [setVerb(operations.setHook)] : []),
     ...(repairHook?.rejoin ? [rejoinVerb(repairHook.rejoin, start)] : []),
   ]
   const sessions = (await engine.loadSessions?.())?.SESSIONS

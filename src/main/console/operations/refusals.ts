@@ -54,7 +54,7 @@ const START_COMES_FIRST: Explanation = {
   message: t`The operation was cancelled so that a member could be started while writes were stopped.`,
   advice: t`Plan the operation again once the cluster accepts writes.`,
 }
-const YIELDING_VERBS = ['rejoin', 'reinitialize', 'start', 'stop', 'restart']
+const YIELDING_VERBS = ['rejoin', 'reinitialize', 'start', 'stop', 'restart', 'set']
 
 /** True while the step in progress sends nothing, as when a restarted member is catching up. */
 const onlyWaits = ({ plan, steps, state }: Run): boolean =>

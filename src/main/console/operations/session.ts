@@ -95,6 +95,7 @@ export class Session {
         timer = setTimeout(expire, Math.max(0, renewedMs))
       },
       observe: () => this.cluster.observe(),
+      reconnect: (memberId) => this.close(memberId),
       control: (memberId) => {
         throwIfOver()
         const control = this.#control(memberId, services !== undefined)

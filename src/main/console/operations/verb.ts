@@ -43,6 +43,8 @@ export interface ShellResult {
 export interface Context<Control> {
   /** Returns the connection to a member of the snapshot. It is the same until an attempt times out or the run ends. */
   control(memberId: string): Control
+  /** Closes that connection, so that the next use opens a new one. */
+  reconnect?(memberId: string): void
   /** Polls all members. A member that hangs delays it by seconds, so it must not be used while writes are paused. */
   observe(): Promise<ClusterView>
   /** Runs a POSIX shell script on the member's host. Throws if the host is unreachable or the connection is lost. */
@@ -59,6 +61,8 @@ export interface Context<Control> {
    * still holds. Throws if the run is cancelled.
    */
   keepWaiting(): void
+  /** Given by a verb that has changed how a member starts. If the start fails, it reverts that for a second try. */
+  rescue?(this: void, memberId: string): Promise<void>
   /** Aborts when the attempt times out. */
   readonly signal: AbortSignal
 }

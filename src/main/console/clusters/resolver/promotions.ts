@@ -1,5 +1,5 @@
 /** Reads from an operation's run which member it has made the primary. Pure. */
-import type { Run } from '#contract/plans'
+import { isRestarting, type Run } from '#contract/plans'
 import type { ClusterMoment } from '#core/observation'
 import type { Designation } from '#core/observe'
 
@@ -16,7 +16,7 @@ export function promotionBy(run: Run | null, { expected }: ClusterMoment): Promo
   const index = steps.findLastIndex(
     ({ isPointOfNoReturn, pausesWrites }, i) =>
       isPointOfNoReturn &&
-      (candidate !== null || (verb === 'restart' && !pausesWrites)) &&
+      (candidate !== null || (isRestarting(verb) && !pausesWrites)) &&
       (run.steps[i] === 'sent' || run.steps[i] === 'done'),
   )
   if (index < 0) return null

@@ -1,4 +1,5 @@
 /** The effects of a step: those that it declares, and those that follow from its marks and its commands. Pure. */
+import { isRestarting } from '#contract/plans'
 import { membersIn, ofKind, type Effect } from '../effects'
 import { costOfStopping, responds } from '../restart/readiness'
 import type { ClusterSnapshot, Step } from '../verb'
@@ -26,7 +27,7 @@ function directEffects(step: Step<unknown>, verb: string, planned: ClusterSnapsh
   if (runs('stop') || runs('start')) all.push({ kind: 'runs-commands', memberId })
   if (isFence || !(step.stopsMember ?? runs('stop'))) return all
   const stop = declared ?? { kind: 'stops', memberId }
-  if (verb !== 'restart') return [...all, stop]
+  if (!isRestarting(verb)) return [...all, stop]
   const pauses = step.pausesWrites ?? costOfStopping(planned, stop.successors?.[memberId] ?? memberId) === 'pause'
   return [...all, { ...stop, restart: pauses ? 'pausing' : 'unnoticed' }]
 }

@@ -98,9 +98,11 @@ export function planHandOver<Control>(
   return { ...procedure, message: t`${name} is the leader, and cannot hand over leadership. ${message}` }
 }
 
+/** With `among`, `--all` means only those members. */
 export function restartVerb<Control>(
   switchover?: Switchover<Control>,
   hook?: RestartHook<Control>,
+  among?: readonly string[],
 ): Verb<Control, Facts> {
   const requestFor = (cluster: Pick<ClusterSnapshot, 'moment'>, id: string, request: VerbRequest): VerbRequest | null =>
     switchover === undefined ? null : handOverRequest(cluster, id, request)
@@ -188,7 +190,7 @@ export function restartVerb<Control>(
       return { ...Object.fromEntries((await Promise.all(entries)).flat()), ...(inPlace.length > 0 && { inPlace }) }
     },
     plan(cluster, request, facts) {
-      const order = restartOrder(cluster, request, facts, hook?.rank)
+      const order = restartOrder(cluster, request, facts, hook?.rank).filter((id) => among?.includes(id) ?? true)
       const namesOf = (ids: readonly string[]): string => ids.map((id) => memberName(cluster, id)).join(', ')
       const lacking = order.filter((id) => cluster.services[id] === undefined)
       if (lacking.length > 0) return { code: 'not-offered', ...lacksCommands(namesOf(lacking)) }

@@ -5,20 +5,25 @@
 import type { ControlledService, Service } from '#contract/operation-settings'
 import type { Explanation } from '#contract/plans'
 import { t } from '#core/base'
+import { isDown } from '#core/observation'
 import { shellQuote } from '#main/ssh/shell'
 import { SOCKET_UNITS_FUNCTION, socketUnitsIn, type SocketUnit } from '#main/ssh/socket-units'
-import { sleep } from '../../platform/time/wait'
+import { sleep, waitUntil } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { OperationError, type Context, type ShellResult } from '../verb'
+import { observationOf } from './readiness'
 
 /** For a command outside a unit's transition. Debian gives PostgreSQL as long to stop. */
 const COMMAND_TIMEOUT_MS = 3_600_000
 /** A cancellation lets a quick command end, after which the rollback knows what it has done. */
 const QUICK_COMMAND_MS = 5_000
+/** After its start command, a server that refuses connections for this long has exited. */
+const LISTENS_WITHIN_MS = 10_000
 const POLL_INTERVAL_MS = { member: 100, unit: 2_000 }
 
 type Shell = (script: string) => Promise<ShellResult>
 type Waiting = Pick<Context<unknown>, 'shell' | 'signal' | 'keepWaiting'>
+type Starting = Waiting & Partial<Pick<Context<unknown>, 'observe' | 'rescue'>>
 type IsUp = () => Promise<boolean>
 
 interface Unit {
@@ -121,12 +126,24 @@ export async function runStop(context: Waiting, memberId: string, service: Contr
   return command
 }
 
+/** Waits for as long as the member listens without being up, as during a recovery. */
+async function staysDown(context: Starting, memberId: string, isUp: IsUp, hasFailed: boolean): Promise<boolean> {
+  const { signal } = context
+  const wait = { timeoutMs: hasFailed ? POLL_INTERVAL_MS.unit : LISTENS_WITHIN_MS, intervalMs: POLL_INTERVAL_MS.member }
+  while (!(await waitUntil(isUp, { ...wait, signal }))) {
+    signal.throwIfAborted()
+    const view = await context.observe?.()
+    if (view && isDown(observationOf(view.moment, memberId)?.reachability)) return true
+  }
+  return false
+}
+
 /**
  * Resolves once the member is up, or its host no longer works on that. A start command may stay in the foreground; the
  * result is then null.
  */
 export async function runStart(
-  context: Waiting,
+  context: Starting,
   memberId: string,
   service: ControlledService,
   isUp: IsUp,
@@ -135,5 +152,10 @@ export async function runStart(
   const command = context.shell(memberId, script)
   const hasEnded = await whileCommand(context, command, isUp)
   if (!(await isUp())) await whileUnit(context, memberId, service, async ({ isBusy }) => isBusy && !(await isUp()))
-  return hasEnded ? command : null
+  if (!hasEnded) return null
+  const [{ rescue, ...withoutRescue }, result] = [context, await command]
+  if (rescue === undefined || !(await staysDown(context, memberId, isUp, result.exitCode !== 0))) return result
+  await rescue(memberId)
+  context.keepWaiting()
+  return runStart(withoutRescue, memberId, service, isUp, script)
 }

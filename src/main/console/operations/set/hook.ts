@@ -5,7 +5,7 @@
  */
 import type { Assignment, Explanation } from '#contract/plans'
 import type { Translations } from '#core/base'
-import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
+import type { ClusterSnapshot, Condition, Context, Step, Verb } from '../verb'
 import type { Catalogue, Refused } from './catalogue'
 
 /** One setting on one member. Plans store and show it. */
@@ -25,8 +25,8 @@ export interface SettingState {
 
 /** Why a member cannot take a value. */
 export type Objection =
-  /** The user may still do it by hand, and gets the commands. */
-  | ({ readonly name: string } & Refused)
+  /** The user may still do it by hand, and gets the commands. `advice` replaces them where they would not help. */
+  | ({ readonly name: string; readonly advice?: Translations } & Refused)
   /** The member has no such setting, or would reject, round or clamp the value. */
   | ({ readonly name: string; readonly kind: 'invalid' } & Explanation)
 
@@ -52,6 +52,13 @@ export interface Review<Control> {
   readonly warnings?: readonly Translations[]
   /** The leaders take their turn first. Default: last. */
   readonly isLeaderFirst?: boolean
+}
+
+export interface Restarts<Control, Facts> {
+  /** Is asked with `all`. It restarts the members of these changes, in the order that their wanted values need. */
+  verbFor(cluster: ClusterSnapshot, changes: readonly MemberChange<Facts>[]): Pick<Verb<Control>, 'inspect' | 'plan'>
+  /** Restores the previous entries of a member that is down. It may be repeated. */
+  restore(context: Context<Control>, cluster: ClusterSnapshot, change: MemberChange<Facts>): Promise<void>
 }
 
 export interface SetHook<Control, Facts = unknown> {
@@ -85,4 +92,7 @@ export interface SetHook<Control, Facts = unknown> {
    * `entry` or its absence. The verb makes their ids unique, and sets `changesSettings`. Pure.
    */
   write(cluster: ClusterSnapshot, change: MemberChange<Facts>): readonly Step<Control>[]
+  /** One write reaches all members. `write` is called once, with the settings of all changes, and waits for them all. */
+  readonly writesOnce?: true
+  readonly restart?: Restarts<Control, Facts>
 }

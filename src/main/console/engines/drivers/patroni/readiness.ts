@@ -27,6 +27,7 @@ import {
   serverChecks,
   STANDBY_LIMITS,
 } from '../postgres/readiness/checks'
+import { CATALOGUE } from '../postgres/operations/set/catalogue'
 import { readCatalog } from '../postgres/readiness/catalog'
 import { readServer } from '../postgres/readiness/read'
 import { isVersionAtLeast } from '../../versions'
@@ -234,6 +235,7 @@ const CHECKS: readonly Check[] = [
 
 export const READINESS: EngineReadiness<PatroniControl> = {
   ...RULES,
+  catalogue: CATALOGUE,
   checks: [...serverChecks(assign), ...CHECKS],
   expected: named(`${EXPECTED} patroni.* tags.*`),
   // Patroni writes its recovery_conf only on standbys.

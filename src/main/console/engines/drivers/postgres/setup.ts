@@ -20,6 +20,7 @@ import {
 } from '../../setup'
 import { openPgConnection } from './connection'
 import { CANARY_TABLE, DEFAULTS } from './constants'
+import { GRANTED_SETTINGS } from './operations/set/catalogue'
 
 const SCRAM_ITERATIONS = 4_096
 /** Earlier versions reserve CHECKPOINT and ALTER SYSTEM for superusers. */
@@ -112,6 +113,14 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }, major =
         'pg_read_binary_file(text, bigint, bigint, boolean)',
       ),
     ),
+  },
+  {
+    role: 'operator',
+    continuesBlock: true,
+    buys: t`changing settings`,
+    ...(major < GRANTABLE_SINCE
+      ? { statements: [], proof: IS_SUPERUSER, instead: t`Before PostgreSQL 15, only a superuser can change settings.` }
+      : held(operator, alterSystem(...GRANTED_SETTINGS))),
   },
   { role: 'operator', buys: FEATURES.sessions, ...held(operator, membership('pg_signal_backend')) },
 ]

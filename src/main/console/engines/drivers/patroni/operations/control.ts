@@ -29,7 +29,7 @@ export interface Member {
 export interface Change {
   readonly method: 'POST' | 'PATCH'
   readonly path: string
-  readonly body: Readonly<Record<string, string | boolean | null>>
+  readonly body: Readonly<Record<string, string | boolean | object | null>>
 }
 
 export interface Answer {

@@ -9,6 +9,7 @@ import { PAUSE, RESUME } from './pause'
 import { REINITIALIZE } from './reinitialize'
 import { repairHook } from './repair'
 import { RESTART } from './restart'
+import { SET_HOOK } from './set'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<PatroniControl> = {
@@ -16,6 +17,7 @@ export const OPERATIONS: EngineOperations<PatroniControl> = {
   facts: FACTS,
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
   repairHook,
+  setHook: SET_HOOK,
   locate: async (context, repair) => targetOf(repair, (await locate(context, repair)).identity),
   readFiles: filesReaderOf({ findDirectory: configuredDirectory, portTest, isUnderPatroni: true }),
   readLaunch,

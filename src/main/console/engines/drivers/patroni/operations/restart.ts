@@ -35,6 +35,8 @@ interface Facts {
   /** Both are missing in the plans of earlier versions. */
   readonly pending?: Pending
   readonly casualties?: Casualties
+  /** The ids of the members that `--all` means. Default: all. */
+  readonly among?: readonly string[]
 }
 
 const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniControl> => ({
@@ -57,7 +59,10 @@ const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniContro
     const isUnderWay = /still starting|^restart already in progress/.test(answer.reason)
     // A gateway's error says nothing about the restart.
     if (answer.status === 200 || isUnderWay || [502, 504].includes(answer.status)) return
-    throw rejection(member, answer, !answer.reason.includes('restart failed'))
+    const hasFailed = answer.reason.includes('restart failed')
+    // Patroni keeps trying to start the server.
+    if (hasFailed && context.rescue) return context.rescue(member.id)
+    throw rejection(member, answer, !hasFailed)
   },
 })
 
@@ -123,8 +128,10 @@ function inPlaceTurn(topology: Topology): Turn {
   }
 }
 
-const synchronousLast = ({ standbys }: Topology): Standby[] =>
-  standbys.toSorted((a, b) => Number(a.isSynchronous) - Number(b.isSynchronous))
+const synchronousLast = ({ standbys }: Topology, among?: readonly string[]): Standby[] =>
+  standbys
+    .filter(({ id }) => among?.includes(id) ?? true)
+    .toSorted((a, b) => Number(a.isSynchronous) - Number(b.isSynchronous))
 
 function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, standby: Standby): Restart {
   const { during, after } = toleranceWithoutOne(snapshot)
@@ -147,10 +154,10 @@ function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, st
 function planInPlace(
   snapshot: ClusterSnapshot,
   { all }: VerbRequest,
-  { topology, pending, casualties = UNCHECKED }: Facts,
+  { topology, pending, casualties = UNCHECKED, among }: Facts,
 ): Restart {
   const [{ leader }, { lowered = [], raising = [] } = {}] = [topology, pending]
-  const standbys = all ? synchronousLast(topology) : []
+  const standbys = all ? synchronousLast(topology, among) : []
   const before = standbys.filter(({ id }) => lowered.length === 0 || raising.includes(id))
   const after =
     lowered.length === 0 ? [] : standbys.toSorted((a, b) => Number(a.isFedFromArchive) - Number(b.isFedFromArchive))
@@ -186,11 +193,11 @@ function planInPlace(
 function planWithHandOver(
   snapshot: ClusterSnapshot,
   request: VerbRequest,
-  { topology, casualties }: Facts,
+  { topology, casualties, among }: Facts,
   { candidate, why }: Choice,
 ): Restart {
   const { leader, standbys, synchronousMode } = topology
-  const first = request.all ? synchronousLast(topology) : []
+  const first = request.all ? synchronousLast(topology, among) : []
   // Restarting the synchronous standby makes Patroni choose another, and only that one can be promoted.
   const alternatives =
     synchronousMode === 'off' ? [] : without(first, candidate).filter((each) => !each.isFedFromArchive)
@@ -236,24 +243,52 @@ function verified({ steps, ...procedure }: Restart, members: readonly Member[]):
   return { ...procedure, steps: [...steps.slice(0, -1), last, verifyStep(members)] }
 }
 
+/** `lowered` stands in for the pending settings that the leader must lower first. */
+async function inspect(
+  context: PatroniContext,
+  snapshot: ClusterSnapshot,
+  { member, all }: Pick<VerbRequest, 'member' | 'all'>,
+  { among, lowered }: { readonly among?: readonly string[]; readonly lowered?: readonly string[] } = {},
+): Promise<Facts> {
+  const inspected = await inspectTopology(context, snapshot)
+  const { topology } = inspected
+  const pending = lowered ? { settings: {}, lowered, raising: [] } : pendingIn(topology, inspected.statuses)
+  const stopsLeader = among?.includes(topology.leader.id) ?? (all === true || member === topology.leader.id)
+  const handsOver =
+    stopsLeader && pending.lowered.length === 0 && topology.standbys.some((each) => !each.isFedFromArchive)
+  const [choice, casualties] = await Promise.all([
+    handsOver ? chooseCandidate(context, snapshot, inspected, undefined) : null,
+    stopsLeader ? context.control(topology.leader.id).casualties(databaseOf(snapshot, topology.leader.id)) : UNCHECKED,
+  ])
+  return { topology, pending, choice, casualties, ...(among && { among }) }
+}
+
+/** Restarts some members for values that are not written yet. Patroni's flag may be stale, so the caller verifies them. */
+export const restartOf = (
+  among: readonly string[],
+  lowered: readonly string[],
+): Pick<Verb<PatroniControl, Facts>, 'inspect' | 'plan'> => ({
+  inspect: (context, snapshot, request) => inspect(context, snapshot, request, { among, lowered }),
+  plan(snapshot, request, facts) {
+    const { topology, choice } = facts
+    if (among.includes(topology.leader.id))
+      return choice ? planWithHandOver(snapshot, request, facts, choice) : planInPlace(snapshot, request, facts)
+    const standbys = synchronousLast(topology, among)
+    return {
+      ...inTurn(standbys.map((each) => standbyTurn(topology, each))),
+      summary: t`PostgreSQL will restart on ${listedNames(namesOf(standbys))}.`,
+      risk: standbys.some((each) => blocksCommits(topology, each)) ? 'pauses-writes' : 'none',
+      tolerates: toleranceWithoutOne(snapshot),
+      undo: NO_UNDO,
+      conditions: [leaderUnchanged(topology), allWork(topology)],
+    }
+  },
+})
+
 export const RESTART: Verb<PatroniControl, Facts> = {
   ...RESTART_VERB,
   description: t`Restarts PostgreSQL through Patroni on one or all members, in the order that the pending settings require.`,
-  async inspect(context, snapshot, { member, all }) {
-    const inspected = await inspectTopology(context, snapshot)
-    const { topology } = inspected
-    const pending = pendingIn(topology, inspected.statuses)
-    const stopsLeader = all === true || member === topology.leader.id
-    const handsOver =
-      stopsLeader && pending.lowered.length === 0 && topology.standbys.some((each) => !each.isFedFromArchive)
-    const [choice, casualties] = await Promise.all([
-      handsOver ? chooseCandidate(context, snapshot, inspected, undefined) : null,
-      stopsLeader
-        ? context.control(topology.leader.id).casualties(databaseOf(snapshot, topology.leader.id))
-        : UNCHECKED,
-    ])
-    return { topology, pending, choice, casualties }
-  },
+  inspect: (context, snapshot, request) => inspect(context, snapshot, request),
   plan(snapshot, request, facts) {
     const { topology, choice, pending } = facts
     const standby = topology.standbys.find(({ id }) => id === request.member)

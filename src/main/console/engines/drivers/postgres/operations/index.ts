@@ -7,6 +7,7 @@ import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
 import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
+import { SET_HOOK } from './set'
 import { SWITCHOVER } from './switchover'
 import { adaptVerbs } from '../cloudnativepg/verbs'
 
@@ -17,6 +18,7 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   adaptVerbs,
   restartHook,
   repairHook,
+  setHook: SET_HOOK,
   locate,
   readFiles,
   readLaunch,

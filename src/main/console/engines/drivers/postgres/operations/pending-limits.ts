@@ -4,43 +4,10 @@
 import { t } from '#core/base'
 import { managerOf } from '#core/observation'
 import type { ClusterSnapshot } from '#console/operations/verb'
-import { shellQuote } from '#main/ssh/shell'
-import { withTimeoutOr } from '#console/platform/time/with-timeout'
-import { asOwner, hostOf, runWithPreamble } from './host'
 import { CHECK_TIMEOUT_MS, type PgCondition } from './promotion-conditions'
 import { CAPACITY_SETTINGS } from '../queries'
-import {
-  allMembers,
-  observationOf,
-  readResponding,
-  type Member,
-  type Named,
-  type PgContext,
-  type Server,
-} from './server'
-
-const HOST_TIMEOUT_MS = 3_000
-type Limits = Server['settings']
-
-/** Only a superuser may read pg_file_settings. */
-const readFiles = (configFile: string): string =>
-  asOwner(
-    `for name in ${CAPACITY_SETTINGS.join(' ')}; do echo $name=$(postgres -C $name -c config_file=${shellQuote(configFile)}); done`,
-  )
-
-/** A limit that the host does not tell is taken to stay. */
-async function limitsAfterRestart(context: PgContext, { services }: ClusterSnapshot, member: Member): Promise<Limits> {
-  const [service, { settings, fixed, versionNumber }] = [services[member.id], member.server]
-  if (service === undefined) return settings
-  const host = hostOf(member, { pgdata: settings.data_directory ?? '', ...service }, versionNumber)
-  const asked = runWithPreamble(context, host, readFiles(settings.config_file ?? '')).catch(() => null)
-  const output = (await withTimeoutOr(asked, HOST_TIMEOUT_MS, null))?.output ?? ''
-  const pending = CAPACITY_SETTINGS.flatMap((name) => {
-    const value = new RegExp(`^${name}=(\\d{1,10})$`, 'm').exec(output)?.[1]
-    return value === undefined || fixed.includes(name) ? [] : [[name, value] as const]
-  })
-  return { ...settings, ...Object.fromEntries(pending) }
-}
+import { limitsAfterRestart, readFiles, type Limits } from './saved-limits'
+import { allMembers, observationOf, readResponding, type Member, type Named, type PgContext } from './server'
 
 const lowerIn = (one: Limits, other: Limits): string[] =>
   CAPACITY_SETTINGS.filter((name) => Number(one[name]) < Number(other[name]))

@@ -5,7 +5,7 @@ import type { Condition } from '#console/operations/verb'
 import { quoted } from '../connection'
 import { json } from '../columns'
 import type { PostgresControl } from './control'
-import { asking, type Named, type SettingName } from './server'
+import { asking, type Named } from './server'
 
 /** Earlier versions reserve CHECKPOINT and ALTER SYSTEM for superusers. */
 const GRANTABLE_SINCE = 150_000
@@ -39,7 +39,7 @@ export const CHECKPOINT: Privilege = {
   grant: (role) => `GRANT pg_checkpoint TO ${role};`,
   sinceVersion: GRANTABLE_SINCE,
 }
-export const alterSystem = (setting: SettingName): Privilege => ({
+export const alterSystem = (setting: string): Privilege => ({
   name: `ALTER SYSTEM ON PARAMETER ${setting}`,
   isHeld: `has_parameter_privilege('${setting}', 'ALTER SYSTEM')`,
   grant: (role) => `GRANT ALTER SYSTEM ON PARAMETER ${setting} TO ${role};`,

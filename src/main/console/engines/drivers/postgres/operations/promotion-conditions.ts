@@ -6,6 +6,7 @@ import { formatConninfo } from '../conninfo'
 import type { PostgresControl } from './control'
 import { alterSystem, privilegesCondition, PROMOTE, RELOAD, REPLICATION, type Privilege } from './privileges'
 import { CAPACITY_SETTINGS } from '../queries'
+import { limitsAfterRestart } from './saved-limits'
 import {
   readResponding,
   readServer,
@@ -113,7 +114,11 @@ const fingerprintOf = ({ isPrimary, port, conninfo, settings, slots }: Server): 
     [settings.synchronous_standby_names, settings.primary_slot_name, settings.data_directory],
   ])
 
-export function promotionConditions(succession: Succession, privileges: readonly Privilege[] = []): PgCondition[] {
+export function promotionConditions(
+  succession: Succession,
+  privileges: readonly Privilege[] = [],
+  cluster?: ClusterSnapshot,
+): PgCondition[] {
   const { successor, followers } = succession
   const members = [successor, ...followers]
   const isRepointed = followers.length > 0
@@ -135,7 +140,15 @@ export function promotionConditions(succession: Succession, privileges: readonly
       timeoutMs: CHECK_TIMEOUT_MS,
       async check(context) {
         const [server, others] = await Promise.all([readServer(context, successor), readResponding(context, followers)])
-        const problems = others.map((follower) => whyCannotFollow(follower, server))
+        const problems = await Promise.all(
+          others.map(async (follower) => {
+            const problem = whyCannotFollow(follower, server)
+            if (problem === null || !follower.server.isPrimary || cluster === undefined) return problem
+            // The old primary restarts before it follows.
+            const settings = await limitsAfterRestart(context, cluster, follower)
+            return whyCannotFollow({ ...follower, server: { ...follower.server, settings } }, server)
+          }),
+        )
         return whyCannotLead({ ...successor, server }, succession) ?? problems.find(Boolean) ?? null
       },
     },

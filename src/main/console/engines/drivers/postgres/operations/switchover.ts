@@ -301,7 +301,7 @@ function procedureOf(
       ...switchoverConditions(cluster, demotion, succession, leftOut),
       ...lastingAddressConditions(cluster, succession),
       alterSystemCondition(cluster, succession.followers),
-      ...promotionConditions(succession, movedSlots.length > 0 ? [CHECKPOINT, REPLICATION] : [CHECKPOINT]),
+      ...promotionConditions(succession, movedSlots.length > 0 ? [CHECKPOINT, REPLICATION] : [CHECKPOINT], cluster),
     ],
     steps: [
       ...(waive.includes(ALTER_SYSTEM) ? [] : succession.followers.map(alterSystemStep)),

@@ -80,7 +80,7 @@ function isRunning(written: string, { name, raw, unit, value }: v.InferOutput<ty
 }
 
 export async function readServer(
-  control: PostgresControl,
+  control: Pick<PostgresControl, 'read' | 'readIn'>,
   sheet: Sheet,
   { isLeader, operatorUser }: Pick<MemberSource<unknown, unknown>, 'isLeader' | 'operatorUser'>,
 ): Promise<void> {
