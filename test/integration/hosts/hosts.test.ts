@@ -3,6 +3,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, 
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { utf8Decode, utf8Encode } from '#core/base'
+import { INCIDENT_LIMITS } from '#console/alerting/incidents/limits'
 import { withRetries } from '#console/managed/control-requests'
 import { write } from '#managed/runtime/client'
 import { built } from '../support/built'
@@ -117,6 +118,8 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     const put = { kind: 'put', key: 'who', value: utf8Encode('the successor') } as const
     expect(await write(session, put, performance.now() + TIMEOUT_MS)).toEqual({ kind: 'done' })
     const resumedAtMs = Date.now()
+    // An incident that is noticed sooner than this is not backdated.
+    await until('the failover to be past', TIMEOUT_MS, () => Date.now() > resumedAtMs + INCIDENT_LIMITS.newsMs)
 
     client = clientOf((await startServe(['--data', data])).url)
     await untilState(client, clusterId, 'quorate')
