@@ -59,6 +59,8 @@ export interface Declaration {
   readonly peers?: PeerList
   /** What the operator sets comes before what the engine derives from it. */
   readonly identity: readonly Identity[]
+  /** Its peers and identity count only at its first start, and it is unknown whether that is past. */
+  readonly mayBeOutdated?: true
 }
 
 /** What a peer refuses: the replication connection, the login, the certificate, or a member of another cluster. */

@@ -90,7 +90,7 @@ export interface Uncompared {
   readonly check: Check
   readonly memberId: string
   /** What is unknown. `translated`: it advertises an address that its host lacks, as behind NAT. */
-  readonly lacks: 'process' | 'declaration' | 'network' | 'log' | 'name' | 'listener' | 'translated'
+  readonly lacks: 'process' | 'declaration' | 'network' | 'log' | 'name' | 'listener' | 'translated' | 'history'
 }
 
 export interface Comparison {

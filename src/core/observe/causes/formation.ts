@@ -83,9 +83,9 @@ export const MISMATCHES = [
   },
 ] as const satisfies readonly Cause[]
 
-export const NOT_JOINED = {
-  kind: 'not-joined',
-  text: t`{names} is running, but has not joined the cluster. | {names} are running, but have not joined the cluster.`,
+export const STILL_RUNNING = {
+  kind: 'still-running',
+  text: t`{names} is running, but does not respond to polls. | {names} are running, but do not respond to polls.`,
   step: {
     code: 'read-join-log',
     text: t`Read the log of {name} for what it is waiting for. It is running already, so do not start or bootstrap it.`,

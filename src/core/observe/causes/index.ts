@@ -5,7 +5,7 @@ import type { Cause } from './cause'
 import { CONSEQUENCES as CONSEQUENCE_RECORDS } from './consequences'
 import { FAILURES } from './failures'
 import { FAULTS } from './faults'
-import { MISMATCHES, NOT_JOINED } from './formation'
+import { MISMATCHES, STILL_RUNNING } from './formation'
 import { INFERENCES } from './inferences'
 import { OUTCOMES as OUTCOME_RECORDS } from './outcomes'
 import { REFUSED_STARTS } from './starts'
@@ -14,7 +14,7 @@ export type { Cause, SymptomClass } from './cause'
 export { FAULTS }
 
 const LOGGED = [...FAULTS, ...FAILURES, ...REFUSED_STARTS, ...CONSEQUENCE_RECORDS]
-const RECORDS = [...LOGGED, ...INFERENCES, ...MISMATCHES, NOT_JOINED]
+const RECORDS = [...LOGGED, ...INFERENCES, ...MISMATCHES, STILL_RUNNING]
 
 export const CAUSES: readonly Cause[] = RECORDS
 

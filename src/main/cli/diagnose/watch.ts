@@ -23,7 +23,8 @@ interface WatchOptions {
 }
 
 const awaitsEvidence = ({ diagnosis, judgement }: Incident): boolean =>
-  judgement.nextStep?.code === 'await-logs' || diagnosis?.unread.some(({ code }) => code === 'pending') === true
+  judgement.nextStep?.code === 'await-logs' ||
+  diagnosis?.unread.some(({ code }) => code === 'pending' || code === 'comparing') === true
 
 /** A consumer that fails at each attempt seems absent, until several of its attempts have been seen. */
 const mayRetry = ({ advice }: Incident): boolean => alertRuleAdvising(advice)?.namesConsumer === true

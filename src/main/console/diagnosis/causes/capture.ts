@@ -98,9 +98,11 @@ export const isHostAway = ({ unread }: CapturedMember): boolean =>
 /** The latest comparison of the members' declarations with their hosts. */
 export interface SavedFormation extends Pick<Comparison, 'uncompared'> {
   readonly atMs: number
+  /** What was known of the members when it began. */
+  readonly basis: string
   /** The members that have not joined and do not respond, although their process runs. */
   readonly runningIds: readonly string[]
-  /** The console had seen them respond, in a healthy cluster. */
+  /** The console had seen one of those that have not joined serve as a member. */
   readonly hasWorked: boolean
   /** The last mismatch. It stays once it is corrected, as the cause of the incident. */
   readonly found?:
@@ -148,6 +150,8 @@ export interface Capture {
     readonly isOver?: boolean
   }[]
   readonly members: readonly CapturedMember[]
+  /** A comparison is under way or due. It is not saved. */
+  readonly isComparing?: boolean
   /** Only if a member had not joined. */
   readonly formation?: SavedFormation | undefined
 }

@@ -12,7 +12,14 @@ import { withEarlier } from './backdating'
 import { isHostAway, TIMING, type Capture, type Period } from './capture'
 import { diagnose, type Tables } from './diagnose'
 import { evidenceOf, tablesFor } from './evidence'
-import { followFormation, type FormationReaders } from './formation'
+import {
+  awaitsComparison,
+  followFormation,
+  loadHook,
+  type FormationReaders,
+  type Hook,
+  type Watched,
+} from './formation'
 import { readMember, type OpenMember, type Readers } from './read-member'
 import { Sightings } from './sightings'
 import { explainsItself, isMisdirected } from './symptoms'
@@ -82,6 +89,7 @@ interface Job {
   incident: Incident
   readonly owner: IncidentPorts
   capture: OpenCapture | null
+  hook?: Hook | undefined
   /** Of the capture as last saved, without the times of its reads. */
   savedDigest?: string
   /** These times are monotonic. */
@@ -221,8 +229,8 @@ export class Causes {
       const earlier = [...(known.earlier ?? []), ...diagnosis.chain.filter(({ isCause }) => isCause)]
         .slice(-LIMITS.earlierMax)
         .map(({ isPresent: _outdated, ...link }) => ({ ...link, isCause: false }))
-      job.capture = { ...known, ...relapse, earlier, isOnsetUnseen: false, codes: [], lostStores: [], members: [] }
-      job.capture = { ...job.capture, formation: undefined }
+      const blank = { isOnsetUnseen: false, codes: [], lostStores: [], members: [], formation: undefined }
+      job.capture = { ...known, ...relapse, ...blank, earlier }
       for (const member of this.#update(job).members)
         member.lines = known.members.find((each) => isSame(each, member))?.lines ?? []
       job.owner.publish(incidentId, { ...diagnosis, chain: earlier })
@@ -273,13 +281,16 @@ export class Causes {
     )
     if (digest !== job.savedDigest) this.#ports.save(job.incident, capture)
     job.savedDigest = digest
-    job.owner.publish(job.incident.id, diagnose({ ...capture, members }, tables, job.incident.untilMs === null))
+    const [isOpen, watched] = [job.incident.untilMs === null, this.#watchedOf(job)]
+    const isComparing = isOpen && watched !== undefined && awaitsComparison(capture, watched)
+    job.owner.publish(job.incident.id, diagnose({ ...capture, members, isComparing }, tables, isOpen))
   }
 
   async #round(job: Job): Promise<void> {
     const { id, untilMs } = job.incident
     const before = this.#update(job)
     const tables = await tablesFor(before)
+    job.hook ??= await loadHook(this.#ports.cluster(before.clusterId)?.engine ?? '')
     // The failed members go first, since they mostly settle the cause.
     const failed = before.members.filter(({ downtime }) => downtime !== null)
     const others = before.members.filter((member) => !failed.includes(member))
@@ -310,15 +321,18 @@ export class Causes {
     Object.assign(job, { isRunning: false, dueAtMs: Math.min(job.dueAtMs, performance.now() + pauseMs) })
   }
 
+  #watchedOf({ incident: { clusterId }, hook }: Job): (Watched & Hook) | undefined {
+    const [cluster, sightings] = [this.#ports.cluster(clusterId), this.#sightings.get(clusterId)?.members]
+    return hook && sightings && cluster?.isCaptured ? { ...hook, expected: cluster.members, sightings } : undefined
+  }
+
   /** Asks why members have not joined, once their processes have been looked for. */
   async #compare(job: Job, tables: Tables): Promise<void> {
-    const { clusterId } = job.incident
-    const [cluster, sightings] = [this.#ports.cluster(clusterId), this.#sightings.get(clusterId)?.members]
-    if (!cluster?.isCaptured || sightings === undefined) return
+    const watched = this.#watchedOf(job)
+    if (watched === undefined) return
     const formation = await followFormation(this.#update(job), {
+      ...watched,
       readers: this.#ports,
-      expected: cluster.members,
-      sightings,
       signal: AbortSignal.any([job.stop.signal, AbortSignal.timeout(LIMITS.readMs)]),
       inLane: ({ host }, read) => (host === null ? read() : this.#inLane(host, read)),
     })
@@ -435,7 +449,9 @@ export class Causes {
 
   #membersOf(clusterId: string, { sinceMs, untilMs }: Incident): OpenMember[] {
     const { members = [], engine = '' } = this.#ports.cluster(clusterId) ?? {}
-    return members.map(({ id: nodeId, name }) => {
+    return members.map(({ id: nodeId, name, endpoint }) => {
+      // Members that are named after the address that they advertise may all advertise loopback.
+      const isShared = members.some((each) => each.name === name && each.id !== nodeId)
       const { downtime, observation } = this.#sightings.get(clusterId)?.members.get(nodeId) ?? {}
       const failure = observation?.clientWrites?.failure
       const isDuring =
@@ -445,7 +461,7 @@ export class Causes {
       return {
         clusterId,
         nodeId,
-        name,
+        name: isShared ? endpoint : name,
         engine,
         host: this.#ports.hostOf(clusterId, nodeId),
         wasLeader: hasLedBetween(this.#ports.leadership(clusterId), nodeId, sinceMs - TIMING.shutdownMs, sinceMs),

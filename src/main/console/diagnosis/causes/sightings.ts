@@ -1,11 +1,13 @@
 /** Remembers from the polls when each member last responded, and when each cluster accepted no writes. */
-import type { NodeObservation } from '#core/observation'
+import { isUnknown, type NodeObservation } from '#core/observation'
 import type { ClusterDerivation } from '#core/observe'
 import type { CounterSource } from '../../engines/cause-table'
 import { TIMING, type Downtime } from './capture'
 
 export interface Sighting {
   upAtMs: number | null
+  /** It has reported a role in a group that has a leader, or needs none. */
+  hasServed?: boolean
   /** The latest. */
   downtime: Downtime | null
   /** Null while it is down. */
@@ -13,6 +15,9 @@ export interface Sighting {
   /** From before the latest downtime. */
   beforeSilence: CounterSource['beforeSilence']
 }
+
+const isServing = ({ role, leaderId, rule }: NodeObservation['groups'][number]): boolean =>
+  !isUnknown(role) && (typeof leaderId === 'string' || rule === 'last-view')
 
 export class Sightings {
   readonly members = new Map<string, Sighting>()
@@ -53,6 +58,7 @@ export class Sightings {
     if (reachability === 'ok') {
       if (downtime?.isOver === false) seen.downtime = { ...downtime, isOver: true }
       seen.upAtMs = atMs
+      seen.hasServed ||= !observation.joining && observation.groups.some(isServing)
       return
     }
     if (last) seen.beforeSilence = { atMs: last.atMs, extras: last.extras }

@@ -22,8 +22,8 @@ export function memberOf({ clusterId, facts }: BaseIncidentRecord, nodeId?: stri
 }
 
 /** Returns the link about those of the cluster's members whose process runs, although they do not respond. */
-export const notJoinedOf = ({ clusterId, diagnosis }: BaseIncidentRecord): CauseLink | undefined =>
-  diagnosis?.chain.find((link) => link.kind === 'not-joined' && link.clusterId === clusterId)
+export const stillRunningOf = ({ clusterId, diagnosis }: BaseIncidentRecord): CauseLink | undefined =>
+  diagnosis?.chain.find((link) => link.kind === 'still-running' && link.clusterId === clusterId)
 
 /** An election can fall into a gap in observation, so that only the members' logs show it. */
 const mayHaveMissedStop = ({ clusterId, blindness, facts }: BaseIncidentRecord, chain: readonly CauseLink[]): boolean =>

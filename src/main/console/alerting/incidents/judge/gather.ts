@@ -12,7 +12,7 @@ import { incumbentOver } from '#core/observe/rivals'
 import type { TrackedIncident } from '../correlation'
 import { INCIDENT_LIMITS } from '../limits'
 import { isCause, type IncidentSnapshot, type Symptom } from '../symptoms'
-import { notJoinedOf } from './effects'
+import { stillRunningOf } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 import { lagsOf } from './lag'
 import { lostMajorityOf } from './lost-majority'
@@ -113,7 +113,7 @@ function membersOf(
       const node = snapshot.derivation.topology.nodes.find(({ id }) => id === nodeId)
       if (node === undefined) return known.flatMap((each) => (each.nodeId === nodeId ? { ...each, state: null } : []))
       const state = stateOf(node, incident, neededIds.includes(nodeId))
-      const isWaiting = notJoinedOf(incident.record)?.nodeIds.includes(nodeId) === true
+      const isWaiting = stillRunningOf(incident.record)?.nodeIds.includes(nodeId) === true
       const mayRun = state === 'down' && (isWaiting || !['refused', 'ended', 'stopped'].includes(node.reachability))
       // A member that has lost its address is listed by its bare ID.
       const named = node.name === nodeId ? known.find((each) => each.nodeId === nodeId) : undefined
@@ -239,7 +239,7 @@ export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, 
     moment.observations.some(({ groups }) => groups.some(({ writesInDoubt }) => writesInDoubt === code))
   const { situation, isReadOnly, latestRun = null } = context
   const offer = offerOf(context, last)
-  const downEngine = notJoinedOf(incident.record) ? undefined : downEngineOf(last, snapshot, context)
+  const downEngine = stillRunningOf(incident.record) ? undefined : downEngineOf(last, snapshot, context)
   const lags = lagsOf(incident.symptoms, last?.lags ?? [], derivation.atMs).slice(0, LIMITS.membersMax)
   const isAiling = ({ nodeId, state, isUnobserved }: MemberFact): boolean =>
     state !== null || isUnobserved === true || symptoms.some(({ nodeIds }) => nodeIds.includes(nodeId))

@@ -60,7 +60,7 @@ function measuredCauseOf({ clusterId, head, faultIds, facts }: BaseIncidentRecor
 
 /** Without a cause, the evidence may still tell a dead process from a dead host. */
 function partialCauseOf(chain: readonly CauseLink[]): CauseClaim {
-  const start = chain.find(({ kind }) => kind === 'start-failed' || kind === 'not-joined')
+  const start = chain.find(({ kind }) => kind === 'start-failed' || kind === 'still-running')
   if (start) return causeOfLink(start)
   const link = chain.find(({ kind }) => kind === 'gone' || kind === 'exited' || kind === 'host-silent')
   if (link === undefined) return NO_CAUSE

@@ -11,7 +11,7 @@ import { stepByCode } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord } from '../incident-record'
-import { memberOf, notJoinedOf, type Effects } from './effects'
+import { memberOf, stillRunningOf, type Effects } from './effects'
 import { askHosts, recoverCluster } from './cluster-down'
 import { recoverMajority } from './lost-majority'
 import { replacePrimary, replaceUnfitPrimary, withStartExplained } from './lost-primary'
@@ -217,7 +217,7 @@ const restoreBackup: Choice = ({ record, facts: { members, hasLeader, takeover }
 
 /** The advice of a rule would take such a member for stopped. */
 const awaitJoin: Choice = ({ record }) => {
-  const waiting = notJoinedOf(record)
+  const waiting = stillRunningOf(record)
   return [waiting && causeStep(record, waiting)]
 }
 

@@ -14,7 +14,7 @@ import { stepByCode, type Step } from '#core/observe/steps'
 import { alertRuleAdvising, engineRuleAdvising, stepOfAdvice } from '#console/engines/rule-records'
 import { hasLostWrites } from '../failovers'
 import type { BaseIncidentRecord } from '../incident-record'
-import { judgedLossOf, memberOf, notJoinedOf, type Effects } from './effects'
+import { judgedLossOf, memberOf, stillRunningOf, type Effects } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 
 type Unprefixed<Key> = Key extends `step.${infer Code}` ? Code : never
@@ -222,7 +222,7 @@ export function repairStep(record: BaseIncidentRecord, member: PendingRepair): P
   const { facts } = record
   const fact = factOf(record, member)
   if (facts === undefined || fact === undefined || member.state === 'catching-up') return null
-  const waiting = notJoinedOf(record)
+  const waiting = stillRunningOf(record)
   if (waiting?.nodeIds.includes(member.nodeId)) return causeStep(record, waiting)
   if (fact.mayRun) return step(record, 'reach-member', open('member'), member)
   const subject = subjectOf(record, facts, member, fact)

@@ -12,13 +12,14 @@ import {
   messageText,
   type LocalizedMessage,
 } from '#core/observe'
+import { isMismatch } from '#core/observe/causes'
 import { isAboutConsumer, isMisdirected } from '#console/diagnosis/causes/symptoms'
 import { alertRuleAdvising, traitsOf } from '#console/engines/rule-records'
 import type { BaseIncidentRecord, IncidentRecord } from '../incident-record'
 import { INCIDENT_LIMITS } from '../limits'
 import { estimatedDowntimeMs } from '../outages'
 import { HOST_AWAY } from '../symptoms'
-import { memberOf, notJoinedOf, remainingSymptom, type Effects } from './effects'
+import { memberOf, stillRunningOf, remainingSymptom, type Effects } from './effects'
 import type { MemberFact, SymptomFact } from './facts'
 import { hostPhraseOf } from './host-title'
 
@@ -258,7 +259,8 @@ function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessag
   const [{ facts, head }, { writes, lostWrites }] = [record, effects]
   if (facts?.downEngine !== undefined && record.untilMs === null && facts.members.length > 1)
     return [message('title.cluster-down', { count: facts.members.length })]
-  const waitingCount = record.untilMs === null ? (notJoinedOf(record)?.nodeIds.length ?? 0) : 0
+  const isKeptApart = record.diagnosis?.chain.some(({ kind, isPresent }) => isMismatch(kind) && isPresent)
+  const waitingCount = record.untilMs === null && isKeptApart ? (stillRunningOf(record)?.nodeIds.length ?? 0) : 0
   if (waitingCount > 1 && waitingCount === facts?.members.length && !facts.wasObserved)
     return [message('title.not-formed', { count: waitingCount })]
   const split = facts?.symptoms.find(({ code }) => code === 'two-primaries')

@@ -20,6 +20,7 @@ const LACKS: Readonly<Record<Uncompared['lacks'], Text>> = {
   network: t`The host’s addresses, listening ports and connections are unknown.`,
   log: t`The log could not be searched for rejections.`,
   name: t`A host name could not be looked up where the member runs.`,
+  history: t`The initial settings may no longer apply, since the member’s data could not be read.`,
   listener: t`The process is not known to listen on any port, so it may still be starting.`,
   translated: t`The advertised address is not one of the host’s own, as behind NAT, so its listener is unknown.`,
 }
@@ -84,7 +85,10 @@ export function withFormation(
   const isRefuted = (each: Finding): boolean =>
     running.includes(each.member) && !hasWorked && ['gone', 'exited', 'start-failed'].includes(kindOf(each))
   const findings = given.filter((each) => !isRefuted(each))
-  const waiting = running.map((each) => noCause(cause('not-joined', each, atMs, observed('runs', each, atMs))))
+  // A silent member is not taken for stopped anyway, and may have joined out of the console's sight.
+  const waiting = running
+    .filter(({ downtime }) => found?.isPresent || downtime?.refusedAtMs)
+    .map((each) => noCause(cause('still-running', each, atMs, observed('runs', each, atMs))))
   const mismatch = found && findingOf(found, members)
   if (!mismatch) return [...findings, ...waiting]
   const isExact = !['join-rejected', 'join-unreachable', 'join-not-met'].includes(kindOf(mismatch))
@@ -96,7 +100,11 @@ export function withFormation(
   return hasWorked ? [...findings, mismatch, ...waiting] : [mismatch, ...findings.map(noCause), ...waiting]
 }
 
-export function uncomparedOf({ formation, clusterId, members }: Capture): UnreadSource[] {
+export function uncomparedOf({ formation, clusterId, members, isComparing }: Capture): UnreadSource[] {
+  const names = members.flatMap((each) => (each.clusterId === clusterId ? each.name : []))
+  const message = t`The members’ settings are being compared with their hosts.`
+  if (isComparing)
+    return [{ clusterId, members: names, source: 'formation', code: 'comparing', ...localize({ message }) }]
   return [...Map.groupBy(formation?.uncompared ?? [], ({ lacks }) => lacks)].map(([lacks, group]) => ({
     clusterId,
     members: members

@@ -63,8 +63,8 @@ async function readLaunched(subject: Subject, reading: FormationReading): Promis
 const shown = (value: string): string => truncate(oneLine(redactSecrets(value)), LIMITS.valueCharactersMax)
 
 /** Viewers see its values, and a script gets its names. */
-const bounded = ({ name, ports, peers, identity }: Declaration): Declaration => ({
-  ...(name !== undefined && { name }),
+const bounded = ({ ports, peers, identity, ...rest }: Declaration): Declaration => ({
+  ...rest,
   ports: ports.filter(({ host }) => host === null || parseAddress(host, 1)).slice(0, LIMITS.entriesMax),
   // A part of a list would differ from the whole.
   ...(peers && peers.entries.length <= LIMITS.entriesMax && { peers }),

@@ -44,12 +44,12 @@ const declarationOf = (name: string | undefined, own: readonly Address[], entrie
     ...(entries.length > 0 && { peers: { setting: '--initial-cluster', purpose: 'peer', entries, isComplete: true } }),
   }) satisfies Omit<Declaration, 'identity'>
 
-/** A member that has joined has published its client URLs, and ignores its initial flags from then on. */
-async function hasJoinedBefore(directory: string, { onHost }: DeclarationSource): Promise<boolean> {
+/** A member that has joined has published its client URLs, and ignores its initial flags from then on. Null is unknown. */
+async function hasJoinedBefore(directory: string, { onHost }: DeclarationSource): Promise<boolean | null> {
   const output = await onHost(`dir=${shellQuote(directory)}
 case $dir in /*) ;; *) dir=$(as_owner readlink /proc/$pid/cwd)/$dir ;; esac
-as_reader "$dir/member/snap/db" grep -qa clientURLs "$dir/member/snap/db" && echo joined`)
-  return output?.trim() === 'joined'
+as_reader "$dir/member/snap/db" grep -ca clientURLs "$dir/member/snap/db"`)
+  return /^\d+$/.test(output?.trim() ?? '') ? Number(output) > 0 : null
 }
 
 /** The list of a member that responds is the cluster's, whatever its flags say. */
@@ -75,13 +75,13 @@ async function declare(source: DeclarationSource): Promise<Declaration | null> {
   const [name, advertised] = [flag('name'), flag('initial-advertise-peer-urls')]
   if (advertised === undefined) return null
   const own = addressesOf(advertised.split(','))
-  if (await hasJoinedBefore(flag('data-dir') ?? `${name ?? 'default'}.etcd`, source))
-    return { ...declarationOf(name, own, []), identity: [] }
+  const hasJoined = await hasJoinedBefore(flag('data-dir') ?? `${name ?? 'default'}.etcd`, source)
+  if (hasJoined) return { ...declarationOf(name, own, []), identity: [] }
   const entries = (flag('initial-cluster') ?? '').split(',').flatMap((entry) => {
     const [peer = '', url = ''] = entry.split('=')
     return addressesOf([url]).map((address) => ({ ...address, name: peer.trim() }))
   })
-  return { ...declarationOf(name, own, entries), identity }
+  return { ...declarationOf(name, own, entries), identity, ...(hasJoined === null && { mayBeOutdated: true }) }
 }
 
 export const FORMATION: Formation = {
