@@ -1,10 +1,26 @@
 /** A cluster as operations see it, managed or attached, with the verbs that other modules add. */
 import { promotionTimes } from '#core/leadership'
+import { asTranslations, textOf, type Result, type Translations } from '#core/base'
 import { canFire } from './engines'
+import { refusedIfUntested } from './engines/untested-verbs'
 import { withMaintenanceVerb } from './maintenance/verb'
 import type { Modules } from './modules'
+import { addVerb } from './operations/add'
+import type { Registrar } from './operations/add/hook'
 import { declareLostVerb } from './operations/declare-lost'
 import type { OperableCluster } from './operations/ports'
+
+const whyFailed = (result: Result<unknown>): Translations | null =>
+  result.ok ? null : asTranslations(textOf(result.error, 'message'))
+
+function registrarOf({ engines, operations }: Modules, clusterId: string): Registrar {
+  const { handlers } = engines.engines
+  return {
+    addEndpoint: async (endpoint) => whyFailed(await handlers['engines.addEndpoint']({ clusterId, endpoint })),
+    forget: async (nodeId) => whyFailed(await handlers['engines.forget']({ clusterId, nodeId })),
+    setService: (nodeId, service) => whyFailed(operations.settings.saveApproved(clusterId, nodeId, service)),
+  }
+}
 
 async function withAllVerbs(modules: Modules, clusterId: string): Promise<OperableCluster | null> {
   const { managed, traffic } = modules
@@ -21,6 +37,9 @@ async function withAllVerbs(modules: Modules, clusterId: string): Promise<Operab
       verbs: async () => [
         ...(await cluster.verbs()),
         ...own,
+        ...(cluster.addHook
+          ? [refusedIfUntested(addVerb(cluster.addHook, registrarOf(modules, clusterId), cluster.syntax))]
+          : []),
         ...(cluster.readFiles ? [declareLostVerb(leadership.add)] : []),
       ],
       lastResponses: () => leadership.lastReports(clusterId),

@@ -13,20 +13,22 @@ export interface MemberAccess {
 /** `Control` is that of the member's driver. */
 export type Inspection<Control, Value> = (control: Control, member: MemberAccess) => Promise<Value>
 
-/** Closing the control closes its tunnel too. */
-export function openControl(
+type OpenControl = MemberAccess & { readonly control: { close(): void } }
+
+/** Closing the control closes its tunnel too. `isVouchedFor`: the user has named the endpoint. */
+function openAt(
   { observed, target }: Attachment,
   operations: EngineOperations | undefined,
-  memberId: string,
+  { endpoint, isVouchedFor }: { readonly endpoint: string | undefined; readonly isVouchedFor: boolean },
   { operator, replication }: Logins,
   mayChange: boolean,
-): MemberAccess & { readonly control: { close(): void } } {
-  const endpoint = observed.expected.find(({ id }) => id === memberId)?.endpoint
+): OpenControl {
   if (operations === undefined || !endpoint) throw new TextError(t`The member has no address to send commands to.`)
   const monitoringAuth = target?.auth ?? null
-  const config = observed.connectionConfigFor(endpoint, operator ?? monitoringAuth)
+  const auth = operator ?? monitoringAuth
+  const config = observed.connectionConfigFor(endpoint, isVouchedFor ? null : auth)
   if (config === null) throw new DriverError(untrustedHostError(endpoint))
-  const access = { ...config, dbAuth: target?.dbAuth, monitoringAuth, replication, mayChange, readsInBulk: true }
+  const access = { ...config, auth, dbAuth: target?.dbAuth, monitoringAuth, replication, mayChange, readsInBulk: true }
   const control = operations.openControl(endpoint, access)
   const close = control.close.bind(control)
   control.close = () => {
@@ -35,6 +37,25 @@ export function openControl(
   }
   return { control, endpoint, access }
 }
+
+export function openControl(
+  attachment: Attachment,
+  operations: EngineOperations | undefined,
+  memberId: string,
+  logins: Logins,
+  mayChange: boolean,
+): OpenControl {
+  const endpoint = attachment.observed.expected.find(({ id }) => id === memberId)?.endpoint
+  return openAt(attachment, operations, { endpoint, isVouchedFor: false }, logins, mayChange)
+}
+
+export const openNewcomer = (
+  attachment: Attachment,
+  operations: EngineOperations | undefined,
+  endpoint: string,
+  logins: Logins,
+  mayChange: boolean,
+): OpenControl['control'] => openAt(attachment, operations, { endpoint, isVouchedFor: true }, logins, mayChange).control
 
 /** Reads over a read-only connection of its own, with the monitoring login. An abort closes it, and throws at once. */
 export async function inspect<Control, Value>(

@@ -8,6 +8,7 @@ import type { AuthorityCheck, RoleCheck } from '#contract/routes'
 import type { TimeoutGuidance } from '#contract/tuning'
 import type { Text } from '#core/base'
 import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
+import type { AddHook } from '../operations/add/hook'
 import type { Logins } from '../operations/ports'
 import type { Locator, RepairHook } from '../operations/repair/hook'
 import type { FactSources } from '../hosts/reported-files'
@@ -298,6 +299,8 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   readonly verbs: readonly Verb<Control>[]
   /** Replaces any of all its verbs, where the notes of the members show that an operator does their work. */
   adaptVerbs?(verbs: readonly Verb<Control>[], members: readonly KnownMember[]): readonly Verb<Control>[]
+  /** Gives the engine the shared verb `add`, which makes an empty server a replica. */
+  readonly addHook?: AddHook<Control>
   readonly restartHook?: RestartHook<Control>
   readStart?(this: void, ...args: Parameters<StartReader<Control>>): Promise<StartReading>
   /** For engines whose primary is promoted, so that the order in which members return matters. */

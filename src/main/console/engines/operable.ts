@@ -7,7 +7,7 @@ import { stopVerb } from '../operations/repair/stop'
 import { restartVerb } from '../operations/restart'
 import { setVerb } from '../operations/set'
 import type { Attachment } from './attach/attachment'
-import { openControl } from './control'
+import { openControl, openNewcomer } from './control'
 import { sessionVerbs } from './sessions/verbs'
 import { refusedIfUntested } from './untested-verbs'
 import { untestedVersionWarnings } from './versions'
@@ -45,6 +45,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     ...(readLaunch && { readLaunch }),
     ...(repairHook && { repairHook }),
     ...(locate && { locate }),
+    ...(operations?.addHook && { addHook: operations.addHook }),
     ...(facts?.syntax && { syntax: facts.syntax }),
     verbs: () =>
       Promise.resolve(
@@ -53,6 +54,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     warnings: (snapshot) => untestedVersionWarnings(engine, snapshot),
     maintenanceConditions: (snapshot, memberIds) => operations?.maintenanceConditions?.(snapshot, memberIds) ?? [],
     view: source.view,
+    openNewcomer: (endpoint, logins, mayChange) => openNewcomer(current(), operations, endpoint, logins, mayChange),
     observe: () => source.pollAll().then(source.view),
     openControl: (memberId, logins, mayChange) =>
       openControl(current(), operations, memberId, logins, mayChange).control,

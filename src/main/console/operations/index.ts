@@ -132,7 +132,7 @@ export class Operations {
     'operations.plan': async ({ clusterId, ...request }, { caller }) => {
       const cluster = await this.#ports.cluster(clusterId)
       if (cluster === null) return NO_CLUSTER
-      const made = await this.draft(cluster, { ...request, author: caller.name }, offeredBy(cluster))
+      const made = await this.draft(cluster, { ...request, author: caller.name, caller }, offeredBy(cluster))
       const evidence = evidenceOfPlan(request, made, cluster.view().moment)
       if (evidence !== null && !cluster.info.isManaged) this.#ports.fleet.addEvidence(clusterId, evidence)
       if ('code' in made) return ok({ refusal: made })
@@ -191,7 +191,7 @@ export class Operations {
   /** Makes a plan and checks its conditions. Stores nothing. */
   async draft(
     cluster: OperableCluster,
-    request: Pick<PlanRequest, 'input' | 'waive' | 'author'> & { readonly verb: string },
+    request: Pick<PlanRequest, 'input' | 'waive' | 'author' | 'caller'> & { readonly verb: string },
     among = cluster.verbs(),
   ): Promise<Draft | Refusal> {
     const verbs = await among

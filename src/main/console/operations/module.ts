@@ -152,6 +152,7 @@ export class OperationsModule implements Module {
       settings: (clusterId) => this.settings.settings(clusterId),
       logins: (clusterId) => this.settings.logins(clusterId),
       shell: (...args) => this.settings.shell(...args),
+      approvesNewcomer: (...args) => this.settings.approvesNewcomer(...args),
       reportedOf: (clusterId, memberId) => hosts.reported.of(clusterId, memberId),
       definitionOf: (service) => hosts.members.placeAt(service).definition(),
       participants: () => this.participants,

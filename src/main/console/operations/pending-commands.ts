@@ -2,6 +2,7 @@
  * The commands of a run that can still act. Each is journaled before it is sent. Once the runner has given up on one,
  * it is cancelled as soon as its member can be reached, by this console or the next.
  */
+import type { Service } from '#contract/operation-settings'
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import { listedNames, t, TextError, type Translations } from '#core/base'
@@ -99,7 +100,10 @@ export class PendingCommands {
         return () => void this.#commands.delete(command)
       },
       script: async (memberId, script) => {
-        const service = this.#session.snapshot.services[memberId]
+        const { services, newcomer } = this.#session.snapshot
+        // No poll would show the end of a newcomer's stop, so its step waits for that.
+        const service: Partial<Service> | undefined =
+          newcomer?.id === memberId ? { start: newcomer.service.start } : services[memberId]
         const kind = (['start', 'stop'] as const).find((each) => `\n${script}\n`.includes(`\n${service?.[each]}\n`))
         const command = await add(kind ?? 'script', memberId, randomBytes(12).toString('hex'))
         const onExit = (exitCode: number): void => {

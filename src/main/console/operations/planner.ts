@@ -12,7 +12,9 @@ import {
   type VerbId,
   type VerbInput,
 } from '#contract/plans'
+import type { Caller } from '#wire/handlers'
 import { retry } from '../platform/time/wait'
+import { withNewcomer } from './add/newcomer'
 import { resolveArguments } from './arguments'
 import { expectedEffectsOf } from './expected-effects'
 import { describeStep, userCommandsIn } from './describe-step'
@@ -139,6 +141,8 @@ export interface PlanRequest {
   readonly input: VerbInput
   readonly waive: readonly string[]
   readonly author: string
+  /** Omitted if the console itself plans, which approves no newcomer. */
+  readonly caller?: Caller
   readonly whyBusy: () => Busy | null
   /** The run in progress that applying the plan would cancel. */
   readonly yielding: Plan | null
@@ -155,21 +159,31 @@ export interface Draft {
 const cancelsWarning = ({ id, verb }: Plan): Translations =>
   t`Applying this plan will cancel operation ${id} (${verb}).`
 
+const NEWCOMER_UNAPPROVED: Refusal = {
+  code: 'approval-needed',
+  message: t`The address and the host commands of the new server were not approved.`,
+  advice: t`Approve them when the desktop app prompts you, or plan the operation in a terminal on the console’s machine.`,
+}
+
 export async function makePlan(
-  { cluster, verb, input: given, waive, author, whyBusy, yielding }: PlanRequest,
+  { cluster, verb, input: given, waive, author, caller, whyBusy, yielding }: PlanRequest,
   ports: GatePorts,
 ): Promise<Draft | Refusal> {
-  const snapshot = await freshSnapshot(cluster, ports, verb)
-  if ('code' in snapshot) return snapshot
-  const resolved = resolveArguments(verb, given, snapshot.moment.expected)
+  const fresh = await freshSnapshot(cluster, ports, verb)
+  if ('code' in fresh) return fresh
+  const resolved = resolveArguments(verb, given, fresh.moment.expected)
   if ('code' in resolved) return resolved
-  const foreign = whyNotItsMember(snapshot, resolved.input)
+  const foreign = whyNotItsMember(fresh, resolved.input)
   if (foreign !== null) return foreign
-  const whyNot = verb.whyNot?.(snapshot) ?? null
+  const whyNot = verb.whyNot?.(fresh) ?? null
   if (whyNot !== null) return { code: 'not-offered', ...whyNot }
   const { info } = cluster
   const denied = verb.sendsPassword && whyNotAllowed(info, ports, verb.id)
   if (denied) return { code: 'read-only', ...denied }
+  const newcomer = verb.newcomerOf?.(fresh, resolved.input)
+  if (newcomer && 'code' in newcomer) return newcomer
+  if (newcomer && !(caller && (await ports.approvesNewcomer?.(info.id, newcomer, caller)))) return NEWCOMER_UNAPPROVED
+  const snapshot = { ...fresh, ...(newcomer && { newcomer }) }
   const request = { ...resolved.input, waive }
   const logins = await ports.logins(info.id).catch(() => null)
   if (logins === null) return { code: 'read-only', ...passwordMissing(info) }
@@ -303,7 +317,7 @@ function describePlan(
   procedure: Procedure<unknown>,
   made: Pick<Plan, 'conditions' | 'author' | 'createdAtMs'>,
 ): Plan {
-  const { info, moment, derivation, services } = basis.snapshot
+  const { info, moment, derivation, services } = withNewcomer(basis.snapshot)
   const { waive: _waive, ...input } = basis.request
   const { summary, candidate = null, risk = verb.risk, pause, loss = null, undo, warnings = [] } = procedure
   const budgetMs = Math.min(input.maxPauseMs ?? PAUSE_BUDGET_MS, pause?.capMs ?? Infinity)

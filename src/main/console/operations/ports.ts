@@ -8,8 +8,10 @@ import type { OperationSettings, ReportedFiles, Service } from '#contract/operat
 import type { Refusal } from '#contract/operations'
 import type { Explanation, Plan } from '#contract/plans'
 import type { Log } from '#contract/ports'
+import type { Caller } from '#wire/handlers'
 import type { NodeObservation } from '#core/observation'
 import type { Place } from '../hosts/places/place'
+import type { AddHook } from './add/hook'
 import type { CommandTracker } from './command-tracker'
 import type { LaunchReader } from './deployment'
 import type { Fleet } from './gate/fleet'
@@ -17,7 +19,7 @@ import type { Participant } from './participants'
 import type { Locator, RepairHook } from './repair/hook'
 import type { FilesReader, RestartHook, StartReader, StartReading } from './restart/hook'
 import type { SettingsReader } from './result/settings'
-import type { ClusterSnapshot, Condition, ShellResult, Verb } from './verb'
+import type { ClusterSnapshot, Condition, Newcomer, ShellResult, Verb } from './verb'
 
 export interface Logins {
   /** Null: the monitoring login is used. */
@@ -41,6 +43,7 @@ export interface OperableCluster {
   readonly readLaunch?: LaunchReader
   readonly repairHook?: RepairHook<unknown>
   locate?(this: void, ...args: Parameters<Locator<unknown>>): ReturnType<Locator<unknown>>
+  readonly addHook?: AddHook<unknown>
   readonly syntax?: CommandSyntax
   /** Omitted if the driver reads no settings. */
   readonly settings?: SettingsReader
@@ -60,6 +63,8 @@ export interface OperableCluster {
    * `mayChange`, it refuses to send anything but reads.
    */
   openControl(memberId: string, logins: Logins, mayChange: boolean): MemberControl
+  /** The same for an approved newcomer. */
+  openNewcomer?(endpoint: string, logins: Logins, mayChange: boolean): MemberControl
   /** Returns why no operation can start now, apart from other runs, or null. */
   whyBusy?(): Explanation | null
 }
@@ -110,6 +115,8 @@ export interface OperationsPorts {
     signal: AbortSignal,
     prelude?: () => Promise<string>,
   ) => Promise<ShellResult>
+  /** Resolves to true if the caller may have these commands run, and the cluster's logins sent to this address. */
+  readonly approvesNewcomer?: (clusterId: string, newcomer: Newcomer, caller: Caller) => Promise<boolean>
   readonly reportedOf?: (clusterId: string, memberId: string) => ReportedFiles | undefined
   readonly definitionOf?: (service: Service) => ReturnType<Place['definition']>
   /** Returns null if the plan is approved. Otherwise requests its approval. */

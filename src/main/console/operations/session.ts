@@ -1,6 +1,7 @@
 /** The connections of one preflight or run, and the attempts that use them. */
 import { asTranslations, errorText, mapText, redactMessage, t, TextError } from '#core/base'
 import type { Explanation } from '#contract/plans'
+import { withNewcomer } from './add/newcomer'
 import { fenced, NO_FENCE, type Fence } from './fence'
 import type { Logins, MemberControl, OperableCluster, OperationsPorts } from './ports'
 import { isKnownByAddress } from './unidentified'
@@ -105,7 +106,7 @@ export class Session {
       },
       shell: async (memberId, script) => {
         throwIfOver()
-        const service = this.snapshot.services[memberId]
+        const service = withNewcomer(this.snapshot).services[memberId]
         if (service === undefined)
           throw new TextError(t`No host commands are configured for ${memberName(this.snapshot, memberId)}.`)
         if (tracking === undefined) return this.#shell(service, script, signal)
@@ -178,6 +179,9 @@ export class Session {
   }
 
   #open(memberId: string, mayChange: boolean): MemberControl {
+    const { newcomer } = this.snapshot
+    if (newcomer?.id === memberId && this.cluster.openNewcomer)
+      return fenced(this.cluster.openNewcomer(newcomer.endpoint, this.#logins, mayChange), this.fence)
     // The login for changes goes only to the members that the plan names.
     if (!this.snapshot.moment.expected.some(({ id }) => id === memberId))
       throw new TextError(t`${memberId} is not a member in this plan.`)

@@ -13,6 +13,14 @@ import type { Succession } from '../clusters/resolver/cluster-resolutions'
 import type { Participation } from './added-step'
 import type { Effect } from './effects'
 
+/** A server that a plan is about to make a member. Its id is its address. */
+export interface Newcomer {
+  readonly id: string
+  readonly name: string
+  readonly endpoint: string
+  readonly service: ControlledService
+}
+
 /** A cluster when its plan is made. It is stored with the plan, so that the next console derives the same steps. */
 export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivation'> {
   readonly info: ClusterInfo
@@ -31,6 +39,8 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly promotedAtMs?: Readonly<Record<string, number>>
   /** The resolver's answer. Omitted while it has none, and in the plans of earlier releases. */
   readonly succession?: Succession
+  /** It is not among the members, but a context reaches it and its host by its id. */
+  readonly newcomer?: Newcomer
 }
 
 export interface ShellResult {
@@ -199,6 +209,8 @@ export interface Verb<Control, Facts = unknown> extends VerbDescription {
   readonly inspectTimeoutMs?: number
   /** Returns why the cluster does not offer the verb, or null. Pure. */
   whyNot?(cluster: ClusterSnapshot): Explanation | null
+  /** Returns the snapshot's `newcomer`. It is approved like new host commands before anything reaches it. Pure. */
+  newcomerOf?(cluster: ClusterSnapshot, input: VerbInput): Newcomer | Refusal
   /**
    * Reads what the plan needs and observations lack, such as settings. The result is stored with the plan, so it holds
    * no secret. It may take 15 s, and should tolerate members that do not respond: the conditions report those.

@@ -15,5 +15,6 @@ export const NO_FLEET: Fleet = {
   dependentsOf: () => Promise.resolve([]),
   lacksStore: () => Promise.resolve(false),
   serversBeside: () => [],
+  serversBesideNew: () => [],
   signatures: () => Promise.resolve(new Map()),
 }

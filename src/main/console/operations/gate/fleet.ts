@@ -2,7 +2,7 @@
 import type { ProcessSignature } from '#core/host'
 import type { Evidence, LeadershipHistory } from '#core/leadership'
 import type { ImpactSubject } from '#core/observe'
-import type { ClusterSnapshot } from '../verb'
+import type { ClusterSnapshot, Newcomer } from '../verb'
 import type { Server, Situation } from './situation'
 
 export interface Fleet {
@@ -18,6 +18,8 @@ export interface Fleet {
   readonly lacksStore: (clusterId: string) => Promise<boolean>
   /** The attached members on a member's host, itself included. */
   readonly serversBeside: (clusterId: string, memberId: string) => readonly Server[]
+  /** The same for a server that is no member yet. */
+  readonly serversBesideNew: (clusterId: string, newcomer: Newcomer) => readonly Server[]
   /** By engine id. */
   readonly signatures: () => Promise<ReadonlyMap<string, ProcessSignature>>
 }

@@ -3,6 +3,7 @@ import type { Service } from '#contract/operation-settings'
 import { t } from '#core/base'
 import { reportsPosition, unreadHolderIds } from '#core/leadership'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { withNewcomer } from '../add/newcomer'
 import { membersIn, ofKind, type Effect } from '../effects'
 import type { OperationsPorts } from '../ports'
 import { addressOf } from '../repair/address'
@@ -69,15 +70,17 @@ export async function gather(
 ): Promise<Situation> {
   const { fleet } = ports
   const { id: clusterId } = session.cluster.info
+  const { newcomer } = session.snapshot
   await fleet.settled(clusterId)
   // A run uses the host commands of its plan.
   const services = Object.fromEntries(
-    Object.entries(session.snapshot.services).map(([id, service]) => [session.ownId(id), service]),
+    Object.entries(withNewcomer(session.snapshot).services).map(([id, service]) => [session.ownId(id), service]),
   )
 
   async function readHost(memberId: string): Promise<Host> {
     const own = effects.filter((each) => membersIn(each)[0] === memberId)
-    const servers = fleet.serversBeside(clusterId, memberId)
+    const servers =
+      memberId === newcomer?.id ? fleet.serversBesideNew(clusterId, newcomer) : fleet.serversBeside(clusterId, memberId)
     const isItself = (each: Server): boolean => each.clusterId === clusterId && each.id === memberId
     const claims = servers.flatMap((each) =>
       each.clusterId === clusterId ? [] : ports.claimsOf(each.clusterId, each.id),
@@ -88,7 +91,7 @@ export async function gather(
       ...servers.flatMap((each) => directoryOf(each) ?? []),
     ]
     const controlled = services[memberId]
-    const view = session.cluster.view()
+    const view = withNewcomer({ ...session.snapshot, ...session.cluster.view() })
     // A container is found by its service, and shows nothing of the machine but its volumes.
     const isMachine = controlled?.daemon === undefined
     const question: Question = {
@@ -122,7 +125,7 @@ export async function gather(
   // Last, so that a slow host leaves no observation outdated. A bare host command may be sent while writes are paused.
   if (effects.some(({ kind }) => kind !== 'runs-commands' && kind !== 'starts')) await session.cluster.observe()
   return {
-    cluster: { ...snapshotOf(session.cluster, ports), services },
+    cluster: withNewcomer({ ...snapshotOf(session.cluster, ports), services, ...(newcomer && { newcomer }) }),
     subject: fleet.subjectOf(clusterId),
     out: fleet.outIn(clusterId),
     routes: takesOut.length > 0 ? fleet.routesOf(clusterId) : [],

@@ -7,7 +7,9 @@ import { hostNamed } from '../../hosts/host-names'
 import type { HostsModule } from '../../hosts/module'
 import { placedMembers } from '../../hosts/placed-members'
 import { createHook } from '../../platform/hook'
+import { splitEndpoint } from '../repair/address'
 import { observationOf } from '../restart/readiness'
+import type { Newcomer } from '../verb'
 import type { Fleet } from './fleet'
 import type { Server } from './situation'
 
@@ -41,6 +43,18 @@ function serversBeside(modules: Needs, clusterId: string, memberId: string): Ser
   )
 }
 
+function serversBesideNew(modules: Needs, clusterId: string, newcomer: Newcomer): Server[] {
+  const { name: clusterName = '', kind = '' } = modules.clusters.registry.get(clusterId) ?? {}
+  const [all, { host }] = [placedMembers(modules), splitEndpoint(newcomer.endpoint)]
+  const named = new Set([sshHostOf(newcomer.service.host), host].flatMap((each) => hostNamed(each, all).members))
+  const others = all.flatMap((each) =>
+    serverOf(modules, each.clusterId, each.nodeId).filter(
+      ({ endpoint }) => named.has(each) || splitEndpoint(endpoint).host === host,
+    ),
+  )
+  return [{ ...newcomer, clusterId, clusterName, kind, report: undefined, state: 'down' }, ...others]
+}
+
 /** What the gate asks of the higher floors. */
 export const createFleetHooks = () => ({
   signatures: createHook<Fleet['signatures']>(),
@@ -60,5 +74,6 @@ export function openFleet(modules: Needs, hooks: ReturnType<typeof createFleetHo
     addEvidence: leadership.add,
     subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),
     serversBeside: (clusterId, memberId) => serversBeside(modules, clusterId, memberId),
+    serversBesideNew: (clusterId, newcomer) => serversBesideNew(modules, clusterId, newcomer),
   }
 }

@@ -53,7 +53,8 @@ const exclusiveCondition = <Control>(target: Target): Condition<Control> => ({
   check: (context) => readHost(context, target, exclusive(target)).then(() => null),
 })
 
-const NEW = 'if is_mount_point; then new=$dir/.quorate-new; else new=$home/new-data; fi'
+/** Sets "$new", where a copy is made. */
+export const NEW = 'if is_mount_point; then new=$dir/.quorate-new; else new=$home/new-data; fi'
 /**
  * Renames only. Repeated, it must not take the new data for the old. A prelude may set `aside` to a path below "$old"
  * that the engine's backups skip, for old data that stays inside the directory.
@@ -204,25 +205,29 @@ function describeLinks(links: readonly string[]): Translations | undefined {
   return t`These symbolic links will not be recreated in the new copy, and their targets will no longer be used: ${listedNames(names)}.`
 }
 
-/** The old data stays in place until the copy is complete, if both fit. */
-export function planCopy<Control>(target: Target, found: Survey, copy: Copy<Control>): PlannedCopy<Control> {
-  const { name } = target.member
-  const { bytes, laterBytes = 0, secrets, rehearsal, keeps, locksTables } = copy
-  const size = formatBytes(bytes)
-  const deletes = mustDelete(found, copy)
-  const neededBytes = bytes + (deletes || found.isEmpty ? 0 : laterBytes)
-  const fetch = jobStep<Control>(target, {
+/** Makes the copy in "$new". `spaceBytes` is what the gate must find free. */
+export const copyStep = <Control>(
+  target: Target,
+  spaceBytes: number,
+  { bytes, script, secrets, locksTables }: Copy<Control>,
+): RepairStep<Control> =>
+  jobStep<Control>(target, {
     id: 'copy',
-    title: t`Copy about ${size} to ${name}`,
+    title: t`Copy about ${formatBytes(bytes)} to ${target.member.name}`,
     ...(secrets && { secrets }),
-    effects: [
-      ...copiesFromLeader(target, locksTables),
-      takesSpace(target, Math.max(0, neededBytes - (found.leftBytes ?? 0))),
-    ],
-    script: `${MAKE_NEW}\nneed ${Math.ceil(bytes)} "$new"\n${KEEP_ACLS}\n(\n${copy.script}\n)\n${ADOPT_NEW}`,
+    effects: [...copiesFromLeader(target, locksTables), takesSpace(target, spaceBytes)],
+    script: `${MAKE_NEW}\nneed ${Math.ceil(bytes)} "$new"\n${KEEP_ACLS}\n(\n${script}\n)\n${ADOPT_NEW}`,
     cleanUp: DROP_NEW,
     progress: { script: `${NEW}; du -sk "$new" | cut -f1`, totalBytes: bytes },
   })
+
+/** The old data stays in place until the copy is complete, if both fit. */
+export function planCopy<Control>(target: Target, found: Survey, copy: Copy<Control>): PlannedCopy<Control> {
+  const { name } = target.member
+  const { bytes, laterBytes = 0, rehearsal, keeps } = copy
+  const deletes = mustDelete(found, copy)
+  const neededBytes = bytes + (deletes || found.isEmpty ? 0 : laterBytes)
+  const fetch = copyStep(target, Math.max(0, neededBytes - (found.leftBytes ?? 0)), copy)
   const swap = setAsideStep<Control>(target, {
     id: 'replace-data',
     title: t`Replace ${name}’s data with the copy`,

@@ -145,17 +145,24 @@ export interface Preparation<Control> {
   readonly steps: readonly Step<Control>[]
 }
 
-/** Appends lines to a file as its owner, unless it ends with them. They stay, so that they also hold after a reboot. */
+/**
+ * Appends lines to a file as its owner, unless it ends with them. They stay, so that they also hold after a reboot.
+ * `secretLines` precede them, and are in neither plan nor journal.
+ */
 export function appendSetting<Control>(
   target: Target,
   id: string,
   file: string,
   lines: readonly string[],
+  secretLines?: (context: Context<Control>) => Promise<readonly string[]>,
 ): Preparation<Control> {
-  const [{ host }, path, block] = [target.service, shellQuote(file), shellQuote(lines.join('\n'))]
+  const [{ host }, path] = [target.service, shellQuote(file)]
   const asItsOwner = `as_user "$(owner_of ${path})"`
-  const script = `[ "$(${asItsOwner} tail -n ${lines.length} ${path})" = ${block} ] ||
-  printf '\\n# Added by Quorate, so that it does not start as a primary.\\n%s\\n' ${block} | ${asItsOwner} tee -a ${path} &&
+  const scriptOf = (
+    all: readonly string[],
+    block = shellQuote(all.join('\n')),
+  ): string => `[ "$(${asItsOwner} tail -n ${all.length} ${path})" = ${block} ] ||
+  printf '\\n# Added by Quorate, so that it does not start as a primary.\\n%s\\n' ${block} | ${asItsOwner} tee -a ${path}${secretLines ? ' >/dev/null' : ''} &&
   ${asItsOwner} sync ${path}`
   const command = `${asItsOwner} test -w ${path}`
   const condition: Condition<Control> = {
@@ -177,10 +184,10 @@ export function appendSetting<Control>(
   const step = hostStep<Control>(target, {
     id,
     title: t`Add ${String(lines.at(-1))} to ${file} on ${host}`,
-    script,
+    script: scriptOf(lines),
     async send(context) {
       await readHost(context, target, proven(target))
-      await runOnHost(context, target, script)
+      await runOnHost(context, target, scriptOf([...((await secretLines?.(context)) ?? []), ...lines]))
     },
   })
   return { conditions: [condition], steps: [step] }

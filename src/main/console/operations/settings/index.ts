@@ -27,6 +27,7 @@ import { isLocalUser, type Caller, type Handlers } from '#wire/handlers'
 import type { Place } from '../../hosts/places/place'
 import { intercept } from '../../platform/seam'
 import type { Logins, OperationsPorts } from '../ports'
+import type { Newcomer } from '../verb'
 import { defineCollection, type Collection } from '../../platform/resources'
 import { isUnsaved, storedSecretSchema } from '../../platform/stored-secret'
 import { isMissing, readSecret, sealAndHold } from '../../platform/stored-secret/held'
@@ -100,6 +101,8 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   readonly detected = new Map<string, readonly ServiceChange[]>()
   /** By cluster and member id. */
   readonly #endpoints = new Map<string, ReadonlyMap<string, string>>()
+  /** By cluster: the last one that the user has approved, since a page plans again with each edit. */
+  readonly #newcomers = new Map<string, Newcomer>()
   #isPrompting = false
 
   constructor(ports: OperationSettingsPorts) {
@@ -177,6 +180,21 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     )
   }
 
+  /** Like new host commands, it comes from a terminal, or needs the user's consent outside any page. */
+  async approvesNewcomer(clusterId: string, newcomer: Newcomer, caller: Caller): Promise<boolean> {
+    if (!isLocalUser(caller)) return false
+    if (caller.channel === 'terminal' || isDeepStrictEqual(this.#newcomers.get(clusterId), newcomer)) return true
+    const isApproved = await this.#promptForApproval([newcomer.service], [`--address ${newcomer.endpoint}`])
+    if (isApproved) this.#newcomers.set(clusterId, newcomer)
+    return isApproved
+  }
+
+  /** Saves the host settings that were approved with a newcomer, under the id that it has as a member. */
+  saveApproved(clusterId: string, nodeId: string, service: Service): Result<unknown, CommonErrorCode> {
+    const others = this.#find(clusterId).services.filter((each) => each.nodeId !== nodeId)
+    return this.change(clusterId, { services: [...others, { nodeId, service }] })
+  }
+
   /** A member that rejoins with a new id at its old address keeps its host. Call it when the members change. */
   followMembers(clusterId: string, members: readonly ExpectedMember[]): void {
     const entry = this.#ports.stored.get(clusterId)
@@ -196,6 +214,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     this.managers.forget(clusterId)
     this.detected.delete(clusterId)
     this.#endpoints.delete(clusterId)
+    this.#newcomers.delete(clusterId)
   }
 
   change(clusterId: string, change: Partial<StoredSettings>): Result<unknown, CommonErrorCode> {
@@ -329,7 +348,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   }
 
   /** Allows one prompt at a time, so that a page cannot flood the screen with dialogs. */
-  async #promptForApproval(services: readonly Service[]): Promise<boolean> {
+  async #promptForApproval(services: readonly Service[], firstLines: readonly string[] = []): Promise<boolean> {
     const { mayRun } = this.#ports
     // Members with the same settings share a paragraph, so that the dialog fits on the screen.
     const flags = services.map((service) => serviceArguments(service).map(commandLine))
@@ -340,7 +359,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     ])
     if (mayRun === undefined || this.#isPrompting || lines.some((line) => INVISIBLE.test(line))) return false
     this.#isPrompting = true
-    return mayRun(lines.join('\n').trim(), services.map(({ host }) => host).join(', ')).finally(
+    return mayRun([...firstLines, ...lines].join('\n').trim(), services.map(({ host }) => host).join(', ')).finally(
       () => (this.#isPrompting = false),
     )
   }

@@ -1,5 +1,5 @@
 /** A base backup for a member of Patroni, with the replication login that its host has. No password leaves the host. */
-import { remedy, t, type Translations } from '#core/base'
+import { remedy, t, TextError, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import type { Repair, Target } from '#console/operations/repair/hook'
 import { readHost } from '#console/operations/repair/host'
@@ -50,12 +50,27 @@ done; eval "$login"`
 
 const connectionOf = ({ conninfo }: Login): string => shellQuote(formatConninfo(conninfo))
 
-/** Null if its host has none that the leader accepts. */
-export async function findLogin(context: PatroniContext, target: Target, systemId: string): Promise<Login | null> {
-  const address = target.leader && databaseOf(target.cluster, target.leader.id)
+function leaderOf({ cluster, leader }: Target): Conninfo | null {
+  const address = leader && databaseOf(cluster, leader.id)
   if (!address) return null
   const { host, port } = splitEndpoint(address)
-  const leader = { host, port: String(port), application_name: 'quorate_rejoin' }
+  return { host, port: String(port), application_name: 'quorate_rejoin' }
+}
+
+const identifyScript = (login: Login): string =>
+  `${logIn(login)}\npsql -XwAt -d ${connectionOf(login)}' replication=true' -c IDENTIFY_SYSTEM`
+
+/** Returns the leader's answer to the login in this file, or why there is none. */
+export async function identifyLeader(context: PatroniContext, target: Target, file: string): Promise<string> {
+  const conninfo = leaderOf(target)
+  if (conninfo === null) throw new TextError(t`The member does not report its database address.`)
+  return readHost(context, target, `${identifyScript({ conninfo, file })} 2>&1 || :`)
+}
+
+/** Null if its host has none that the leader accepts. */
+export async function findLogin(context: PatroniContext, target: Target, systemId: string): Promise<Login | null> {
+  const leader = leaderOf(target)
+  if (leader === null) return null
   const { hostaddr: _hostaddr, ...own } = withoutSecrets((await readOwn(context, target)).conninfo)
   const file = configFileOf(target, FACTS.syntax)
   const logins: Login[] = [
@@ -63,7 +78,7 @@ export async function findLogin(context: PatroniContext, target: Target, systemI
     ...(own['user'] === undefined ? [] : [{ conninfo: { ...own, ...leader } }]),
   ]
   for (const login of logins) {
-    const script = `${logIn(login)}\npsql -XwAt -d ${connectionOf(login)}' replication=true' -c IDENTIFY_SYSTEM || :`
+    const script = `${identifyScript(login)} || :`
     if ((await readHost(context, target, script)).includes(`${systemId}|`)) return login
   }
   return null

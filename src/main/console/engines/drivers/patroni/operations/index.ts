@@ -1,4 +1,5 @@
 import type { EngineOperations } from '#console/engines/engine'
+import { addHook } from './add'
 import { filesReaderOf } from '../../postgres/operations/files-reading'
 import { targetOf } from '../../postgres/operations/repair/directory'
 import { openControl, type PatroniControl } from './control'
@@ -15,6 +16,7 @@ import { SWITCHOVER } from './switchover'
 export const OPERATIONS: EngineOperations<PatroniControl> = {
   openControl,
   facts: FACTS,
+  addHook,
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
   repairHook,
   setHook: SET_HOOK,

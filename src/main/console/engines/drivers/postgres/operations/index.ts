@@ -1,4 +1,5 @@
 import type { EngineOperations } from '#console/engines/engine'
+import { addHook } from './add'
 import { PostgresControl } from './control'
 import { FACTS } from './facts'
 import { DROP_SLOT } from './drop-slot'
@@ -14,6 +15,7 @@ import { adaptVerbs } from '../cloudnativepg/verbs'
 export const OPERATIONS: EngineOperations<PostgresControl> = {
   openControl: (endpoint, access) => new PostgresControl(endpoint, access),
   facts: FACTS,
+  addHook,
   verbs: [SWITCHOVER, FAILOVER, DROP_SLOT],
   adaptVerbs,
   restartHook,

@@ -69,6 +69,11 @@ export class RedisControl {
     this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth })
   }
 
+  /** The login with which replicas log in at their primary, if the cluster's settings have one. */
+  get replication(): ControlConfig['replication'] {
+    return this.#access.replication
+  }
+
   /** Repeats the command once if the connection breaks. */
   read(...command: Command): Promise<unknown> {
     return this.#reads.call(...command).catch((error: unknown) => {

@@ -1,4 +1,5 @@
 import type { EngineOperations } from '#console/engines/engine'
+import { addHook } from './add'
 import { RedisControl } from './control'
 import { FACTS } from './facts'
 import { FAILOVER } from './failover'
@@ -12,6 +13,7 @@ import { SWITCHOVER } from './switchover'
 export const OPERATIONS: EngineOperations<RedisControl> = {
   openControl: (endpoint, access) => new RedisControl(endpoint, access),
   facts: FACTS,
+  addHook,
   verbs: [SWITCHOVER, FAILOVER],
   restartHook,
   repairHook,

@@ -47,7 +47,7 @@ done
 for old in "$dir/$name" "$dir/$appenddirname/$name"; do [ ! -d "$old" ] || echo "old=$old"; done`
 
 /** What a snapshot of it takes, at most. */
-const dataBytesOf = (info: Fields): number =>
+export const dataBytesOf = (info: Fields): number =>
   numericField(info, 'used_memory_dataset', numericField(info, 'used_memory', 0))
 
 interface Files {
@@ -74,13 +74,14 @@ type StartFacts = (Files & { readonly writes: FoundWrites }) | null
 const groupOf = ({ cluster, member }: Repair): Group | undefined =>
   groupsOf(cluster).find(({ servers }) => servers.some(({ id }) => id === member.id))
 
-async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFacts> {
-  const [{ cluster, member, leader, request }, group] = [repair, groupOf(repair)]
-  if (group === undefined)
-    throw new OperationError({ message: t`${member.name} holds no data.`, advice: t`Start the member instead.` })
-  const own = responds(cluster.moment, member.id) ? await context.control(member.id).info() : null
-  const info = await context.control(leader.id).info()
-  const others = group.servers.filter(({ id }) => responds(cluster.moment, id))
+/** Returns where servers reach the leader, whose INFO is `info`. */
+export async function findSource(
+  context: RedisContext,
+  { cluster, leader }: Rejoin,
+  servers: Group['servers'],
+  info: Fields,
+): Promise<RejoinFacts['source']> {
+  const others = servers.filter(({ id }) => responds(cluster.moment, id))
   const replicas = await Promise.all(others.map((each) => askOrNull(context, each, (control) => control.info())))
   // The console's own address of the leader may be a forwarded port.
   const direct = others.findIndex(
@@ -99,6 +100,16 @@ async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFac
   })
   const source = [address.host, address.port] as const
   if (!/^[\w.:-]+ \d+$/.test(source.join(' '))) throw new TextError(t`the address of the primary is malformed`)
+  return source
+}
+
+async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFacts> {
+  const [{ cluster, member, leader, request }, group] = [repair, groupOf(repair)]
+  if (group === undefined)
+    throw new OperationError({ message: t`${member.name} holds no data.`, advice: t`Start the member instead.` })
+  const own = responds(cluster.moment, member.id) ? await context.control(member.id).info() : null
+  const info = await context.control(leader.id).info()
+  const source = await findSource(context, repair, group.servers, info)
   const known = {
     source,
     bytes: dataBytesOf(info),

@@ -32,19 +32,21 @@ export function checkpointStep({ id, name }: Named, timeline: number): PgStep {
   }
 }
 
-const line = (name: string, value: string): string => shellQuote(`${name} = '${value.replace(/['\\]/g, '$&$&')}'`)
+/** A line of a configuration file, as a shell word. */
+export const settingLine = (name: string, value: string): string =>
+  shellQuote(`${name} = '${value.replace(/['\\]/g, '$&$&')}'`)
 
 export function configureStep(target: Target, source: Source, leader: Named, hasNewData: boolean): PgStep {
   const { id, name } = target.member
   const assign = (secrets: Conninfo): string =>
-    `conninfo=${line('primary_conninfo', formatConninfo({ ...source.conninfo, ...secrets }))}`
+    `conninfo=${settingLine('primary_conninfo', formatConninfo({ ...source.conninfo, ...secrets }))}`
   const script = `unused; ${hasNewData ? '' : '! is_marked || fail "Another repair has changed $dir."; '}touch "$dir/standby.signal"
 ${RESTORE_OWN}
 auto=$(readlink -m "$dir/postgresql.auto.conf"); touch "$auto"
-{ awk '!/^ *primary_(conninfo|slot_name)[ =]/' "$auto"; printf '%s\\n' "$conninfo" ${line('primary_slot_name', source.slot)}; } >"$auto.new"
+{ awk '!/^ *primary_(conninfo|slot_name)[ =]/' "$auto"; printf '%s\\n' "$conninfo" ${settingLine('primary_slot_name', source.slot)}; } >"$auto.new"
 # An emptied directory has the configuration of the primary now.
 if is_marked && [ -z "$(ls -A "$home/own/files")" ] && [ -e "$dir/postgresql.conf" ]; then
-  printf '%s\\n' ${line('port', addressOf(target.cluster, id).port)} ${line('cluster_name', name)} >>"$auto.new"
+  printf '%s\\n' ${settingLine('port', addressOf(target.cluster, id).port)} ${settingLine('cluster_name', name)} >>"$auto.new"
 fi
 cp -a --attributes-only "$auto" "$auto.new"; touch "$auto.new"; sync "$auto.new"; mv "$auto.new" "$auto"
 sync -f "$dir"; unmark; rm -rf "$home/own"`
