@@ -50,5 +50,6 @@ export async function expectOrdinary(site: Site, writer: Writer): Promise<void> 
     const contents = await Promise.all([...MEMBERS, 'n4'].map(async (each) => (await db.keysOn(each)).sort().join()))
     return new Set(contents).size === 1
   })
-  expect(pagesOf(bed, 0), quorate.log()).toEqual([])
+  // A console that was killed says so.
+  expect(pagesOf(bed, 0).filter(({ rule }) => rule !== 'operation-interrupted')).toEqual([])
 }

@@ -6,11 +6,17 @@ import { bySurface, joined, mapText, type Text, type Translations } from './tran
 const FIELDS = {
   '--accept-loss': t`“Accept the data loss stated in the plan”`,
   '--all': t`“All members, one at a time”`,
+  '--config-file': t`“Configuration file”`,
+  '--data-dir': t`“Data directory”`,
   '--group': t`“Group”`,
+  '--host': t`“SSH host”`,
   '--max-pause': t`“Longest write pause”`,
   '--max-rate': t`“Copy rate limit”`,
+  '--name': t`“Name”`,
   '--rebuild': t`“Rebuild from the leader”`,
   '--save-to': t`“Save lost writes in”`,
+  '--start': t`“Start command”`,
+  '--stop': t`“Stop command”`,
   '--to': t`“Hand over to”`,
   '--waive': t`“Proceed without this check”`,
 }

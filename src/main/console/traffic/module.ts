@@ -6,6 +6,7 @@ import type { EnginesModule } from '../engines/module'
 import type { HostsModule } from '../hosts/module'
 import type { ManagedModule } from '../managed/module'
 import type { Module } from '../module'
+import { isProvisional } from '../operations/add/newcomer'
 import type { OperationsModule } from '../operations/module'
 import { runsForCommand } from '../options'
 import type { PlatformModule } from '../platform/module'
@@ -99,6 +100,8 @@ export class TrafficModule implements Module {
 
   #register(): void {
     const { clusters, operations, alerting } = this.#modules
+    this.routes.isProvisional = (clusterId, memberId) =>
+      isProvisional(operations.operations.latestRun(clusterId), memberId)
     clusters.lists.subscribe(() => this.discovery.namesChanged())
     clusters.cadence.demands.push((clusterId) => this.discovery.isInUse(clusterId))
     alerting.hooks.disputes.register((clusterId) => this.discovery.issuesOf(clusterId))

@@ -5,7 +5,7 @@
 import type { CommandSyntax } from '#contract/member-facts'
 import { serviceSchema, type ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
-import type { VerbInput } from '#contract/plans'
+import { isRunning, needsDecision, type Run, type VerbInput } from '#contract/plans'
 import { remedy, t, type Translations } from '#core/base'
 import type { ClusterMoment, ExpectedMember } from '#core/observation'
 import * as v from 'valibot'
@@ -113,3 +113,7 @@ export function foundIn({ expected }: ClusterMoment, { cluster, member, addresse
     return isNew && port === own.port && [own.host, ...addresses].includes(host)
   })
 }
+
+/** True for a member that the polls have found while the run that adds it is unfinished, and may yet be undone. */
+export const isProvisional = (run: Run | null, memberId: string): boolean =>
+  run?.plan.input.address !== undefined && (isRunning(run) || needsDecision(run)) && !(memberId in run.plan.members)

@@ -88,6 +88,8 @@ export class Routes {
   readonly participant: Participant
   /** A member is drained for as long as its host is in maintenance. */
   isReserved: (clusterId: string, memberId: string) => boolean = () => false
+  /** A member gets no clients until the run that adds it has ended. */
+  isProvisional: (clusterId: string, memberId: string) => boolean = () => false
   readonly #ports: RoutesPorts
   readonly #entries = new Map<string, Entry>()
   /** By cluster id and member id. */
@@ -256,7 +258,9 @@ export class Routes {
     const known = this.#entries.get(key)
     const proxy = known?.proxy ?? this.#proxyOf(route)
     const isDraining = ({ clusterId }: Route, memberId: string): boolean =>
-      this.#draining.has(`${clusterId} ${memberId}`) || this.isReserved(clusterId ?? '', memberId)
+      this.#draining.has(`${clusterId} ${memberId}`) ||
+      this.isReserved(clusterId ?? '', memberId) ||
+      this.isProvisional(clusterId ?? '', memberId)
     const reconciler = known?.reconciler ?? new Reconciler(route, this.#folderOf(proxy), { ...this.#ports, isDraining })
     const entry = known ?? { reconciler, proxy, unsubscribe: () => undefined }
     if (known === undefined || JSON.stringify(route) !== JSON.stringify(reconciler.route)) {

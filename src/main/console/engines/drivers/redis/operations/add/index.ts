@@ -159,7 +159,10 @@ function plan(join: Join, facts: Facts): AddPart<RedisControl> | Refusal {
   })
   const follow = followStep(join, target, source)
   // It receives a compressed snapshot, and may write a new AOF from that.
-  const space = takesSpace(target, (settings['appendonly'] === 'yes' ? 2 : 1) * bytes)
+  const space = {
+    ...takesSpace(target, (settings['appendonly'] === 'yes' ? 2 : 1) * bytes),
+    isUpperBound: true,
+  } as const
   const commands = [PROBES.replicaOf, PROBES.pause, PROBES.unpause, ...(loginFrom === null ? [] : [PROBES.configSet])]
   const whenRunning: Condition<RedisControl>[] = [
     {
@@ -184,7 +187,7 @@ function plan(join: Join, facts: Facts): AddPart<RedisControl> | Refusal {
       ...(loginFrom === null ? [] : [loginStep(join, loginFrom)]),
       {
         ...follow,
-        effects: [{ ...space, isUpperBound: true }],
+        effects: [space],
         async send(context) {
           const unlike = await whyUnlike(context, join)
           if (unlike !== null) throw new OperationError(unlike, { hadNoEffect: true })
