@@ -13,9 +13,16 @@ import type { OperableCluster } from './operations/ports'
 const whyFailed = (result: Result<unknown>): Translations | null =>
   result.ok ? null : asTranslations(textOf(result.error, 'message'))
 
-function registrarOf({ engines, operations }: Modules, clusterId: string): Registrar {
+function registrarOf({ clusters, engines, operations }: Modules, clusterId: string): Registrar {
   const { handlers } = engines.engines
   return {
+    otherClusterAt: (endpoints) =>
+      clusters.registry
+        .list()
+        .find(
+          ({ id }) =>
+            id !== clusterId && clusters.placements.membersOf(id).some(({ endpoint }) => endpoints.includes(endpoint)),
+        )?.name,
     addEndpoint: async (endpoint) => whyFailed(await handlers['engines.addEndpoint']({ clusterId, endpoint })),
     forget: async (nodeId) => whyFailed(await handlers['engines.forget']({ clusterId, nodeId })),
     setService: (nodeId, service) => whyFailed(operations.settings.saveApproved(clusterId, nodeId, service)),

@@ -65,7 +65,21 @@ describe.runIf(canRun(postgres))('postgres', () => {
       3,
     ])
 
+    await quorate.succeed(
+      'route',
+      'add',
+      'db',
+      '--to',
+      'replicas',
+      '--name',
+      'reads',
+      '--host',
+      'app',
+      '--listen',
+      db.endpoint('app', 7001),
+    )
     await performOnce(site, ...addition(site, '--name', 'n4'))
+    await until('a route to n4', PATIENCE_MS, async () => (await quorate.routedTo('reads')).includes('n4'))
     expect(await db.query('n4', `select current_setting('cluster_name'), current_setting('primary_slot_name')`)).toBe(
       'n4\tn4',
     )

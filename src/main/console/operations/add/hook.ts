@@ -8,8 +8,10 @@ import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
 
 export type MemberFiles = Pick<ReportedFiles, 'dataDir' | 'configFile'>
 
-/** The console's records of one cluster. Each function resolves to why it has changed nothing, or null. */
+/** The console's records of one cluster. Each change resolves to why it was not made, or null. */
 export interface Registrar {
+  /** Returns the name of another cluster that has a member at one of these endpoints. */
+  otherClusterAt(endpoints: readonly string[]): string | undefined
   /** Polls this endpoint from now on. */
   addEndpoint(endpoint: string): Promise<Translations | null>
   setService(memberId: string, service: Service): Translations | null

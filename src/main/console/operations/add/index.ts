@@ -4,11 +4,12 @@ import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { joined, t } from '#core/base'
 import { addressOf } from '../repair/address'
+import type { Named } from '../repair/hook'
 import { assertNotContained, isContained } from '../repair/host'
 import { leaderFor } from '../repair/leader'
 import { repairOf } from '../repair/request'
 import { HOST_TIMEOUT_MS } from '../repair/steps'
-import type { ClusterSnapshot, Verb, VerbRequest } from '../verb'
+import { OperationError, type ClusterSnapshot, type Verb, type VerbRequest } from '../verb'
 import type { AddHook, Join, Registrar } from './hook'
 import { identifyHost } from './host'
 import { newcomerOf, usualFiles, withNewcomer } from './newcomer'
@@ -25,6 +26,15 @@ const NO_LEADER: Refusal = {
   advice: t`Start the leader or fail over first. If there are two leaders, confirm one as the primary.`,
 }
 
+/** Sentinels form a group of their own, so the newcomer is taken for a member of the one with data. */
+function primaryOf(cluster: ClusterSnapshot): Named | null {
+  const groupId = cluster.moment.observations
+    .flatMap(({ groups }) => groups)
+    .find(({ kind = 'data' }) => kind === 'data')?.groupId
+  const groups = cluster.derivation.groups.filter((each) => each.groupId === groupId)
+  return leaderFor({ ...cluster, derivation: { ...cluster.derivation, groups } }, '')
+}
+
 /** Quorate creates no container, and a new one would lose the role at its next start. */
 function whyContained(cluster: ClusterSnapshot, hook: AddHook<unknown>): Explanation | null {
   if (cluster.moment.observations.some(({ source }) => source.path === 'port-forward'))
@@ -35,7 +45,7 @@ function whyContained(cluster: ClusterSnapshot, hook: AddHook<unknown>): Explana
   const repairs = Object.keys(cluster.services).map((member) => repairOf(cluster, { member, waive: [] }))
   if (!repairs.some((each) => !('code' in each) && (each.service.daemon !== undefined || isContained(each))))
     return null
-  const leaderId = leaderFor(cluster, '')?.id ?? ''
+  const leaderId = primaryOf(cluster)?.id ?? ''
   const leaderHost = cluster.services[leaderId]?.deployment?.peerName || addressOf(cluster, leaderId).host || 'PRIMARY'
   return {
     message: t`The members run in containers, whose definitions decide their roles. Quorate creates no containers.`,
@@ -55,7 +65,7 @@ export function addVerb(
   function joinOf(planned: ClusterSnapshot, request: VerbRequest, addresses: Join['addresses'] = []): Join | Refusal {
     const repair = repairOf(withNewcomer(planned), { ...request, member: planned.newcomer?.id ?? '' })
     if ('code' in repair) return repair
-    const { leader } = repair
+    const leader = primaryOf(planned)
     return leader ? { ...repair, leader, usual: usualFiles(planned, syntax), addresses, registrar } : NO_LEADER
   }
   return {
@@ -76,7 +86,7 @@ export function addVerb(
     inspectTimeoutMs: 2 * HOST_TIMEOUT_MS,
     whyNot: (cluster) => hook.whyNot?.(cluster) ?? whyContained(cluster, hook),
     newcomerOf(cluster, input) {
-      const leader = leaderFor(cluster, '')
+      const leader = primaryOf(cluster)
       return leader ? newcomerOf(cluster, input, leader.id) : NO_LEADER
     },
     async inspect(context, cluster, request) {
@@ -84,6 +94,13 @@ export function addVerb(
       if ('code' in join) return null
       assertNotContained(join)
       const addresses = await identifyHost(context, join)
+      const { port } = addressOf(join.cluster, join.member.id)
+      const other = registrar.otherClusterAt([join.member.name, ...addresses.map((each) => `${each}:${port}`)])
+      if (other !== undefined)
+        throw new OperationError({
+          message: t`${join.member.name} is a member of the cluster ${other}.`,
+          advice: t`Check the address, or remove the member from that cluster first.`,
+        })
       return { addresses, own: await hook.inspect(context, { ...join, addresses }) }
     },
     plan(cluster, request, facts) {

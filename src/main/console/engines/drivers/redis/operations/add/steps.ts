@@ -16,6 +16,8 @@ const ADMISSION = { timeoutMs: 20_000, intervalMs: 200 }
 const CATCHING_UP = { timeoutMs: 2_000, intervalMs: 100 }
 const PAUSE_MS = '5000'
 const LOGIN_SET = 'login-set'
+const FULL_SYNCS = 'full-syncs'
+const COPIES_MAX = 4
 
 /** The replication login of the cluster's settings, or else that of `modelId`. It is never stored. */
 export async function readLogin(context: RedisContext, modelId: string): Promise<[name: string, value: string][]> {
@@ -104,6 +106,15 @@ export function followStep(join: Join, target: Target, source: readonly [string,
 export async function hasCaughtUp(context: RedisContext, join: Join): Promise<boolean> {
   const { member, leader } = join
   const goal = await context.control(leader.id).info()
+  const syncs = numericField(goal, 'sync_full', 0)
+  if (!context.recall(FULL_SYNCS)) context.remember(FULL_SYNCS, String(syncs))
+  if (syncs - Number(context.recall(FULL_SYNCS)) > COPIES_MAX) {
+    context.remember(FULL_SYNCS, '')
+    throw new OperationError({
+      message: t`${leader.name} starts its copy again and again, and ${member.name} has not caught up.`,
+      advice: t`Stop ${member.name}, or raise client-output-buffer-limit and repl-timeout on ${leader.name} and continue the operation.`,
+    })
+  }
   return waitUntil(async () => {
     const own = await context.control(member.id).info()
     if (follows(own, goal)) return offsetOf(own) >= offsetOf(goal)
