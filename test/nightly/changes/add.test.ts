@@ -70,7 +70,7 @@ describe.runIf(canRun(postgres))('postgres', () => {
       'add',
       'db',
       '--to',
-      'replicas',
+      'replica',
       '--name',
       'reads',
       '--host',

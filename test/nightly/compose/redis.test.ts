@@ -34,6 +34,7 @@ describe.runIf(canRunDocker()).concurrent('Redis with Sentinel in Compose', LONG
   test('a recreation and a crash loop, then a switchover', async (context) => {
     const story = await Story.begin(context, 'redis-loop', 'linux', sentinelStack())
     const writer = await story.project.startWriter()
+    context.expect(await story.obstacles('add', { address: 'redis4' })).toMatch(/run in containers/)
     await story.recreate('redis2')
     await story.follow('start')
     await story.crashLoop('redis3', ['redis-server', '--maxmemory', 'lots'])
