@@ -92,7 +92,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     },
   },
   freeze: {
-    causes: ['frozen'],
+    causes: ['frozen', 'stalled'],
     steps: ['resume-process'],
     async begin({ db }, leader) {
       await leader.freeze(db.engine.service)
