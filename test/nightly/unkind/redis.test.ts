@@ -49,7 +49,9 @@ test.skipIf(!canRun(engine))('an unkind Redis with Sentinel', LONG, async () => 
   }
   expect(await openItems(site)).toEqual({})
 
-  expect((await service('n2', '--bin-dir', '/usr/bin')).json).toMatchObject({ error: { code: 'invalid-input' } })
+  expect((await service('n2', '--bin-dir', '/usr/bin')).json).toMatchObject({
+    services: [{ unused: [{ field: 'binDir' }] }],
+  })
   await service('n2', '--config-file', '/etc/redis/redis.conf')
   await bed.host('n3').run(`mv ${UNKIND_REDIS.log} moved`)
   expect(await openItems(site)).toEqual({
