@@ -223,6 +223,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.first.missing': t`Check whether {name} has more recent writes, which would be lost in a promotion. Then: {step}`,
   'step.bootstrap': t`Bootstrap the group from the member with the most committed transactions.`,
   'step.confirm-primary': t`Check that {name} has the writes you want to keep, and confirm it as primary. Any writes that it does not have will be lost.`,
+  'step.restart-all': t`Restart the members, one at a time.`,
   'step.free-space': t`Compact and defragment the database.`,
   'step.disarm-alarm': t`Disarm the alarm: the database has room again.`,
   'step.drop-slot': t`Drop the invalid slot {slot} on {name}.`,

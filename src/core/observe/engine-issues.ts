@@ -2,7 +2,7 @@
  * Issues from engine-specific rules: members report readings, and the rule sets the threshold at which a reading is an
  * issue.
  */
-import { textOf } from '../base'
+import { textOf, type Text } from '../base'
 import type { NodeObservation, Reading } from '../observation'
 import { withoutManagerName } from './managers'
 import { formatNames, message } from './message-builders'
@@ -56,13 +56,15 @@ const takenOutNamedIn = (subject: string, { moment }: GroupState): string | unde
 
 function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIssue[] {
   const found = new Map<string, HealthIssue>()
+  // By key. Only some members may know the detail of a shared issue.
+  const details = new Map<string, Text>()
   const answeringCount = groupState.memberStates.filter((member) => member.answering).length
   for (const { id, name, answering, stale, observation } of groupState.memberStates) {
     if (stale || observation === null) continue
     for (const [reading, definition] of violatedRules(observation, groupState.thresholds)) {
-      const { severity = 'info', limit, appendsDetail, namesConsumer } = definition
+      const { severity = 'info', limit, appendsDetail, namesConsumer, isShared } = definition
       const stopsWrites = definition.stops === 'all'
-      const { rule: code, wordedAs = code, value, about = id, subject = '', detail = '' } = reading
+      const { rule: code, wordedAs = code, value, about = isShared ? null : id, subject = '', detail = '' } = reading
       if ((definition.kind === 'layout') !== areLayouts) continue
       if (reading.presumesDown?.every((each) => groupState.byId.get(each)?.answering)) continue
       const stops = observation.progress?.findings?.find(({ rule }) => rule === code)?.stops
@@ -80,13 +82,15 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
       // One stall is one alert, wherever the leadership moves meanwhile.
       const key = [code, stops === 'all' ? '' : (about ?? ''), subject].join(':')
       const by = [...new Set(found.get(key)?.by).add(id)]
+      const reporters = formatNames(by.map((each) => ({ name: nameOf(groupState, each) })))
+      if (detail !== '' || !isShared) details.set(key, textOf(reading, 'detail') ?? '')
       const params = {
-        name: about === null ? name : nameOf(groupState, about),
+        name: isShared ? reporters : about === null ? name : nameOf(groupState, about),
         subject: textOf(reading, 'subject') ?? '',
-        detail: textOf(reading, 'detail') ?? '',
+        detail: details.get(key) ?? '',
         ...(value !== undefined && amountParameter('value', value, limit?.unit)),
         ...(limit && amountParameter('limit', limit.value, limit.unit)),
-        reporters: formatNames(by.map((each) => ({ name: nameOf(groupState, each) }))),
+        reporters,
         reporting: by.length,
         answering: answeringCount,
       }
@@ -99,7 +103,10 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         ...(about !== null && { nodeId: about }),
         ...(peerId && { peerId }),
         by,
-        sentence: message(appendsDetail && detail !== '' ? `issue.${wordedAs}.detail` : `issue.${wordedAs}`, params),
+        sentence: message(
+          appendsDetail && params.detail !== '' ? `issue.${wordedAs}.detail` : `issue.${wordedAs}`,
+          params,
+        ),
         cause: `cause.${wordedAs}`,
         advice: `advice.${wordedAs}`,
         ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }),

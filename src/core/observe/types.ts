@@ -292,6 +292,8 @@ export interface EngineLimit {
   readonly forCause?: string
   /** Only some readings have a `detail`, which then follows the message. */
   readonly appendsDetail?: true
+  /** The readings of all members make one issue of the cluster, whose `name` lists them. */
+  readonly isShared?: true
   /** It reports an absent consumer. It is expected if `subject` names a member that is stopped or in maintenance. */
   readonly namesConsumer?: true
   /** It reports a replica's lag: at this stage, or at any. */

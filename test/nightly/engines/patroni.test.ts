@@ -99,7 +99,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     for (const words of [
       `A switchover is scheduled: 2099-01-01T00:00:00+00:00, ${leader} → ${candidate}.`,
       'Patroni is paused',
-      'needs a restart',
+      'await a restart',
       `${leader} holds it`,
     ])
       expect(stdout).toContain(words)

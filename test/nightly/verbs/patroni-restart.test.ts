@@ -25,6 +25,26 @@ const valuesOf = (cluster: PatroniCluster, setting: string): Promise<string[]> =
   Promise.all(MEMBERS.map((name) => cluster.sql(name, `show ${setting}`)))
 
 describe.skipIf(!patroniInstalled())('Patroni', () => {
+  test('a change made elsewhere is one item, whose plan announces it', async () => {
+    const { cluster, quorate, store } = await operatedPatroni({ hasLogin: true })
+    await configure(cluster, { parameters: { max_connections: 150, max_files_per_process: 900 } }, () => {})
+    const { stdout } = await quorate.cli('observe', CLUSTER)
+    const items = JSON.parse(stdout).summary.issues.filter(({ code }) => code === 'patroni.pending-restart')
+    expect(items.map((each) => JSON.stringify(each))).toEqual([
+      expect.stringMatching(/p1.*p2.*p3.*max_connections: 100->150/),
+    ])
+
+    const writer = await Writer.start(store)
+    const plan = await quorate.readyPlan('restart', '--all')
+    const { run } = await quorate.succeed('apply', plan.id, '--yes')
+    expect(JSON.stringify(plan.summary)).toMatch(
+      /max_connections: 100->150.*max_files_per_process|max_files_per_process.*max_connections: 100->150/,
+    )
+    expect(run?.check?.findings).toEqual([])
+    expect(await valuesOf(cluster, 'max_connections')).toEqual(['150', '150', '150'])
+    expect(await writer.finish()).toMatchObject({ lost: 0 })
+  })
+
   test('a rolling restart lowers a setting, also while it raises another', async ({ skip }) => {
     const { cluster, quorate, store, leader, second } = await operatedPatroni({ hasLogin: true })
     await cluster.sql(leader, 'create unlogged table carts ()')

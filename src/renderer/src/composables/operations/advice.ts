@@ -15,7 +15,7 @@ function actionOf({ code, advice, nodeId, sentence }: Alert, rules: readonly Adv
   // Under a manager, acting is left to it.
   if (verb !== undefined && manager === undefined) {
     const input = {
-      ...(nodeId !== null && { member: nodeId }),
+      ...(nodeId === null ? verb === 'restart' && { all: true } : { member: nodeId }),
       ...(subject !== undefined && { slot: String(subject) }),
     }
     return { kind: 'operation', verb, input }

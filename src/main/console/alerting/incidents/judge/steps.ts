@@ -276,6 +276,7 @@ function verbStep(record: BaseIncidentRecord, symptom: SymptomFact, member: Name
   if (verb === undefined || !offers(record, verb)) return null
   if (verb === 'free-space') return freeSpaceStep(record)
   if (verb === 'bootstrap') return step(record, verb, operation(verb))
+  if (verb === 'restart') return step(record, 'restart-all', operation(verb, { all: true }))
   if (member === null || 'manager' in parameters) return null
   if (verb === 'confirm-primary')
     return { ...step(record, verb, operation(verb, { member: member.nodeId }), member), effect: 'confirms' }

@@ -8,9 +8,11 @@ import type { MemberResponse, PollResult } from '../../engine'
 import { messageWithHint, reworded, type ConnectionError } from '../../connection/errors'
 import { PATRONI } from './description'
 import { STANDBY_CLUSTER } from './observation'
+import { pendingBetween, pendingSettings } from './pending-restart'
 import { withNotes, type ApiPollResult } from './poll-result'
 import { sourceLostReading } from './standby-cluster'
 import { noteOf } from '../postgres/identity'
+import { CAPACITY_SETTINGS } from '../postgres/queries'
 
 const DATABASE_MAPPING_HINT = bySurface(
   'Patroni reports that PostgreSQL is running. If it has another address from here, add --map ANNOUNCED=REACHABLE.',
@@ -87,6 +89,15 @@ function withManagedSlots(reading: Reading, api: ApiPollResult | null): Reading[
   return [api.settings?.slots.includes(reading.subject ?? '') ? { ...reading, rule: 'patroni.slot-unused' } : reading]
 }
 
+/** Only a primary's poll has its running limits. */
+function withPendingLimits(reading: Reading, api: ApiPollResult | null, { members }: MemberResponse): Reading {
+  const values = noteOf(members?.[0], 'capacities').split(' ')
+  if (reading.rule !== 'patroni.pending-restart' || reading.detail || values[0] === '') return reading
+  const running = Object.fromEntries(CAPACITY_SETTINGS.map((name, at) => [name, values[at] ?? '']))
+  const detail = pendingSettings(pendingBetween(running, api?.settings?.postgresql?.parameters ?? {})).join(', ')
+  return detail === '' ? reading : { ...reading, detail }
+}
+
 /** What the other servers' polls need to know of this one. Patroni's names identify the members. */
 function databaseNotes({ report: { extras } }: MemberResponse, { members }: MemberResponse): Record<string, string> {
   const [own, isUnlocked] = [members?.[0], extras['paused'] === true && extras['locked'] === false]
@@ -133,7 +144,9 @@ export function mergeResponses(
       ...((observation.pausedBy ?? server.pausedBy) && { pausedBy: server.pausedBy ?? [] }),
       groups: [mergeGroups(patroni, postgres, observation.extras['synchronousMode'] === true)],
       readings: [
-        ...(observation.readings ?? []).filter(({ rule }) => !INFERRED_RULES.includes(rule)),
+        ...(observation.readings ?? [])
+          .filter(({ rule }) => !INFERRED_RULES.includes(rule))
+          .map((reading) => withPendingLimits(reading, api, database.response)),
         ...(server.readings ?? [])
           .filter((reading) => RULES.has(reading.rule) && !isExpected(reading))
           .flatMap((reading) => withManagedSlots(reading, api)),

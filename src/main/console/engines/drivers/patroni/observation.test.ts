@@ -102,7 +102,7 @@ test('the lock, a pause, a switchover and a pending restart are told', async () 
   expect(told).toEqual([
     'Patroni is paused: it will not promote a standby or restart anything.',
     'A switchover is scheduled: 2099-01-01T00:00:00+00:00, p2 → p1.',
-    'p3 needs a restart to apply changed settings.',
+    'Changed settings await a restart on p3.',
   ])
   expect(moment.observations[0]?.extras).toMatchObject({
     lockHolder: 'p2',

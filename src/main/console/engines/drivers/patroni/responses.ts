@@ -6,6 +6,7 @@ import { MEMBERS_MAX } from '../../limits'
 import { joinHostPort } from '../../polling/membership'
 import { POSTGRES } from '../postgres/description'
 import { isLocalHost } from '../postgres/identity'
+import { CAPACITY_SETTINGS } from '../postgres/queries'
 import { splitEndpoint } from '../../connection/transport'
 
 const TEXT_CHARACTERS_MAX = 256
@@ -173,7 +174,11 @@ const settingsSchema = v.object({
     v.object({
       use_pg_rewind: booleanSetting,
       parameters: v.nullish(
-        v.object({ default_transaction_read_only: booleanSetting, synchronous_commit: v.optional(rawSetting, '') }),
+        v.object({
+          default_transaction_read_only: booleanSetting,
+          synchronous_commit: v.optional(rawSetting, ''),
+          ...v.entriesFromList(CAPACITY_SETTINGS, v.optional(rawSetting)),
+        }),
         {},
       ),
     }),

@@ -255,6 +255,8 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'patroni.pending-restart',
     appendsDetail: true,
+    isShared: true,
+    states: 'cause',
     verb: 'restart',
     severity: 'info',
     limit: null,
@@ -262,7 +264,7 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     shows: [],
     title: t`Restart is pending`,
-    message: t`{name} needs a restart to apply changed settings.`,
+    message: t`Changed settings await a restart on {name}.`,
     cause: t`A changed setting takes effect only when PostgreSQL restarts.`,
     advice: bySurface(
       t`Restart the members. This plan lists the settings and the required restart order: quorate plan CLUSTER restart --all.`,

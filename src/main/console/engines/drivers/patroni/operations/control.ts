@@ -1,5 +1,7 @@
 /** The connection of an operation to one member's REST API. Only changes carry the operator login. */
 import { isDeepStrictEqual } from 'node:util'
+import * as v from 'valibot'
+import { parseBoundedJson } from '#console/engines/polling/bounded-json'
 import type { Explanation } from '#contract/plans'
 import { bySurface, errorText, listedNames, remedy, t, TextError, truncate } from '#core/base'
 import { namesOf } from '#console/operations/members'
@@ -184,3 +186,11 @@ export const mayChange = (members: readonly Member[]): Condition<PatroniControl>
     return null
   },
 })
+
+const configSchema = v.object({
+  postgresql: v.nullish(v.object({ parameters: v.nullish(v.record(v.string(), v.unknown())) })),
+})
+
+/** PostgreSQL's settings in the dynamic configuration. */
+export const parametersOf = async (control: PatroniControl): Promise<Readonly<Record<string, unknown>>> =>
+  v.parse(configSchema, parseBoundedJson(await control.config())).postgresql?.parameters ?? {}

@@ -1,11 +1,13 @@
 /** What a restart must know, wait for and check so that pending settings take effect. */
+import * as v from 'valibot'
 import { listed, listedNames, remedy, t, type Translations } from '#core/base'
 import { namesOf } from '#console/operations/members'
-import { OperationError, type Condition, type Step } from '#console/operations/verb'
+import { OperationError, type ClusterSnapshot, type Condition, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
-import { pendingSettings } from '../pending-restart'
-import { walEndOf } from '../responses'
-import { ask, type Member, type PatroniControl } from './control'
+import { pendingBetween, pendingSettings } from '../pending-restart'
+import { walEndOf, type MemberStatus } from '../responses'
+import { databaseOf } from './casualties'
+import { ask, parametersOf, type Member, type PatroniContext, type PatroniControl } from './control'
 import { CHECK_TIMEOUT_MS, readStatuses, type Statuses, type Topology } from './members'
 
 const POLL_INTERVAL_MS = 250
@@ -22,11 +24,39 @@ export interface Pending {
   readonly raising: readonly string[]
 }
 
-export const pendingIn = ({ leader, standbys }: Topology, statuses: Statuses): Pending => ({
-  settings: Object.fromEntries([...statuses].map(([id, status]) => [id, pendingSettings(status)])),
-  lowered: pendingSettings(statuses.get(leader.id), 'lowered'),
-  raising: standbys.flatMap(({ id }) => (pendingSettings(statuses.get(id), 'raised').length > 0 ? id : [])),
-})
+const RUNNING = `select coalesce(json_object_agg(name, current_setting(name)), '{}')::text
+  from pg_settings where pending_restart`
+
+/** Asks PostgreSQL where Patroni names no setting. Without a database login, they stay unnamed. */
+async function withReasons(
+  control: PatroniControl,
+  address: string | undefined,
+  status: MemberStatus,
+): Promise<MemberStatus> {
+  if (!status.pending_restart || pendingSettings(status).length > 0) return status
+  const reading = control.inDatabase(address, (database) => database.read(RUNNING, v.record(v.string(), v.string())))
+  return Promise.all([reading, parametersOf(control)]).then(
+    ([running, configured]) => ({ ...status, ...pendingBetween(running, configured) }),
+    () => status,
+  )
+}
+
+export async function readPending(
+  context: PatroniContext,
+  snapshot: ClusterSnapshot,
+  { topology: { leader, standbys }, statuses: reported }: { readonly topology: Topology; readonly statuses: Statuses },
+): Promise<Pending> {
+  const entries = [...reported].map(
+    async ([id, status]) =>
+      [id, status && (await withReasons(context.control(id), databaseOf(snapshot, id), status))] as const,
+  )
+  const statuses = new Map(await Promise.all(entries))
+  return {
+    settings: Object.fromEntries([...statuses].map(([id, status]) => [id, pendingSettings(status)])),
+    lowered: pendingSettings(statuses.get(leader.id), 'lowered'),
+    raising: standbys.flatMap(({ id }) => (pendingSettings(statuses.get(id), 'raised').length > 0 ? id : [])),
+  }
+}
 
 export function describePending({ settings }: Pending, members: readonly Member[]): Translations | undefined {
   const all = [...new Set(members.flatMap(({ id }) => settings[id] ?? []))]
@@ -81,12 +111,13 @@ export const replayStep = ({ leader }: Topology, standby: Member, timeoutMs: num
 })
 
 /** Fails the run, without a rollback, if a member still waits for a restart. Patroni sets the flag before it starts. */
-export const verifyStep = (members: readonly Member[]): Step<PatroniControl> => ({
+export const verifyStep = (members: readonly Member[], pending: Pending): Step<PatroniControl> => ({
   id: 'settings-applied',
   memberId: null,
   title: t`Check that no restart is pending`,
   command: '',
   appliesPendingSettings: true,
+  changesSettings: members.flatMap(({ id }) => pending.settings[id] ?? []).map((entry) => entry.replace(/:.*/, '')),
   async isDone(context) {
     const statuses = await Promise.all(members.map(({ id }) => context.control(id).status()))
     const names = namesOf(members.filter((_, i) => statuses[i]?.pending_restart))

@@ -17,7 +17,7 @@ import { handOverWarnings, PROMOTE_STEP, successorOf, type HandOver } from './ha
 import { allOf, CHECK_TIMEOUT_MS, inspectTopology, leaderUnchanged, othersRespond } from './members'
 import { canCommit, CATCH_UP, haveCaughtUp } from './members'
 import { toleranceWithoutOne, whyChanged, without, type Leader, type Standby, type Topology } from './members'
-import { describePending, leaderHasLowered, ORDER_CONDITION, pendingIn, replayStep } from './pending-settings'
+import { describePending, leaderHasLowered, ORDER_CONDITION, readPending, replayStep } from './pending-settings'
 import { standbysHaveRaised, verifyStep, type Pending } from './pending-settings'
 import { SLOW_BYSTANDER } from './switchover'
 
@@ -238,9 +238,9 @@ function planWithHandOver(
 }
 
 /** The check belongs to the last turn: after its safe point, a failure would count as rolled back. */
-function verified({ steps, ...procedure }: Restart, members: readonly Member[]): Restart {
+function verified({ steps, ...procedure }: Restart, members: readonly Member[], pending: Pending): Restart {
   const { isSafePoint: _isSafePoint, ...last } = present(steps.at(-1), 'a restart has steps')
-  return { ...procedure, steps: [...steps.slice(0, -1), last, verifyStep(members)] }
+  return { ...procedure, steps: [...steps.slice(0, -1), last, verifyStep(members, pending)] }
 }
 
 /** `lowered` stands in for the pending settings that the leader must lower first. */
@@ -252,7 +252,7 @@ async function inspect(
 ): Promise<Facts> {
   const inspected = await inspectTopology(context, snapshot)
   const { topology } = inspected
-  const pending = lowered ? { settings: {}, lowered, raising: [] } : pendingIn(topology, inspected.statuses)
+  const pending = lowered ? { settings: {}, lowered, raising: [] } : await readPending(context, snapshot, inspected)
   const stopsLeader = among?.includes(topology.leader.id) ?? (all === true || member === topology.leader.id)
   const handsOver =
     stopsLeader && pending.lowered.length === 0 && topology.standbys.some((each) => !each.isFedFromArchive)
@@ -299,6 +299,9 @@ export const RESTART: Verb<PatroniControl, Facts> = {
         : planInPlace(snapshot, request, facts)
     if (pending === undefined || (standby && request.waive.includes(ORDER_CONDITION))) return procedure
     const members = request.all ? allOf(topology) : [standby ?? topology.leader]
-    return { ...verified(procedure, members), summary: joined(procedure.summary, describePending(pending, members)) }
+    return {
+      ...verified(procedure, members, pending),
+      summary: joined(procedure.summary, describePending(pending, members)),
+    }
   },
 }
