@@ -12,6 +12,7 @@ import { SSH_ERROR_CODES } from '#contract/ssh-connection'
 import { ok, type Failure, type Result } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 import { intercept } from '../../platform/seam'
+import { retry } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig, MemberResponse, PollResult, Engine } from '../engine'
 import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
@@ -113,14 +114,19 @@ interface EndpointResponse {
 const successfulResponses = (reports: readonly EndpointReport[]): readonly EndpointResponse[] =>
   reports.flatMap(({ endpoint, outcome }) => (outcome.ok ? [{ endpoint, answer: outcome.response }] : []))
 
-/** Members that have not formed a cluster may each have another id, so only working clusters are told apart. */
-function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorCode> | null {
-  const errors = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.connectionError]))
-  const clusters = new Map(
+const SECOND_LOOKS = { timeoutMs: 600, intervalMs: 170 }
+
+/** An endpoint of each, by id. Members that have not formed a cluster may each have another id, and do not count. */
+const workingClustersIn = (reports: readonly EndpointReport[]): ReadonlyMap<string, string> =>
+  new Map(
     successfulResponses(reports).flatMap(({ endpoint, answer }) =>
       answer.clusterId === null || !showsWorkingCluster(answer.report) ? [] : [[answer.clusterId, endpoint] as const],
     ),
   )
+
+function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorCode> | null {
+  const errors = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.connectionError]))
+  const clusters = workingClustersIn(reports)
   if (clusters.size > 1) {
     const listed = [...clusters].map(([id, endpoint]) => `${endpoint} in ${id}`).join(', ')
     return {
@@ -192,11 +198,14 @@ export async function runConnectionTest(
     options: target.options,
     ...(tunnels && { tunnels }),
   }
-  const reports = await Promise.all(
-    [...new Set(target.endpoints)].map((endpoint) =>
-      withTunnel(tunnels, endpoint, (tunnel) => testEndpoint(engine, endpoint, { ...access, tunnel })),
-    ),
-  )
+  const testAll = (): Promise<EndpointReport[]> =>
+    Promise.all(
+      [...new Set(target.endpoints)].map((endpoint) =>
+        withTunnel(tunnels, endpoint, (tunnel) => testEndpoint(engine, endpoint, { ...access, tunnel })),
+      ),
+    )
+  // A replica of another identity seems to follow for a moment at each of its attempts.
+  const reports = await retry(testAll, (each) => workingClustersIn(each).size > 1, SECOND_LOOKS)
   const responses = successfulResponses(reports)
   const first = (responses.find(({ answer }) => showsWorkingCluster(answer.report)) ?? responses[0])?.answer
   const members = new Map(responses.flatMap(({ answer }) => answer.members ?? []).map((member) => [member.id, member]))
