@@ -39,7 +39,7 @@ it.runIf(process.platform === 'linux')('reads included option files on the host,
     endpoint: 'a:3306',
     observation: null,
     launched: {
-      isRunning: true,
+      isRunning: false,
       options: new Map([['defaults-file', `${folder}/my.cnf`]]),
       environment: null,
       files: [],

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { parseAddress, type AdvertisedPort, type Declaration } from '#core/formation'
 import type { DeclarationSource, Formation, Launched } from '../../formation'
 import type { SqlControl } from '../mysql-family/operations/control'
-import { readOptions, type Launch, type Run } from '../mysql-family/operations/start-options'
+import { readOptions, type Run } from '../mysql-family/operations/start-options'
 import { FIELDS } from '../mysql-family/responses'
 
 const DEFAULTS = { port: 4567, transferPort: 4444, name: 'my_wsrep_cluster' }
@@ -18,7 +18,7 @@ const NAMES = [
   'wsrep_sst_receive_address',
 ]
 /** These decide which option files a server reads. */
-const LAUNCH = ['no_defaults', 'defaults_file', 'defaults_extra_file', 'defaults_group_suffix']
+const LAUNCH = ['defaults_file', 'defaults_extra_file', 'defaults_group_suffix']
 const VARIABLES = ['HOME', 'PWD', 'MYSQL_HOME', 'MARIADB_HOME', 'MYSQL_GROUP_SUFFIX', 'MARIADB_GROUP_SUFFIX']
 const GROUPS = ['mysqld', 'server', 'galera', 'mariadb', 'mariadbd']
 const END = 'all read'
@@ -32,14 +32,14 @@ async function askServer(control: SqlControl): Promise<Settings> {
   return new Map(v.parse(rowsSchema, rows).map((row) => [row.Variable_name, row.Value ?? '']))
 }
 
-function launchOf({ isRunning, options, environment, files: [file] }: Launched): Launch {
+const patternOf = (names: readonly string[]): string => `(loose_)?(${names.join('|')})`.replaceAll('_', '[_-]')
+
+/** `Launched` has no options without a value, such as `--no-defaults`, so a running server's are read again. */
+async function readArguments(run: Run, { isRunning, options, files: [file] }: Launched): Promise<string[]> {
+  const wanted = patternOf([...NAMES, ...LAUNCH, 'no_defaults'])
+  if (isRunning) return run(String.raw`tr '\0' '\n' </proc/$pid/cmdline | sed -nE '/^--${wanted}(=|$)/p'`)
   const args = Array.from(options, ([name, value]) => `--${name}=${value}`)
-  const known = !isRunning && file && !args.some((each) => each.startsWith('--defaults')) ? [file.path] : []
-  return {
-    program: '',
-    args: [...known.map((path) => `--defaults-file=${path}`), ...args],
-    environment: Object.fromEntries(environment ?? []),
-  }
+  return file && !args.some((each) => each.startsWith('--defaults')) ? [`--defaults-file=${file.path}`, ...args] : args
 }
 
 /** Rejects unless every option file was read. */
@@ -51,8 +51,8 @@ ${script} && echo ${END}`)
     if (lines.pop() !== END) throw new Error('An option file cannot be read.')
     return lines
   }
-  const names = `(loose_)?(${NAMES.join('|')})`.replaceAll('_', '[_-]')
-  const options = await readOptions(run, { ...launchOf(launched), groups: GROUPS }, names)
+  const [args, environment] = [await readArguments(run, launched), Object.fromEntries(launched.environment ?? [])]
+  const options = await readOptions(run, { program: '', args, environment, groups: GROUPS }, patternOf(NAMES))
   return new Map(Array.from(options, ([name, { value }]) => [name, value]))
 }
 

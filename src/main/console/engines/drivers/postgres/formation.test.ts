@@ -28,7 +28,9 @@ it
     observation: null,
     launched: null,
     onHost: async (script) =>
-      (printed = execFileSync('sh', ['-c', `${PRIVILEGES}\npid=${server.pid}\n${script}`], { encoding: 'utf8' })),
+      (printed = execFileSync('sh', ['-c', `${PRIVILEGES}\npid=${server.pid}; as_owner() { "$@"; }\n${script}`], {
+        encoding: 'utf8',
+      })),
     inspect: () => Promise.reject(new Error('refused')),
   })
   expect(declaration).toMatchObject({

@@ -24,9 +24,7 @@ const QUERY = `select json_build_object('systemId', (select system_identifier::t
  * A server works in its data directory, whose control file begins with the system identifier. Of `primary_conninfo`,
  * only hosts and ports leave the host.
  */
-const HOST_SCRIPT = String.raw`[ -n "$pid" ] || exit 0
-for who in '' "$(stat -c %U /proc/$pid)" root; do dir=$(as_user "$who" readlink /proc/$pid/cwd 2>/dev/null) && break; done
-[ -n "$dir" ] || exit 0
+const HOST_SCRIPT = String.raw`[ -n "$pid" ] && dir=$(as_owner readlink /proc/$pid/cwd) || exit 0
 in_data() { as_reader "$dir" "$@" 2>/dev/null; }
 echo "systemId $(in_data od -An -tu8 -N8 "$dir/global/pg_control" | tr -d ' ')"
 echo "port $(in_data sed -n 4p "$dir/postmaster.pid")"
