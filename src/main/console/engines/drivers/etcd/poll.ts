@@ -1,6 +1,8 @@
 /** Polls one etcd member at its own endpoint. */
+import { once } from 'node:events'
 import { t } from '#core/base'
 import type { ConnectionConfig, PollResult, MemberClient } from '../../engine'
+import { intercept } from '#console/platform/seam'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { createRefreshSchedule } from '../../polling/side-requests'
@@ -41,6 +43,9 @@ type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
 /** Status lists no alarms then. */
 const BEFORE_3_4 = /^3\.[0-3]\./
 
+/** A kernel accepts a connection within one round trip. */
+const ACCEPT_TIMEOUT_MS = 250
+
 /** The fraction of the remaining poll time that may be spent waiting for a token or for the first scrape. */
 const WAIT_FRACTION = 0.6
 const waitBudgetMs = (deadlineMs: number): number => WAIT_FRACTION * (deadlineMs - Date.now())
@@ -72,6 +77,8 @@ export class EtcdMemberConnection implements MemberClient {
   #diagnosis: { readonly about: string; readonly connectionError: ConnectionError; readonly atMs: number } | null = null
   #diagnosing: Promise<ConnectionError> | null = null
   #consecutiveTimeouts = 0
+  /** At its first timeout. */
+  #portState: Promise<string> | undefined
 
   constructor(endpoint: string, access: ConnectionConfig) {
     this.channel = new EtcdEndpoint(endpoint, access)
@@ -102,7 +109,8 @@ export class EtcdMemberConnection implements MemberClient {
     if (!read.ok) {
       if (read.connectionError.reachability === 'timeout') this.#scraper.expire('not-measured')
       else this.#scraper.reset('not-measured')
-      return read
+      const isUnjoined = read.connectionError.reachability === 'timeout' && (await this.#waitsToJoin())
+      return isUnjoined ? { ok: false, connectionError: { ...read.connectionError, isUnjoined } } : read
     }
     if (this.#access.onClosed) this.channel.watchConnection(this.#access.onClosed)
     if (wasConnected) void this.#probe.runIfDue(this.#connection, () => this.#connectAnew())
@@ -274,6 +282,24 @@ export class EtcdMemberConnection implements MemberClient {
     if (listed.ok || statusAuthFailureOf(listed.error, true) === null)
       this.#connection.requests.record({ name: 'MemberList', error: listed.ok ? null : listed.error.details })
     return listed.ok ? listed.value : null
+  }
+
+  /** Until it has joined, a server accepts connections, but serves none. A tunnel accepts them in any case. */
+  async #waitsToJoin(): Promise<boolean> {
+    if (this.#hasResponded || this.#access.tunnel) return false
+    this.#portState ??= intercept('port-check', this.channel.endpoint, async () => {
+      const socket = this.#connection.openPlainSocket()
+      const connected = once(socket, 'connect').then(
+        () => 'answers',
+        () => 'refused',
+      )
+      return withTimeoutOr(
+        socket.connecting ? connected : Promise.resolve('answers'),
+        ACCEPT_TIMEOUT_MS,
+        'silent',
+      ).finally(() => socket.destroy())
+    })
+    return (await this.#portState) === 'answers'
   }
 
   #countTimeout(failure: ConnectionError): void {
