@@ -1,5 +1,4 @@
 /** etcd and Redis Cluster that do not form, on three hosts: each is explained by `diagnose` and by a watching console. */
-import { appendFileSync } from 'node:fs'
 import { describe, it, type ExpectStatic } from 'vitest'
 import { Bed, canRun, CLUSTER, etcd, MEMBERS, PATIENCE_MS, redis } from '../../bed'
 import { BedConsole } from '../../bed/console'
@@ -23,12 +22,17 @@ const openIncidents = (quorate: BedConsole) =>
 /** Returns the console, which goes on watching. */
 async function expectExplained(expect: ExpectStatic, bed: Bed, address: string, { kind, values, step }: Explanation) {
   const quorate = new BedConsole(bed, 'console', {})
-  const names = (cause: unknown): boolean => [kind, ...values].every((each) => JSON.stringify(cause ?? '').includes(each))
+  const names = (cause: unknown): boolean =>
+    [kind, ...values].every((each) => JSON.stringify(cause ?? '').includes(each))
   const { json, stdout } = await quorate.cli('diagnose', address, '--hosts', MEMBERS.join())
-  appendFileSync('/tmp/join-out.jsonl', JSON.stringify({ kind, json }) + '\n') // DEBUG
-  expect.soft(json['incidents'], stdout).toContainEqual(
-    expect.objectContaining({ rootCause: expect.toSatisfy(names), nextStep: expect.objectContaining({ code: step }) }),
-  )
+  expect
+    .soft(json['incidents'], stdout)
+    .toContainEqual(
+      expect.objectContaining({
+        rootCause: expect.toSatisfy(names),
+        nextStep: expect.objectContaining({ code: step }),
+      }),
+    )
 
   await quorate.start()
   await quorate.succeed('cluster', 'attach', address, CLUSTER, '--allow-down')

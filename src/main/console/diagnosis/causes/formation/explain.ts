@@ -103,7 +103,7 @@ export function withFormation(
 export function uncomparedOf({ formation, clusterId, members, isComparing }: Capture): UnreadSource[] {
   const names = members.flatMap((each) => (each.clusterId === clusterId ? each.name : []))
   const message = t`The members’ settings are being compared with their hosts.`
-  if (isComparing)
+  if (isComparing && !formation?.found?.isPresent)
     return [{ clusterId, members: names, source: 'formation', code: 'comparing', ...localize({ message }) }]
   return [...Map.groupBy(formation?.uncompared ?? [], ({ lacks }) => lacks)].map(([lacks, group]) => ({
     clusterId,
