@@ -9,6 +9,7 @@ export const FIELD_MESSAGES = {
       unknown: 'not observed',
       outOfReach: 'not reachable from here',
       stopped: 'stopped',
+      joining: 'joining',
     },
     count: '{n} {what}',
     comma: ', ',

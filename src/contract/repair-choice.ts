@@ -11,7 +11,9 @@ export interface RepairSubject {
 }
 
 /** Null if the member is well, or if nothing is known about it. */
-export function repairStateOf({ reachability, isUnobserved, isRefilling, fault }: TopologyNode): RepairState | null {
+export function repairStateOf(node: TopologyNode): RepairState | null {
+  const { reachability, isUnobserved, isRefilling, joining, fault } = node
+  if (joining) return 'catching-up'
   if (isUnobserved) return null
   if (reachability === 'damaged') return 'damaged'
   if (reachability !== 'ok') return 'down'

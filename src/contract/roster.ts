@@ -57,7 +57,8 @@ function tallyOf(nodes: readonly TopologyNode[], now: ClusterDerivation, unreach
   for (const node of nodes) {
     const condition = memberConditionOf(node, now)
     if (condition === 'healthy') {
-      up++
+      if (node.joining) count('state.members.joining', node.name, true)
+      else up++
       continue
     }
     const key = node.fault ? faultKeyOf(node.fault) : `state.members.${condition}`

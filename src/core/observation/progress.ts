@@ -127,6 +127,31 @@ export interface RequestOutcome {
   readonly reason?: ProgressReason
 }
 
+/** A full copy that is under way. */
+export interface CopyFacts extends Joining {
+  /** Differs for each attempt, if the engine tells them apart. */
+  readonly attempt?: number | string
+  /** In the stage `catching-up`: how much of the copy it has loaded. */
+  readonly loadedBytes?: number
+}
+
+/** It may be a backup job's. */
+export interface SentCopy extends CopyFacts {
+  /** The receiver's host, with its port if the source knows it. */
+  readonly to: string
+}
+
+/** Only the members of an engine that reports these can be joining. */
+export interface JoinFacts {
+  /** It has no complete copy of the data, and shows no sign of having had one. */
+  readonly lacksData?: true
+  /** The copy that it takes, as far as it shows that itself. */
+  readonly copy?: CopyFacts
+  readonly sends?: readonly SentCopy[]
+  /** Its lag while it replicates, where its positions cannot be compared with a `logEnd`. */
+  readonly behindSeconds?: number
+}
+
 /** Without `groups`, the facts are those of the member's only group. With it, they cover the member as a whole. */
 export interface ProgressFacts extends GroupFacts {
   /** By id. A group without pending work may be left out, so the map is omitted if it could not be read. */
@@ -137,6 +162,7 @@ export interface ProgressFacts extends GroupFacts {
    */
   readonly rejectedConnections?: FailureCount & Pick<LimitFacts, 'stopsWriters'>
   readonly limits?: readonly LimitFacts[]
+  readonly join?: JoinFacts
   readonly clients?: ClientCounters
   readonly activity?: ActivitySample
   readonly requests?: readonly RequestOutcome[]
@@ -157,6 +183,7 @@ export const FINDING_CODES = {
   received: 'member-stalled',
   applied: 'member-stalled',
   copy: 'member-stalled',
+  'first-copy': 'member-stalled',
   contents: 'member-diverged',
   delivered: 'delivery-stalled',
   request: 'request-failing',
@@ -190,6 +217,10 @@ export interface Joining {
   /** The source's estimate, which `copiedBytes` may exceed. */
   readonly totalBytes?: number
 }
+
+/** Below 1, since the total is an estimate and the copy is not complete. */
+export const joinedShareOf = ({ copiedBytes, totalBytes }: Joining): number | undefined =>
+  copiedBytes === undefined || !totalBytes ? undefined : Math.min(0.99, copiedBytes / totalBytes)
 
 /** What the console has concluded from a member's facts so far. */
 export interface ProgressObservation extends Localized<'rejectsClients'> {

@@ -49,8 +49,8 @@ const asWords = (name: string): string => `_${name.toLowerCase().replace(/[^a-z\
 
 const takenOutNamedIn = (subject: string, { moment }: GroupState): string | undefined =>
   moment.observations.find(
-    ({ name, reservedHost, plannedStop }) =>
-      (reservedHost ?? plannedStop) &&
+    ({ name, reservedHost, plannedStop, joining }) =>
+      (reservedHost ?? plannedStop ?? joining) &&
       [name, reservedHost ?? name].some((each) => asWords(subject).includes(asWords(each))),
   )?.nodeId
 

@@ -15,8 +15,11 @@ export const PLANNED_EFFECTS = ['absence', 'catch-up', 'write-pause', 'hand-over
 export type PlannedEffect = (typeof PLANNED_EFFECTS)[number]
 
 export interface Excuse {
-  /** `reboot`: the members' host is in maintenance. `late-polls`: the console cannot trust its own timing. */
-  readonly effect: PlannedEffect | 'reboot' | 'late-polls'
+  /**
+   * `reboot`: the members' host is in maintenance. `late-polls`: the console cannot trust its own timing. `joining`: the
+   * members' first copies advance.
+   */
+  readonly effect: PlannedEffect | 'reboot' | 'late-polls' | 'joining'
   readonly memberIds: readonly string[]
   readonly untilMs: number
 }
@@ -107,6 +110,13 @@ const COVERS: Readonly<Record<Excuse['effect'], (issue: HealthIssue, scope: Scop
     if (issue.code === 'two-primaries') return subjectsOf(issue).filter((id) => !excused.has(id)).length <= 1
     if (issue.code === 'primary-unconfirmed') return isOnlyAbout(issue, excused)
     return !isOutage(issue) && !hasOwnCause(issue)
+  },
+  joining(issue, scope) {
+    if (isOutage(issue) || issue.losesData || issue.concernsSpace || isOfHost(issue)) return false
+    if (scope.engineRules?.[issue.code]?.namesConsumer) return isMissed(issue, scope)
+    // Its server may not run before it has the copy.
+    const isExpected = ABSENCE.includes(issue.code) || !hasOwnCause(issue)
+    return isOnlyAbout(issue, scope.excused) && isExpected
   },
   reboot: (issue, { excused }) =>
     isOfHost(issue) && sharedRule(issue.code)?.family !== 'space' && isOnlyAbout(issue, excused),

@@ -161,6 +161,10 @@ export const hasUnreachableSource = ({ leaderId }: GroupObservation): boolean =>
 export const isJoining = (member: MemberState | undefined): boolean =>
   member?.voter === false && member.group?.shard !== undefined
 
+/** Returns the members whose first copy advances. */
+export const joiningAmong = (members: readonly MemberState[]): MemberState[] =>
+  members.filter(({ stale, observation }) => !stale && observation?.joining !== undefined)
+
 /** True if the member rejects writes by its own report. A stall is no such report: it changes no role and no route. */
 export const declinesWrites = (group: GroupObservation | null | undefined): boolean =>
   group?.writesRefused !== undefined && group.stalledSinceMs === undefined
@@ -360,7 +364,7 @@ function memberStatesOf(
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
     const holdsNoData = observation !== null && (isWitnessOnly(observation) || (isDataGroup && observation.isWatcher))
-    const voter = identity.voter && !holdsNoData
+    const voter = identity.voter && !holdsNoData && (stale || observation?.joining === undefined)
     memberStates.push({
       id,
       ...identity,

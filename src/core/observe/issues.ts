@@ -6,6 +6,7 @@ import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { smallerMarginMessage, blockedWritesDiagnosis } from './configuration'
 import { dependencyDownIssues } from './dependency'
 import { engineIssues, violatedRules } from './engine-issues'
+import { unexcusedIssues } from './excuses'
 import { isrOutageDiagnosis, underReplicatedIssues } from './isr-issues'
 import { isCutBetween, isCutFromLeader, linkIssues } from './link-issues'
 import { lacksMajority } from './margin'
@@ -16,7 +17,7 @@ import { hasFaultyMember, ineligibilityIssues, ineligibleMembers, STALL_DIAGNOSI
 import { CONSOLE, dataLossMessage, message, unreachableParameters } from './message-builders'
 import { quorumShortfallMessage } from './leaderless'
 import type { GroupState, MemberState } from './group-state'
-import { isJoining, nameOf, primaryOf } from './group-state'
+import { isJoining, joiningAmong, nameOf, primaryOf } from './group-state'
 import { numberOrNull } from './topology'
 import type { ClusterState, Disagreement, FollowerLag, HealthIssue, QuorumMargin, TopologyLink } from './types'
 import { DEFAULT_THRESHOLDS, latencyLimitOf } from './thresholds'
@@ -572,8 +573,14 @@ const ALL_DETECTORS = [
  */
 export function issuesOf(input: IssueInput, about: 'members' | 'group' | 'both'): HealthIssue[] {
   if (input.state === 'stopped') return []
-  return ALL_DETECTORS.filter((find) => about === 'both' || GROUP_DETECTORS.includes(find) === (about === 'group'))
+  const { memberStates, moment, thresholds } = input.groupState
+  const issues = ALL_DETECTORS.filter(
+    (find) => about === 'both' || GROUP_DETECTORS.includes(find) === (about === 'group'),
+  )
     .flatMap((find) => find(input))
     .filter((issue) => !deposesIncumbent(issue, input.groupState))
     .map((issue) => deferringToManager(issue, input.groupState))
+  const memberIds = joiningAmong(memberStates).map(({ id }) => id)
+  if (memberIds.length === 0) return issues
+  return [...unexcusedIssues(issues, [{ effect: 'joining', memberIds, untilMs: Infinity }], moment, thresholds)]
 }

@@ -1,7 +1,7 @@
 /** Describes the unusual but intended parts of a cluster's layout. */
 import { engineLayouts } from './engine-issues'
 import { membersMessage } from './message-builders'
-import type { GroupState } from './group-state'
+import { joiningAmong, type GroupState } from './group-state'
 import type { LocalizedMessage } from './types'
 
 export function layoutMessages(groupState: GroupState): LocalizedMessage[] {
@@ -9,6 +9,7 @@ export function layoutMessages(groupState: GroupState): LocalizedMessage[] {
   const namesOf = (flag: 'isArchiver' | 'isSubscriber') =>
     [...new Set(peers.flatMap((peer) => (peer[flag] ? [peer.name ?? peer.id] : [])))].map((name) => ({ name }))
   const layouts = [
+    ['layout.joining', joiningAmong(groupState.memberStates)],
     ['layout.archive-fed', groupState.memberStates.filter(({ group }) => group?.isFedFromArchive)],
     ['layout.archivers', namesOf('isArchiver')],
     ['layout.subscribers', namesOf('isSubscriber')],

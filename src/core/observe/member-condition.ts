@@ -20,6 +20,7 @@ export function issueOf({ id }: TopologyNode, { need, issues }: ClusterDerivatio
 
 export function memberConditionOf(node: TopologyNode, derivation: ClusterDerivation): Condition {
   if (node.reachability === 'stopped' || node.plannedStop) return 'stopped'
+  if (node.joining) return issueOf(node, derivation) ? 'degraded' : 'healthy'
   if (node.stale || node.isUnobserved || node.reachability === 'unknown') return 'unknown'
   if (node.reachability !== 'ok') return 'down'
   return (node.fault ?? node.isDeposed ?? node.isProvenByzantine ?? issueOf(node, derivation)) ? 'degraded' : 'healthy'

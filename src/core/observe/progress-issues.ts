@@ -96,9 +96,11 @@ const isOfControlGroup = ({ key, groups }: HealthIssue): boolean =>
 /** The issues of a member that has lost its leader. */
 const CUT_OFF: readonly IssueCode[] = ['standby-astray', 'members-disagree', 'link-failed', 'two-primaries']
 
+const isOfFirstCopy = ({ cause }: HealthIssue): boolean => cause === 'cause.progress.first-copy'
+
 /** True if `other` is the reason for a shared issue of progress, or the same fault in more specific words. */
 function explains(other: HealthIssue, issue: HealthIssue): boolean {
-  if (other.clientLimit !== undefined || other.isVague) return false
+  if (other.clientLimit !== undefined || other.isVague || isOfFirstCopy(issue)) return false
   if (other.severity === 'info' || other.code === 'canary-refused' || issue.code === 'member-diverged') return false
   // Writes can go on without the voters or the meta group, so their loss must not hide that some fail.
   if (isOutage(other)) return !issue.stopsWrites && !(issue.stopsSomeWrites && isOfControlGroup(other))
@@ -120,6 +122,10 @@ export const withoutExplainedIssues = (issues: readonly HealthIssue[]): readonly
   issues
     .filter((issue) => !issue.clientLimit || !issues.some((other) => explainsLimit(other, issue)))
     .filter((issue) => !isOfProgress(issue) || !issues.some((other) => explains(other, issue)))
+    .filter(
+      ({ code, nodeId }) =>
+        code !== 'standby-astray' || !issues.some((each) => each.nodeId === nodeId && isOfFirstCopy(each)),
+    )
     .filter(
       ({ code, nodeId }, _at, left) =>
         code !== 'cannot-take-over' ||

@@ -75,7 +75,7 @@ export function nodesOf(groupState: GroupState): TopologyNode[] {
             voter: member.voter || configurationGroup?.byId.get(member.id)?.voter === true,
           }
     const fault = reasons.get(member.id)
-    const judged = fault && member.answering && isFault(fault) ? { ...base, fault } : base
+    const judged = fault && member.answering && !base.joining && isFault(fault) ? { ...base, fault } : base
     const { isWatcher, unreachedPeers, isOutOfReach, unreachedHost } = member.observation ?? {}
     const node: TopologyNode = {
       ...judged,

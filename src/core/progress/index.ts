@@ -1,4 +1,5 @@
 export { takesWrites } from './annotate'
+export { JoinWatch } from './joining'
 export { factsOfLog } from './log-facts'
 export { PATIENCE_MS } from './sample'
 export { ProgressTracker } from './tracker'

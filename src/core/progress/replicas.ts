@@ -41,7 +41,7 @@ export class StepWatch {
 }
 
 /** A second copy may follow a failover; a third is a loop. */
-const COPY_ATTEMPTS_MIN = 3
+export const COPY_ATTEMPTS_MIN = 3
 /** Attempts belong together if less than this lies between them. */
 const COPY_GAP_MS = 30_000
 

@@ -3,7 +3,9 @@ import { oneLine } from '#core/base'
 import type { EngineMetric } from '#contract/engines'
 import {
   isUnknown,
+  joinedShareOf,
   positionLabel,
+  type Joining,
   type ClusterMoment,
   type Measured,
   type NodeObservation,
@@ -59,7 +61,18 @@ function logHeadings({ kind }: ClusterIdentity, observations: readonly NodeObser
   ].map((each) => each.toUpperCase())
 }
 
-function statusOf({ reachability, plannedStop, isOutOfReach }: NodeObservation): string {
+function firstCopyNote(joining: Joining): string {
+  const { stage, copiedBytes, totalBytes = 0 } = joining
+  if (stage !== 'copying')
+    return stage === 'preparing' ? 'first copy: waiting for the source' : 'first copy: catching up'
+  if (copiedBytes === undefined) return 'first copy: its progress is not visible'
+  const share = joinedShareOf(joining)
+  const total = share === undefined ? '' : ` of about ${formatBytes(totalBytes)} (${Math.round(100 * share)} %)`
+  return `first copy: ${formatBytes(copiedBytes)}${total}`
+}
+
+function statusOf({ reachability, plannedStop, isOutOfReach, joining }: NodeObservation): string {
+  if (joining) return 'joining'
   if (isOutOfReach) return 'not reachable'
   if (plannedStop) return plannedStop.maintenanceOf === undefined ? `stopped by ${plannedStop.by}` : 'in maintenance'
   return paint(reachability === 'ok' ? 'good' : reachability === 'stopped' ? undefined : 'warning', reachability)
@@ -348,7 +361,8 @@ export function observationTable(
   ]
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
   lines.push(...memberTable(cluster, byName, derivation, nameOf))
-  const absences = byName.flatMap(({ name, reason, plannedStop }) => {
+  const absences = byName.flatMap(({ name, reason, plannedStop, joining }) => {
+    if (joining) return [['', name, firstCopyNote(joining)]]
     const note = plannedStop ? plannedStop.untilMs && `due back ${briefTime(plannedStop.untilMs)}` : reason
     return note ? [['', name, note]] : []
   })

@@ -146,6 +146,7 @@ function publicNode(observation: NodeObservation, cluster: ClusterIdentity) {
     path: source.path,
     reachability,
     ...(observation.isOutOfReach && { isOutOfReach: true }),
+    ...(observation.joining && { joining: observation.joining }),
     reason: reason ?? null,
     atMs,
     rttMs,

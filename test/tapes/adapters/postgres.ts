@@ -1,5 +1,6 @@
 import pg from 'pg'
 import type { MemberConnection } from '#console/engines/connection/member-connection'
+import { BASE_BACKUPS_QUERY } from '#console/engines/drivers/postgres/base-backups'
 import { isQueryError, type PgConnection } from '#console/engines/drivers/postgres/connection'
 import { DEFAULTS } from '#console/engines/drivers/postgres/constants'
 import {
@@ -75,6 +76,7 @@ export async function postgres(
         request,
         ...(isInfo && { encode: (rows) => JSON.stringify(rows).replace(`pid\\":${pid},`, `pid\\":${OWN_PID},`) }),
         decode: (reply, playback) => decodeRows(request, reply, playback),
+        ifNeverSent: text.endsWith(BASE_BACKUPS_QUERY) ? [['{}']] : undefined,
         unavailable: () => {
           throw Object.assign(new pg.DatabaseError('not recorded', 0, 'error'), { code: '0A000' })
         },

@@ -18,7 +18,7 @@ import { clusterField, clusterNamed, defineTool, isoTime, pastTime, textField } 
 const membersOf = ({ topology, lag }: ClusterDerivation): object[] =>
   topology.nodes
     .toSorted((one, other) => Number(one.reachability === 'ok') - Number(other.reachability === 'ok'))
-    .map(({ id, name, role, reachability, stale, isUnobserved, plannedStop, location }) => {
+    .map(({ id, name, role, reachability, stale, isUnobserved, plannedStop, joining, location }) => {
       const behind = lag.find(({ nodeId }) => nodeId === id)
       return {
         name,
@@ -26,6 +26,7 @@ const membersOf = ({ topology, lag }: ClusterDerivation): object[] =>
         reachability: stale || isUnobserved ? 'unobserved' : reachability,
         host: location?.host,
         stoppedBy: plannedStop?.by,
+        joining,
         lag: behind && {
           entries: knownOr(behind.entries, null),
           bytes: knownOr(behind.bytes, null),

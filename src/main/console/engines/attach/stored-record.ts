@@ -27,6 +27,7 @@ const membershipFields = {
   unreached: v.exactOptional(texts),
   outsiders: v.exactOptional(texts),
   isUnformed: v.exactOptional(v.literal(true)),
+  newcomers: v.exactOptional(texts),
   vouched: v.exactOptional(texts),
   untested: v.exactOptional(v.object({ name: text, unknownClaims: v.pipe(v.array(v.picklist(CLAIMS)), v.readonly()) })),
 }

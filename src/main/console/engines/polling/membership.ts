@@ -41,6 +41,8 @@ export interface Membership {
   readonly outsiders?: readonly string[]
   /** The cluster was never seen working, so its id may be one that the operator has yet to replace. */
   readonly isUnformed?: true
+  /** The members that are known never to have replicated. */
+  readonly newcomers?: readonly string[]
   /** What members run in place of the engine. Stored, so that it is known while they are down. */
   readonly untested?: UntestedProduct
 }

@@ -13,7 +13,7 @@ import {
   type Reading,
 } from '#core/observation'
 import { DEFAULT_THRESHOLDS } from '#core/observe'
-import { ProgressTracker } from '#core/progress'
+import { JoinWatch, ProgressTracker } from '#core/progress'
 import { withPodManager } from '../managers/pod-marks'
 import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
@@ -88,6 +88,12 @@ const buildRoster = (membership: Membership, { forgetsMembers }: Engine) => ({
 })
 type Roster = ReturnType<typeof buildRoster>
 
+/** A stored member may have replicated, unless it is known not to have, or has never responded. */
+function joinWatchOf({ members, newcomers = [], unreached = [] }: Membership): JoinWatch {
+  const established = members.map(({ id }) => id).filter((id) => !newcomers.includes(id) && !unreached.includes(id))
+  return new JoinWatch({ established, newcomers })
+}
+
 export class ObservedCluster {
   readonly #options: ObservedClusterOptions
   readonly #clients = new Map<string, MemberClient & { readonly isTrusted: boolean }>()
@@ -128,6 +134,7 @@ export class ObservedCluster {
   readonly #timeouts = new Map<string, PollTimeout>()
   readonly #regressions: RegressionDetector
   #progress: ProgressTracker
+  #joins: JoinWatch
   readonly #quick: QuickPolls
   readonly #reach: Reach
   #membership: Membership
@@ -156,6 +163,7 @@ export class ObservedCluster {
     this.#membership = options.membership ?? newMembership(options.target.endpoints)
     this.#roster = buildRoster(this.#membership, options.engine)
     this.#reach = new Reach(options.target, this.#membership)
+    this.#joins = joinWatchOf(this.#membership)
   }
 
   get tls(): TlsMaterial | null {
@@ -287,6 +295,7 @@ export class ObservedCluster {
   /** For a clock that was set: earlier samples would fake a stall, or hide one. */
   forgetProgress(): void {
     this.#progress = new ProgressTracker(() => this.#suspect())
+    this.#joins = joinWatchOf(this.#membership)
   }
 
   /** When a poll last showed what becomes a finding if it lasts. */
@@ -306,7 +315,7 @@ export class ObservedCluster {
     await this.#findMembers().finally(() => (this.#isDiscovering = false))
     if (this.#hasUnconfirmedRejection) await this.observeAll()
     for (const pauseMs of SAMPLE_PAUSES_MS) {
-      if (this.#closed || !this.#progress.needsSample) return
+      if (this.#closed || !(this.#joins.takeUndecided() || this.#progress.needsSample)) return
       await sleep(pauseMs)
       await this.observeAll()
     }
@@ -535,7 +544,8 @@ export class ObservedCluster {
     if (this.#closed || !counts || !isEvidence) return polled
     const facts = outcome.ok ? outcome.response.progress : undefined
     this.#options.onPoll?.(polled, facts)
-    const observation = redactObservation(this.#progress.judge(polled, facts, restMs))
+    const observation = redactObservation(this.#joins.judge(this.#progress.judge(polled, facts, restMs), facts))
+    this.#storeNewcomers()
     this.#quick.receive(observation, () => this.#publish(observation))
     return observation
   }
@@ -576,6 +586,13 @@ export class ObservedCluster {
     const { unreached } = this.#reach
     if (this.#closed || unreached.join() === (this.#membership.unreached ?? []).join()) return
     this.#membership = { ...this.#membership, unreached }
+    this.#options.onMembership?.(this.#membership)
+  }
+
+  #storeNewcomers(): void {
+    const { newcomers } = this.#joins
+    if (newcomers.join() === (this.#membership.newcomers ?? []).join()) return
+    this.#membership = { ...this.#membership, newcomers }
     this.#options.onMembership?.(this.#membership)
   }
 
@@ -837,6 +854,7 @@ export class ObservedCluster {
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
     this.#regressions.retainOnly(ids)
     this.#progress.retainOnly(ids)
+    this.#joins.retainOnly(ids)
     this.#quick.retainOnly(ids)
     this.#reach.retainOnly(ids)
     if (!this.#closed) this.#options.onMembership?.(next)

@@ -9,6 +9,7 @@ export default {
       degraded: '异常',
       down: '停机',
       unknown: '无法观测',
+      joining: '正在加入',
       outOfReach: '从本机无法访问',
       stopped: '已停止',
     },

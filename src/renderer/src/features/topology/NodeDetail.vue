@@ -115,7 +115,7 @@ const extras = computed(() => [
         <p class="role">
           <ConditionMark v-if="card" badge :condition="card.condition">{{ card.state }}</ConditionMark>
           {{ card?.role ?? roleTextOf(node, processes, terms.t) }}
-          <Badge v-if="node.half || !node.voter" outline>{{
+          <Badge v-if="node.half || !(node.voter || node.joining)" outline>{{
             t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter')
           }}</Badge>
         </p>
@@ -148,7 +148,8 @@ const extras = computed(() => [
         </p>
       </div>
     </header>
-    <p v-if="observation && observation.reachability !== 'ok' && !node.plannedStop" class="reason">
+    <p v-if="card?.firstCopy">{{ t('topology.card.firstCopy') }} · {{ card.firstCopy }}</p>
+    <p v-else-if="observation && observation.reachability !== 'ok' && !node.plannedStop" class="reason">
       {{ t(`topology.reachability.${observation.reachability}`)
       }}<span v-if="observation.reason" class="said">{{ translate(textOf(observation, 'reason')) }}</span>
     </p>
@@ -157,7 +158,7 @@ const extras = computed(() => [
       <RestoreButton :cluster-id="clusterId" :node="node" /><OperateMenu :cluster-id="clusterId" :member="node" />
     </div>
     <AttachedMember
-      v-if="observation && viewMs === null && !node.plannedStop"
+      v-if="observation && viewMs === null && !node.plannedStop && !node.joining"
       :key="node.id"
       :observation="observation"
     />

@@ -2,7 +2,7 @@
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { controlsIsr, leaderOf } from '#core/observe/groups'
-import { isUnknown, knownOr, positionLabel, type NodeObservation } from '#core/observation'
+import { isUnknown, knownOr, joinedShareOf, positionLabel, type Joining, type NodeObservation } from '#core/observation'
 import { sharedRule, type ClusterDerivation, type Condition, type FollowerLag, type TopologyNode } from '#core/observe'
 import { useClusterMoment, useDerivation, useFormat, useMessageFormatter, useTranslation } from '../../composables'
 import { faultTextOf, replicationEdgesOf, roleKeyOf, type ProcessStates } from '../../composables/drawing/drawing'
@@ -20,6 +20,8 @@ export interface Card extends Member {
   readonly state: string
   /** It needs two lines. */
   readonly isStateLong: boolean
+  /** How far its first copy is; '' unless it is joining. */
+  readonly firstCopy: string
   readonly leads: boolean
   readonly isWatcher: boolean
   /** Its values are those of its last response. */
@@ -50,10 +52,26 @@ export function useCards(
     return isUnknown(seconds) ? '' : format.value.duration(seconds * 1_000)
   }
 
+  function joiningText(joining: Joining): string {
+    const share = joinedShareOf(joining)
+    return share === undefined
+      ? t('topology.card.joining')
+      : t('topology.card.joiningAt', { amount: format.value.percent(share) })
+  }
+
+  function firstCopyText({ stage, copiedBytes, totalBytes }: Joining): string {
+    if (copiedBytes === undefined) return t(`topology.card.stages.${stage}`)
+    const copied = format.value.bytes(copiedBytes)
+    return totalBytes === undefined
+      ? copied
+      : t('topology.card.copied', { copied, total: format.value.bytes(totalBytes) })
+  }
+
   function troubleText(node: TopologyNode, condition: Condition, now: ClusterDerivation): string | undefined {
     if (processes().get(node.id) === 'paused') return terms.role('paused')
     if (node.plannedStop?.maintenanceOf) return t('topology.card.maintenance')
     if (node.plannedStop) return t('topology.card.stoppedBy', { name: node.plannedStop.by })
+    if (node.joining && condition === 'healthy') return joiningText(node.joining)
     if (node.isOutOfReach) return t('topology.card.outOfReach')
     if (condition === 'unknown') return t('topology.card.unobserved')
     if (node.unreachableHost) return t('topology.card.hostUnreachable', { host: node.unreachableHost })
@@ -119,7 +137,8 @@ export function useCards(
       const [report, condition] = [reports.get(id), memberConditionOf(node, now)]
       const [lag, group] = isMeshed ? [] : [lags.get(id), groups.get(id)]
       const own = report?.groups.find(({ purpose }) => !purpose)
-      const isOld = node.stale || node.reachability !== 'ok'
+      const isOld = node.stale || (node.reachability !== 'ok' && !node.joining)
+      const firstCopy = node.joining ? firstCopyText(node.joining) : ''
       const hasSource = !isMeshed && !isLeaderless(now) && !leads(node) && !watcherIds.has(id)
       const sender = lag && lag.by !== id && lag.basis !== 'self-report-difference' ? lag.by : named.get(id)
       const source = hasSource ? nodes.get((now.configuration ? node.fedBy : sender) ?? '') : undefined
@@ -135,7 +154,8 @@ export function useCards(
           : source && !isCut
             ? 'following'
             : 'responding'
-      const role = isOld || node.isDeposed ? own && knownOr(own.role, undefined) : roleKeyOf(node, new Map())
+      const role =
+        isOld || node.isDeposed || node.joining ? own && knownOr(own.role, undefined) : roleKeyOf(node, new Map())
       const epoch = knownOr(isOld && !isMeshed ? (own?.fence ?? node.fence) : node.fence, null)
       const isElected = controllers !== undefined && leaderOf(controllers) === id && !isOld
       const state =
@@ -149,6 +169,7 @@ export function useCards(
         id,
         name,
         condition,
+        firstCopy,
         isOld,
         isCut,
         sourceId: source?.id ?? null,
@@ -170,6 +191,7 @@ export function useCards(
         leads: isElected || (leads(node) && !isOld && !isMeshed),
         isWatcher: watcherIds.has(id),
         rows: [
+          ...(firstCopy ? [{ label: t('topology.card.firstCopy'), value: firstCopy }] : []),
           ...(sources.length > 0 ? [{ label: t('topology.card.sources'), value: sources.join(', ') }] : []),
           ...(group?.kind === 'shard' && node.location?.zone
             ? [{ label: t('member.location.zone'), value: node.location.zone }]

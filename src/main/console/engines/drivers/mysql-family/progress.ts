@@ -1,6 +1,6 @@
 /** Builds the facts of progress that MariaDB and MySQL have in common. Pure. */
 import type { ClientCounters, ProgressFacts, ProgressReason, ReplicaFacts, StepFacts } from '#core/observation'
-import { isIoRunning } from './channels'
+import { isIoRunning, isReplicating } from './channels'
 import { inState, STATES } from './process-list'
 import type { CommonSource, CommonStatus } from './responses'
 import type { PollContext } from './server'
@@ -39,7 +39,7 @@ export function progressOf(
   server: CommonStatus,
   context: PollContext,
   writes: Writes | null,
-  replica: ReplicaFacts,
+  { join, ...replica }: ReplicaFacts & Pick<ProgressFacts, 'join'>,
 ): ProgressFacts {
   const { waiting, failedWrites, activity, busiestClient, accountLimits = [] } = context
   const clients = clientCountersOf(context, writes !== null)
@@ -47,6 +47,7 @@ export function progressOf(
   const detail = ['max_connections', busiestClient].filter(Boolean).join('; ')
   return {
     replicas: [replica],
+    ...(join && { join }),
     limits: [...serverLimitsOf(server), ...accountLimits],
     ...(writes && { isPassable: isPassable(context, writes) }),
     ...(total !== undefined && { rejectedConnections: { total, reason: { detail } } }),
@@ -108,7 +109,7 @@ export function channelSteps<Source extends CommonSource>(
   sources: readonly Source[],
   context: PollContext,
   hasUnreceived: (source: Source) => boolean,
-): ReplicaFacts {
+): ReplicaFacts & Pick<ProgressFacts, 'join'> {
   const idle = { position: 0n, isBehind: false }
   const isFull = ({ Slave_IO_State }: Source): boolean => STATES.diskFull.test(Slave_IO_State)
   const receiving = sources.filter(shouldReceive).find((each) => isFull(each) || hasUnreceived(each))
@@ -116,7 +117,9 @@ export function channelSteps<Source extends CommonSource>(
   const [applying] = sources
     .filter((each) => each.SQL_Delay === 0 && lagMsOf(each) > 0)
     .sort((one, other) => lagMsOf(other) - lagMsOf(one))
+  const behindSeconds = Math.max(0, ...sources.map((each) => (each.Seconds_Behind_Master ?? 0) - each.SQL_Delay))
   return {
+    ...(sources.length > 0 && sources.every(isReplicating) && { join: { behindSeconds } }),
     received:
       receiving === undefined
         ? idle

@@ -45,11 +45,15 @@ export async function databaseAccess(
 }
 
 /** Patroni sets each standby's application_name to its member name. */
-const toPostgresMembers = (known: readonly KnownMember[]): KnownMember[] =>
+const toPostgresMembers = (known: readonly KnownMember[], awaitingCopy: readonly string[]): KnownMember[] =>
   known.map((member) => ({
     ...member,
     addresses: [storedDatabaseAddress(member) ?? []].flat(),
-    notes: { ...member.notes, managedAs: member.name },
+    notes: {
+      ...member.notes,
+      managedAs: member.name,
+      ...(awaitingCopy.includes(member.name) && { awaitsCopy: 'yes' }),
+    },
   }))
 
 export class DatabaseConnection {
@@ -62,13 +66,17 @@ export class DatabaseConnection {
     this.#access = access
   }
 
-  /** Never throws. */
-  async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
+  /** Never throws. `awaitingCopy` names the members that may be taking a base backup from this one. */
+  async poll(
+    timeoutMs: number,
+    known: readonly KnownMember[],
+    awaitingCopy: readonly string[] = [],
+  ): Promise<PollResult> {
     this.#member ??= databaseAccess(this.#access, this.#access.dbAuth ?? null).then((access) =>
       connectMember({ ...POSTGRES, driver }, this.address, access, this.#access.tunnels ?? null),
     )
     return this.#member.then(
-      (member) => member.poll(timeoutMs, toPostgresMembers(known)),
+      (member) => member.poll(timeoutMs, toPostgresMembers(known, awaitingCopy)),
       (error: unknown): PollResult => {
         // The next attempt reads the CA file again.
         this.#member = null

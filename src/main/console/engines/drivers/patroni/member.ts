@@ -10,6 +10,7 @@ import { ApiSession } from './api'
 import { DatabaseConnection, checkDatabasePort, type PortState } from './database'
 import { PATRONI } from './description'
 import { mergeResponses } from './merge-responses'
+import { awaitingCopy } from './progress'
 import { DEFAULT_SETTINGS } from './responses'
 import { currentCluster, storedDatabaseAddress, type ApiPollResult } from './poll-result'
 import {
@@ -217,7 +218,7 @@ export class PatroniMember implements MemberClient {
       this.#database?.close()
       this.#database = new DatabaseConnection(address, this.#access)
     }
-    const outcome = await this.#database.poll(timeoutMs, known)
+    const outcome = await this.#database.poll(timeoutMs, known, this.#lastResult ? awaitingCopy(this.#lastResult) : [])
     const system = this.#lastResult?.own.database_system_identifier
     return outcome.ok && system && outcome.response.clusterId !== system
       ? {

@@ -135,7 +135,12 @@ export function mergeResponses(
     ...response,
     members:
       response.members && withNotes(response.members, response.memberId, databaseNotes(response, database.response)),
-    progress: { ...ofApi, ...ofDatabase, requests: [...(ofApi?.requests ?? []), ...(ofDatabase?.requests ?? [])] },
+    progress: {
+      ...ofApi,
+      ...ofDatabase,
+      join: { ...ofApi?.join, ...ofDatabase?.join },
+      requests: [...(ofApi?.requests ?? []), ...(ofDatabase?.requests ?? [])],
+    },
     report: {
       ...observation,
       rttMs: isUnknown(observation.rttMs) ? server.rttMs : observation.rttMs,

@@ -85,6 +85,7 @@ const memberStatusSchema = v.object({
       v.array(
         v.object({
           application_name: v.nullish(text, ''),
+          client_addr: v.fallback(v.nullish(text), null),
           state: v.nullish(text, ''),
           sync_state: v.nullish(text, ''),
         }),

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { Text } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
+import { BASE_BACKUPS_QUERY, BASE_BACKUPS_VERSION_MIN, baseBackupsSchema, type BaseBackup } from './base-backups'
 import { isQueryError, type PgConnection } from './connection'
 import {
   describeSession,
@@ -16,7 +17,7 @@ import { json, name, number } from './columns'
 import type { Status } from './queries'
 import { RelationNames } from './relation-names'
 
-const INTERVAL_MS = { sessions: 2_000, disk: 10_000 } as const
+const INTERVAL_MS = { sessions: 2_000, backups: 500, disk: 10_000 } as const
 const TIMEOUT_MS = 400
 /** No queue lasts unless some transaction does. */
 const TRANSACTION_MS_MIN = 1_000
@@ -46,6 +47,7 @@ export interface Diagnosis {
   readonly topClient?: string | undefined
   readonly oldestSnapshot?: Text | undefined
   readonly isDiskFull?: boolean
+  readonly backups?: readonly BaseBackup[]
 }
 
 /** True if the last three or more transactions that wrote have not committed. */
@@ -65,7 +67,7 @@ async function isDiskFull(client: PgConnection): Promise<boolean> {
 /** Create one per session. */
 export function createDiagnoser(
   transport: MemberConnection,
-): (client: PgConnection, status: Status) => Promise<Diagnosis> {
+): (client: PgConnection, status: Status, isCopyAwaited?: boolean) => Promise<Diagnosis> {
   const optional = <Value>(request: string, intervalMs: number, send: (client: PgConnection) => Promise<Value>) => {
     const cached = cachedFor<Value | undefined>(intervalMs)
     return (client: PgConnection) =>
@@ -79,6 +81,9 @@ export function createDiagnoser(
   const names = new RelationNames(transport)
   const readTopClient = query('pg_stat_activity.client_addr', TOP_CLIENT_QUERY, topClientSchema)
   const readSnapshot = query('pg_stat_activity.backend_xmin', OLDEST_SNAPSHOT_QUERY, oldestSnapshotSchema)
+  const readBackups = optional('pg_stat_progress_basebackup', INTERVAL_MS.backups, (client) =>
+    queryJson(client, BASE_BACKUPS_QUERY, baseBackupsSchema, TIMEOUT_MS),
+  )
   /** The last abort that was seen, and the last one before a test of the disk. */
   const aborts = { seen: 0n, tested: 0n }
   const testDisk = optional('temporary file', INTERVAL_MS.disk, (client) => {
@@ -87,7 +92,7 @@ export function createDiagnoser(
   })
   let isFull = false
 
-  return async (client, status) => {
+  return async (client, status, isCopyAwaited) => {
     const { sessions, nowMs, transactions } = status
     aborts.seen = transactions?.aborted ?? aborts.seen
     if (isFull || (keepsAborting(status) && aborts.seen !== aborts.tested)) isFull = (await testDisk(client)) ?? isFull
@@ -97,6 +102,7 @@ export function createDiagnoser(
     const locks = mayLast && (await readLocks(client))
     return {
       isDiskFull: isFull,
+      ...(isCopyAwaited && status.versionNumber >= BASE_BACKUPS_VERSION_MIN && (await readBackups(client))),
       ...(mayLast && { locks: locks ? await names.addTo(locks) : null }),
       ...(snapshot && { oldestSnapshot: describeSession(snapshot, nowMs) }),
       ...(sessions.open >= sessions.allowed && { topClient: await readTopClient(client) }),

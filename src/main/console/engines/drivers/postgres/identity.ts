@@ -41,8 +41,11 @@ type Notes = Readonly<
   >
 >
 
-/** `managedAs` is set by a cluster manager: the application_name that it gives the member. */
-export const noteOf = (member: KnownMember | undefined, name: keyof Notes | 'managedAs'): string =>
+/**
+ * A cluster manager sets `managedAs`, the application_name that it gives the member, and `awaitsCopy` while the member
+ * may be taking a base backup.
+ */
+export const noteOf = (member: KnownMember | undefined, name: keyof Notes | 'managedAs' | 'awaitsCopy'): string =>
   member?.notes?.[name] ?? ''
 
 /** One status response, and the endpoint that returned it. */

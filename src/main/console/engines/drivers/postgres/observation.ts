@@ -14,6 +14,7 @@ import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation, startedAt } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
 import { activityOf } from './activity'
+import { sentCopyOf } from './base-backups'
 import { isOnSameHost, trustedUpstreams } from './candidate-members'
 import {
   clusterNameOf,
@@ -227,6 +228,7 @@ export function buildMemberResponse(
     progress: {
       ...progressOf(work, diagnosis, canCommit(requiredAcksOf(status, downstreams))),
       ...(activity && { activity }),
+      join: { ...(diagnosis.backups && { sends: diagnosis.backups.map((each) => sentCopyOf(poll, each)) }) },
     },
     strangers: unknownSenders,
     hasNeighbour:

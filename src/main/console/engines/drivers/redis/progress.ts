@@ -19,8 +19,10 @@ import {
   isMasterLinkUp,
   isPrimary,
   keyCounts,
+  modeOf,
   type PollContext,
 } from './info'
+import { joinFactsOf } from './join'
 import { replicasOf } from './replica-list'
 
 const REJECTIONS = ['OOM', 'MISCONF', 'NOREPLICAS'] as const
@@ -145,6 +147,7 @@ export function progressOf(context: PollContext, members: readonly KnownMember[]
     ...(context.clientActivity && { activity: withStandbys(context.clientActivity, info, members) }),
     ...contentsOf(info),
     limits: limitsOf(info),
+    ...(modeOf(info) !== 'cluster' && { join: joinFactsOf(info) }),
     // A replica is not listed between two attempts.
     replicas: [...copies, ...(isPrimary(info) ? between.map(({ id }) => ({ memberId: id })) : ownStepsOf(info))],
     // Protected mode counts its rejections here too.

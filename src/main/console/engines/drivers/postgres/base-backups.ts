@@ -1,0 +1,37 @@
+/** The base backups that a server sends. They are asked for only while a member waits for one. */
+import * as v from 'valibot'
+import type { SentCopy } from '#core/observation'
+import type { KnownMember } from '../../polling/membership'
+import { json, name, number, rows, rowsAsJson } from './columns'
+import { noteOf, resolveReportedEndpoint, type PollResult } from './identity'
+
+/** The view exists from version 13. */
+export const BASE_BACKUPS_VERSION_MIN = 130_000
+export const BASE_BACKUPS_QUERY = json(
+  `select ${rowsAsJson(`select pid, host(client_addr) as address, phase, backup_streamed::float8 as streamed,
+  backup_total::float8 as total from pg_stat_progress_basebackup join pg_stat_replication using (pid) order by backend_start`)} as backups`,
+)
+export const baseBackupsSchema = v.object({
+  backups: rows(
+    v.object({
+      pid: number,
+      address: v.nullable(name),
+      phase: v.nullable(name),
+      streamed: v.nullable(number),
+      total: v.nullable(number),
+    }),
+  ),
+})
+export type BaseBackup = v.InferOutput<typeof baseBackupsSchema>['backups'][number]
+
+/** A manager says so. Without one, a member that has never responded may be waiting. */
+export const awaitsCopy = (member: KnownMember): boolean =>
+  noteOf(member, 'awaitsCopy') !== '' || (noteOf(member, 'managedAs') === '' && noteOf(member, 'run') === '')
+
+export const sentCopyOf = (poll: PollResult, { pid, address, phase, streamed, total }: BaseBackup): SentCopy => ({
+  to: resolveReportedEndpoint(poll, address, 0).replace(/:0$/, ''),
+  attempt: pid,
+  stage: /^(initializing|waiting for checkpoint|estimating)/.test(phase ?? '') ? 'preparing' : 'copying',
+  ...(streamed !== null && { copiedBytes: streamed }),
+  ...(total !== null && { totalBytes: total }),
+})

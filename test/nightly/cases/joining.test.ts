@@ -1,0 +1,111 @@
+/** A fourth member that is started by hand, behind a slow link. */
+import { describe, expect, it } from 'vitest'
+import { canRun, deploy, PATIENCE_MS, patroni, sentinel, type Engine, type Host, type Site } from '../../bed'
+import { pagesOf } from '../../bed/pages'
+import { until } from '../../integration/support/until'
+
+/** Longer than the pending time of each alert that a member without data would raise. */
+const WATCHED_MS = 22_000
+
+interface Case {
+  readonly engine: Engine
+  fill(site: Site): Promise<unknown>
+  start(site: Site, host: Host): Promise<unknown>
+}
+
+const CASES: readonly Case[] = [
+  {
+    engine: patroni,
+    fill: () => Promise.resolve(),
+    async start({ bed }, host) {
+      const config = await bed.host('n3').run('cat patroni.yml')
+      const own = config.replaceAll(`${bed.host('n3').address}:`, `${host.address}:`).replace('"n3"', '"n4"')
+      const place = host.place('patroni', { user: 'postgres' })
+      place.write('patroni.yml', [own])
+      await place.serve(['patroni', 'patroni.yml'])
+    },
+  },
+  {
+    engine: sentinel,
+    async fill({ db }) {
+      await db.query('n1', 'config set rdbcompression no')
+      await db.query('n1', 'config set repl-timeout 600')
+      await db.query('n1', 'setrange bulk 30000000 x')
+    },
+    async start({ bed }, host) {
+      const config = await bed.host('n3').run('cat redis-server.conf')
+      host.write('redis.conf', `${config.replaceAll(bed.host('n3').address, host.address)}\nrepl-timeout 600\n`)
+      await host.serve('redis-server', ['redis-server', 'redis.conf'])
+    },
+  },
+]
+
+/** Limits what the host receives from the primary's port. */
+const throttle = ({ bed, db }: Site, rate: string): Promise<string> =>
+  bed.host('n4').run(
+    'cat | nft -f -',
+    `flush ruleset
+    table ip slow { chain input { type filter hook input priority 0
+      ip saddr ${bed.host('n1').address} tcp sport ${db.engine.port} meta length > 200 ${rate} drop
+    }; }\n`,
+  )
+
+describe.concurrent.each(CASES)('$engine.name', ({ engine, fill, start }) => {
+  it.runIf(canRun(engine))(
+    'is joining while its copy advances, and a fault while that stalls',
+    async () => {
+      const hosts = [...(engine.hosts ?? []), 'n4']
+      await using site = await deploy({ ...engine, hosts }, { hasPager: true, hasRoute: false })
+      const { bed, quorate } = site
+      await fill(site)
+      await site.startWriter()
+      const status = async () => (await quorate.cli('status', 'db')).json as Record<string, any>
+      const untilStatus = (what: string, holds: (json: Record<string, any>) => unknown) =>
+        until(
+          what,
+          PATIENCE_MS,
+          async () => Boolean(holds(await status())),
+          async () => JSON.stringify(await status()),
+        )
+      const copiedOf = ({ nodes }: Record<string, any>) => nodes.find(({ joining }) => joining)?.joining.copiedBytes
+      const incidents = () => quorate.call('incidents.list', { clusterId: null, fromMs: 0, toMs: null, limit: 9 })
+      const [before, beganMs] = [await status(), performance.now()]
+
+      await throttle(site, 'limit rate over 300 kbytes/second')
+      await start(site, bed.host('n4'))
+      await untilStatus('a copy', copiedOf)
+      const watchedUntilMs = performance.now() + WATCHED_MS
+      await untilStatus('the pending times to pass', (json) => {
+        expect(json).toMatchObject({ state: 'quorate', margin: before['margin'] })
+        expect(json['issues'].filter(({ severity }) => severity !== 'info')).toEqual([])
+        return performance.now() > watchedUntilMs
+      })
+      await quorate.host.stop('quorate')
+      await quorate.start()
+      await untilStatus('the copy, after a restart', copiedOf)
+      console.log(
+        await quorate.host.run(
+          `${process.execPath} ${(await import('../../integration/support/built')).built.cliEntry} status db --data ${quorate.dataDirectory} || true`,
+        ),
+      )
+      expect([pagesOf(bed, beganMs), await incidents()]).toEqual([[], []])
+
+      await throttle(site, '')
+      await until(
+        'a page',
+        PATIENCE_MS,
+        () => pagesOf(bed, beganMs).some(({ rule }) => rule === 'member-stalled'),
+        async () => JSON.stringify(await status()),
+      )
+      expect(copiedOf(await status())).toBeUndefined()
+      console.log(
+        JSON.stringify((await status())['issues']),
+        JSON.stringify((await incidents()).map(({ title, cause }: any) => [title, cause])),
+      )
+
+      await bed.host('n4').run('nft flush ruleset')
+      await untilStatus('a fourth replica', ({ state, margin }) => state === 'quorate' && margin.voters === 4)
+    },
+    230_000,
+  )
+})
