@@ -131,6 +131,8 @@ export interface RequestOutcome {
 export interface CopyFacts extends Joining {
   /** Differs for each attempt, if the engine tells them apart. */
   readonly attempt?: number | string
+  /** In the stage `preparing`: its source has not begun to work on it. */
+  readonly isQueued?: true
   /** In the stage `catching-up`: how much of the copy it has loaded. */
   readonly loadedBytes?: number
 }

@@ -7,6 +7,8 @@ import { PATIENCE_MS } from './sample'
 const STAGES: readonly Joining['stage'][] = ['preparing', 'copying', 'catching-up']
 /** For a stage that shows no progress. By default, a spread checkpoint may wait for another, and each takes 4.5 min. */
 const UNMEASURED_MS = 600_000
+/** By default, a Redis primary waits 5 s for further replicas. */
+const QUEUED_MS = 10_000
 
 /** `behind`: once it replicates, its distance to its source. */
 type Step = CopyFacts & { readonly behind?: number }
@@ -14,8 +16,8 @@ type Stall = ProgressReason & { readonly sinceMs: number }
 
 /** The rank of the stage, and what rises within it. Replay follows the loading of a copy. */
 type Mark = readonly [rank: number, amount: number]
-const markOf = ({ stage, copiedBytes = -1, loadedBytes = copiedBytes, behind }: Step): Mark =>
-  behind === undefined ? [STAGES.indexOf(stage), stage === 'preparing' ? 0 : loadedBytes] : [STAGES.length, -behind]
+const markOf = ({ stage, copiedBytes = -1, loadedBytes = copiedBytes, behind, isQueued }: Step): Mark =>
+  behind === undefined ? [STAGES.indexOf(stage), stage === 'preparing' ? Number(!isQueued) : loadedBytes] : [STAGES.length, -behind]
 const isBeyond = (one: Mark, other: Mark | undefined): boolean =>
   other === undefined || one[0] > other[0] || (one[0] === other[0] && one[1] > other[1])
 const isMeasured = ({ stage, copiedBytes, loadedBytes, behind }: Step): boolean =>
@@ -80,7 +82,11 @@ export class FirstCopy {
     this.#reached = mark
     if (isBeyond(mark, this.#record)) this.#record = mark
     this.#advancedAtMs = atMs
-    this.#untilMs =
-      atMs + (!isMeasured(step) ? UNMEASURED_MS : this.#hasMoved ? PATIENCE_MS.member : PATIENCE_MS.firstLook)
+    this.#untilMs = atMs + this.#patienceFor(step)
+  }
+
+  #patienceFor(step: Step): number {
+    if (!isMeasured(step)) return step.isQueued ? QUEUED_MS : UNMEASURED_MS
+    return this.#hasMoved ? PATIENCE_MS.member : PATIENCE_MS.firstLook
   }
 }

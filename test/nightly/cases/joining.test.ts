@@ -40,7 +40,7 @@ const CASES: readonly Case[] = [
   },
 ]
 
-/** Limits what the host receives from the primary's port. */
+/** Drops the data that n4 gets from the primary: all of it, or what exceeds `rate`. */
 const throttle = ({ bed, db }: Site, rate: string): Promise<string> =>
   bed.host('n4').run(
     'cat | nft -f -',
@@ -59,7 +59,7 @@ describe.concurrent.each(CASES)('$engine.name', ({ engine, fill, start }) => {
       const { bed, quorate } = site
       await fill(site)
       await site.startWriter()
-      const status = async () => (await quorate.cli('status', 'db')).json as Record<string, any>
+      const status = async () => (await quorate.cli('observe', 'db')).json as Record<string, any>
       const untilStatus = (what: string, holds: (json: Record<string, any>) => unknown) =>
         until(
           what,
@@ -76,18 +76,13 @@ describe.concurrent.each(CASES)('$engine.name', ({ engine, fill, start }) => {
       await untilStatus('a copy', copiedOf)
       const watchedUntilMs = performance.now() + WATCHED_MS
       await untilStatus('the pending times to pass', (json) => {
-        expect(json).toMatchObject({ state: 'quorate', margin: before['margin'] })
-        expect(json['issues'].filter(({ severity }) => severity !== 'info')).toEqual([])
+        expect(json['summary']).toMatchObject({ need: 'well', quorumMargin: before['summary'].quorumMargin })
+        expect(json['summary'].issues.filter(({ severity }) => severity !== 'info')).toEqual([])
         return performance.now() > watchedUntilMs
       })
       await quorate.host.stop('quorate')
       await quorate.start()
       await untilStatus('the copy, after a restart', copiedOf)
-      console.log(
-        await quorate.host.run(
-          `${process.execPath} ${(await import('../../integration/support/built')).built.cliEntry} status db --data ${quorate.dataDirectory} || true`,
-        ),
-      )
       expect([pagesOf(bed, beganMs), await incidents()]).toEqual([[], []])
 
       await throttle(site, '')
@@ -98,13 +93,9 @@ describe.concurrent.each(CASES)('$engine.name', ({ engine, fill, start }) => {
         async () => JSON.stringify(await status()),
       )
       expect(copiedOf(await status())).toBeUndefined()
-      console.log(
-        JSON.stringify((await status())['issues']),
-        JSON.stringify((await incidents()).map(({ title, cause }: any) => [title, cause])),
-      )
 
       await bed.host('n4').run('nft flush ruleset')
-      await untilStatus('a fourth replica', ({ state, margin }) => state === 'quorate' && margin.voters === 4)
+      await untilStatus('a fourth replica', ({ summary: now }) => now.need === 'well' && now.quorumMargin.voters === 4)
     },
     230_000,
   )

@@ -28,12 +28,13 @@ function lacksData(info: Fields): boolean {
 
 export function joinFactsOf(info: Fields): JoinFacts {
   const copy = ownCopyOf(info)
+  const queued = info.get('rdb_bgsave_in_progress') !== '1' && ({ isQueued: true } as const)
   return {
     ...(lacksData(info) && { lacksData: true }),
     ...(copy && { copy }),
     // Until its snapshot begins, a replica shows nothing of its wait.
     sends: replicasOf(info).flatMap(({ address, fields }) =>
-      fields.get('state') === 'wait_bgsave' ? [{ to: address, stage: 'preparing' } as const] : [],
+      fields.get('state') === 'wait_bgsave' ? [{ to: address, stage: 'preparing', ...queued } as const] : [],
     ),
   }
 }
