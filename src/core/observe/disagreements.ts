@@ -36,7 +36,9 @@ export function disagreementsOf(groupState: GroupState): Disagreement[] {
   const epochsByKind = new Map<string, ReportersByValue>()
   // An excluded member is the last to learn of it.
   for (const { id, group } of groupState.orderedMembership?.members ??
-    groupState.memberStates.filter((member) => !isJoining(member) && !isSuspended(member))) {
+    groupState.memberStates.filter(
+      (member) => !isJoining(member) && !member.observation?.joining && !isSuspended(member),
+    )) {
     if (group === null) continue
     const reportedLeader = leaderText(groupState, group)
     // Co-primaries and their standbys name different sources, but still agree.

@@ -17,7 +17,9 @@ type Stall = ProgressReason & { readonly sinceMs: number }
 /** The rank of the stage, and what rises within it. Replay follows the loading of a copy. */
 type Mark = readonly [rank: number, amount: number]
 const markOf = ({ stage, copiedBytes = -1, loadedBytes = copiedBytes, behind, isQueued }: Step): Mark =>
-  behind === undefined ? [STAGES.indexOf(stage), stage === 'preparing' ? Number(!isQueued) : loadedBytes] : [STAGES.length, -behind]
+  behind === undefined
+    ? [STAGES.indexOf(stage), stage === 'preparing' ? Number(!isQueued) : loadedBytes]
+    : [STAGES.length, -behind]
 const isBeyond = (one: Mark, other: Mark | undefined): boolean =>
   other === undefined || one[0] > other[0] || (one[0] === other[0] && one[1] > other[1])
 const isMeasured = ({ stage, copiedBytes, loadedBytes, behind }: Step): boolean =>

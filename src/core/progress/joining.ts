@@ -20,6 +20,8 @@ const DISCOVERY_MS = 30_000
 const COINCIDENCE_MS = 30_000
 /** The others take a poll or two to report that it has caught up. */
 const SETTLE_MS = 3_000
+/** A driver asks for the bytes only once it has seen the copy. */
+const BYTES_WITHIN_MS = 1_000
 
 const hostOf = (address: string): string => address.replace(/:\d+$/, '').replace(/^localhost$/, '127.0.0.1')
 const isName = (address: string): boolean => !/^(\[|[\d.]+$)/.test(hostOf(address))
@@ -59,6 +61,8 @@ export class JoinWatch {
   readonly #firstPolledAtMs = new Map<string, number>()
   /** By source: the members that it has seen start their copy again and again. */
   readonly #looping = new Map<string, readonly (string | undefined)[]>()
+  /** The endpoints that took a copy before a member responded there. */
+  readonly #unclaimed = new Set<string>()
   #logEnd: bigint | undefined
   #isUndecided = false
 
@@ -106,7 +110,8 @@ export class JoinWatch {
     if (leads || (newcomer.hasResponded && isDown(reachability))) return observation
     const verdict = newcomer.copy.judge(behind === undefined ? copy : { stage: 'catching-up', behind }, atMs)
     if (verdict === null || [...this.#looping.values()].flat().includes(nodeId)) return observation
-    this.#isUndecided ||= !newcomer.copy.hasMoved && copy?.stage === 'copying'
+    const mayShowBytes = copy?.copiedBytes !== undefined || atMs - arrivedAtMs < BYTES_WITHIN_MS
+    this.#isUndecided ||= !newcomer.copy.hasMoved && copy?.stage === 'copying' && mayShowBytes
     if ('stage' in verdict) return withJoining(observation, verdict)
     const findings = [...(observation.progress?.findings ?? []), findingOf('first-copy', verdict.sinceMs, verdict)]
     return { ...observation, progress: { ...observation.progress, findings } }
@@ -144,14 +149,18 @@ export class JoinWatch {
 
   /** Decides on a member that no console has seen before. One that does not respond may be decided later. */
   #admit(
-    { nodeId, reachability }: NodeObservation,
+    { nodeId, reachability, source: { endpoint } }: NodeObservation,
     { join }: ProgressFacts,
     copy: CopyFacts | undefined,
     arrivedAtMs: number,
   ): Newcomer | undefined {
     // Lag alone does not tell a new replica from an old one.
     const isAdded = arrivedAtMs - Math.min(...this.#firstPolledAtMs.values()) >= DISCOVERY_MS
-    const isNew = reachability === 'ok' ? join !== undefined && (join.lacksData ?? isAdded) : copy !== undefined
+    const isNew =
+      reachability === 'ok'
+        ? join !== undefined && (join.lacksData ?? (this.#unclaimed.delete(endpoint) || isAdded))
+        : copy !== undefined
+    if (isNew && reachability !== 'ok') this.#unclaimed.add(endpoint)
     if (isNew) return entryOf(this.#newcomers, nodeId, () => ({ copy: new FirstCopy(isAdded && join?.lacksData) }))
     if (reachability === 'ok') this.#established.add(nodeId)
     return undefined

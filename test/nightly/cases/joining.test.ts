@@ -1,11 +1,28 @@
 /** A fourth member that is started by hand, behind a slow link. */
 import { describe, expect, it } from 'vitest'
-import { canRun, deploy, PATIENCE_MS, patroni, sentinel, type Engine, type Host, type Site } from '../../bed'
+import {
+  canRun,
+  deploy,
+  PASSWORD,
+  PATIENCE_MS,
+  patroni,
+  postgres,
+  sentinel,
+  type Engine,
+  type Host,
+  type Site,
+} from '../../bed'
+import { FOLDERS } from '../../bed/engines/postgres'
 import { pagesOf } from '../../bed/pages'
 import { until } from '../../integration/support/until'
 
 /** Longer than the pending time of each alert that a member without data would raise. */
 const WATCHED_MS = 22_000
+
+interface Observed {
+  readonly nodes: readonly { readonly joining?: Joining }[]
+  readonly summary: { need: string; quorumMargin: { voters: number }; issues: { severity: string }[] }
+}
 
 interface Case {
   readonly engine: Engine
@@ -59,15 +76,15 @@ describe.concurrent.each(CASES)('$engine.name', ({ engine, fill, start }) => {
       const { bed, quorate } = site
       await fill(site)
       await site.startWriter()
-      const status = async () => (await quorate.cli('observe', 'db')).json as Record<string, any>
-      const untilStatus = (what: string, holds: (json: Record<string, any>) => unknown) =>
+      const status = async () => (await quorate.cli('observe', 'db')).json as unknown as Observed
+      const untilStatus = (what: string, holds: (json: Observed) => unknown) =>
         until(
           what,
           PATIENCE_MS,
           async () => Boolean(holds(await status())),
           async () => JSON.stringify(await status()),
         )
-      const copiedOf = ({ nodes }: Record<string, any>) => nodes.find(({ joining }) => joining)?.joining.copiedBytes
+      const copiedOf = ({ nodes }: Observed) => nodes.find(({ joining }) => joining)?.joining?.copiedBytes
       const incidents = () => quorate.call('incidents.list', { clusterId: null, fromMs: 0, toMs: null, limit: 9 })
       const [before, beganMs] = [await status(), performance.now()]
 
@@ -76,8 +93,8 @@ describe.concurrent.each(CASES)('$engine.name', ({ engine, fill, start }) => {
       await untilStatus('a copy', copiedOf)
       const watchedUntilMs = performance.now() + WATCHED_MS
       await untilStatus('the pending times to pass', (json) => {
-        expect(json['summary']).toMatchObject({ need: 'well', quorumMargin: before['summary'].quorumMargin })
-        expect(json['summary'].issues.filter(({ severity }) => severity !== 'info')).toEqual([])
+        expect(json.summary).toMatchObject({ need: 'well', quorumMargin: before.summary.quorumMargin })
+        expect(json.summary.issues.filter(({ severity }) => severity !== 'info')).toEqual([])
         return performance.now() > watchedUntilMs
       })
       await quorate.host.stop('quorate')
@@ -98,5 +115,20 @@ describe.concurrent.each(CASES)('$engine.name', ({ engine, fill, start }) => {
       await untilStatus('a fourth replica', ({ summary: now }) => now.need === 'well' && now.quorumMargin.voters === 4)
     },
     230_000,
+  )
+})
+
+it.runIf(canRun(postgres))('a console that starts during the base backup to a listed address sees it', async () => {
+  await using site = await deploy({ ...postgres, hosts: ['n4'] }, { consoles: 0 })
+  const { bed, db } = site
+  const copy = [`${FOLDERS.binDir}/pg_basebackup`, '-h', 'n1', '-U', 'postgres', '-D', 'pg', '-c', 'fast', '-r', '200k']
+  await bed.host('n4').place('copy', { user: 'postgres' }).serve(copy, { PGPASSWORD: PASSWORD })
+  await db.until('n1', 'select backup_streamed > 0 from pg_stat_progress_basebackup', /t/)
+  const address = `${postgres.address(db)},${db.endpoint('n4')}`
+  await site.startConsoles(['console'], { hasRoute: false, cluster: { address } })
+  const { json } = await site.quorate.cli('observe', 'db')
+  expect(json).toMatchObject({ summary: { need: 'well', issues: [], quorumMargin: { voters: 3 } } })
+  expect(json['nodes']).toContainEqual(
+    expect.objectContaining({ joining: expect.objectContaining({ stage: 'copying' }) }),
   )
 })

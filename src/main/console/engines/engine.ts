@@ -129,6 +129,8 @@ export interface ConnectionConfig {
   readonly attachedAs?: string
   /** The same for all polls of a cluster: the key, in a WeakMap, of what a driver shares between them. */
   readonly scope?: object
+  /** True while no member has ever responded at one of the given addresses. */
+  readonly hasUnclaimedAddress?: () => boolean
   /** Only for the steps of a run, and the canary. Without it, clients send only reads (`connection/read-only.ts`). */
   readonly mayChange?: boolean
   /** It is not for polls, so a response may be larger, such as a list of all sessions. */

@@ -888,11 +888,12 @@ export class ObservedCluster {
       for (const each of this.#roster.targets)
         if (each.endpoint === endpoint) this.#quick.onConnectionClosed(each.nodeId)
     }
+    const hasUnclaimedAddress = (): boolean => this.#roster.targets.some(({ memberId }) => memberId === null)
     const member = {
       ...connectMember(
         engine,
         endpoint,
-        { tls, auth: isTrusted ? auth : null, dbAuth, options, onClosed, pace, scope: this },
+        { tls, auth: isTrusted ? auth : null, dbAuth, options, onClosed, pace, hasUnclaimedAddress, scope: this },
         tunnels,
       ),
       isTrusted,

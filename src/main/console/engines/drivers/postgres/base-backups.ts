@@ -1,9 +1,8 @@
-/** The base backups that a server sends. They are asked for only while a member waits for one. */
+/** The base backups that a server sends. They are asked for only while a member may be taking one. */
 import * as v from 'valibot'
 import type { SentCopy } from '#core/observation'
-import type { KnownMember } from '../../polling/membership'
 import { json, name, number, rows, rowsAsJson } from './columns'
-import { noteOf, resolveReportedEndpoint, type PollResult } from './identity'
+import { resolveReportedEndpoint, type PollResult } from './identity'
 
 /** The view exists from version 13. */
 export const BASE_BACKUPS_VERSION_MIN = 130_000
@@ -23,10 +22,6 @@ export const baseBackupsSchema = v.object({
   ),
 })
 export type BaseBackup = v.InferOutput<typeof baseBackupsSchema>['backups'][number]
-
-/** A manager says so. Without one, a member that has never responded may be waiting. */
-export const awaitsCopy = (member: KnownMember): boolean =>
-  noteOf(member, 'awaitsCopy') !== '' || (noteOf(member, 'managedAs') === '' && noteOf(member, 'run') === '')
 
 export const sentCopyOf = (poll: PollResult, { pid, address, phase, streamed, total }: BaseBackup): SentCopy => ({
   to: resolveReportedEndpoint(poll, address, 0).replace(/:0$/, ''),

@@ -17,7 +17,7 @@ import { json, name, number } from './columns'
 import type { Status } from './queries'
 import { RelationNames } from './relation-names'
 
-const INTERVAL_MS = { sessions: 2_000, backups: 500, disk: 10_000 } as const
+const INTERVAL_MS = { sessions: 2_000, backups: 500, backupSearch: 5_000, disk: 10_000 } as const
 const TIMEOUT_MS = 400
 /** No queue lasts unless some transaction does. */
 const TRANSACTION_MS_MIN = 1_000
@@ -67,7 +67,7 @@ async function isDiskFull(client: PgConnection): Promise<boolean> {
 /** Create one per session. */
 export function createDiagnoser(
   transport: MemberConnection,
-): (client: PgConnection, status: Status, isCopyAwaited?: boolean) => Promise<Diagnosis> {
+): (client: PgConnection, status: Status, isCopySeen?: boolean) => Promise<Diagnosis> {
   const optional = <Value>(request: string, intervalMs: number, send: (client: PgConnection) => Promise<Value>) => {
     const cached = cachedFor<Value | undefined>(intervalMs)
     return (client: PgConnection) =>
@@ -77,13 +77,25 @@ export function createDiagnoser(
   }
   const query = <Schema extends v.GenericSchema>(request: string, text: string, schema: Schema) =>
     optional(request, INTERVAL_MS.sessions, (client) => queryJson(client, text, schema, TIMEOUT_MS))
+  const backupsEvery = (intervalMs: number) =>
+    optional('pg_stat_progress_basebackup', intervalMs, (client) =>
+      queryJson(client, BASE_BACKUPS_QUERY, baseBackupsSchema, TIMEOUT_MS),
+    )
   const readLocks = query('pg_locks', LOCKS_QUERY, locksSchema)
   const names = new RelationNames(transport)
   const readTopClient = query('pg_stat_activity.client_addr', TOP_CLIENT_QUERY, topClientSchema)
   const readSnapshot = query('pg_stat_activity.backend_xmin', OLDEST_SNAPSHOT_QUERY, oldestSnapshotSchema)
-  const readBackups = optional('pg_stat_progress_basebackup', INTERVAL_MS.backups, (client) =>
-    queryJson(client, BASE_BACKUPS_QUERY, baseBackupsSchema, TIMEOUT_MS),
-  )
+  const [readBackups, searchBackups] = [backupsEvery(INTERVAL_MS.backups), backupsEvery(INTERVAL_MS.backupSearch)]
+  let wasSending = false
+  /** The status shows no base backup, so they are looked for while a given address has no member. */
+  async function backupsOf(client: PgConnection, { versionNumber }: Status, isCopySeen = false) {
+    if (versionNumber < BASE_BACKUPS_VERSION_MIN) return undefined
+    if (isCopySeen) return readBackups(client)
+    if (!transport.access.hasUnclaimedAddress?.()) return undefined
+    const found = await (wasSending ? readBackups : searchBackups)(client)
+    wasSending = Boolean(found?.backups.length)
+    return found
+  }
   /** The last abort that was seen, and the last one before a test of the disk. */
   const aborts = { seen: 0n, tested: 0n }
   const testDisk = optional('temporary file', INTERVAL_MS.disk, (client) => {
@@ -92,7 +104,7 @@ export function createDiagnoser(
   })
   let isFull = false
 
-  return async (client, status, isCopyAwaited) => {
+  return async (client, status, isCopySeen) => {
     const { sessions, nowMs, transactions } = status
     aborts.seen = transactions?.aborted ?? aborts.seen
     if (isFull || (keepsAborting(status) && aborts.seen !== aborts.tested)) isFull = (await testDisk(client)) ?? isFull
@@ -102,7 +114,7 @@ export function createDiagnoser(
     const locks = mayLast && (await readLocks(client))
     return {
       isDiskFull: isFull,
-      ...(isCopyAwaited && status.versionNumber >= BASE_BACKUPS_VERSION_MIN && (await readBackups(client))),
+      ...(await backupsOf(client, status, isCopySeen)),
       ...(mayLast && { locks: locks ? await names.addTo(locks) : null }),
       ...(snapshot && { oldestSnapshot: describeSession(snapshot, nowMs) }),
       ...(sessions.open >= sessions.allowed && { topClient: await readTopClient(client) }),

@@ -7,7 +7,6 @@ import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { clockOffsetMs, timed } from '../../polling/observation-builders'
 import type { Session } from '../../polling/session'
 import { DriverError } from '../../connection/errors'
-import { awaitsCopy } from './base-backups'
 import { candidateReadings } from './candidate-members'
 import { poolerError, classifyServerError, isQueryError, openPgConnection, type PgConnection } from './connection'
 import { isLocalHost, noteOf } from './identity'
@@ -49,7 +48,11 @@ export function openSession(transport: MemberConnection): SqlSession {
     const usedBytes = await size(() => queryDatabaseSize(transport, client))
     const clock = await timed(() => queryJson(client, CLOCK_QUERY, clockSchema))
     const status = await reader.read(current)
-    const diagnosis = await diagnose(client, status, memberId === undefined && known.some(awaitsCopy))
+    const diagnosis = await diagnose(
+      client,
+      status,
+      known.some((each) => noteOf(each, 'awaitsCopy') !== ''),
+    )
     history = updatePollHistory(history, status, diagnosis)
     const vitals = {
       'clock-offset-ms': clockOffsetMs(clock, clock.value),

@@ -1,7 +1,7 @@
 /** The facts from which the core judges whether a replica is joining. Pure. */
 import type { CopyFacts, JoinFacts } from '#core/observation'
 import { numericField, type Fields } from './fields'
-import { isLoading, isMasterLinkUp, isPrimary, keyCounts } from './info'
+import { isLoading, isPrimary, keyCounts } from './info'
 import { replicasOf } from './replica-list'
 
 /** A link that was never up has -1 seconds since it went down, or before Redis 6.2 those since 1970. */
@@ -22,8 +22,8 @@ function lacksData(info: Fields): boolean {
   const isEmpty = keyCounts(info).all === 0n
   if (isPrimary(info)) return isEmpty && !isLoading(info) && info.get('repl_backlog_active') === '0'
   const secondsDown = numericField(info, 'master_link_down_since_seconds')
-  const wasLinked = isMasterLinkUp(info) || (secondsDown >= 0 && secondsDown < SECONDS_DOWN_MAX)
-  return !wasLinked && (info.get('loading') === '1' ? ownCopyOf(info) !== undefined : isEmpty)
+  const wasNeverLinked = secondsDown < 0 || secondsDown > SECONDS_DOWN_MAX
+  return wasNeverLinked && (info.get('loading') === '1' ? ownCopyOf(info) !== undefined : isEmpty)
 }
 
 export function joinFactsOf(info: Fields): JoinFacts {
