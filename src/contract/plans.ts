@@ -27,10 +27,12 @@ const duration = ({ minMs, maxMs }: { readonly minMs: number; readonly maxMs: nu
   marked(v.pipe(v.number(), v.minValue(minMs), v.maxValue(maxMs)), 'audited')
 
 export const ASSIGNMENTS_MAX = 32
+const SETTING_NAME = /^[a-z_][\w.-]{0,127}$/i
+export const isSettingName = (name: string): boolean => SETTING_NAME.test(name)
 /** A value may be a secret until the engine's catalogue has accepted its name, so no audit record or error quotes it. */
 const assignment = v.strictObject(
   {
-    name: marked(v.pipe(v.string('Expected a name'), v.regex(/^[a-z_][\w.-]{0,127}$/i, 'Expected a name')), 'audited'),
+    name: marked(v.pipe(v.string('Expected a name'), v.regex(SETTING_NAME, 'Expected a name')), 'audited'),
     value: marked(v.pipe(v.string('Expected a string'), v.maxLength(4_096)), 'text'),
   },
   'Expected a name and a value',

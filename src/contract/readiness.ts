@@ -143,6 +143,8 @@ export interface ParameterRow {
   readonly values: readonly ({ readonly value: string; readonly origin?: string; readonly saved?: string } | null)[]
 }
 
+export type ParameterName = Pick<ParameterRow, 'name' | 'canSet'>
+
 interface ParametersMember extends Localized<'error'> {
   readonly nodeId: string
   readonly name: string
@@ -183,5 +185,7 @@ export const readinessContract = {
   'readiness.get': call<Readiness>('read')(v.object({ clusterId, isFresh: v.boolean() }), [], CHECK_TIMEOUT_MS),
   /** Of the clusters that have been checked. */
   'readiness.summaries': call<readonly ReadinessSummary[]>('read', { scope: visibleEntries })(v.object({}), []),
+  /** As of the last check, and none before it. No member is asked. */
+  'readiness.parameterNames': call<readonly ParameterName[]>('read')(v.object({ clusterId }), []),
   'readiness.parameters': call<Parameters>('read')(v.object({ clusterId }), [], CHECK_TIMEOUT_MS),
 } as const

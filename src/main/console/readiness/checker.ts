@@ -3,6 +3,7 @@ import type { ClusterInfo } from '#contract/clusters'
 import {
   SEVERITY_ORDER,
   type ReadinessFinding,
+  type ParameterName,
   type Parameters,
   type Readiness,
   type ReviewedFinding,
@@ -21,7 +22,7 @@ import { acceptanceId, fingerprintOf, type Acceptance } from './acceptance-resou
 import { judge } from './judge'
 import { judgeLayout, sharedDomains } from './layout'
 import { settingsReader } from './parameters/reader'
-import { parameterTable } from './parameters/table'
+import { parameterNames, parameterTable } from './parameters/table'
 import { predict, type Evidence } from './prediction'
 import { readMembers, uncheckedOf, type SurveyPorts } from '../engines/readiness/survey'
 
@@ -53,6 +54,7 @@ export interface CheckerPorts extends SurveyPorts {
 
 interface Checked extends Pick<Evidence, 'durations' | 'loss'>, Pick<Readiness, 'unchecked' | 'passed'> {
   readonly findings: readonly ReviewedFinding[]
+  readonly names: readonly ParameterName[]
   readonly gaps: ReadonlyMap<string, readonly Gap[]>
   /** When denied reads were last tried, by the monotonic clock. */
   readonly triedAtMs: number
@@ -143,6 +145,10 @@ export class Checker {
     return this.#checked.get(clusterId)?.unchecked.flatMap(({ isUnread, members }) => (isUnread ? members : [])) ?? []
   }
 
+  parameterNames(clusterId: string): readonly ParameterName[] {
+    return this.#checked.get(clusterId)?.names ?? []
+  }
+
   readiness(clusterId: string): Readiness {
     const { readAtMs = null, unchecked = [], passed = 0, durations, loss } = this.#checked.get(clusterId) ?? {}
     const [subject, findings] = [this.#ports.subjectOf(clusterId), this.findings(clusterId)]
@@ -224,6 +230,7 @@ export class Checker {
       passed: results.reduce((sum, { passed }) => sum + passed, 0),
       durations: new Map(leaders.map((each) => [each.id, rules?.duration?.(each) ?? null])),
       loss: rules?.loss,
+      names: parameterNames(rules, members),
       gaps: new Map(members.map(({ id, sheet }) => [id, sheet.gaps])),
       triedAtMs: recent?.triedAtMs ?? performance.now(),
     }

@@ -99,6 +99,8 @@ export class ReadinessModule implements Module {
         registry.get(clusterId) ? ok(await this.get(clusterId, isFresh)) : NOT_FOUND,
       'readiness.parameters': async ({ clusterId }) =>
         registry.get(clusterId) ? ok((await this.#checkNow(clusterId)).table()) : NOT_FOUND,
+      'readiness.parameterNames': ({ clusterId }) =>
+        registry.get(clusterId) ? ok(this.checker.parameterNames(clusterId)) : NOT_FOUND,
       'readiness.summaries': () => ok(registry.list().flatMap(({ id }) => this.#summaryOf(id))),
     }
     return { ...own, ...this.backups.handlers }

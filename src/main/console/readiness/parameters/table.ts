@@ -1,5 +1,5 @@
 /** The members' parameters side by side. Pure. */
-import { SEVERITY_ORDER, type ReadinessFinding, type ParameterRow, type Parameters } from '#contract/readiness'
+import { SEVERITY_ORDER, type ReadinessFinding, type ParameterName, type ParameterRow, type Parameters } from '#contract/readiness'
 import { localize, textOf } from '#core/base'
 import { identityOf, type Member, type ReadinessRules } from '../../engines/readiness'
 import { deviates, settingNames } from '../../engines/readiness/members'
@@ -8,13 +8,17 @@ import { isSettable } from '../../operations/set/catalogue'
 const rankOf = ({ severity, status }: ParameterRow): number =>
   [...SEVERITY_ORDER, 'differs', 'expected', 'same'].indexOf(severity ?? status)
 
+export const parameterNames = (rules: ReadinessRules | undefined, members: readonly Member[]): ParameterName[] =>
+  settingNames(members).map((name) => ({ name, ...(isSettable(rules?.catalogue ?? [], name) && { canSet: true }) }))
+
 export function parameterTable(
   rules: ReadinessRules | undefined,
   members: readonly Member[],
   findings: readonly ReadinessFinding[],
 ): Parameters {
   const byName = Map.groupBy(findings, ({ values }) => values[0]?.name)
-  const rows = settingNames(members).map((name): ParameterRow => {
+  const rows = parameterNames(rules, members).map((parameter): ParameterRow => {
+    const { name } = parameter
     const settings = members.map(({ sheet }) => sheet.setting(name))
     const severity = SEVERITY_ORDER.find((each) => byName.get(name)?.some((it) => it.severity === each)) ?? null
     const isFaulty = severity !== null && severity !== 'info'
@@ -23,10 +27,9 @@ export function parameterTable(
       (members.some((each) => deviates(each, name)) && (isFaulty || !rules?.expected.test(name)))
     const isSame = new Set(settings.flatMap((each) => (each ? identityOf(each) : []))).size === 1
     return {
-      name,
+      ...parameter,
       status: differs ? 'differs' : isSame ? 'same' : 'expected',
       severity: differs || isFaulty ? severity : null,
-      ...(isSettable(rules?.catalogue ?? [], name) && { canSet: true }),
       values: settings.map((each) => {
         if (each === undefined) return null
         const { digest: _digest, isStatic: _isStatic, ...shown } = each

@@ -29,7 +29,10 @@ const PAGES = {
   'operation-settings': 'shell.tabs.operation-settings',
 }
 
-/** Adds the fleet's members, hosts, tabs and verbs to the palette, as they were when it opened. */
+const byEngine = (clusters: readonly ClusterInfo[]): Iterable<ClusterInfo[]> =>
+  Map.groupBy(clusters, ({ engine, site }) => `${engine} ${site}`).values()
+
+/** Adds the fleet's members, hosts, tabs, verbs and parameters to the palette, as they were when it opened. */
 export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
   const { t } = useI18n()
   const access = useAccess()
@@ -47,17 +50,18 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
   const isOpen = ({ id }: ClusterInfo): boolean => id === route.params['clusterId']
 
   /** It opens on the leader. */
+  function openMemberTab({ id }: ClusterInfo, query: { readonly tab: string; readonly parameter?: string }): void {
+    const member = moments.summaryOf(id).value?.leaderId ?? moments.membersOf(id)[0]?.nodeId
+    void router.push({ name: 'topology', params: { clusterId: id }, query: { member, ...query } })
+  }
+
   function memberTab(cluster: ClusterInfo, tab: string): Command {
-    function run(): void {
-      const member = moments.summaryOf(cluster.id).value?.leaderId ?? moments.membersOf(cluster.id)[0]?.nodeId
-      void router.push({ name: 'topology', params: { clusterId: cluster.id }, query: { member, tab } })
-    }
     return {
       id: `tab.${tab}.${cluster.id}`,
       text: t(`topology.tabs.${tab}`),
       group: fullNameOf(cluster),
       words: wordsOf(tab),
-      run,
+      run: () => openMemberTab(cluster, { tab }),
     }
   }
 
@@ -102,6 +106,25 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
     ])
   }
 
+  /** Clusters of one engine have much the same parameters, so the first that has been read speaks for all. */
+  async function parametersOf(alike: readonly ClusterInfo[]): Promise<Command[]> {
+    for (const { id: clusterId } of alike) {
+      const listed = await client.call('readiness.parameterNames', { clusterId })
+      if (!listed.ok || listed.value.length === 0) continue
+      return alike.flatMap((cluster) => {
+        const group = `${t('topology.tabs.parameters')} · ${fullNameOf(cluster)}`
+        return listed.value.map(({ name }) => ({
+          id: `parameter.${cluster.id}.${name}`,
+          text: name,
+          group,
+          isOneOfMany: true,
+          run: () => openMemberTab(cluster, { tab: 'parameters', parameter: name }),
+        }))
+      })
+    }
+    return []
+  }
+
   async function hostsOfFleet(): Promise<Command[]> {
     const members = await client.call('hosts.members', {})
     const names = [
@@ -130,9 +153,8 @@ export function useFleetCommands(isPaletteOpen: Ref<boolean>): void {
       const all = (clusters.list ?? []).toSorted((one, other) => Number(isOpen(other)) - Number(isOpen(one)))
       add(all.flatMap(placesOf))
       void hostsOfFleet().then(add)
-      const operable = all.filter(({ id }) => access.can('operate', id))
-      for (const alike of Map.groupBy(operable, ({ engine, site }) => `${engine} ${site}`).values())
-        void verbsOf(alike).then(add)
+      for (const alike of byEngine(all.filter(({ id }) => access.can('operate', id)))) void verbsOf(alike).then(add)
+      for (const alike of byEngine(all.filter(({ isManaged }) => !isManaged))) void parametersOf(alike).then(add)
     },
     { immediate: true },
   )

@@ -162,6 +162,39 @@ describe('the operation dialog', () => {
     expect(inputsOf('operations.apply')).toEqual([])
   })
 
+  it('plans the typed settings, and shows the old and new value of each member', async () => {
+    const setting = { name: 'shared_buffers', after: '1GB' }
+    const settings = [
+      { ...setting, memberId: 'a', before: '1GB', needsRestart: false },
+      { ...setting, memberId: 'b', before: '128MB', needsRestart: true },
+    ]
+    responses['operations.verbs'] = () => [{ ...VERB, inputs: { settings: 'required' } }]
+    responses['readiness.parameterNames'] = () => [{ name: 'shared_buffers', canSet: true }, { name: 'ssl' }]
+    responses['operations.plan'] = () => ({ plan: planOf({ members: { a: 'db-a', b: 'db-b' }, settings }) })
+    await open()
+    expect(inputsOf('operations.plan')).toEqual([])
+    expect(body.findAll('datalist option').map((each) => each.attributes('value'))).toEqual(['shared_buffers'])
+    await field('Parameter').setValue('shared_buffers')
+    await field('New value').setValue('1GB')
+    await press('Add a parameter')
+    await press('Plan')
+    expect(inputsOf('operations.plan')).toMatchObject([{ input: { settings: [{ name: 'shared_buffers', value: '1GB' }] } }])
+    expect(body.findAll('tbody tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))).toEqual([
+      ['shared_buffers', 'db-a', '1GB', '1GB', 'Already in effect'],
+      ['shared_buffers', 'db-b', '128MB', '1GB', 'After a restart'],
+    ])
+  })
+
+  it('asks for the address of a new replica, and folds the rest', async () => {
+    responses['operations.verbs'] = () => [{ ...VERB, inputs: { address: 'required', dataDir: 'optional' } }]
+    await open()
+    expect(body.findAll('details:not([open]) label').map((each) => each.text())).toEqual(['Data directory'])
+    await field('Address').setValue('db4')
+    await field('Data directory').setValue('/srv/pg')
+    await press('Plan')
+    expect(inputsOf('operations.plan')).toMatchObject([{ input: { address: 'db4', dataDir: '/srv/pg' } }])
+  })
+
   it('gives the reason for a verb that is not offered', async () => {
     responses['operations.verbs'] = () => [
       { ...VERB, whyNot: { message: text('No host commands.'), advice: text('Set them.') } },

@@ -112,6 +112,7 @@ function openSettings(): void {
       <template v-else>
         <VerbForm
           v-model="planning.draft"
+          :cluster-id="clusterId"
           :inputs="verb.inputs"
           :view="view"
           :plan="planning.plan"

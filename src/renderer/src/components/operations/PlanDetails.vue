@@ -6,6 +6,7 @@ import { useTranslation } from '../../composables'
 import { memberNameIn } from '../../composables/operations/runs'
 import PlanConditions from './PlanConditions.vue'
 import PlanImpact from './PlanImpact.vue'
+import PlanSettings from './PlanSettings.vue'
 import PlanSteps from './PlanSteps.vue'
 import PlanSummary from './PlanSummary.vue'
 
@@ -28,6 +29,7 @@ const translate = useTranslation()
         }}
       </p>
     </div>
+    <PlanSettings :plan="plan" />
     <PlanImpact :plan="plan">
       <PlanConditions
         :conditions="plan.conditions"

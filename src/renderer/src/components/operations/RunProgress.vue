@@ -15,6 +15,7 @@ import ExplanationNotice from './ExplanationNotice.vue'
 import FailureLog from './FailureLog.vue'
 import PlanConditions from './PlanConditions.vue'
 import PlanImpact from './PlanImpact.vue'
+import PlanSettings from './PlanSettings.vue'
 import PlanSteps from './PlanSteps.vue'
 import PlanSummary from './PlanSummary.vue'
 import RunCheck from './RunCheck.vue'
@@ -90,6 +91,7 @@ const facts = computed(() => {
     <details>
       <summary>{{ t('operate.run.plan') }}</summary>
       <div class="run planned">
+        <PlanSettings :plan="plan" />
         <PlanImpact :plan="plan" />
         <PlanConditions :conditions="plan.conditions" />
       </div>

@@ -9,6 +9,7 @@ import type { TopologyNode } from '#core/observe/types'
 import { roleTextOf } from '../../composables/drawing/drawing'
 import {
   canTakeOver,
+  isFolded,
   isRequired,
   parseField,
   SWITCHES,
@@ -19,9 +20,11 @@ import {
 } from '../../composables/operations/form'
 import { Checkbox, Field, Select, TextInput } from '../../ui'
 import PathInput from '../editing/PathInput.vue'
+import SettingFields from './SettingFields.vue'
 
 const draft = defineModel<Draft>({ required: true })
 const props = defineProps<{
+  clusterId: string
   inputs: VerbDescription['inputs']
   /** Without it, members and groups are typed. */
   view: ClusterView | null
@@ -67,8 +70,10 @@ const isNeedless = (name: TextName): boolean =>
     ? hasOneGroup.value
     : name === 'maxPauseMs' && draft.value.maxPauseMs === undefined && props.plan !== null && !usesBudget(props.plan)
 const fields = computed(() =>
-  TEXTS.filter((name) => props.inputs[name] && !isNeedless(name)).map((name) => ({ name, options: optionsOf(name) })),
+  TEXTS.filter((name) => props.inputs[name] && !isNeedless(name) && !isFolded(props.inputs, name)).map((name) => ({ name, options: optionsOf(name) })),
 )
+const folded = computed(() => TEXTS.filter((name) => isFolded(props.inputs, name)))
+const startsUnfolded = folded.value.some((name) => draft.value[name])
 const asksLoss = computed(
   () => props.plan === null || props.plan.risk === 'can-lose-data' || draft.value.acceptLoss === true,
 )
@@ -94,7 +99,15 @@ const select = (name: TextName, value: string): void =>
 </script>
 
 <template>
-  <fieldset v-if="!isSessionChosen && fields.length + switches.length > 0" class="form" :disabled="disabled">
+  <fieldset v-if="!isSessionChosen && (inputs.settings || fields.length + switches.length > 0)" class="form" :disabled="disabled">
+    <SettingFields
+      v-if="inputs.settings"
+      class="wide"
+      :cluster-id="clusterId"
+      :model-value="draft.settings ?? []"
+      @update:model-value="draft = { ...draft, settings: $event }"
+      @commit="emit('commit')"
+    />
     <Field
       v-for="{ name, options } of fields"
       :key="name"
@@ -126,10 +139,23 @@ const select = (name: TextName, value: string): void =>
         @enter="emit('commit')"
       />
     </Field>
+    <details v-if="folded.length > 0" class="q-fold wide" :open="startsUnfolded">
+      <summary>{{ t('operate.form.more') }}</summary>
+      <div class="form">
+        <Field v-for="name of folded" :key="name" :label="t(`operate.form.labels.${name}`)">
+          <TextInput
+            :model-value="draft[name] ?? ''"
+            :placeholder="t(`operate.form.placeholders.${name}`)"
+            @update:model-value="draft = { ...draft, [name]: $event }"
+            @enter="emit('commit')"
+          />
+        </Field>
+      </div>
+    </details>
     <Checkbox
       v-for="name of switches"
       :key="name"
-      class="switch"
+      class="wide"
       :model-value="draft[name] === true"
       :label="t(`operate.form.${name}`)"
       @update:model-value="pick({ [name]: $event })"
@@ -154,8 +180,11 @@ const select = (name: TextName, value: string): void =>
 .form > .maxPauseMs {
   flex: 0 1 200px;
 }
-.form > .switch {
+.form > .wide {
   flex-basis: 100%;
+}
+details .form > * {
+  flex-basis: 300px;
 }
 .form :deep(.select) {
   width: 100%;

@@ -14,6 +14,8 @@ export interface Command {
   readonly danger?: boolean
   /** Listed after all other commands, however well it matches. For Learn and the guide. */
   readonly ranksLast?: boolean
+  /** Its group has hundreds, so a word of the query must match its own text. It is listed after the usual commands. */
+  readonly isOneOfMany?: boolean
   /** Not listed until two letters or one Chinese character are typed. */
   readonly needsQuery?: boolean
   run(): void
@@ -22,11 +24,13 @@ export interface Command {
 /** Returns the commands that match a query, best first. A match in the visible text beats one in the other words. */
 export function findCommands(query: string, commands: readonly Command[]): readonly Command[] {
   const score = scorerOf(query)
+  const wordScores = query.match(/\S+/g)?.map((word) => scorerOf(word)) ?? []
   return commands
     .filter(({ needsQuery }) => !needsQuery || query.trim().length > 1 || /\p{Script=Han}/u.test(query))
+    .filter(({ isOneOfMany, text }) => !isOneOfMany || wordScores.some((each) => each(text) > 0))
     .map((command) => {
-      const { text, group, words = '', ranksLast } = command
-      return { command, rank: ranksLast ? 1 : 0, inText: score(text), inAll: score(`${text} ${group} ${words}`) }
+      const { text, group, words = '', ranksLast, isOneOfMany } = command
+      return { command, rank: ranksLast ? 2 : isOneOfMany ? 1 : 0, inText: score(text), inAll: score(`${text} ${group} ${words}`) }
     })
     .filter(({ inAll }) => inAll > 0)
     .sort((one, other) => one.rank - other.rank || other.inText - one.inText || other.inAll - one.inAll)

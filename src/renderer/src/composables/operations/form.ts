@@ -1,7 +1,9 @@
 /** The form of a verb, which is generated from its inputs. */
 import {
   DURATION_INPUTS,
+  isSettingName,
   pauseRollsBack,
+  type Assignment,
   type InputName,
   type Plan,
   type PlanCondition,
@@ -21,7 +23,13 @@ export const TEXTS = [
   'session',
   'peerUrl',
   'file',
+  'address',
+  'name',
   'host',
+  'start',
+  'stop',
+  'dataDir',
+  'configFile',
   'set',
   'change',
   'maxRate',
@@ -33,7 +41,13 @@ export const SWITCHES = ['all', 'rebuild', 'acceptLoss'] as const
 export type TextName = (typeof TEXTS)[number]
 
 /** The fields as typed. An empty one is omitted from the input. */
-export type Draft = Readonly<Partial<Record<TextName, string> & Record<(typeof SWITCHES)[number], boolean>>>
+export type Draft = Readonly<
+  Partial<Record<TextName, string> & Record<(typeof SWITCHES)[number], boolean> & { settings: readonly Assignment[] }>
+>
+
+/** A new replica needs only its address. The rest is derived from that, or taken from the other members. */
+export const isFolded = (inputs: Inputs, name: TextName): boolean =>
+  inputs.address !== undefined && inputs[name] === 'optional'
 
 export const draftOf = ({ maxPauseMs, forMs, ...others }: VerbInput): Draft => ({
   ...others,
@@ -56,6 +70,14 @@ export function parseField(name: InputName, text: string): string | number | nul
   return parsed.ok ? parsed.value : null
 }
 
+/** Without the blank rows; null if none is left, or a name is invalid. A value may be empty, or end with a space. */
+function assignmentsOf(rows: readonly Assignment[] = []): Assignment[] | null {
+  const given = rows
+    .map(({ name, value }) => ({ name: name.trim(), value: value.trimStart() }))
+    .filter(({ name, value }) => name !== '' || value !== '')
+  return given.length > 0 && given.every(({ name }) => isSettingName(name)) ? given : null
+}
+
 /** Returns the fields that the verb takes, or null while one is missing or invalid. */
 export function inputOf(inputs: Inputs, draft: Draft): VerbInput | null {
   const input: Record<string, string | number | boolean> = {}
@@ -71,7 +93,9 @@ export function inputOf(inputs: Inputs, draft: Draft): VerbInput | null {
     if (parsed === null) return null
     input[name] = parsed
   }
-  return input
+  if (!inputs.settings) return input
+  const settings = assignmentsOf(draft.settings)
+  return settings && { ...input, settings }
 }
 
 interface Member {
@@ -97,10 +121,13 @@ export const usesBudget = (plan: Plan): boolean =>
 export const isReadOnly = ({ reason }: PlanCondition): boolean => hasRemedy(reason?.advice, 'cluster mode')
 
 /**
- * Returns the preset for a member's menu, or null if the verb does not concern it. A leader is not its own successor.
+ * Returns the preset for a member's menu, or null if the verb does not concern it. A leader is not its own successor,
+ * and is the one that a new replica copies.
  */
 export function presetForMember(inputs: Inputs, member: Member): VerbInput | null {
   if (inputs.member) return { member: member.id }
-  if (!inputs.to || !holdsData(member)) return null
-  return member.role === 'leader' || member.role === 'primary' ? {} : { to: member.id }
+  if (!holdsData(member)) return null
+  const leads = member.role === 'leader' || member.role === 'primary'
+  if (inputs.settings || (leads && (inputs.to || inputs.address))) return {}
+  return inputs.to ? { to: member.id } : null
 }

@@ -69,6 +69,7 @@ export function useVerbMenu(clusterId: string, memberId: () => string | null) {
     id: PREFIX + verb.id,
     text: `${translate(verb.title)}…`,
     ...(preset.to !== undefined && !verb.whyNot && { hint: t('operate.toThisMember') }),
+    ...(verb.inputs.settings && memberId() !== null && !verb.whyNot && { hint: t('operate.onAllMembers') }),
     ...(verb.whyNot ? { note: translate(verb.whyNot.message) } : { danger: verb.risk === 'can-lose-data' }),
   })
   const repairs = computed(() => choices.value.filter(({ verb }) => isRepairVerb(verb.id)))

@@ -1,12 +1,16 @@
 <script setup lang="ts">
-/** A member's parameters beside those of the others. The differences that matter come first. */
-import { computed, ref } from 'vue'
+/** A member's parameters beside those of the others. The differences that matter come first. An edit opens the plan of `set`. */
+import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { Pencil } from 'lucide-vue-next'
 import { CHECK_TIMEOUT_MS } from '#contract/readiness'
 import { textOf } from '#core/base'
-import { useConsole, useTranslation, useFailureFormatter, useRequest, useTime } from '../../composables'
-import { Badge, Button, FailureNotice, LoadingState, Notice, TextInput } from '../../ui'
+import { useConsole, useOperations, useTranslation, useFailureFormatter, useRequest, useTime } from '../../composables'
+import { useVerbs } from '../../composables/operations/useVerbs'
+import { Badge, Button, FailureNotice, IconButton, LoadingState, Notice, TextInput } from '../../ui'
+import ParameterEditor from './ParameterEditor.vue'
 
+const filter = defineModel<string>('filter', { default: '' })
 const props = defineProps<{ clusterId: string; nodeId: string }>()
 const TONES = { critical: 'lost', warning: 'risk', info: 'neutral' } as const
 const [{ t }, client, time, translate, describeFailure] = [
@@ -25,7 +29,6 @@ const {
   client.call('readiness.parameters', { clusterId: props.clusterId }, { signal, timeoutMs: CHECK_TIMEOUT_MS }),
 )
 void run()
-const filter = ref('')
 const unfolded = ref<Record<string, boolean>>({ differs: true })
 const own = computed(() => table.value?.members.findIndex(({ nodeId }) => nodeId === props.nodeId) ?? -1)
 const error = computed(() => {
@@ -51,10 +54,27 @@ const sections = computed(() => {
     isOpen: wanted !== '' || unfolded.value[id],
   }))
 })
+
+const [operations, verbs] = [useOperations(), useVerbs(props.clusterId)]
+const offersSet = computed(() => verbs.value.some(({ id }) => id === 'set'))
+/** The name of the parameter whose value is being typed. */
+const edited = ref<string | null>(null)
+const root = useTemplateRef<HTMLElement>('root')
+/** The focus returns to the row first, so that the plan's dialog gives it back there. */
+async function endEdit(name: string, value?: string): Promise<void> {
+  root.value?.querySelector<HTMLElement>('tr.edited th button')?.focus()
+  edited.value = null
+  await nextTick()
+  if (value !== undefined) operations.plan(props.clusterId, 'set', { settings: [{ name, value }] })
+}
+watch(
+  () => operations.of(props.clusterId)[0]?.endedAtMs,
+  (endedAtMs) => endedAtMs && run(),
+)
 </script>
 
 <template>
-  <div class="parameters">
+  <div ref="root" class="parameters">
     <Notice v-if="!time.isLive">{{ t('readiness.parameters.onlyLive') }}</Notice>
     <div class="q-toolbar">
       <TextInput
@@ -83,13 +103,23 @@ const sections = computed(() => {
           </tr>
         </thead>
         <tbody>
-          <tr v-for="{ name, severity, values } of section.rows" :key="name">
+          <tr v-for="{ name, severity, canSet, values } of section.rows" :key="name" :class="{ edited: edited === name }">
             <th scope="row">
               <code>{{ name }}</code> <Badge v-if="severity" :tone="TONES[severity]">{{
                 t(`readiness.severities.${severity}`)
               }}</Badge>
+              <IconButton
+                v-if="canSet && offersSet"
+                size="s"
+                :label="t('readiness.parameters.edit', { name })"
+                @press="edited = name"
+                ><Pencil :size="12" aria-hidden="true"
+              /></IconButton>
             </th>
-            <td v-for="{ at } of section.columns" :key="at" :title="values[at]?.origin">
+            <td v-if="edited === name" :colspan="section.columns.length">
+              <ParameterEditor :name="name" :value="values[own]?.value ?? ''" @plan="endEdit(name, $event)" @cancel="endEdit(name)" />
+            </td>
+            <td v-for="{ at } of edited === name ? [] : section.columns" :key="at" :title="values[at]?.origin">
               <code v-if="values[at]?.value">{{ values[at].value }}</code>
               <small v-else>{{ t(values[at] ? 'readiness.unset' : 'readiness.unchecked') }}</small>
               <p v-if="values[at]?.saved !== undefined" class="faint">
@@ -122,6 +152,10 @@ summary {
 }
 tbody th {
   width: 38%;
+}
+tbody th :deep(button) {
+  margin-block: calc(-1 * var(--space-1));
+  vertical-align: middle;
 }
 td {
   min-width: 80px;

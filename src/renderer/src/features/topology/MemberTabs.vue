@@ -10,6 +10,8 @@ import { Tabs } from '../../ui'
 import MemberParameters from './MemberParameters.vue'
 
 const selected = defineModel<string>({ required: true })
+/** The filter of the Parameters tab. */
+const parameter = defineModel<string>('parameter', { default: '' })
 const props = defineProps<{ clusterId: string; nodeId: string }>()
 const [access, time] = [useAccess(), useTime()]
 const hasSavedSessions = computed(
@@ -44,7 +46,10 @@ const shown = computed(() => (ids.value.includes(selected.value) ? selected.valu
     @update:model-value="selected = $event"
   >
     <template #overview><slot /></template>
-    <template v-for="id of ids" :key="id" #[id]><component :is="panels[id]" :key="nodeId" v-bind="props" /></template>
+    <template v-for="id of ids" :key="id" #[id]>
+      <MemberParameters v-if="id === 'parameters'" :key="nodeId" v-model:filter="parameter" :cluster-id="clusterId" :node-id="nodeId" />
+      <component :is="panels[id]" v-else :key="nodeId" :cluster-id="clusterId" :node-id="nodeId" />
+    </template>
   </Tabs>
   <slot v-else />
 </template>

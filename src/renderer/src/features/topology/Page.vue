@@ -67,6 +67,7 @@ const found = computed(() => matchingNodes.value && new Set(matchingNodes.value.
 
 const selectedNode = ref<string | null>(null)
 const memberTab = ref('overview')
+const parameter = ref('')
 const selectedLink = ref<{ readonly from: string; readonly to: string } | null>(null)
 function selectNode(id: string): void {
   selectedLink.value = null
@@ -87,6 +88,7 @@ watch(
     if (typeof id !== 'string') return
     ;[selectedNode.value, selectedLink.value] = [id, null]
     memberTab.value = String(route.query['tab'] ?? 'overview')
+    parameter.value = String(route.query['parameter'] ?? '')
     // So that the same link opens the panel again.
     void router.replace({ query: {} })
   },
@@ -244,7 +246,7 @@ useKeys(
       :count="Math.max(1, Math.min(CHARTS_MAX, Math.floor(size.width / PX.chart)))"
     />
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
-      <MemberTabs v-if="chosen" v-model="memberTab" :cluster-id="clusterId" :node-id="chosen.id">
+      <MemberTabs v-if="chosen" v-model="memberTab" v-model:parameter="parameter" :cluster-id="clusterId" :node-id="chosen.id">
         <NodeDetail
           :cluster-id="clusterId"
           :node="chosen"
