@@ -4,6 +4,7 @@ import type { Severity } from '#core/observe'
 import { call, visibleEntries } from './define'
 import { asTranslations, type Language, type Localized, type Translations } from '#core/base'
 import { clusterId } from './fields'
+import type { Assignment } from './plans'
 
 export type FindingArea =
   | 'durability'
@@ -31,6 +32,11 @@ export interface Remedy {
   readonly text: Translations
 }
 
+/** A verb with its input, as `operations.plan` takes them. The plan may still be refused. */
+export type FindingPlan =
+  | { readonly verb: 'set'; readonly input: { readonly settings: Assignment[] } }
+  | { readonly verb: 'restart'; readonly input: { readonly all: true } }
+
 /** A fault that does no harm yet. */
 export interface ReadinessFinding {
   /** Unique in its cluster. */
@@ -49,6 +55,8 @@ export interface ReadinessFinding {
   readonly fix: string
   /** `fix` in each language. Without a command, its text is prose. Read it through `remedyOf`. */
   readonly remedy?: Remedy
+  /** Resolves it on all members. */
+  readonly plan?: FindingPlan | undefined
   /** The URL of the documentation on which it rests. */
   readonly source: string | null
   /**

@@ -10,7 +10,7 @@ import {
 } from '#contract/readiness'
 
 export const publicFinding = (finding: ReviewedFinding) => {
-  const { code, severity, members, fix, area, values, source, fingerprint, accepted } = finding
+  const { code, severity, members, fix, plan, area, values, source, fingerprint, accepted } = finding
   return {
     code,
     severity,
@@ -18,6 +18,7 @@ export const publicFinding = (finding: ReviewedFinding) => {
     text: sentenceOf(finding, 'en'),
     fix,
     hasCommand: remedyOf(finding).hasCommand,
+    ...(plan && { plan }),
     area,
     values,
     source,

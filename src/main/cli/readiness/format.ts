@@ -3,6 +3,7 @@ import {
   HOST_ACCESS_GRANT,
   remedyOf,
   type Failover,
+  type FindingPlan,
   type ReadinessFinding,
   type Parameters,
   type Readiness,
@@ -53,8 +54,13 @@ function failoverLines({ leader, headline, duration, candidates }: Failover): st
   ]
 }
 
-function findingLines(finding: ReadinessFinding): string[] {
-  const { code, severity, title, consequence, values, source, accepted } = finding
+function planCommand(cluster: string, plan: FindingPlan): string {
+  const words = plan.verb === 'set' ? plan.input.settings.map(({ name, value }) => `${name}=${value}`) : ['--all']
+  return pasteable(commandLine(['quorate', 'plan', cluster, plan.verb, ...words]))
+}
+
+function findingLines(finding: ReadinessFinding, cluster: string): string[] {
+  const { code, severity, title, consequence, values, plan, source, accepted } = finding
   const { hasCommand, text } = remedyOf(finding)
   const heading = oneLine(
     `${accepted ? 'ACCEPTED' : bySeverity(severity, severity.toUpperCase())} ${code}: ${title.en}.`,
@@ -72,6 +78,7 @@ function findingLines(finding: ReadinessFinding): string[] {
       oneLine(`${consequence.en}.`),
       ...labelled('Values', listed.join('\n')),
       ...labelled(hasCommand ? 'Fix' : 'Advice', hasCommand ? verbatim(text.en) : text.en),
+      ...labelled('Plan', plan ? planCommand(cluster, plan) : null),
       ...labelled('Source', source),
     ]),
   ]
@@ -95,7 +102,7 @@ export function formatReadiness(name: string, { failovers, findings, unchecked, 
   return [
     [`${name}: ${counts}`],
     ...failovers.map(failoverLines),
-    ...findings.map(findingLines),
+    ...findings.map((each) => findingLines(each, name)),
     ...unchecked.map((each) => uncheckedLines(each, name)),
   ]
     .map((lines) => lines.join('\n'))

@@ -8,7 +8,7 @@ import { READINESS as MONGODB } from '../engines/drivers/mongodb/readiness'
 import { READINESS as MYSQL } from '../engines/drivers/mysql/readiness'
 import { READINESS as OPENSEARCH } from '../engines/drivers/opensearch/readiness'
 import { READINESS as PATRONI } from '../engines/drivers/patroni/readiness'
-import { RULES as POSTGRES } from '../engines/drivers/postgres/readiness/checks'
+import { READINESS as POSTGRES } from '../engines/drivers/postgres/readiness'
 import { RULES as REDIS } from '../engines/drivers/redis/readiness/checks'
 import { Sheet, type ReadinessRules, type Setting } from '../engines/readiness'
 import { judge } from './judge'
@@ -177,4 +177,48 @@ test('the privilege to terminate is granted to the operator, and never to the mo
   expect(findingOf(PATRONI, 'cannot-terminate', { ...lacks, '@operator': 'ops' }).fix).toContain(
     'GRANT pg_signal_backend TO ops;',
   )
+})
+
+describe('the plan of a finding', () => {
+  const set = (...pairs: [string, string][]) => ({
+    verb: 'set',
+    input: { settings: pairs.map(([name, value]) => ({ name, value })) },
+  })
+  const pending = (value: string, saved: string): Setting => ({ value, saved, isStatic: true })
+
+  test('is `set` where all members end up with the value', () => {
+    const planOf = (...values: string[]) => findingOf(POSTGRES, 'fsync-off', ...withValues('fsync', ...values)).plan
+    expect([planOf('on', 'off', 'on'), planOf('off', 'off', 'off')]).toEqual([set(['fsync', 'on']), set(['fsync', 'on'])])
+  })
+
+  test.each<[string, ReadinessRules, string, Settings[]]>([
+    ['would change a member that the fix leaves alone', POSTGRES, 'replay-blockable', withValues('max_standby_streaming_delay', '5s', '-1')],
+    ['would be overridden', POSTGRES, 'fsync-off', withValues('fsync', 'off', { value: 'off', origin: 'command line' })],
+    ['refuses the setting', POSTGRES, 'fixed-timeline', withValues('recovery_target_timeline', 'latest', 'current')],
+    ['would patch what a member’s own file overrides', PATRONI, 'fsync-off', withValues('fsync', 'on', 'off')],
+  ])('is absent where `set` %s', (_, rules, code, members) =>
+    expect(findingOf(rules, code, ...members)).not.toHaveProperty('plan'),
+  )
+
+  test('applies everything that awaits a restart', () => {
+    const waiting = { max_connections: pending('100', '150'), shared_buffers: pending('128MB', '1GB') }
+    const finding = findingOf(POSTGRES, 'unsaved.max_connections', waiting, waiting, { ...waiting, max_connections: '150' })
+    expect(finding.title.en).toBe('max_connections 100 → 150 awaits a restart on n1, n2')
+    expect(finding.plan).toEqual(set(['max_connections', '150'], ['shared_buffers', '1GB']))
+  })
+
+  test.each([
+    ['shared_preload_libraries', 'pg_cron'],
+    ['max_connections', '?'],
+  ])('is a restart for %s = %s, which `set` cannot take', (name, saved) =>
+    expect(findingOf(POSTGRES, `unsaved.${name}`, ...withValues(name, pending('1', saved), pending('1', saved))).plan).toEqual({
+      verb: 'restart',
+      input: { all: true },
+    }),
+  )
+
+  test('is absent while the members have saved different values', () =>
+    expect(
+      findingOf(POSTGRES, 'unsaved.shared_buffers', ...withValues('shared_buffers', pending('1GB', '2GB'), pending('1GB', '3GB'))),
+    ).not.toHaveProperty('plan'))
 })

@@ -1,7 +1,7 @@
 /** Decides whether a value may be copied or saved, and prints fixes. In doubt there is no command. Pure. */
 import { listed, mapText, oneLine, t, type Translations } from '#core/base'
 import type { ReadinessFinding } from '#contract/readiness'
-import { identityOf, isShared, linesOf, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
+import { identityOf, isShared, linesOf, spelledOut, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
 import { referenceOf } from '../engines/readiness/members'
 
 const UNKNOWN_SIDE = t`Quorate cannot tell which value is right, or what another host would need in order to support that value.`
@@ -51,7 +51,7 @@ export function saveFix(rules: ReadinessRules, name: string, member: Member): Fi
 
 /** `comment` starts a comment among these commands. */
 export function printed(fix: Fix, comment: ReadinessRules['comment'] = '#'): Pick<ReadinessFinding, 'fix' | 'remedy'> {
-  const lines = linesOf(fix)
+  const lines = spelledOut(fix)
   const commands = lines.filter((line) => typeof line === 'string')
   const mark = `${typeof comment === 'string' ? comment : comment(commands)} `
   const textWith = (prefix: string): Translations =>

@@ -1,8 +1,9 @@
 /** Finds faults in the members' settings: by the engine's checks, and in every difference that those leave. Pure. */
 import type { ReadinessFinding, FindingValue } from '#contract/readiness'
 import { t, type Translations } from '#core/base'
-import { lacking, linesOf, onEach, type Check, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
+import { lacking, linesOf, onEach, spelledOut, type Check, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
 import { copyFix, printed, saveFix, UNKNOWN_INTENT } from './fixes'
+import { awaitedValue, planOfAwaited, planOfFix, UNKNOWN_VALUE } from './offers'
 import { deviates, namesOf, referenceOf, settingNames, withValues } from '../engines/readiness/members'
 
 const TITLE_VALUE_MAX = 60
@@ -15,6 +16,8 @@ const WORDS = {
   applies: t`Clients will see different behaviour once that member starts serving them`,
   harmless: t`Clients are unlikely to notice`,
   unsaved: t`The running value of {name} differs from the saved value on {members}`,
+  awaits: t`{name} {value} → {saved} awaits a restart on {members}`,
+  awaitsUnknown: t`A change of {name} awaits a restart on {members}`,
   restart: t`The value will change at the next restart`,
 } as const satisfies Record<string, Translations>
 
@@ -36,7 +39,7 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
     if (typeof fix === 'function') return fix(member, member.get(name) ?? '')
     return typeof fix === 'string' ? rules.assign(name, fix, member) : fix
   }
-  const hasCommand = linesOf(...faulty.map(fixOf)).some((line) => typeof line === 'string')
+  const hasCommand = faulty.map(fixOf).flatMap(spelledOut).some((line) => typeof line === 'string')
   const namesOnlyFix = hasCommand && !check.isClusterWide && !check.isFixAddressed
   const lines = linesOf(needs ?? [], onEach(faulty, fixOf, { namesOnlyFix }))
   const distinct = (read: (member: Member) => string | undefined): string =>
@@ -48,8 +51,10 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
     value,
     missing,
     members: namesOf(faulty),
+    saved: distinct((each) => each.sheet.setting(name)?.saved),
     other: distinct((each) => referenceOf(each, name)?.value),
   }
+  const plan = planOfFix(rules, lines, faulty[0]?.cluster ?? [])
   const isRemote = onPromotion !== undefined && faulty.every(({ isExcluded }) => isExcluded)
   return {
     code,
@@ -60,6 +65,7 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
     consequence: check.harm,
     values: valuesOf([...new Set(faulty.flatMap(({ group }) => group))], of),
     ...printed(lines, rules.comment),
+    ...(plan && { plan }),
     source: new URL(check.source, rules.docs).href,
     ...(onPromotion && { onPromotion }),
     ...(check.isClusterWide && { members: [], values: [{ member: '', name, value: faulty[0]?.get(name) ?? null }] }),
@@ -94,12 +100,14 @@ function unsavedIn(
   doubted: readonly Member[],
 ): ReadinessFinding {
   const isHarmless = rules.harmless.test(name) && !rules.harms.some(([names]) => names.test(name))
+  const members = faulty[0]?.cluster ?? []
+  const awaited = awaitedValue(rules, name, members)
   const check: Omit<Check, 'when'> = {
     code: `unsaved.${name}`,
     severity: isHarmless ? 'info' : 'warning',
     area: 'restart',
     of: [name],
-    title: WORDS.unsaved,
+    title: awaited === undefined ? WORDS.unsaved : awaited === UNKNOWN_VALUE ? WORDS.awaitsUnknown : WORDS.awaits,
     harm: WORDS.restart,
     fix: (member) => (doubted.includes(member) ? UNKNOWN_INTENT : saveFix(rules, name, member)),
     source: '',
@@ -109,7 +117,8 @@ function unsavedIn(
     name: `${name} (saved)`,
     value: each.sheet.setting(name)?.saved || null,
   }))
-  return { ...findingOf(rules, check, faulty), values: [...valuesOf(faulty, [name]), ...saved] }
+  const plan = awaited === undefined ? undefined : planOfAwaited(rules, members)
+  return { ...findingOf(rules, check, faulty), ...(plan && { plan }), values: [...valuesOf(faulty, [name]), ...saved] }
 }
 
 export function judge(

@@ -45,7 +45,7 @@ function redactFinding<Found extends ReadinessFinding>(finding: Found): Found {
   if (secrets.length === 0) return finding
   const hide = (text: string): string => secrets.reduce((rest, secret) => rest.replaceAll(secret, '?'), text)
   const [title, consequence] = [mapText(finding.title, hide), mapText(finding.consequence, hide)]
-  return { ...finding, values, title, consequence, fix: '', remedy: undefined }
+  return { ...finding, values, title, consequence, fix: '', remedy: undefined, plan: undefined }
 }
 
 const redactReadiness = (readiness: Readiness): Readiness => ({

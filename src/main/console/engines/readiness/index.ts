@@ -7,7 +7,7 @@ import type { Catalogue } from '../../operations/set/catalogue'
 import type { Fix } from './fix'
 import { identityOf, type Gap, type Sheet } from './sheet'
 
-export { linesOf, onCommandLine, onEach, RESTART, type Fix, type Line } from './fix'
+export { assigned, isAssigned, linesOf, onCommandLine, onEach, RESTART, spelledOut, type Fix, type Line } from './fix'
 export { digestOf, identityOf, reasonOf, Sheet, type Gap, type Setting } from './sheet'
 
 /** A member as checks see it. */
@@ -103,8 +103,13 @@ export interface ReadinessRules {
   readonly catalogue?: Catalogue
   /** What a setting needs before it is changed. */
   readonly needs?: readonly (readonly [RegExp, Translations])[]
-  /** Returns the commands that set and save a value, in the place where the member has that setting. */
+  /**
+   * Returns the commands that set and save a value, in the place where the member has that setting. They are
+   * `assigned` if `set` could take their place.
+   */
   assign(name: string, value: string, member: Member): Fix
+  /** Whether an unsaved value is a saved change that takes a restart, and that no manager would apply or revert. */
+  awaitsRestart?(name: string, member: Member): boolean
   /** Whether an unsaved value was set at run time, and is of a kind that is meant to stay. */
   isDeliberate?(name: string, member: Member): boolean
   /** Saves the running value without spelling it. Default: `assign`. */

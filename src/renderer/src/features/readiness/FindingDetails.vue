@@ -12,6 +12,7 @@ import {
   useDerivation,
   useFailureFormatter,
   useFormat,
+  useOperations,
   useRequest,
   useTranslation,
 } from '../../composables'
@@ -29,6 +30,14 @@ const derivation = useDerivation(() => props.clusterId)
 const cluster = computed(() => clusters.byId(props.clusterId))
 const translate = useTranslation()
 const remedy = computed(() => remedyOf(props.finding))
+const operations = useOperations()
+const offer = computed(() => {
+  const { plan } = props.finding
+  if (!plan || !access.can('operate', props.clusterId)) return null
+  if (plan.verb !== 'set') return { ...plan, text: t('readiness.restartAll') }
+  const settings = plan.input.settings.map(({ name, value }) => `${name} = ${value || "''"}`)
+  return { ...plan, text: t('readiness.apply', { settings: settings.length > 1 ? `${settings[0]} +${settings.length - 1}` : settings[0] }) }
+})
 const names = computed(() => [...new Set(props.finding.values.map(({ name }) => name))])
 const byMember = computed(() => Map.groupBy(props.finding.values, ({ member }) => member))
 const format = useFormat()
@@ -100,6 +109,7 @@ async function toggle(): Promise<void> {
       <CommandText v-if="remedy.hasCommand" :command="translate(remedy.text)" />
       <p v-else class="advice">{{ translate(remedy.text) || t('readiness.noCommand') }}</p>
       <div v-if="reason === null" class="q-toolbar">
+        <Button v-if="offer" size="s" variant="primary" @press="operations.plan(clusterId, offer.verb, offer.input)">{{ offer.text }}</Button>
         <CopyButton v-if="remedy.hasCommand" :text="translate(remedy.text)" :label="t('readiness.copy')" />
         <Button size="s" v-if="member && finding.source" @press="compare">{{ t('readiness.compare') }}</Button>
         <Button

@@ -52,6 +52,10 @@ watch(
   () => checking.busy.value || read(),
   { immediate: true },
 )
+watch(
+  () => operations.of(props.clusterId)[0]?.endedAtMs,
+  (endedAtMs) => endedAtMs && read(true),
+)
 const readiness = computed(() => (time.isLive ? checking.value.value : null))
 const findings = computed(() => readiness.value?.findings ?? [])
 const acceptedCount = computed(() => findings.value.filter(({ accepted }) => accepted).length)

@@ -7,11 +7,13 @@ import type { EngineReadiness } from '../../engine'
 import { parseBoundedJson } from '../../polling/bounded-json'
 import {
   ALL_SETTINGS,
+  assigned,
   between,
   HARMS,
   isShared,
   named,
   NEEDS,
+  spelledOut,
   type Check,
   type Fix,
   type Line,
@@ -80,19 +82,20 @@ function assign(name: string, value: string, it: Member): Fix {
   const inStore = it.get(`patroni.${key}`)
   const { isStatic, saved, value: running } = it.sheet.setting(name) ?? {}
   const then = isStatic && running !== value ? restart(it) : []
+  const inAll = assigned(name, value, it, [edit(`${key}=${JSON.stringify(value)}`), ...then])
   if (GLOBAL.test(name)) {
     if (isAltered(it, name)) return [`ALTER SYSTEM RESET ${name};`, RELOAD]
     if (inStore === value && running !== value) return then
-    if (name === 'wal_log_hints') return [edit(`${key}=${JSON.stringify(value)}`), ...then]
+    if (name === 'wal_log_hints') return inAll
     return t`Patroni takes ${name} from the dynamic configuration. After raising it there, restart the standbys first; after lowering it, restart the primary first.`
   }
   const file = fileOf(it, name)
   // Patroni rewrites postgresql.conf, and no other file.
-  if (file !== undefined && !file.endsWith('/postgresql.conf')) return RULES.assign(name, value, it)
+  if (file !== undefined && !file.endsWith('/postgresql.conf')) return spelledOut(RULES.assign(name, value, it))
   // A value that only some members have comes from their own files, which override the store.
   if (!isShared(it, name) || saved !== undefined || (file !== undefined && !inStore))
     return [...locally(it, key, JSON.stringify(value)), ...then]
-  return [edit(`${key}=${JSON.stringify(value)}`), ...then]
+  return inAll
 }
 
 const CHECKS: readonly Check[] = [

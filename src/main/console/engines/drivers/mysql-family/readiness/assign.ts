@@ -2,6 +2,7 @@
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
 import {
+  assigned,
   isShared,
   listOf,
   named,
@@ -61,8 +62,10 @@ export function assign(name: string, value: string, member: Member): Fix {
   }
   const { isStatic, value: running } = member.sheet.setting(name) ?? {}
   if (isStatic || STATIC.test(name)) return [atStart(name, value, member), ...(running === value ? [] : [RESTART])]
-  if (placeOf(name, member) === 'persisted') return `SET PERSIST ${name} = ${literalOf(value)};`
-  return [`SET GLOBAL ${name} = ${literalOf(value)};`, atStart(name, value, member)]
+  const place = placeOf(name, member)
+  if (place === 'persisted') return assigned(name, value, member, `SET PERSIST ${name} = ${literalOf(value)};`)
+  const lines = [`SET GLOBAL ${name} = ${literalOf(value)};`, atStart(name, value, member)]
+  return place === 'command line' ? lines : assigned(name, value, member, lines)
 }
 
 /** Others, like `offline_mode`, are set for the moment. */

@@ -1,7 +1,7 @@
 /** Spells the change of a setting for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
-import { named, onCommandLine, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
+import { assigned, named, onCommandLine, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
 import { patchSetting, referenceOf } from '../cloudnativepg/fixes'
 
 export const RELOAD = 'SELECT pg_reload_conf();'
@@ -46,5 +46,6 @@ export function assign(name: string, value: string, member: Member): Fix {
     const flag = commandLine(['-c', `${name}=${value}`])
     return [onCommandLine(flag, { isPresent: true }), RESTART]
   }
-  return [written(name, value, member), RELOAD, ...(isStatic && running !== value ? [RESTART] : [])]
+  const lines = [written(name, value, member), RELOAD, ...(isStatic && running !== value ? [RESTART] : [])]
+  return operated || member.get('allow_alter_system') === 'off' ? lines : assigned(name, value, member, lines)
 }

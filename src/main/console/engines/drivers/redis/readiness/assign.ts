@@ -1,7 +1,7 @@
 /** Spells the change of a setting for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
-import { linesOf, named, onCommandLine, type Fix, type Member } from '#console/engines/readiness'
+import { assigned, linesOf, named, onCommandLine, type Fix, type Member } from '#console/engines/readiness'
 
 export const COPYABLE =
   named(`timeout tcp-keepalive notify-keyspace-events loglevel slowlog-* latency-monitor-threshold hz
@@ -23,10 +23,14 @@ export function isDeliberate(name: string, it: Member): boolean {
   return COMMANDED.test(name) || (isLasting && it.get('set at run time') === 'true')
 }
 
+/** `command line`, or an included file. Undefined for the main file. */
+const placeOf = (name: string, it: Member): string | undefined =>
+  it.sheet.facts.get(`place.${name}`) ?? (it.get('config_file') ? undefined : 'command line')
+
 /** CONFIG REWRITE writes only the main file, and all running values at once. */
 function persist(name: string, value: string | undefined, it: Member): Fix {
   if (name.startsWith('user.') && it.get('aclfile')) return 'ACL SAVE'
-  const place = it.sheet.facts.get(`place.${name}`) ?? (it.get('config_file') ? undefined : 'command line')
+  const place = placeOf(name, it)
   if (place === 'command line') {
     const flag = commandLine([`--${name}`, ...(value === undefined ? [] : [value])])
     return onCommandLine(flag)
@@ -52,5 +56,6 @@ export function save(name: string, it: Member): Fix {
 export function assign(name: string, value: string, it: Member): Fix {
   if (name.startsWith('sentinel.'))
     return `SENTINEL SET ${quoted(it.get('master') ?? '')} ${name.slice('sentinel.'.length)} ${quoted(value)}`
-  return linesOf(`CONFIG SET ${name} ${quoted(value)}`, persist(name, value, it))
+  const lines = linesOf(`CONFIG SET ${name} ${quoted(value)}`, persist(name, value, it))
+  return placeOf(name, it) === 'command line' ? lines : assigned(name, value, it, lines)
 }
