@@ -11,7 +11,8 @@ import { accessibilityOf, chooseLanguage, chooseTheme, goTo, openCluster, search
 test('a parameter is found, edited and applied', async ({ quorate }) => {
   test.skip(!installed('postgresql', program('postgres')))
   const { page, dataDirectory } = quorate
-  const photograph = (name: string) => page.screenshot({ path: screenshotPath(`parameters-${name}`), animations: 'disabled' })
+  const photograph = (name: string) =>
+    page.screenshot({ path: screenshotPath(`parameters-${name}`), animations: 'disabled' })
   const cluster = await PostgresCluster.start()
   try {
     await cluster.sql('p1', `alter role ${MONITOR.user} superuser`)
@@ -45,7 +46,9 @@ test('a parameter is found, edited and applied', async ({ quorate }) => {
     await page.getByRole('button', { name: 'Check now' }).press('Enter')
     await page.getByRole('button', { name: /max_connections \d+ → 150 awaits a restart/ }).press('Enter')
     await photograph('pending')
-    expect(await command(quorate, 'readiness', 'ledger').catch(({ stdout }) => stdout)).toContain('plan ledger set max_connections=150')
+    expect(await command(quorate, 'readiness', 'ledger').catch(({ stdout }) => stdout)).toContain(
+      'plan ledger set max_connections=150',
+    )
     const address = page.url()
 
     await chooseTheme(page, 'dark')

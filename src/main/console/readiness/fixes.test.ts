@@ -188,12 +188,25 @@ describe('the plan of a finding', () => {
 
   test('is `set` where all members end up with the value', () => {
     const planOf = (...values: string[]) => findingOf(POSTGRES, 'fsync-off', ...withValues('fsync', ...values)).plan
-    expect([planOf('on', 'off', 'on'), planOf('off', 'off', 'off')]).toEqual([set(['fsync', 'on']), set(['fsync', 'on'])])
+    expect([planOf('on', 'off', 'on'), planOf('off', 'off', 'off')]).toEqual([
+      set(['fsync', 'on']),
+      set(['fsync', 'on']),
+    ])
   })
 
   test.each<[string, ReadinessRules, string, Settings[]]>([
-    ['would change a member that the fix leaves alone', POSTGRES, 'replay-blockable', withValues('max_standby_streaming_delay', '5s', '-1')],
-    ['would be overridden', POSTGRES, 'fsync-off', withValues('fsync', 'off', { value: 'off', origin: 'command line' })],
+    [
+      'would change a member that the fix leaves alone',
+      POSTGRES,
+      'replay-blockable',
+      withValues('max_standby_streaming_delay', '5s', '-1'),
+    ],
+    [
+      'would be overridden',
+      POSTGRES,
+      'fsync-off',
+      withValues('fsync', 'off', { value: 'off', origin: 'command line' }),
+    ],
     ['refuses the setting', POSTGRES, 'fixed-timeline', withValues('recovery_target_timeline', 'latest', 'current')],
     ['would patch what a member’s own file overrides', PATRONI, 'fsync-off', withValues('fsync', 'on', 'off')],
   ])('is absent where `set` %s', (_, rules, code, members) =>
@@ -202,7 +215,10 @@ describe('the plan of a finding', () => {
 
   test('applies everything that awaits a restart', () => {
     const waiting = { max_connections: pending('100', '150'), shared_buffers: pending('128MB', '1GB') }
-    const finding = findingOf(POSTGRES, 'unsaved.max_connections', waiting, waiting, { ...waiting, max_connections: '150' })
+    const finding = findingOf(POSTGRES, 'unsaved.max_connections', waiting, waiting, {
+      ...waiting,
+      max_connections: '150',
+    })
     expect(finding.title.en).toBe('max_connections 100 → 150 awaits a restart on n1, n2')
     expect(finding.plan).toEqual(set(['max_connections', '150'], ['shared_buffers', '1GB']))
   })
@@ -211,14 +227,17 @@ describe('the plan of a finding', () => {
     ['shared_preload_libraries', 'pg_cron'],
     ['max_connections', '?'],
   ])('is a restart for %s = %s, which `set` cannot take', (name, saved) =>
-    expect(findingOf(POSTGRES, `unsaved.${name}`, ...withValues(name, pending('1', saved), pending('1', saved))).plan).toEqual({
-      verb: 'restart',
-      input: { all: true },
-    }),
+    expect(
+      findingOf(POSTGRES, `unsaved.${name}`, ...withValues(name, pending('1', saved), pending('1', saved))).plan,
+    ).toEqual({ verb: 'restart', input: { all: true } }),
   )
 
   test('is absent while the members have saved different values', () =>
     expect(
-      findingOf(POSTGRES, 'unsaved.shared_buffers', ...withValues('shared_buffers', pending('1GB', '2GB'), pending('1GB', '3GB'))),
+      findingOf(
+        POSTGRES,
+        'unsaved.shared_buffers',
+        ...withValues('shared_buffers', pending('1GB', '2GB'), pending('1GB', '3GB')),
+      ),
     ).not.toHaveProperty('plan'))
 })

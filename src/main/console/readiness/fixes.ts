@@ -1,7 +1,15 @@
 /** Decides whether a value may be copied or saved, and prints fixes. In doubt there is no command. Pure. */
 import { listed, mapText, oneLine, t, type Translations } from '#core/base'
 import type { ReadinessFinding } from '#contract/readiness'
-import { identityOf, isShared, linesOf, spelledOut, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
+import {
+  identityOf,
+  isShared,
+  linesOf,
+  spelledOut,
+  type Fix,
+  type Member,
+  type ReadinessRules,
+} from '../engines/readiness'
 import { referenceOf } from '../engines/readiness/members'
 
 const UNKNOWN_SIDE = t`Quorate cannot tell which value is right, or what another host would need in order to support that value.`

@@ -1,7 +1,16 @@
 /** Finds faults in the members' settings: by the engine's checks, and in every difference that those leave. Pure. */
 import type { ReadinessFinding, FindingValue } from '#contract/readiness'
 import { t, type Translations } from '#core/base'
-import { lacking, linesOf, onEach, spelledOut, type Check, type Fix, type Member, type ReadinessRules } from '../engines/readiness'
+import {
+  lacking,
+  linesOf,
+  onEach,
+  spelledOut,
+  type Check,
+  type Fix,
+  type Member,
+  type ReadinessRules,
+} from '../engines/readiness'
 import { copyFix, printed, saveFix, UNKNOWN_INTENT } from './fixes'
 import { awaitedValue, planOfAwaited, planOfFix, UNKNOWN_VALUE } from './offers'
 import { deviates, namesOf, referenceOf, settingNames, withValues } from '../engines/readiness/members'
@@ -39,7 +48,10 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
     if (typeof fix === 'function') return fix(member, member.get(name) ?? '')
     return typeof fix === 'string' ? rules.assign(name, fix, member) : fix
   }
-  const hasCommand = faulty.map(fixOf).flatMap(spelledOut).some((line) => typeof line === 'string')
+  const hasCommand = faulty
+    .map(fixOf)
+    .flatMap(spelledOut)
+    .some((line) => typeof line === 'string')
   const namesOnlyFix = hasCommand && !check.isClusterWide && !check.isFixAddressed
   const lines = linesOf(needs ?? [], onEach(faulty, fixOf, { namesOnlyFix }))
   const distinct = (read: (member: Member) => string | undefined): string =>

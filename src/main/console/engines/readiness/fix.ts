@@ -48,6 +48,10 @@ export function onEach<Named extends { readonly name: string }>(
     const heading = namesOnlyFix || groups.length > 1 ? t`on ${names}` : []
     // The lines are printed once, but the assignments are those of each member.
     const others = same.slice(1).flatMap(({ lines }) => lines.filter(isAssigned))
-    return linesOf(heading, same[0]?.lines ?? [], others.map((each) => ({ ...each, lines: [] })))
+    return linesOf(
+      heading,
+      same[0]?.lines ?? [],
+      others.map((each) => ({ ...each, lines: [] })),
+    )
   })
 }

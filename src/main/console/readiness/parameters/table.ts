@@ -1,5 +1,11 @@
 /** The members' parameters side by side. Pure. */
-import { SEVERITY_ORDER, type ReadinessFinding, type ParameterName, type ParameterRow, type Parameters } from '#contract/readiness'
+import {
+  SEVERITY_ORDER,
+  type ReadinessFinding,
+  type ParameterName,
+  type ParameterRow,
+  type Parameters,
+} from '#contract/readiness'
 import { localize, textOf } from '#core/base'
 import { identityOf, type Member, type ReadinessRules } from '../../engines/readiness'
 import { deviates, settingNames } from '../../engines/readiness/members'

@@ -178,7 +178,9 @@ describe('the operation dialog', () => {
     await field('New value').setValue('1GB')
     await press('Add a parameter')
     await press('Plan')
-    expect(inputsOf('operations.plan')).toMatchObject([{ input: { settings: [{ name: 'shared_buffers', value: '1GB' }] } }])
+    expect(inputsOf('operations.plan')).toMatchObject([
+      { input: { settings: [{ name: 'shared_buffers', value: '1GB' }] } },
+    ])
     expect(body.findAll('tbody tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))).toEqual([
       ['shared_buffers', 'db-a', '1GB', '1GB', 'Already in effect'],
       ['shared_buffers', 'db-b', '128MB', '1GB', 'After a restart'],

@@ -28,7 +28,9 @@ function edit(at: number, change: Partial<Assignment>): void {
 async function replaceRows(next: readonly Assignment[]): Promise<void> {
   model.value = next
   await nextTick()
-  Array.from(root.value?.querySelectorAll<HTMLElement>('input[list]') ?? []).at(-1)?.focus()
+  Array.from(root.value?.querySelectorAll<HTMLElement>('input[list]') ?? [])
+    .at(-1)
+    ?.focus()
 }
 </script>
 

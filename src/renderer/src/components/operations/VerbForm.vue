@@ -70,7 +70,10 @@ const isNeedless = (name: TextName): boolean =>
     ? hasOneGroup.value
     : name === 'maxPauseMs' && draft.value.maxPauseMs === undefined && props.plan !== null && !usesBudget(props.plan)
 const fields = computed(() =>
-  TEXTS.filter((name) => props.inputs[name] && !isNeedless(name) && !isFolded(props.inputs, name)).map((name) => ({ name, options: optionsOf(name) })),
+  TEXTS.filter((name) => props.inputs[name] && !isNeedless(name) && !isFolded(props.inputs, name)).map((name) => ({
+    name,
+    options: optionsOf(name),
+  })),
 )
 const folded = computed(() => TEXTS.filter((name) => isFolded(props.inputs, name)))
 const startsUnfolded = folded.value.some((name) => draft.value[name])
@@ -99,7 +102,11 @@ const select = (name: TextName, value: string): void =>
 </script>
 
 <template>
-  <fieldset v-if="!isSessionChosen && (inputs.settings || fields.length + switches.length > 0)" class="form" :disabled="disabled">
+  <fieldset
+    v-if="!isSessionChosen && (inputs.settings || fields.length + switches.length > 0)"
+    class="form"
+    :disabled="disabled"
+  >
     <SettingFields
       v-if="inputs.settings"
       class="wide"

@@ -114,7 +114,13 @@ export default {
     plan: {
       why: 'Why {name}: {why}',
       settings: {
- title: 'Old and new values', before: 'Old value', effect: 'Takes effect', restart: 'After a restart', live: 'Without a restart', unchanged: 'Already in effect' },
+        title: 'Old and new values',
+        before: 'Old value',
+        effect: 'Takes effect',
+        restart: 'After a restart',
+        live: 'Without a restart',
+        unchanged: 'Already in effect',
+      },
       pause: 'Write pause',
       about: 'About {span}',
       budget: 'Rolls back after {span}, provided the console is still connected',

@@ -117,7 +117,13 @@ export default {
     plan: {
       why: '选择 {name} 的原因：{why}',
       settings: {
- title: '旧值与新值', before: '旧值', effect: '生效方式', restart: '重启后生效', live: '无需重启', unchanged: '已生效' },
+        title: '旧值与新值',
+        before: '旧值',
+        effect: '生效方式',
+        restart: '重启后生效',
+        live: '无需重启',
+        unchanged: '已生效',
+      },
       pause: '写入暂停',
       about: '约 {span}',
       budget: '控制台保持连接时，超过 {span}则回滚',

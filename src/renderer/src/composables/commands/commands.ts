@@ -30,7 +30,12 @@ export function findCommands(query: string, commands: readonly Command[]): reado
     .filter(({ isOneOfMany, text }) => !isOneOfMany || wordScores.some((each) => each(text) > 0))
     .map((command) => {
       const { text, group, words = '', ranksLast, isOneOfMany } = command
-      return { command, rank: ranksLast ? 2 : isOneOfMany ? 1 : 0, inText: score(text), inAll: score(`${text} ${group} ${words}`) }
+      return {
+        command,
+        rank: ranksLast ? 2 : isOneOfMany ? 1 : 0,
+        inText: score(text),
+        inAll: score(`${text} ${group} ${words}`),
+      }
     })
     .filter(({ inAll }) => inAll > 0)
     .sort((one, other) => one.rank - other.rank || other.inText - one.inText || other.inAll - one.inAll)

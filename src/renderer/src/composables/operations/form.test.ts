@@ -31,10 +31,22 @@ describe('the form of a verb', () => {
   )
 
   it.each([
-    [[{ name: ' log_line_prefix ', value: ' %m ' }, { name: '', value: '' }], [{ name: 'log_line_prefix', value: '%m ' }]],
+    [
+      [
+        { name: ' log_line_prefix ', value: ' %m ' },
+        { name: '', value: '' },
+      ],
+      [{ name: 'log_line_prefix', value: '%m ' }],
+    ],
     [[{ name: 'save', value: '' }], [{ name: 'save', value: '' }]],
     [[{ name: 'work_mem=8MB', value: '' }], undefined],
-    [[{ name: 'jit', value: 'on' }, { name: '', value: '8MB' }], undefined],
+    [
+      [
+        { name: 'jit', value: 'on' },
+        { name: '', value: '8MB' },
+      ],
+      undefined,
+    ],
     [[], undefined],
   ])('reads the settings %j', (settings, expected) =>
     expect(inputOf({ settings: 'required' }, { settings })?.settings).toEqual(expected),
@@ -50,9 +62,15 @@ describe('presets', () => {
   it('offer settings on members with data, and a new replica on the primary', () =>
     expect(
       (['primary', 'replica', 'watcher'] as const).map((role) =>
-        [{ settings: 'required' } as const, { address: 'required' } as const].map((inputs) => presetForMember(inputs, { id: 'a', role })),
+        [{ settings: 'required' } as const, { address: 'required' } as const].map((inputs) =>
+          presetForMember(inputs, { id: 'a', role }),
+        ),
       ),
-    ).toEqual([[{}, {}], [{}, null], [null, null]]))
+    ).toEqual([
+      [{}, {}],
+      [{}, null],
+      [null, null],
+    ]))
 
   it('name a member as the subject, or as the successor unless it leads', () =>
     expect([

@@ -36,7 +36,12 @@ const offer = computed(() => {
   if (!plan || !access.can('operate', props.clusterId)) return null
   if (plan.verb !== 'set') return { ...plan, text: t('readiness.restartAll') }
   const settings = plan.input.settings.map(({ name, value }) => `${name} = ${value || "''"}`)
-  return { ...plan, text: t('readiness.apply', { settings: settings.length > 1 ? `${settings[0]} +${settings.length - 1}` : settings[0] }) }
+  return {
+    ...plan,
+    text: t('readiness.apply', {
+      settings: settings.length > 1 ? `${settings[0]} +${settings.length - 1}` : settings[0],
+    }),
+  }
 })
 const names = computed(() => [...new Set(props.finding.values.map(({ name }) => name))])
 const byMember = computed(() => Map.groupBy(props.finding.values, ({ member }) => member))
@@ -109,7 +114,9 @@ async function toggle(): Promise<void> {
       <CommandText v-if="remedy.hasCommand" :command="translate(remedy.text)" />
       <p v-else class="advice">{{ translate(remedy.text) || t('readiness.noCommand') }}</p>
       <div v-if="reason === null" class="q-toolbar">
-        <Button v-if="offer" size="s" variant="primary" @press="operations.plan(clusterId, offer.verb, offer.input)">{{ offer.text }}</Button>
+        <Button v-if="offer" size="s" variant="primary" @press="operations.plan(clusterId, offer.verb, offer.input)">{{
+          offer.text
+        }}</Button>
         <CopyButton v-if="remedy.hasCommand" :text="translate(remedy.text)" :label="t('readiness.copy')" />
         <Button size="s" v-if="member && finding.source" @press="compare">{{ t('readiness.compare') }}</Button>
         <Button

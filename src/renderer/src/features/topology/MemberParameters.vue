@@ -103,7 +103,11 @@ watch(
           </tr>
         </thead>
         <tbody>
-          <tr v-for="{ name, severity, canSet, values } of section.rows" :key="name" :class="{ edited: edited === name }">
+          <tr
+            v-for="{ name, severity, canSet, values } of section.rows"
+            :key="name"
+            :class="{ edited: edited === name }"
+          >
             <th scope="row">
               <code>{{ name }}</code> <Badge v-if="severity" :tone="TONES[severity]">{{
                 t(`readiness.severities.${severity}`)
@@ -117,7 +121,12 @@ watch(
               /></IconButton>
             </th>
             <td v-if="edited === name" :colspan="section.columns.length">
-              <ParameterEditor :name="name" :value="values[own]?.value ?? ''" @plan="endEdit(name, $event)" @cancel="endEdit(name)" />
+              <ParameterEditor
+                :name="name"
+                :value="values[own]?.value ?? ''"
+                @plan="endEdit(name, $event)"
+                @cancel="endEdit(name)"
+              />
             </td>
             <td v-for="{ at } of edited === name ? [] : section.columns" :key="at" :title="values[at]?.origin">
               <code v-if="values[at]?.value">{{ values[at].value }}</code>

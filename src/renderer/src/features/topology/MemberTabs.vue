@@ -47,7 +47,13 @@ const shown = computed(() => (ids.value.includes(selected.value) ? selected.valu
   >
     <template #overview><slot /></template>
     <template v-for="id of ids" :key="id" #[id]>
-      <MemberParameters v-if="id === 'parameters'" :key="nodeId" v-model:filter="parameter" :cluster-id="clusterId" :node-id="nodeId" />
+      <MemberParameters
+        v-if="id === 'parameters'"
+        :key="nodeId"
+        v-model:filter="parameter"
+        :cluster-id="clusterId"
+        :node-id="nodeId"
+      />
       <component :is="panels[id]" v-else :key="nodeId" :cluster-id="clusterId" :node-id="nodeId" />
     </template>
   </Tabs>

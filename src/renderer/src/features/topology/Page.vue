@@ -246,7 +246,13 @@ useKeys(
       :count="Math.max(1, Math.min(CHARTS_MAX, Math.floor(size.width / PX.chart)))"
     />
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
-      <MemberTabs v-if="chosen" v-model="memberTab" v-model:parameter="parameter" :cluster-id="clusterId" :node-id="chosen.id">
+      <MemberTabs
+        v-if="chosen"
+        v-model="memberTab"
+        v-model:parameter="parameter"
+        :cluster-id="clusterId"
+        :node-id="chosen.id"
+      >
         <NodeDetail
           :cluster-id="clusterId"
           :node="chosen"
