@@ -41,7 +41,7 @@ export const isListed = async ({ quorate, bed }: Site): Promise<boolean> =>
 
 /** Nobody was paged, and after a restart of n4 by its new host commands, all four hold every write. */
 export async function expectOrdinary(site: Site, writer: Writer): Promise<void> {
-  const { db, bed, quorate } = site
+  const { db, bed } = site
   expect(await serviceCount(site)).toBe(4)
   const restart = await apply(site, ['restart', db.endpoint('n4')])
   expect((await restart.ended).run).toMatchObject({ state: 'done' })

@@ -2,7 +2,7 @@ import { describe, test } from 'vitest'
 import { canRun } from '../../bed'
 import { PATIENCE_MS } from '../../bed/database'
 import { patroni } from '../../bed/engines/patroni'
-import { postgres } from '../../bed/engines/postgres'
+import { postgres, postgresWith } from '../../bed/engines/postgres'
 import { REPAIRABLE } from '../../bed/engines/repairable'
 import { DATA } from '../../bed/host'
 import { performOnce } from '../../bed/rejoin'
@@ -83,6 +83,25 @@ describe.runIf(canRun(postgres))('postgres', () => {
     expect(await db.query('n4', `select current_setting('cluster_name'), current_setting('primary_slot_name')`)).toBe(
       'n4\tn4',
     )
+    await expectOrdinary(site, writer)
+  })
+
+  test('with its configuration elsewhere, a kill after any step can be undone or continued', async ({ expect }) => {
+    await using site = await deployWithSpare(postgresWith({ isPackaged: true }))
+    const [{ db, quorate }, n4] = [site, site.bed.host('n4')]
+    await n4.run('mkdir -p /run/etc/pg')
+    await install(site, 'postgres', ...['postgresql', 'pg_hba', 'pg_ident'].map((name) => `/run/etc/pg/${name}.conf`))
+    const writer = await site.startWriter()
+    for (const stepId of ['create-slot', 'copy', 'configure']) {
+      const id = await killAfter(site, stepId)
+      await quorate.cli('operations', 'undo', id)
+      await until(`the undo of ${stepId}`, PATIENCE_MS, async () => (await stateOf(site, id)) === 'rolled-back')
+      const slots = await db.query('n1', 'select count(*) from pg_replication_slots')
+      expect([await n4.run('find . -mindepth 1 ! -name pg'), slots]).toEqual(['', '2'])
+    }
+    const id = await killAfter(site, 'catch-up')
+    await quorate.cli('operations', 'continue', id)
+    await until('the end of the run', PATIENCE_MS, async () => (await stateOf(site, id)) === 'done')
     await expectOrdinary(site, writer)
   })
 })

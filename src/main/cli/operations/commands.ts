@@ -359,7 +359,7 @@ export const planCommand = (): Command =>
     .option('--file <path>', 'the backup file')
     .option('--address <host[:port]>', "add: the address of a new replica; default port: the primary's")
     .option('--host <host>', "the SSH host of a new member; default for a replica: its address's host")
-    .option('--name <name>', 'add: the name of a new PostgreSQL standby; default: derived from its address')
+    .option('--name <name>', 'add: the name of a new standby; default: derived from its address')
     .option('--start <command>', "add: the command that starts the new replica; default: the other members'")
     .option('--stop <command>', "add: the command that stops the new replica; default: the other members'")
     .option('--data-dir <path>', "add: the new replica's data directory; default: detected, or the other members'")

@@ -52,7 +52,7 @@ function whyContained(cluster: ClusterSnapshot, hook: AddHook<unknown>): Explana
     advice: joined(
       t`In the Compose file, copy a replica’s service under a new name, with a new, empty volume.`,
       hook.inContainer(leaderHost),
-      t`Then run \`docker compose up -d SERVICE\`. Quorate finds the new member by itself.`,
+      t`Then run \`compose up -d SERVICE\`. Quorate finds the new member by itself.`,
     ),
   }
 }

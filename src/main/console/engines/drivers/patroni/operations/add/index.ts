@@ -19,8 +19,8 @@ import {
   removeWork,
   whyUnfit,
   type Site,
-} from '../../../postgres/operations/add/directory'
-import { copySize, type Sizes } from '../../../postgres/operations/repair/basebackup'
+} from '#console/engines/drivers/postgres/operations/add/directory'
+import { copySize, type Sizes } from '#console/engines/drivers/postgres/operations/repair/basebackup'
 import { identifyLeader, readLeaderSizes } from '../basebackup'
 import type { PatroniContext, PatroniControl } from '../control'
 import { FACTS } from '../facts'
