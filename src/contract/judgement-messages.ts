@@ -203,6 +203,7 @@ export const JUDGEMENT_MESSAGES = {
   'step.let-return': t`Let {name} return.`,
   'step.restore-backup': t`No member that could lead is left. Restore a backup, or bring back a member that was declared lost.`,
   'step.restore-holder': t`Bring back {name}, and leave {other} stopped until then: {name} holds writes that {other} lacks.`,
+  'step.retire': t`If {name} will not return, retire it. That removes everything that refers to it, and deletes no data.`,
   'step.declare-lost': t`If {name} will not return, declare it lost. The next steps then give up the writes that only it holds.`,
   'step.restore-watchers': t`Start enough sentinels for a majority, or promote {name} by hand. Writes that reached no replica will be lost. Afterwards, remove retired sentinels with SENTINEL RESET.`,
   'step.unblock-start': t`Do not start {name} yet. {reason}`,

@@ -94,7 +94,7 @@ export interface NextStep {
   readonly action: NextAction
   /** For programs: the precautions that the sentence includes, such as `data` or `own-writes`. */
   readonly precautions?: readonly string[]
-  /** What to do if the step cannot be followed. It may give up writes, so it is never the step itself. */
+  /** What to do if the step cannot be followed. It may give up writes or a member, so it is never the step itself. */
   readonly wayOut?: NextStep
 }
 

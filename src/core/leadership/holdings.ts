@@ -85,15 +85,18 @@ function holdingOf(id: string, { observations }: ClusterMoment, { members }: Lea
 const lists = ({ members }: GroupObservation, id: string): boolean =>
   knownOr(members, []).some((each) => each.id === id)
 
+/** Also for one that does not respond. */
+export const isWatcher = (id: string, { observations }: ClusterMoment): boolean =>
+  observations.some(
+    ({ nodeId, isWatcher: isMarked, groups: [group] }) =>
+      (group?.kind === 'watchers' && lists(group, id)) || (nodeId === id && isMarked),
+  )
+
 /** Returns the group whose data the member may hold. It has no holding of a watcher. */
 export function groupAround(memberId: string, moment: ClusterMoment, history: LeadershipHistory): Group {
-  const groups = moment.observations.flatMap((each) => each.groups.slice(0, 1))
-  const isWatcher = (id: string): boolean =>
-    groups.some((group) => group.kind === 'watchers' && lists(group, id)) ||
-    moment.observations.some(({ nodeId, isWatcher }) => nodeId === id && isWatcher)
   const all = [...new Set([...moment.expected.map(({ id }) => id), ...moment.observations.map(({ nodeId }) => nodeId)])]
     .map((id) => holdingOf(id, moment, history))
-    .filter(({ id, report, group }) => group !== undefined || !(report?.groups.length || isWatcher(id)))
+    .filter(({ id, report, group }) => group !== undefined || !(report?.groups.length || isWatcher(id, moment)))
   const groupIdOf = ({ id, group }: Holding): string | undefined =>
     (group ?? all.find((each) => each.group && (each.group.kind !== 'shard' || lists(each.group, id)))?.group)?.groupId
   const own = all.find(({ id }) => id === memberId)
@@ -171,7 +174,7 @@ function standsAlone(own: Holding, { terms, holdings }: Group): boolean {
 }
 
 /** True unless the member may hold more than is known of it. A primary wrote on after its last report. */
-function isBounded({ id, basis, role, files }: Holding, { terms }: Group): boolean {
+export function isBounded({ id, basis, role, files }: Holding, { terms }: Group): boolean {
   if (basis === 'poll' || basis === 'files') return true
   const isSuspected = terms.at(-1)?.leaderId === id
   return basis === 'final' && role === 'replica' && files.role !== 'primary' && !isSuspected

@@ -1,6 +1,6 @@
 /** What `test/steps` leaves out: logs, and the end of a declaration. */
 import { expect, test } from 'vitest'
-import { returnRiskOf, withEvidence } from '.'
+import { returnRiskOf, soleWritesOf, withEvidence } from '.'
 import { expectedMembers, momentOf, NOW, responding, unreachable } from '../observe/cluster.fixture'
 import { historyOf } from './history.fixture'
 
@@ -49,4 +49,24 @@ test('a member that was declared lost is forfeited, until it responds', () => {
     declared,
   )
   expect(risksIn(returned)[0]).toBe('superseded')
+})
+
+test('a former primary holds what it wrote after the fork, and without its files that is unknown', () => {
+  const moments = FAILOVER.slice(0, 2)
+  const forked = { ...moments[1], observations: [down('n1'), primary('n2', 2)] }
+  forked.observations[1].groups[0].forkedAt = at(1, 5_000)
+  const held = (moment, files) => soleWritesOf('n1', 'n2', moment, historyOf([moments[0], moment], files))
+  expect(held(forked, { n1: FILES.n1 })).toEqual({ count: 4_000, unit: 'bytes' })
+  expect(held(forked, { n1: { ...FILES.n1, end: at(1, 5_000) } })).toBe('none')
+  expect(held(moments[1], {})).toBe('unknown')
+})
+
+test.each([
+  ['refused', 'none'],
+  ['timeout', 'unknown'],
+])('a replica that is lost with %s holds: %s', (reachability, expected) => {
+  const [leader, report] = [primary('n1', 1), primary('n2', 1)]
+  const replica = { ...report, groups: [{ ...report.groups[0], role: 'standby', leaderId: 'n1' }] }
+  const now = momentWith(leader, unreachable('n2', reachability))
+  expect(soleWritesOf('n2', 'n1', now, historyOf([momentWith(leader, replica), now]))).toBe(expected)
 })

@@ -3,11 +3,12 @@ import { isDown, type ClusterMoment } from '../observation'
 import { furthestReplica, isPromotable } from '../observe/furthest'
 import { isLeaderRole } from '../observe/group-state'
 import { leadsAlone } from './claims'
-import type { Amount } from './files'
+import type { Amount, Shortfall } from './files'
 import type { LeadershipHistory } from './history'
 import {
   amountBeyond,
   groupAround,
+  isBounded,
   isSuperseded,
   shortfallOf,
   surplusOver,
@@ -215,6 +216,37 @@ export function isAccountedFor(
   const isGone = moment.observations.some(({ nodeId, reachability }) => nodeId === memberId && isDown(reachability))
   const isRead = other.basis === 'files' || other.files.shortfalls !== undefined
   return other.isDeclaredLost || (isGone && isRead && shortfallOf(own, other, group) === 'none')
+}
+
+/**
+ * Returns what a member holds that the leader lacks. Of one that does not respond, only its files or its last moment as
+ * a replica can show that there is nothing.
+ */
+export function soleWritesOf(
+  memberId: string,
+  leaderId: string,
+  moment: ClusterMoment,
+  history: LeadershipHistory,
+): Exclude<Shortfall, 'diverged'> {
+  const group = groupAround(memberId, moment, history)
+  const [own, leader] = [memberId, leaderId].map((id) => group.holdings.find((each) => each.id === id))
+  if (!own || !leader) return 'unknown'
+  if (own.isEmpty || own.files.heldBy?.includes(leaderId)) return 'none'
+  const reasons = [own.group, ...moment.observations.flatMap(({ groups }) => groups), moment].flatMap(
+    (each) => each?.ineligible ?? [],
+  )
+  const hasDiverged = reasons.some((each) => each.memberId === memberId && each.reason === 'diverged')
+  // Their polls were taken at different times, and a standby may report its former timeline for a while.
+  const isFed = group.holdings.some(
+    (each) =>
+      each.basis === 'poll' && each.group?.peers.some(({ id, position }) => id === memberId && 'value' in position),
+  )
+  const isInLine = own.end?.lineage === leader.end?.lineage && typeof own.group?.leaderId === 'string'
+  if (own.basis === 'poll' && own.role === 'replica' && !hasDiverged && (isFed || isInLine)) return 'none'
+  const beyond = amountBeyond(own.end, leader.end) ?? surplusOver(leader, own, group)
+  if (typeof beyond === 'object') return beyond
+  if (hasDiverged || isFoundAhead(own, leader)) return 'some'
+  return beyond === 'none' && isBounded(own, group) ? 'none' : 'unknown'
 }
 
 /** The members whose files matter now: they report no position, and their group does not elect its leader. */

@@ -10,6 +10,7 @@ import type { Text } from '#core/base'
 import type { NodeObservation, ProgressFacts, Reading } from '#core/observation'
 import type { AddHook } from '../operations/add/hook'
 import type { Logins } from '../operations/ports'
+import type { RemoveHook } from '../operations/remove/hook'
 import type { Locator, RepairHook } from '../operations/repair/hook'
 import type { FactSources } from '../hosts/reported-files'
 import type { LaunchReader } from '../operations/deployment'
@@ -311,6 +312,8 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   readonly readLaunch?: LaunchReader
   readonly facts?: FactSources<Control>
   readonly repairHook?: RepairHook<Control>
+  /** Gives the engine the shared verb `remove`, which retires a replica. */
+  readonly removeHook?: RemoveHook<Control>
   /** With it, the engine gets the verb `set`. */
   readonly setHook?: SetHook<Control>
   /** For engines with a rejoin, so that the checklist can tell beforehand whether it would be refused. */

@@ -370,7 +370,12 @@ export class Engines {
     const first = this.#attached.get(info.id)
     if (first === undefined) return null
     const current = (): Attachment => this.#attached.get(info.id) ?? first
-    return operableCluster(current, { info, view, pollAll: () => this.observeAll(info.id) })
+    return operableCluster(current, {
+      info,
+      view,
+      pollAll: () => this.observeAll(info.id),
+      onRetired: (memberId) => this.#ports.onRetired?.(info.id, memberId),
+    })
   }
 
   /** Returns a cluster's connection target, without its secrets. */

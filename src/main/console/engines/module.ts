@@ -123,6 +123,7 @@ export class EnginesModule implements Module {
         modules.operations.settings.followMembers(clusterId, expected)
         placements.expect(clusterId, expected)
       },
+      onRetired: (clusterId, memberId) => modules.operations.settings.forgetMember(clusterId, memberId),
       onAttaching: (clusterId) => {
         // The settings of its former id may have outlived a crash during the detachment.
         resources.of(operationSettingsCollection).forget(clusterId, false)

@@ -1,6 +1,8 @@
 /** Gives operations their handle on an attached cluster. */
 import type { ClusterView } from '#contract/clusters'
 import type { OperableCluster } from '../operations/ports'
+import { removeVerb } from '../operations/remove'
+import type { Roster } from '../operations/remove/hook'
 import { rejoinVerb } from '../operations/repair/rejoin'
 import { startVerb, withStartChecks } from '../operations/repair/start'
 import { stopVerb } from '../operations/repair/stop'
@@ -8,6 +10,7 @@ import { restartVerb } from '../operations/restart'
 import { setVerb } from '../operations/set'
 import type { Attachment } from './attach/attachment'
 import { openControl, openNewcomer } from './control'
+import { knownMembersOf } from './polling/membership'
 import { sessionVerbs } from './sessions/verbs'
 import { refusedIfUntested } from './untested-verbs'
 import { untestedVersionWarnings } from './versions'
@@ -16,7 +19,17 @@ export interface ViewSource {
   readonly info: OperableCluster['info']
   readonly view: () => ClusterView
   readonly pollAll: () => Promise<unknown>
+  readonly onRetired: (memberId: string) => void
 }
+
+const rosterOf = (current: () => Attachment, { onRetired }: ViewSource): Roster => ({
+  members: () => knownMembersOf(current().record.membership),
+  forget(memberId) {
+    const lister = current().observed.forget(memberId)
+    if (lister === null) onRetired(memberId)
+    return lister
+  },
+})
 
 /** `current` returns the cluster's attachment, which is replaced when its login changes. */
 export async function operableCluster(current: () => Attachment, source: ViewSource): Promise<OperableCluster> {
@@ -31,6 +44,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     start,
     stopVerb(find('switchover'), restartHook),
     ...(operations?.setHook ? [setVerb(operations.setHook)] : []),
+    ...(operations?.removeHook ? [removeVerb(operations.removeHook, rosterOf(current, source))] : []),
     ...(repairHook?.rejoin ? [rejoinVerb(repairHook.rejoin, start)] : []),
   ]
   const sessions = (await engine.loadSessions?.())?.SESSIONS

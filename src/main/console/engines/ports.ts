@@ -140,6 +140,8 @@ export interface EnginesPorts {
   readonly onObservation: (observation: NodeObservation) => void
   /** Called when the expected members change, or one of them reports its id. */
   readonly onExpected: (clusterId: string, expected: readonly ExpectedMember[]) => void
+  /** The verb `remove` has taken a member off the list. Throws if its settings cannot be dropped. */
+  readonly onRetired?: (clusterId: string, memberId: string) => void
   /** Called when a cluster goes on with a password or certificate that was locked, missing or different before. */
   readonly onNewCredentials?: (clusterId: string) => void
   readonly onAttached: (info: ClusterInfo) => void

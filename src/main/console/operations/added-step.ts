@@ -6,7 +6,7 @@ import type { PlanStep } from '#contract/plans'
  * - `before-pause`, `after-pause`: around each write pause, outside its budget.
  * - `in-pause`: just before a pause's point of no return, within the budget. Where the engine pauses and commits in one
  *   command, that is just before the pause.
- * - `before-restart`, `after-restart`: from before a member stops until it has caught up.
+ * - `before-restart`, `after-restart`: from before a member stops until it has caught up, or around its retirement.
  *
  * The three `after` positions also run after a failure, a cancellation or a rollback, if their span had begun. A run
  * that is continued repeats the steps around the span that it is in, so they must be safe to repeat.

@@ -1,4 +1,5 @@
 /** What a step does to a member or a volume. A step declares it, and the gate judges it. Pure. */
+import type { Translations } from '#core/base'
 
 /** By leader: the member that takes its role first, and whose place it then has. Null where the engine chooses. */
 export type Successors = Readonly<Record<string, string | null>>
@@ -36,6 +37,14 @@ export type Effect =
       readonly leaderId: string
       /** The setting that keeps the member's data behind on purpose. */
       readonly delayedBy?: string
+    }
+  /** The member leaves the cluster of `leaderId` for good, and nothing starts it again. */
+  | {
+      readonly kind: 'retires'
+      readonly memberId: string
+      readonly leaderId: string
+      /** Why it may hold writes of its own that its position does not show. */
+      readonly ownWrites?: Translations
     }
   /** It reads the member's data at length, as a copy or a rewind does. Writes may queue behind `locksTables`. */
   | { readonly kind: 'copies-from'; readonly memberId: string; readonly locksTables?: boolean }

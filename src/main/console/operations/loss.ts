@@ -1,5 +1,6 @@
 /** How a plan states a loss of acknowledged writes, and how the user accepts it. Pure. */
 import { bySurface, joined, remedy, t } from '#core/base'
+import { ofKind } from './effects'
 import { OperationError, type Condition, type Procedure, type Reason, type Verb, type VerbRequest } from './verb'
 
 export const LOSS_ACCEPTED = 'loss-accepted'
@@ -26,13 +27,14 @@ export const lossCondition = ({ inputs }: Verb<unknown>, { acceptLoss }: VerbReq
 
 /** Adds the losses that the gate has found to the procedure's own. */
 export function statedLoss(
-  { loss }: Procedure<unknown>,
+  { loss, steps }: Procedure<unknown>,
   ofStarts: readonly Reason[],
   ofPromotion: readonly Reason[],
 ): Partial<Pick<Procedure<unknown>, 'risk' | 'loss' | 'undo'>> {
   const found = [...ofStarts, ...ofPromotion].map(({ message }) => message)
+  const isDiscarded = ofStarts.length > 0 && !steps.some(({ effects = [] }) => ofKind(effects, 'retires').length > 0)
   return {
     ...(found.length > 0 && { risk: 'can-lose-data', loss: joined(loss, ...found) }),
-    ...(ofStarts.length > 0 && { undo: t`Writes that are discarded when a member starts cannot be restored.` }),
+    ...(isDiscarded && { undo: t`Writes that are discarded when a member starts cannot be restored.` }),
   }
 }

@@ -17,6 +17,8 @@ export interface PlannedOperation {
   readonly pausesWrites: boolean
   /** The members that it stops and starts, in order. */
   readonly restartedIds: readonly string[]
+  /** The members that leave the cluster for good. */
+  readonly retiredIds?: readonly string[]
   /** The members that it lets go down and come back with their host. */
   readonly rebootedIds: readonly string[]
 }
@@ -48,11 +50,14 @@ export interface Participant {
 
 type Requested = Pick<PlannedOperation, 'cluster' | 'verb' | 'input'>
 
+const retiredBy = ({ effects = [] }: Step<unknown>): string[] => ofKind(effects, 'retires').map((each) => each.memberId)
+
 export const plannedOf = ({ steps, candidate }: Procedure<unknown>, operation: Requested): PlannedOperation => ({
   ...operation,
   candidateId: candidate?.memberId ?? null,
   pausesWrites: steps.some((step) => step.pausesWrites),
   restartedIds: [...new Set(steps.flatMap((step) => (step.stopsMember ? (step.memberId ?? []) : [])))],
+  retiredIds: [...new Set(steps.flatMap(retiredBy))],
   rebootedIds: steps.flatMap(({ effects = [] }) => ofKind(effects, 'reboots').flatMap(({ memberIds }) => memberIds)),
 })
 
@@ -83,9 +88,11 @@ export function withChecks(
 function spansOf(steps: readonly Step<unknown>[], { at, memberId }: AddedStep): [number, number][] {
   if (at === 'before' || at === 'after') return steps.length === 0 ? [] : [[0, steps.length - 1]]
   const isPause = at.endsWith('pause')
+  const takesOut = (step: Step<unknown>): boolean =>
+    (step.stopsMember === true && step.memberId === memberId) || retiredBy(step).includes(memberId ?? '')
   const spans: [number, number][] = []
   for (const [first, step] of steps.entries()) {
-    const begins = isPause ? step.pausesWrites : step.stopsMember && step.memberId === memberId
+    const begins = isPause ? step.pausesWrites : takesOut(step)
     if (!begins || first <= (spans.at(-1)?.[1] ?? -1)) continue
     const last = steps.findIndex((each, i) => i >= first && (isPause ? each.resumesWrites : each.isSafePoint))
     spans.push([first, last < 0 ? steps.length - 1 : last])

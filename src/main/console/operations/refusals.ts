@@ -70,6 +70,8 @@ export function yieldsTo(run: Run, nextVerb: string, writes: Writes): boolean {
   if (!isRunning(run)) return false
   if (nextVerb === 'recover') return verb === 'reshard'
   if (run.pausedSinceMs !== null) return false
+  // A retirement may wait minutes for a dead member's connection to time out.
+  if (verb === 'remove') return nextVerb === 'failover'
   const isRepair = YIELDING_VERBS.includes(verb) || run.plan.input.address !== undefined
   const isStranded = (isRepair || verb === 'rolling-restart') && writes === 'refused' && onlyWaits(run)
   return nextVerb === 'failover' ? isRepair || isStranded : nextVerb === 'start' && isStranded

@@ -260,10 +260,15 @@ export function withoutMember(membership: Membership, nodeId: string): Membershi
   const given = membership.given.filter(
     (each) => (membership.answeredAt[each] ?? (each === endpoint ? nodeId : '')) !== nodeId,
   )
+  const members = membership.members.filter(({ id }) => id !== nodeId)
+  // The members on the host of a dropped endpoint must still get their passwords.
+  const [kept, inUse] = [given.map(canonicalHost), members.flatMap(({ addresses }) => addresses.map(canonicalHost))]
+  const shared = membership.given.map(canonicalHost).filter((host) => !kept.includes(host) && inUse.includes(host))
   return {
     ...membership,
     given,
-    members: membership.members.filter(({ id }) => id !== nodeId),
+    members,
+    ...(shared.length > 0 && { vouched: [...new Set([...(membership.vouched ?? []), ...shared])] }),
     answeredAt: Object.fromEntries(Object.entries(membership.answeredAt).filter(([, id]) => id !== nodeId)),
   }
 }

@@ -49,7 +49,12 @@ async function ask(
 }
 
 /** Without a primary, what a member lacks shows only beside the files of the others. */
-function examinationOf({ cluster }: Session, { fleet }: GatherPorts, effects: readonly Effect[]) {
+function examinationOf(
+  { cluster }: Session,
+  { fleet }: GatherPorts,
+  effects: readonly Effect[],
+  occasion: Gathering['occasion'],
+) {
   const starts = ofKind(effects, 'starts')
   const { moment } = cluster.view()
   const stoppedIds = starts.flatMap(({ memberId, rejoins }) =>
@@ -59,7 +64,11 @@ function examinationOf({ cluster }: Session, { fleet }: GatherPorts, effects: re
   const otherIds = stoppedIds.some((id) => !isLed(id))
     ? unreadHolderIds(moment, fleet.leadershipOf(cluster.info.id))
     : []
-  return { starts, fileIds: [...new Set([...stoppedIds, ...otherIds])] }
+  // The host of a retired member may be gone, and only a plan waits for it.
+  const retiredIds = (occasion === 'plan' ? ofKind(effects, 'retires') : []).flatMap(({ memberId }) =>
+    reportsPosition(observationOf(moment, memberId)) ? [] : memberId,
+  )
+  return { starts, fileIds: [...new Set([...stoppedIds, ...otherIds, ...retiredIds])] }
 }
 
 export async function gather(
@@ -120,7 +129,7 @@ export async function gather(
     Promise.all(hostIds.map(async (id) => [id, await readHost(id)] as const)),
     mayStopWrites ? fleet.dependentsOf(clusterId) : [],
     ofKind(effects, 'reboots').length > 0 && fleet.lacksStore(clusterId),
-    examine(session.cluster, ports, { ...examinationOf(session, ports, effects), services }),
+    examine(session.cluster, ports, { ...examinationOf(session, ports, effects, occasion), services }),
   ])
   // Last, so that a slow host leaves no observation outdated. A bare host command may be sent while writes are paused.
   if (effects.some(({ kind }) => kind !== 'runs-commands' && kind !== 'starts')) await session.cluster.observe()

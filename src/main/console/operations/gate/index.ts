@@ -9,10 +9,10 @@ import { OperationError, type Condition, type Procedure, type Reason, type Step 
 import { Bystanders, type BystanderPorts } from './bystanders'
 import { deploymentConditions } from './deployments'
 import { gather, type GatherPorts, type Gathering } from './gather'
-import { judge, rulesFor, type Objection } from './judge'
+import { judge, LOSS_RULES, rulesFor, type Objection } from './judge'
 import { forfeitsOf } from './losses'
 import type { GateFinding, Situation } from './situation'
-import { KEEPS_INTENT, STARTS_WITH_DATA } from './starts'
+import { KEEPS_INTENT } from './starts'
 import { effectsOf, runsCommand } from './step-effects'
 import { whyEnd } from './watch'
 
@@ -57,14 +57,19 @@ export class Gate {
   }
 
   /**
-   * `losses` are the acknowledged writes that the plan's starts would or may discard, accepted or not. `forfeits` are
+   * `losses` are the acknowledged writes that the plan would or may give up, accepted or not. `forfeits` are
    * those of members that were declared lost.
    */
   async starts(): Promise<{ readonly losses: readonly GateFinding[]; readonly forfeits: readonly Reason[] }> {
-    const effects = this.#effectsOf(this.#procedure.steps).filter((each) => STARTS_WITH_DATA.concerns(each))
+    const effects = this.#effectsOf(this.#procedure.steps).filter((each) =>
+      LOSS_RULES.some((rule) => rule.concerns(each)),
+    )
     if (effects.length === 0) return { losses: [], forfeits: [] }
     const situation = await this.#gather(effects, 'plan')
-    return { losses: STARTS_WITH_DATA.whyNot(effects, situation), forfeits: forfeitsOf(effects, situation.cluster) }
+    return {
+      losses: LOSS_RULES.flatMap((rule) => rule.whyNot(effects, situation)),
+      forfeits: forfeitsOf(effects, situation.cluster),
+    }
   }
 
   conditions(): Condition<unknown>[] {
@@ -160,7 +165,7 @@ export class Gate {
 
   async #judge(effects: readonly Effect[], occasion: Gathering['occasion']): Promise<Objection[]> {
     const objections = judge(effects, await this.#gather(effects, occasion))
-    return objections.filter(({ code }) => !(this.#isLossAccepted && code === STARTS_WITH_DATA.code))
+    return objections.filter(({ code }) => !(this.#isLossAccepted && LOSS_RULES.some((rule) => rule.code === code)))
   }
 
   #gather(effects: readonly Effect[], occasion: Gathering['occasion']): Promise<Situation> {

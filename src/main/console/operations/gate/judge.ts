@@ -11,12 +11,15 @@ import {
 } from './absences'
 import { OWN_COMMANDS } from './commands'
 import { ANOTHER_LEADS } from './leader'
+import { NO_FAILOVER, NONE_STRANDED, WRITES_HELD } from './retirements'
 import type { GateFinding, Rule, Situation } from './situation'
 import { KEEPS_INTENT, STARTS_WITH_DATA } from './starts'
 import { SPACE_FITS } from './volumes'
 
 const RULES: readonly Rule[] = [
   ANOTHER_LEADS,
+  NO_FAILOVER,
+  NONE_STRANDED,
   MEMBER_SPARED,
   HOST_SPARED,
   GROUPS_SPARE,
@@ -25,10 +28,14 @@ const RULES: readonly Rule[] = [
   DEPENDENTS_SPARED,
   SERVERS_ATTACHED,
   STARTS_WITH_DATA,
+  WRITES_HELD,
   KEEPS_INTENT,
   OWN_COMMANDS,
   SPACE_FITS,
 ]
+
+/** Their findings are losses of writes, which the user may accept. */
+export const LOSS_RULES: readonly Rule[] = [STARTS_WITH_DATA, WRITES_HELD]
 
 export interface Objection extends GateFinding {
   readonly code: string

@@ -50,6 +50,6 @@ function impliedStarts(step: Step<unknown>, effects: readonly Effect[], planned:
 
 export function effectsOf(step: Step<unknown>, verb: string, planned: ClusterSnapshot): Effect[] {
   const effects = directEffects(step, verb, planned)
-  const isDeclared = ofKind(effects, 'starts').length > 0
+  const isDeclared = ofKind(effects, 'starts', 'retires').length > 0
   return isDeclared || planned.info.isManaged ? effects : [...effects, ...impliedStarts(step, effects, planned)]
 }

@@ -21,7 +21,7 @@ import {
 } from '#contract/operation-settings'
 import type { SecretStore } from '#contract/ports'
 import { commandLine } from '#contract/receivers'
-import { bySurface, fail, joined, ok, remedy, t, TextError, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, remedy, t, TextError, textOf, type Result } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { isLocalUser, type Caller, type Handlers } from '#wire/handlers'
 import type { Place } from '../../hosts/places/place'
@@ -208,6 +208,15 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       return successor && !members.some(({ id }) => id === each.nodeId) ? { ...each, nodeId: successor.id } : each
     })
     if (!isDeepStrictEqual(services, entry.services)) this.change(clusterId, { services })
+  }
+
+  /** Drops the host settings of a member that was retired. Declared ones stay in their file, and match no member. */
+  forgetMember(clusterId: string, nodeId: string): void {
+    const entry = this.#ports.stored.get(clusterId)
+    this.#ports.onRemoved?.(clusterId, nodeId)
+    if (entry === undefined || this.#ports.stored.isDeclared(entry)) return
+    const saved = this.change(clusterId, { services: entry.services.filter((each) => each.nodeId !== nodeId) })
+    if (!saved.ok) throw new TextError(textOf(saved.error, 'message'))
   }
 
   forget(clusterId: string): void {

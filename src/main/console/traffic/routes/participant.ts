@@ -33,7 +33,7 @@ export interface ParticipantPorts {
 }
 
 function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): AddedStep[] {
-  const { cluster, input, pausesWrites, restartedIds } = operation
+  const { cluster, input, pausesWrites, restartedIds, retiredIds = [] } = operation
   const namesOf = (some: readonly Reconciler[]): string =>
     some
       .map(({ route }) => route.name)
@@ -62,7 +62,9 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
   const draining = (memberId: string): AddedStep[] => {
     const name = memberName(cluster, memberId)
     const drain = t`Drain ${name} from ${listedNames(names)}`
-    const restore = t`Return ${name} to ${listedNames(names)}`
+    const restore = retiredIds.includes(memberId)
+      ? t`Update the members of ${listedNames(names)}`
+      : t`Return ${name} to ${listedNames(names)}`
     return [
       { ...step, id: 'drain', at: 'before-restart', memberId, title: drain },
       { ...step, id: 'restore', at: 'after-restart', memberId, title: restore },

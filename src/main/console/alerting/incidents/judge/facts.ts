@@ -26,6 +26,8 @@ const member = v.object({
   isCopy: v.exactOptional(v.boolean()),
   /** The member is set to follow a source, and is trying to connect or to copy its data. */
   isConnecting: v.exactOptional(v.boolean()),
+  /** It holds no data, like a sentinel. Set only while it is down. */
+  isWatcher: v.exactOptional(v.boolean()),
   /** What its return puts at stake. This and the following verdicts are omitted unless the member was vetted. */
   risk: v.optional(v.picklist(RISKS)),
   /** The members that hold, or may hold, the writes at stake. */

@@ -3,7 +3,7 @@ import type { RepairState, TakenAction } from '#contract/judgement'
 import type { OfferedVerb, Run } from '#contract/plans'
 import { SEVERITIES } from '#contract/receivers'
 import { repairStateOf } from '#contract/repair-choice'
-import { dataGroupOf, recordOf, type LeadershipHistory } from '#core/leadership'
+import { isWatcher, dataGroupOf, recordOf, type LeadershipHistory } from '#core/leadership'
 import { knownOr } from '#core/observation'
 import { CLIENT_WRITES_FAILING, ownWritesOf, isEngineRule, leaderOf, type TopologyNode } from '#core/observe'
 import { isMisdirected } from '#console/diagnosis/causes/symptoms'
@@ -126,6 +126,7 @@ function membersOf(
           mayRun,
           ...(lacksHostAccess && { lacksHostAccess }),
           ...((node.isUnobserved ?? node.stale) && { isUnobserved: true }),
+          ...(state === 'down' && isWatcher(nodeId, snapshot.moment) && { isWatcher: true }),
           ...(isWritableCopy(nodeId, snapshot) && { isCopy: true }),
           ...((node.fault?.reason === 'disconnected' || node.fault?.reason === 'syncing') && { isConnecting: true }),
         },

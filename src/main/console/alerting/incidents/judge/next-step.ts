@@ -30,7 +30,7 @@ import {
   type Proposal,
 } from './steps'
 import { afterReadingLog } from './unexplained-failure'
-import { precededBy, refusalOf, verdictOn, type Verdict } from './verdicts'
+import { precededBy, refusalOf, verdictOn, withRetirement, type Verdict } from './verdicts'
 
 /** These may copy data for hours. */
 const COPYING_VERBS = ['rejoin', 'reinitialize']
@@ -310,7 +310,7 @@ function proposedStep(record: BaseIncidentRecord, effects: Effects, causes: read
     const toRepair = effects.toRepair.filter(({ state }) => state !== 'cut-off')
     const found = { ...effects, toRepair, record, facts, causes }
     const chosen = firstAccepted(REMEDIES, found) ?? firstAccepted(FALLBACKS, found)
-    if (chosen) return chosen
+    if (chosen) return withRetirement(chosen, found)
     if (effects.writes.state === 'stopped') return step(record, 'await-writes', { kind: 'wait' })
   }
   const preventable = causes.findLast((each) => stepOfCause(each)?.isPreventive)

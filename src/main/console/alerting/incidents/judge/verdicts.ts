@@ -72,6 +72,20 @@ function withWayOut(chosen: NextStep, member: MemberFact | undefined, { record, 
   return { ...chosen, wayOut: step(record, 'declare-lost', action, named(member, record)) }
 }
 
+/**
+ * Beside a leader, the operator can retire the member that stays down. Only engines with a promoted primary offer
+ * `declare-lost`; the `remove` of the others changes a quorum, and is no way out of an incident.
+ */
+export function withRetirement(chosen: NextStep, { record, facts }: Case): NextStep {
+  const down = facts.members.filter(({ state, isWatcher }) => state === 'down' && !isWatcher)
+  const member = down.find(({ nodeId }) => nodeId === chosen.member?.nodeId)
+  const isOffered = facts.hasLeader && offers(record, 'remove') && offers(record, 'declare-lost')
+  if (!member || !isOffered || chosen.wayOut || chosen.action.kind === 'wait' || facts.writes === 'refused')
+    return chosen
+  const action = operation('remove', { member: member.nodeId })
+  return { ...chosen, wayOut: step(record, 'retire', action, named(member, record)) }
+}
+
 const named = ({ nodeId, name }: MemberFact, { clusterId }: Case['record']): NamedMember => ({
   clusterId,
   nodeId,

@@ -30,6 +30,12 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
       '+cluster|failover +client|kill +config|get',
     ].map((rules) => setUser(operator, rules)),
   },
+  {
+    role: 'operator',
+    kinds: ['sentinel'],
+    buys: t`retiring replicas`,
+    statements: [`ACL SETUSER ${operator.user} +sentinel|reset`],
+  },
 ]
 
 /**

@@ -10,6 +10,7 @@ import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MARIADB_REPAIR } from './mariadb-repair'
 import { filesReaderOf } from '../../mysql-family/operations/files-reading'
 import { locatorOf } from '../../mysql-family/operations/installation'
+import { removeHookOf } from '../../mysql-family/operations/remove'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { mayBeFailedPrimary, restartHookOf, restartReplica } from '../../mysql-family/operations/restart'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
@@ -21,6 +22,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   facts: FACTS,
   verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION), BOOTSTRAP],
   repairHook: withUnpolledMembers(MARIADB_REPAIR, (dialect) => repairHookOf(dialect, MARIADB_COPIER)),
+  removeHook: removeHookOf(MARIADB_REPLICATION),
   locate: locatorOf(MARIADB_REPAIR),
   readFiles: filesReaderOf(MARIADB_REPAIR),
   readLaunch: readContainerLaunch,

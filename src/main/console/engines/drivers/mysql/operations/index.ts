@@ -3,6 +3,7 @@ import { SqlControl } from '../../mysql-family/operations/control'
 import { FACTS } from '../../mysql-family/operations/facts'
 import { filesReaderOf } from '../../mysql-family/operations/files-reading'
 import { locatorOf } from '../../mysql-family/operations/installation'
+import { removeHookOf } from '../../mysql-family/operations/remove'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
 import { startReaderOf } from '../../mysql-family/operations/start-reading'
@@ -20,6 +21,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   verbs: [SWITCHOVER, FAILOVER, BOOTSTRAP],
   repairHook: withUnpolledMembers(MYSQL_REPAIR, (dialect) => repairHookOf(dialect, MYSQL_COPIER)),
   restartHook,
+  removeHook: removeHookOf(MYSQL_REPAIR.replication),
   locate: locatorOf(MYSQL_REPAIR),
   readFiles: filesReaderOf(MYSQL_REPAIR),
   readLaunch: readContainerLaunch,

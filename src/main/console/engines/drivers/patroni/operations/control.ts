@@ -31,7 +31,7 @@ export interface Member {
 export interface Change {
   readonly method: 'POST' | 'PATCH'
   readonly path: string
-  readonly body: Readonly<Record<string, string | boolean | object | null>>
+  readonly body: Readonly<Record<string, string | number | boolean | object | null>>
 }
 
 export interface Answer {

@@ -8,6 +8,7 @@ import { configuredDirectory, locate, portTest } from './files'
 import { readLaunch } from './launch'
 import { PAUSE, RESUME } from './pause'
 import { REINITIALIZE } from './reinitialize'
+import { removeHook } from './remove'
 import { repairHook } from './repair'
 import { RESTART } from './restart'
 import { SET_HOOK } from './set'
@@ -20,6 +21,7 @@ export const OPERATIONS: EngineOperations<PatroniControl> = {
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
   repairHook,
   setHook: SET_HOOK,
+  removeHook,
   locate: async (context, repair) => targetOf(repair, (await locate(context, repair)).identity),
   readFiles: filesReaderOf({ findDirectory: configuredDirectory, portTest, isUnderPatroni: true }),
   readLaunch,

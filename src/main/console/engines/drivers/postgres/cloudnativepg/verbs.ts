@@ -14,6 +14,7 @@ function adviceByVerb(reference: ClusterReference): Partial<Record<VerbId, Trans
     restart: t`Run \`${kubectl(reference, 'cnpg', 'restart', reference.cluster)}\`.`,
     stop: t`Run \`${on('fencing', 'on')}\`.`,
     start: t`The operator starts every instance that is not fenced. To unfence an instance, run \`${on('fencing', 'off')}\`.`,
+    remove: t`Lower spec.instances in the Cluster resource. To choose the instance, also run \`${on('destroy')}\`, which deletes its volumes.`,
     rejoin: t`The operator rewinds a former primary automatically. To replace an instance and delete its volumes, run \`${on('destroy')}\`.`,
   }
 }

@@ -6,6 +6,7 @@ import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'
 import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
+import { removeHook } from './remove'
 import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
 import { SET_HOOK } from './set'
@@ -21,6 +22,7 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   restartHook,
   repairHook,
   setHook: SET_HOOK,
+  removeHook,
   locate,
   readFiles,
   readLaunch,

@@ -206,11 +206,11 @@ export const membersIn = (cluster: ClusterSnapshot, servers: Servers): Member[] 
     const server = servers[member.id]
     return server === undefined ? [] : [{ ...member, server }]
   })
-export const observationOf = ({ moment }: ClusterSnapshot, id: string): NodeObservation | undefined =>
+export const observationOf = ({ moment }: Pick<ClusterSnapshot, 'moment'>, id: string): NodeObservation | undefined =>
   moment.observations.find(({ nodeId }) => nodeId === id)
 
 /** The member that it streams from; null if it does not stream, or its source is no known member. */
-export function upstreamOf(cluster: ClusterSnapshot, id: string): string | null {
+export function upstreamOf(cluster: Pick<ClusterSnapshot, 'moment'>, id: string): string | null {
   const leaderId = observationOf(cluster, id)?.groups[0]?.leaderId
   return typeof leaderId === 'string' && leaderId !== id ? leaderId : null
 }

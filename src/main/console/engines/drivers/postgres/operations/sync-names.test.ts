@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { listedCount, requiredCount, withCountAtMost, withSwappedRoles } from './sync-names'
+import { listedCount, requiredCount, withCountAtMost, withoutStandby, withSwappedRoles } from './sync-names'
 
 test.each([
   ['', ''],
@@ -20,4 +20,15 @@ test('the count is lowered to the standbys that are left', () => {
   const value = 'ANY 2 (p2, p3)'
   expect([requiredCount(value), listedCount(value, ['P3', 'p4'])]).toEqual([2, 1])
   expect([2, 1, 0].map((count) => withCountAtMost(value, count))).toEqual([value, 'ANY 1 (p2, p3)', ''])
+})
+
+test.each([
+  ['*', '*', '*'],
+  ['ANY 2 (P3, *)', 'ANY 2 (*)', 'ANY 2 (*)'],
+  ['FIRST 1 (p3, p2, p4)', 'FIRST 1 (p2, p4)', 'FIRST 1 (p2, p4)'],
+  ['ANY 1 (p2, "p3")', 'ANY 1 (p2)', 'ANY 1 (p2, p1)'],
+  ['ANY 2 (p1, p2, p3)', 'ANY 2 (p1, p2)', 'ANY 1 (p1, p2)'],
+])('p3 leaves %j on the primary p1, and on the standby p2', (before, onPrimary, onStandby) => {
+  expect(withoutStandby(before, 'p3')).toBe(onPrimary)
+  expect(withoutStandby(before, 'p3', { own: 'p2', primary: 'p1' })).toBe(onStandby)
 })

@@ -45,3 +45,22 @@ export function withSwappedRoles(value: string, successor: string, old: string, 
 
 export const withCountAtMost = (value: string, count: number): string =>
   requiredCount(value) <= count ? value : format({ ...parse(value), count })
+
+/**
+ * Drops a name, and never requires more standbys than can still be listed. A standby's value applies once it is
+ * promoted: with `standby`, the present primary takes the free place if too few names besides its own remain.
+ */
+export function withoutStandby(
+  value: string,
+  application: string,
+  standby?: { readonly own: string; readonly primary: string },
+): string {
+  const { names: before, method, count } = parse(value)
+  const names = before.filter((name) => !isSame(name, application))
+  if (names.length === before.length) return value
+  if (names.includes('*')) return format({ method, count, names })
+  const usable = (some: readonly string[]): number => some.filter((name) => !isSame(name, standby?.own ?? '')).length
+  if (standby && usable(names) < count && !names.some((name) => isSame(name, standby.primary)))
+    names.push(standby.primary)
+  return format({ method, names, count: Math.min(count, usable(names)) })
+}

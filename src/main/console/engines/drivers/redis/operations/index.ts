@@ -5,6 +5,7 @@ import { FACTS } from './facts'
 import { FAILOVER } from './failover'
 import { readFiles } from './files-reading'
 import { readLaunch } from './launch'
+import { removeHook } from './remove'
 import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
 import { readStart } from './start-reading'
@@ -17,6 +18,7 @@ export const OPERATIONS: EngineOperations<RedisControl> = {
   verbs: [SWITCHOVER, FAILOVER],
   restartHook,
   repairHook,
+  removeHook,
   locate,
   readStart,
   readFiles,

@@ -1,0 +1,100 @@
+/** Retires a replica. A source keeps nothing for its replicas, so all there is to do is to check that it can be spared. */
+import type { Explanation } from '#contract/plans'
+import { t, type Translations } from '#core/base'
+import { forgetCommand } from '#console/operations/remove/absence'
+import type { RemoveHook, Retirement } from '#console/operations/remove/hook'
+import type { ClusterSnapshot, Condition } from '#console/operations/verb'
+import { isIoRunning } from '../channels'
+import type { SqlContext, SqlControl } from './control'
+import { semiSyncName, type ReplicationDialect } from './dialect'
+import { isGalera, membersOf, replicasOf } from './layout'
+import { readServers, stateOrFail, type Member } from './state'
+
+interface Facts {
+  readonly ownWrites?: Translations
+}
+
+const GROUP_RULES = ['mariadb.galera-node', 'mysql.group-member']
+
+function whyNot(cluster: ClusterSnapshot): Explanation | null {
+  const reports = [...cluster.moment.observations, ...(cluster.lastResponses ?? [])]
+  const forget = forgetCommand(cluster, 'MEMBER')
+  if (reports.some(({ extras }) => 'member_state' in extras))
+    return {
+      message: t`Group Replication keeps its own list of members, and a removal changes its majority.`,
+      advice: t`Run STOP GROUP_REPLICATION on the member, disable its service, and take it out of group_replication_group_seeds. Then remove it from the list: \`${forget}\`.`,
+    }
+  if (!isGalera(cluster)) return null
+  return {
+    message: t`Galera keeps its own list of members, and a removal changes its quorum.`,
+    advice: t`Stop the node cleanly, disable its service, and take it out of wsrep_cluster_address on the other nodes. Then remove it from the list: \`${forget}\`.`,
+  }
+}
+
+const memberOf = ({ moment }: ClusterSnapshot, named: Retirement['member']): Member => ({
+  ...named,
+  endpoint: moment.expected.find(({ id }) => id === named.id)?.endpoint ?? '',
+})
+
+async function inspect(context: SqlContext, dialect: ReplicationDialect, retirement: Retirement): Promise<Facts> {
+  const { cluster, isUp } = retirement
+  if (!isUp) return {}
+  const [member, leader] = [memberOf(cluster, retirement.member), memberOf(cluster, retirement.leader)]
+  const { server, sources } = await stateOrFail(context, dialect, member)
+  if (sources.length > 1)
+    return { ownWrites: t`${member.name} has several sources, so it may hold data that ${leader.name} lacks.` }
+  const diverged = await dialect.gtids.whyDiverged(context, member, leader)
+  if (diverged !== null) return { ownWrites: diverged.message }
+  const leavesTrace = server.log_bin && sources.every((each) => dialect.usesGtids(each))
+  return server.read_only || leavesTrace
+    ? {}
+    : { ownWrites: t`${member.name} is writable, and no GTID would show writes that were made on it.` }
+}
+
+/** A source without enough replicas holds each commit until its timeout, and then stops waiting for good. */
+const semiSyncCondition = (
+  dialect: ReplicationDialect,
+  { cluster, member, leader, isUp }: Retirement,
+): Condition<SqlControl> => ({
+  code: 'semi-sync-replicas-remain',
+  text: t`Enough semi-synchronous replicas remain`,
+  timeoutMs: 15_000,
+  async check(context) {
+    const [primary, members] = [memberOf(cluster, leader), membersOf(cluster)]
+    const { isSource, replicaCount } = dialect.semiSync(await stateOrFail(context, dialect, primary))
+    if (!isSource) return null
+    const confirming = replicasOf(primary, await readServers(context, dialect, members), members).filter(
+      (each) => isIoRunning(each.channel) && dialect.semiSync(each).isReplica,
+    )
+    const left = confirming.filter(({ id }) => id !== member.id).length
+    // One that is down may have been confirming.
+    if (left >= replicaCount || (isUp && left === confirming.length)) return null
+    return {
+      message: t`Without ${member.name}, too few replicas would confirm the commits of ${leader.name}, which would stall and then no longer wait for any.`,
+      advice: t`First turn on ${semiSyncName(dialect, 'replica')} on another replica and restart its replication, or turn off ${semiSyncName(dialect, 'source')} on ${leader.name}.`,
+    }
+  },
+})
+
+export const removeHookOf = (dialect: ReplicationDialect): RemoveHook<SqlControl, Facts> => ({
+  whyNot,
+  inspect: (context, retirement) => inspect(context, dialect, retirement),
+  plan(retirement, { ownWrites }) {
+    const { cluster, member } = retirement
+    const own = [...cluster.moment.observations, ...(cluster.lastResponses ?? [])].filter(
+      ({ nodeId }) => nodeId === member.id,
+    )
+    if (own.some(({ readings = [] }) => readings.some(({ rule }) => GROUP_RULES.includes(rule))))
+      return {
+        code: 'conditions-not-met',
+        message: t`${member.name} also belongs to a Galera cluster or a replication group, whose quorum it counts towards.`,
+        advice: t`Take the member out of that group first.`,
+      }
+    const spared = semiSyncCondition(dialect, retirement)
+    return {
+      conditions: [spared],
+      ownWrites,
+      guard: async (context, { stopsMember }) => (stopsMember ? spared.check(context) : null),
+    }
+  },
+})

@@ -1,0 +1,222 @@
+/**
+ * Retires a replica. Sentinels never forget one by themselves, and would turn whatever next runs at its address into a
+ * replica, which erases its data.
+ */
+import type { Explanation } from '#contract/plans'
+import { t, type Translations } from '#core/base'
+import { isWatcher } from '#core/leadership'
+import { askOrFail, askOrNull, bystandersCondition, silentAmong } from '#console/operations/members'
+import { forgetCommand } from '#console/operations/remove/absence'
+import type { ListedMember, RemoveHook, RemovePart, Retirement } from '#console/operations/remove/hook'
+import { addressOf as endpointOf } from '#console/operations/repair/address'
+import { observationOf } from '#console/operations/restart/readiness'
+import { OperationError, type Condition, type Step } from '#console/operations/verb'
+import { errorReplyOf } from '../connection'
+import { addressOf, numericField, parseRecords, type Fields } from '../fields'
+import { replicasOf } from '../replica-list'
+import { hasFlag, identifyMember } from '../sentinel'
+import type { RedisContext, RedisControl } from './control'
+import { groupsOf, type Member } from './group'
+import { permitted } from './members'
+import { explainTilt, isElecting, readView, readViews, type SentinelView } from './sentinels'
+
+/** A primary lists a replica on a dead host until repl-timeout, by default 60 s. */
+const DISCONNECT_TIMEOUT_MS = 180_000
+/** A sentinel finds the others within 2 s, and the replicas within 10 s. */
+const RELEARN_TIMEOUT_MS = 60_000
+const CHECK_TIMEOUT_MS = 15_000
+
+interface Facts {
+  readonly isWritable: boolean
+  /** At which its primary and the sentinels list the member. */
+  readonly addresses: readonly string[]
+  /** The ids of the sentinels that respond. */
+  readonly sentinelIds: readonly string[]
+}
+
+const addressIn = (entry: Fields): string => addressOf(entry.get('ip'), entry.get('port')) ?? ''
+
+async function inspect(context: RedisContext, retirement: Retirement, known: readonly ListedMember[]): Promise<Facts> {
+  const { cluster, member, isUp } = retirement
+  const [{ others: all = [], master = '' } = {}] = groupsOf(cluster)
+  const own = known.find(({ id }) => id === member.id)
+  const views = await readViews(context, { all, master })
+  const listed = views
+    .flatMap(({ replicas }) => replicas)
+    .filter((each) => identifyMember(known, addressIn(each), each.get('runid')).id === member.id)
+  const info = isUp ? await askOrFail(context, member, (control) => control.info()) : undefined
+  return {
+    isWritable: info?.get('slave_read_only') === '0',
+    addresses: [...new Set([...listed.map(addressIn), ...(own?.addresses ?? [])])],
+    sentinelIds: views.map(({ sentinel }) => sentinel.id),
+  }
+}
+
+const minReplicasCondition = ({ member, leader }: Retirement): Condition<RedisControl> => ({
+  code: 'min-replicas-remain',
+  text: t`Enough replicas remain for min-replicas-to-write`,
+  canWaive: true,
+  timeoutMs: CHECK_TIMEOUT_MS,
+  async check(context) {
+    const info = await askOrFail(context, leader, (control) => control.info())
+    if (!info.has('min_slaves_good_slaves')) return null
+    const setting = await context.control(leader.id).setting('min-replicas-to-write')
+    if (setting === null)
+      throw new OperationError({
+        message: t`min-replicas-to-write is set on ${leader.name}, but its value cannot be read.`,
+        advice: t`Grant +config|get to the login for changes.`,
+      })
+    const { among = [] } = observationOf((await context.observe()).moment, leader.id)?.groups[0]?.waitsFor ?? {}
+    if (among.filter((id) => id !== member.id).length >= Number(setting)) return null
+    return {
+      message: t`Without ${member.name}, ${leader.name} would reject writes: min-replicas-to-write is ${Number(setting)}.`,
+      advice: t`First add a replica, or lower min-replicas-to-write.`,
+    }
+  },
+})
+
+/** A sentinel that is reset while its primary is down finds no replica again, and can never fail over. */
+function whyNotReset(view: SentinelView): Explanation | null {
+  const { sentinel, primary } = view
+  if (view.isTilted) return explainTilt(sentinel)
+  const isDoubted = ['s_down', 'disconnected'].some((flag) => hasFlag(primary, flag))
+  if (!isElecting(view) && !isDoubted && primary.get('role-reported') === 'master') return null
+  return {
+    message: t`The sentinel ${sentinel.name} is running a failover, or does not see a working primary.`,
+    advice: t`Wait until the sentinels agree on a working primary.`,
+  }
+}
+
+function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts): RemovePart<RedisControl> {
+  const { cluster, member, leader } = retirement
+  const [{ others: all = [], servers = [], master = '' } = {}] = groupsOf(cluster)
+  const sentinels = all.filter(({ id }) => sentinelIds.includes(id))
+  const silent = all.filter((each) => !sentinels.includes(each))
+  const sharesHost = ({ id }: Member): boolean => endpointOf(cluster, id).host === endpointOf(cluster, member.id).host
+  const pattern = master.replace(/[*?[\]\\]/g, '\\$&')
+  const isOwn = (entry: Fields): boolean => addresses.includes(addressIn(entry))
+  const viewOf = (context: RedisContext, sentinel: Member) => readView(context.control(sentinel.id), sentinel, master)
+
+  const settled: Condition<RedisControl> = {
+    code: 'sentinels-ready',
+    text: t`The sentinels see a working primary, and have a quorum`,
+    timeoutMs: CHECK_TIMEOUT_MS,
+    async check(context) {
+      const views = await Promise.all(
+        sentinels.map((each) => askOrFail(context, each, (control) => readView(control, each, master))),
+      )
+      const needed = Math.max(
+        Math.floor(all.length / 2) + 1,
+        ...views.map(({ primary }) => numericField(primary, 'quorum', 0)),
+      )
+      if (views.length < needed)
+        return {
+          message: t`The sentinels have no quorum: ${needed} of ${all.length} must be able to reach each other.`,
+          advice: t`Start the missing sentinels.`,
+        }
+      await askOrFail(context, leader, (control) => control.info())
+      return views.map(whyNotReset).find(Boolean) ?? null
+    },
+  }
+  const disconnected: Step<RedisControl> = {
+    id: 'await-disconnected',
+    memberId: null,
+    title: t`Wait until ${leader.name} no longer lists ${member.name}`,
+    command: '',
+    timeoutMs: DISCONNECT_TIMEOUT_MS,
+    isDone: async (context) =>
+      replicasOf(await context.control(leader.id).info()).every(({ address }) => !addresses.includes(address)),
+  }
+  const reset = (sentinel: Member): Step<RedisControl>[] => [
+    {
+      id: `reset-${sentinel.id}`,
+      memberId: sentinel.id,
+      title: t`Make the sentinel ${sentinel.name} forget ${member.name}`,
+      command: `SENTINEL RESET ${pattern}`,
+      blocksMember: true,
+      isDone: async (context) => !(await viewOf(context, sentinel)).replicas.some(isOwn),
+      send: async (context) => void (await context.control(sentinel.id).send('sentinel', 'reset', pattern)),
+    },
+    {
+      id: `relearn-${sentinel.id}`,
+      memberId: sentinel.id,
+      title: t`Wait until ${sentinel.name} knows the other sentinels and replicas again`,
+      command: '',
+      timeoutMs: RELEARN_TIMEOUT_MS,
+      advice: t`Check the primary and that sentinel. No further sentinel was reset.`,
+      async isDone(context) {
+        const control = context.control(sentinel.id)
+        const [{ replicas }, peers, noQuorum, info] = await Promise.all([
+          viewOf(context, sentinel),
+          control.read('sentinel', 'sentinels', master).then(parseRecords),
+          errorReplyOf(control.read('sentinel', 'ckquorum', master)),
+          context.control(leader.id).info(),
+        ])
+        // It can promote a replica only once it has polled that.
+        const knowsReplicas = replicas.filter((each) => each.get('runid')).length >= replicasOf(info).length
+        return noQuorum === null && peers.length >= sentinels.length - 1 && knowsReplicas
+      },
+    },
+  ]
+  // A sentinel that went down with the member's host is expected to be missing.
+  const awaited = [...servers, ...all].filter(
+    (each) => each.id !== member.id && (retirement.isUp || !silent.includes(each) || !sharesHost(each)),
+  )
+  const bystanders = bystandersCondition<RedisControl>(
+    (context) => silentAmong(awaited, (each) => askOrNull(context, each, (control) => control.info())),
+    { consequence: t`The sentinels will forget those members too, and will not correct the role of one that returns.` },
+  )
+  const leftOver: Translations[] = [
+    ...silent.map(
+      ({ name }) =>
+        t`The sentinel ${name} is not responding, and may still list ${member.name}. If it returns, run SENTINEL RESET on it. Otherwise, remove it from the list: \`${forgetCommand(cluster, name)}\`.`,
+    ),
+    ...sentinels
+      .filter((each) => sharesHost(each) && !sharesHost(leader))
+      .map(
+        ({ name }) =>
+          t`The sentinel ${name} keeps running on the host of ${member.name}. Replace it before you give up that host.`,
+      ),
+  ]
+  const allowed = permitted(sentinels.map((each) => [each, ['sentinel', 'reset', '']]))
+  return {
+    conditions: [settled, bystanders, allowed],
+    afterStop: [disconnected, ...sentinels.flatMap(reset)],
+    leftOver,
+    async guard(context, { id, isPointOfNoReturn }) {
+      // A plan cannot always read the permission. A run tests it with a pattern that matches nothing.
+      const denied = isPointOfNoReturn ? await allowed.check(context) : null
+      return denied ?? (isPointOfNoReturn || id.startsWith('reset-') ? settled.check(context) : null)
+    },
+  }
+}
+
+export const removeHook: RemoveHook<RedisControl, Facts> = {
+  whyNot: (cluster) =>
+    groupsOf(cluster)[0]?.mode === 'cluster'
+      ? {
+          message: t`Redis Cluster keeps its own list of members.`,
+          advice: t`Remove the node with redis-cli --cluster del-node, and disable its service. Then remove it from the list: \`${forgetCommand(cluster, 'MEMBER')}\`.`,
+        }
+      : null,
+  whyNotMember: (cluster, member) =>
+    isWatcher(member.id, cluster.moment)
+      ? {
+          message: t`${member.name} is a sentinel, and only a replica can be retired.`,
+          advice: t`Stop the sentinel, and run SENTINEL RESET on each of the others, 30 s apart. Then remove it from the list: \`${forgetCommand(cluster, member.name)}\`.`,
+        }
+      : null,
+  inspect,
+  plan(retirement, facts) {
+    const { cluster, member } = retirement
+    const spared = minReplicasCondition(retirement)
+    const part = groupsOf(cluster)[0]?.mode === 'sentinel' ? sentinelPart(retirement, facts) : {}
+    return {
+      ...part,
+      conditions: [spared, ...(part.conditions ?? [])],
+      ownWrites: facts.isWritable
+        ? t`${member.name} has replica-read-only off, so it may hold keys that were written only there.`
+        : undefined,
+    }
+  },
+}
