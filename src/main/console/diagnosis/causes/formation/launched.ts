@@ -1,9 +1,9 @@
 /** Reads how a member is started. The host filters by the names of the settings, so that no other value leaves it. */
 import type { Service } from '#contract/operation-settings'
 import { shellQuote } from '#main/ssh/shell'
-import type { Launched } from '../../../engines/formation'
-import { factsOf } from '../../../hosts/detection/probe'
-import type { Startup } from '../../../hosts/places/place'
+import type { Launched } from '#console/engines/formation'
+import { factsOf } from '#console/hosts/detection/probe'
+import type { Startup } from '#console/hosts/places/place'
 
 const LIMITS = { filesMax: 4, linesMax: 300, lineCharactersMax: 4_000 } as const
 

@@ -1,7 +1,7 @@
 /** Asks a member's kernel for its addresses and sockets, and its resolver for names. It sends nothing to a peer. */
 import { canonicalIp, isIp, type Address, type Network } from '#core/formation'
 import { shellQuote } from '#main/ssh/shell'
-import { factsOf } from '../../../hosts/detection/probe'
+import { factsOf } from '#console/hosts/detection/probe'
 
 const LIMITS = { namesMax: 16, socketsMax: 200 } as const
 /** The exit code of `getent` for a name that it has not found. */
