@@ -21,7 +21,7 @@ function ownCopyOf(info: Fields): CopyFacts | undefined {
 function lacksData(info: Fields): boolean {
   const isEmpty = keyCounts(info).all === 0n
   if (isPrimary(info)) return isEmpty && !isLoading(info) && info.get('repl_backlog_active') === '0'
-  const secondsDown = numericField(info, 'master_link_down_since_seconds')
+  const secondsDown = Number(info.get('master_link_down_since_seconds'))
   const wasNeverLinked = secondsDown < 0 || secondsDown > SECONDS_DOWN_MAX
   return wasNeverLinked && (info.get('loading') === '1' ? ownCopyOf(info) !== undefined : isEmpty)
 }
