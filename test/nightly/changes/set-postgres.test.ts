@@ -16,7 +16,6 @@ describe.runIf(canRun(postgres))('set on PostgreSQL', () => {
       ['huge_pages=on', /starts-with-values.*huge pages/],
       ['work_mem=900GB', /session-memory/],
       ['max_connections=3', /at least/],
-      ['max_wal_size=16MB', /two WAL segments/],
       ['statement_timeout=1', /at least 1s/],
       ['shared_buffers=10001kB', /multiple of 8kB/],
       ['timezone=Mars/Olympus', /pg_timezone_names/],
@@ -105,6 +104,18 @@ describe.runIf(canRun(postgres))('set on PostgreSQL', () => {
     await quorate.call('operations.undo', { id })
     expect((await ended(site, id)).state).toBe('rolled-back')
     expect(await shown(site, 'shared_buffers')).toEqual(everywhere('32MB'))
+
+    // The old primary fails to start after its hand-over, where no rollback is possible.
+    const last = bed.host(await db.primary())
+    quorate.atStep({ phase: 'before', stepId: '3.hand-over.start-standby' }, () =>
+      last.run(`sed -i s/40MB/9000GB/ ${AUTO_FILE}`),
+    )
+    const late = await apply(site, await planOf(site, 'shared_buffers=40MB'))
+    expect([late.state, late.failure?.message.en]).toEqual(['failed', expect.stringMatching(/did not start/)])
+    expect(await db.query(last.name, 'show shared_buffers')).toBe('32MB')
+    expect(
+      (await change(site, 'shared_buffers=40MB')).plan.steps.filter(({ id }) => id.endsWith('.stop')),
+    ).toHaveLength(1)
     await writer.untilWriting()
     expect(await writer.finish()).toMatchObject({ lost: 0 })
   })

@@ -48,6 +48,23 @@ describe.runIf(canRunDocker()).concurrent('PostgreSQL in Compose', LONG, () => {
     await context.expect.poll(temporary, { timeout: 60_000, interval: 1_000 }).toBe('')
   })
 
+  test('settings: a change survives a recreation, and one on the command line is refused', async (context) => {
+    const story = await Story.begin(context, 'pg-set', 'linux', postgresStack())
+    const writer = await story.project.startWriter()
+    const refusal = await story.obstacles('set', { settings: [{ name: 'shared_buffers', value: '16MB' }] })
+    context.expect(refusal).toContain('command line')
+    const settings = [
+      { name: 'work_mem', value: '8MB' },
+      { name: 'max_connections', value: '120' },
+    ]
+    await story.perform('set', { settings, maxPauseMs: 30_000 })
+    await story.recreateAll()
+    for (const member of story.project.stack.members)
+      for (const { name, value } of settings)
+        context.expect(await story.project.query(member, `show ${name}`)).toBe(value)
+    await story.expectAllWrites(writer)
+  })
+
   test('a standby that repeats its base backup does not return from a restart, and is not to be started', async (context) => {
     const stack = postgresStack()
     const [shell = '', flag = '', guarded = ''] = stack.services['pg3']?.command ?? []

@@ -208,25 +208,28 @@ const step = fields(
     ...all(flag, 'usesBudget', 'pausesWrites', 'resumesWrites', 'isPointOfNoReturn'),
   },
 )
-const plan = fields({
-  id: planId,
-  clusterId: id,
-  clusterName,
-  ...all(code, 'verb', 'risk'),
-  ...all(translations, 'title', 'summary', 'undo'),
-  ...all(time, 'createdAtMs', 'expiresAtMs'),
-  ...all(flag, 'canApply', 'needsConfirmation'),
-  input: fields({}, { member: id, to: id, group, ...all(flag, 'all', 'acceptLoss', 'rebuild') }),
-  members: v.record(id, member),
-  author: user,
-  candidate: v.nullable(fields({ memberId: id, why: v.nullable(translations) })),
-  tolerates: fields(all(number, 'now', 'during', 'after')),
-  pause: v.nullable(fields(all(number, 'expectedMs', 'budgetMs'))),
-  loss: v.nullable(translations),
-  conditions: v.array(condition),
-  warnings: v.array(translations),
-  steps: v.array(step),
-})
+const plan = fields(
+  {
+    id: planId,
+    clusterId: id,
+    clusterName,
+    ...all(code, 'verb', 'risk'),
+    ...all(translations, 'title', 'summary', 'undo'),
+    ...all(time, 'createdAtMs', 'expiresAtMs'),
+    ...all(flag, 'canApply', 'needsConfirmation'),
+    input: fields({}, { member: id, to: id, group, ...all(flag, 'all', 'acceptLoss', 'rebuild') }),
+    members: v.record(id, member),
+    author: user,
+    candidate: v.nullable(fields({ memberId: id, why: v.nullable(translations) })),
+    tolerates: fields(all(number, 'now', 'during', 'after')),
+    pause: v.nullable(fields(all(number, 'expectedMs', 'budgetMs'))),
+    loss: v.nullable(translations),
+    conditions: v.array(condition),
+    warnings: v.array(translations),
+    steps: v.array(step),
+  },
+  { settings: dropped(v.array(fields({ memberId: id, ...all(text, 'name', 'before', 'after'), needsRestart: flag }))) },
+)
 
 export const run = fields(
   {

@@ -11,7 +11,7 @@ import { sleep } from '#console/platform/time/wait'
 import { CATALOGUE } from '../../postgres/operations/set/catalogue'
 import { loweredOnPrimary, type Change } from '../../postgres/operations/set/limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from '../../postgres/operations/set/read'
-import { derivedFrom, reviewOf, type Access } from '../../postgres/operations/set/review'
+import { alsoChanged, reviewOf, type Access } from '../../postgres/operations/set/review'
 import { amountOf, canonical, formatAmount, unquoted } from '../../postgres/operations/set/values'
 import { databaseOf } from './casualties'
 import { formatChange, mayChange, rejection, type PatroniContext, type PatroniControl } from './control'
@@ -149,7 +149,7 @@ function writeSteps(cluster: ClusterSnapshot, change: Change): Step<PatroniContr
       memberId,
       title: t`Write the new values to the dynamic configuration`,
       command: formatChange(patchOf(settings.map(({ name, wanted }) => [name, wanted]))),
-      changesSettings: [...derivedFrom(change), ...settings.map(({ name }) => `patroni.postgresql.parameters.${name}`)],
+      changesSettings: [...alsoChanged(change), ...settings.map(({ name }) => `patroni.postgresql.parameters.${name}`)],
       send: (context) => patch(context, cluster, change, 'wanted'),
       undo: (context) => patch(context, cluster, change, 'entry'),
     },

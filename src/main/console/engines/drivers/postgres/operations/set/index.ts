@@ -21,7 +21,7 @@ import { CATALOGUE } from './catalogue'
 import { onHost } from './fits'
 import { loweredOnPrimary, type Change } from './limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from './read'
-import { derivedFrom, reviewOf } from './review'
+import { alsoChanged, reviewOf } from './review'
 import { canonical, unquoted } from './values'
 
 const RELOAD_STATEMENT = 'SELECT pg_reload_conf()'
@@ -84,7 +84,7 @@ function writeStep(cluster: ClusterSnapshot, change: Change): PgStep {
     memberId,
     title: t`Write the new values on ${name}`,
     command: statements.map((each) => `${each};`).join('\n'),
-    changesSettings: derivedFrom(change),
+    changesSettings: alsoChanged(change),
     send: (context) => context.control(memberId).execute(statements),
     async undo(context) {
       const control = context.control(memberId)
