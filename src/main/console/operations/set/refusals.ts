@@ -18,8 +18,8 @@ export const spelled = (hook: Hook, settings: readonly Assignment[] = []): Assig
 
 /** One to a line, so that each can be pasted. */
 function commandsFor(hook: Hook, cluster: ClusterSnapshot, assignments: readonly Assignment[]): Translations {
-  const lines = assignments.flatMap((each) => hook.byHand(each, cluster)).map(asTranslations)
-  return { en: lines.map(({ en }) => en).join('\n'), 'zh-CN': lines.map((each) => each['zh-CN']).join('\n') }
+  const [first = '', ...others] = assignments.flatMap((each) => hook.byHand(each, cluster))
+  return others.reduce<Translations>((above, line) => t`${above}\n${line}`, asTranslations(first))
 }
 
 export function refusalOf(
