@@ -256,7 +256,7 @@ export class ObservedCluster {
       : this.#observeRound()
   }
 
-  /** True if a cluster that never worked was set up again: wherever a member has responded, another cluster does now. */
+  /** True if a cluster that never worked was set up again: another cluster responds wherever a member did. */
   #isReplaced(): boolean {
     if (!this.#membership.isUnformed) return false
     const ids = Object.values(this.#membership.answeredAt)

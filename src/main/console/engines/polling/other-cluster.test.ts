@@ -110,6 +110,7 @@ describe('a cluster that has never formed', () => {
     const outsider = { 'x:1': server('x', 'x', ['x'], 'two') }
     const all = await look({ ...outsider, ...HEALTHY })
     expect(endpointsOf(all)).toEqual([...GIVEN, 'x:1'])
+    expect(all.moment.expected.filter(({ voter }) => !voter)).toMatchObject([{ endpoint: 'x:1' }])
     expect(all.margin).toMatchObject({ voters: 3, canLose: 1 })
     const { moment } = await look(outsider)
     const input = { moment, thresholds: DEFAULT_THRESHOLDS, prior: INITIAL_DERIVATION_STATE, isManaged: false }

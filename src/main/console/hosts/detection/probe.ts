@@ -67,7 +67,8 @@ export const BOUND_PORTS = String.raw`
 /**
  * Some engines fork for each client, so a fork with its parent's name is left out, unless it has the socket and its
  * parent does not. A launcher's child has executed a program, which clears bit 64 of its flags, and is no fork. Files
- * are read only for those whose user may own the socket, if there is one. A JVM's own options name no configuration of its engine.
+ * are read only for those whose user may own the socket, if there is one. A JVM's own options name no configuration
+ * of its engine.
  */
 export function probeScript({ endpoint, signature, configFile }: Sought): string {
   const { host, port } = splitAddress(endpoint)
