@@ -72,7 +72,7 @@ export function yieldsTo(run: Run, nextVerb: string, writes: Writes): boolean {
   if (run.pausedSinceMs !== null) return false
   // A retirement may wait minutes for a dead member's connection to time out.
   if (verb === 'remove') return nextVerb === 'failover'
-  const isRepair = YIELDING_VERBS.includes(verb) || run.plan.input.address !== undefined
+  const isRepair = YIELDING_VERBS.includes(verb) || (verb === 'add' && run.plan.input.address !== undefined)
   const isStranded = (isRepair || verb === 'rolling-restart') && writes === 'refused' && onlyWaits(run)
   return nextVerb === 'failover' ? isRepair || isStranded : nextVerb === 'start' && isStranded
 }
