@@ -15,8 +15,8 @@ export const GRANT_ALL = `GRANT ALL ON *.* TO ${PRIVILEGED.user} IDENTIFIED BY '
 export const KEYS = `CREATE TABLE shop.written (id VARCHAR(32) PRIMARY KEY)`
 
 const GRANTS = operatorGrantsOf('mariadb', OPERATOR.password)
-  // Only a copy may read all data.
-  .filter((line) => !line.includes('SHOW VIEW'))
+  // Only a copy may read all data, and only `set` needs SUPER.
+  .filter((line) => !/SHOW VIEW|SUPER/.test(line))
   .join('\n')
 const CONNECT_TIMEOUT_MS = 1_000
 

@@ -1,18 +1,38 @@
 /** Changes one line of a configuration file on a member's host, and nothing else. */
 import { mountOf } from '#contract/deployment'
 import type { ControlledService } from '#contract/operation-settings'
-import { asTranslations, t, type Translations } from '#core/base'
+import { asTranslations, remedy, t, type Translations } from '#core/base'
 import { missingPermission, PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { commandFailure } from '../command-failure'
+import { ATTACH_PROJECT, isContained } from '../repair/host'
+import { repairOf } from '../repair/request'
 import { piped } from '../repair/shell'
 import { HOST_TIMEOUT_MS } from '../repair/steps'
-import { OperationError, type Condition, type Context } from '../verb'
+import { OperationError, type ClusterSnapshot, type Condition, type Context } from '../verb'
 
 export interface OnHost {
   readonly id: string
   readonly name: string
   readonly service: ControlledService
 }
+
+/** Throws an OperationError if the member's files are out of reach. */
+export function hostWithFiles(cluster: ClusterSnapshot, id: string): OnHost {
+  const repair = repairOf(cluster, { member: id, waive: [] })
+  if ('code' in repair) throw new OperationError(repair)
+  const { member, service } = repair
+  if (!isContained(repair)) return { ...member, service }
+  throw new OperationError({
+    message: t`${member.name} runs in a container, whose files Quorate does not touch.`,
+    advice: ATTACH_PROJECT,
+  })
+}
+
+export const notOnHost = ({ name, service: { host } }: OnHost): OperationError =>
+  new OperationError({
+    message: t`${name} does not seem to run on ${host}, so the files there may be another server’s.`,
+    advice: t`Correct the member’s host and files ${remedy.with('cluster service')}`,
+  })
 
 export interface LineEdit {
   readonly file: string

@@ -60,6 +60,7 @@ function grants(logins: SetupLogins): Grant[] {
       buys: FEATURES.copies,
       statements: grantTo(operator, 'SELECT, SHOW VIEW, TRIGGER, EVENT ON *.*'),
     },
+    { role: 'operator', buys: t`changing settings`, statements: grantTo(operator, 'SUPER, BINLOG ADMIN ON *.*') },
     replicationGrant(logins),
   ]
 }

@@ -36,6 +36,12 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
     buys: t`retiring replicas`,
     statements: [`ACL SETUSER ${operator.user} +sentinel|reset`],
   },
+  {
+    role: 'operator',
+    kinds: ['cluster'],
+    buys: t`changing settings`,
+    statements: [`ACL SETUSER ${operator.user} +config|set`],
+  },
 ]
 
 /**
@@ -98,6 +104,7 @@ async function areAllowed(
   user: string,
   rules: readonly string[],
 ): Promise<boolean | null> {
+  if (rules.length === 0) return true
   for (const rule of rules.includes('+acl|dryrun') ? rules : []) {
     const command = [...rule.slice(1).split('|'), ...Array<string>(ARGUMENTS[rule] ?? 0).fill('0')]
     const verdict = connection.call('acl', 'dryrun', user, ...command)

@@ -27,6 +27,7 @@ const LEFT_SUPER: Readonly<Record<string, string>> = {
   'REPLICATION SLAVE ADMIN': '11.0',
   'REPLICATION MASTER ADMIN': '11.0',
   'CONNECTION ADMIN': '11.0',
+  'BINLOG ADMIN': '11.0',
   // MySQL's, all of which it still includes.
   ...Object.fromEntries(
     ['SYSTEM_VARIABLES', 'REPLICATION_SLAVE', 'CONNECTION', 'GROUP_REPLICATION'].map((each) => [`${each}_ADMIN`, '99']),

@@ -28,7 +28,7 @@ import type { Member } from './state'
 
 const USUAL = { datadir: '/var/lib/mysql', port: '3306' }
 /** The path is the last argument. */
-const TRY = `${PRIVILEGES}\ntry() { for q_last; do :; done; as_reader "$q_last" "$@" 2>/dev/null; }`
+export const TRY = `${PRIVILEGES}\ntry() { for q_last; do :; done; as_reader "$q_last" "$@" 2>/dev/null; }`
 
 export interface Installation {
   readonly launch: Launch

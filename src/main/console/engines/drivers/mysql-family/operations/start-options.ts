@@ -26,6 +26,8 @@ export interface Option {
   /** A file, or the program whose command line has it. */
   readonly origin: string
 }
+/** With its name, and its line as it is written in a file. */
+type Listed = readonly [name: string, option: Option & { readonly line?: string }]
 /** By name, with underscores and without prefixes such as `loose`. */
 export type Options = ReadonlyMap<string, Option>
 
@@ -73,8 +75,11 @@ grep -sxE 'mariadbd|mysqld' "/proc/$pid/comm" && [ -r "/proc/$pid/cmdline" ] || 
 tr '\\0' '\\n' <"/proc/$pid/cmdline" | grep -E '^--${names}'
 try cat "/proc/$pid/environ" | tr '\\0' '\\n' | grep -E '^${VARIABLES}' || true`
 
-/** Prints `FILE<tab>LINE` for groups and options, in the order in which the server reads them. */
-const showFile = (names: string): string => `show() (
+/**
+ * Prints `FILE<tab>LINE` for groups and options, in the order in which the server reads them. With `ownFile`,
+ * `FILE<tab>!end` follows each file that was asked for, and stands where each included folder would have that file.
+ */
+const showFile = (names: string, ownFile?: string): string => `show() (
   if ! content=$(try cat "$1"); then LC_ALL=C ls -dL "$1" 2>&1 | grep -q 'No such file'; exit; fi
   [ "$2" -le 10 ] || exit 1
   # The server ignores a file that everybody may write.
@@ -82,12 +87,12 @@ const showFile = (names: string): string => `show() (
   printf '%s\\n' "$content" | tr -d '\\r' | grep -E '^[[:space:]]*(\\[|!include|${names})' | while read -r word rest; do
     case $word:$rest in
       '!include:/'*) show "$rest" $(($2 + 1)) ;;
-      '!includedir:/'*) names=$(try ls -A "$rest") && printf '%s\\n' "$names" | grep '\\.cnf$' | LC_ALL=C sort |
-        while read -r name; do show "\${rest%/}/$name" $(($2 + 1)) || exit 1; done ;;
+      '!includedir:/'*) names=$(try ls -A "$rest") && printf '%s\\n' "$names"${ownFile ? ` ${ownFile}` : ''} | grep '\\.cnf$' | LC_ALL=C sort${ownFile ? ' -u' : ''} |
+        while read -r name; do show "\${rest%/}/$name" $(($2 + 1)) || exit 1; ${ownFile ? `[ "$name" != ${ownFile} ] || printf '%s\\t!end\\n' "\${rest%/}/$name"; ` : ''}done ;;
       '!'*) false ;;
       *) printf '%s\\t%s %s\\n' "$1" "$word" "$rest" ;;
     esac || exit 1
-  done
+  done${ownFile ? ` && { [ "$2" != 0 ] || printf '%s\\t!end\\n' "$1"; }` : ''}
 )`
 
 /** Defines `try`, which repeats a failed read with sudo only where the start command uses that too. */
@@ -191,25 +196,48 @@ function filesOf(given: Options, { environment }: Launch): string[] {
   })
 }
 
-/** `groups` are those that the server reads. Throws unless everything that could set `read_only` was read. */
+export interface OptionList {
+  /** Those of the files, in the order in which the server reads them. */
+  readonly stored: readonly Listed[]
+  readonly given: readonly Listed[]
+  /** The files to which a line could be appended, and its index in `stored` then. */
+  readonly ends: readonly { readonly file: string; readonly position: number }[]
+}
+
+/** `groups` are those that the server reads. `ownFile` is the name of a file that an included folder could get. */
+export async function readOptionList(
+  run: Run,
+  { groups, ...launch }: Launch & { readonly groups: readonly string[] },
+  names: string,
+  ownFile?: string,
+): Promise<OptionList> {
+  const given = new Map(launch.args.map((each) => parseOption(each, `${launch.program} ${each}`)))
+  const { MYSQL_GROUP_SUFFIX = '', MARIADB_GROUP_SUFFIX = MYSQL_GROUP_SUFFIX } = launch.environment
+  const suffix = (given.get('defaults_group_suffix')?.value ?? MARIADB_GROUP_SUFFIX).toLowerCase()
+  const shows = filesOf(given, launch).map((file) => `show ${shellQuote(file)} 0`)
+  const groupByFile = new Map<string, string>()
+  const [stored, ends]: [Listed[], OptionList['ends'][number][]] = [[], []]
+  for (const each of shows.length === 0 ? [] : await run(`${showFile(names, ownFile)}\n${shows.join(' && ')}`)) {
+    const [file = '', line = ''] = each.split(/\t(.*)/, 2)
+    const header = /^\[([^\]]*)\]/.exec(line)?.[1]
+    if (header !== undefined) groupByFile.set(file, header.trim().toLowerCase())
+    else if (line === '!end') ends.push({ file, position: stored.length })
+    else if (groups.some((group) => [group, group + suffix].includes(groupByFile.get(file) ?? ''))) {
+      const [name, option] = parseOption(line.replace(/#.*/, ''), file)
+      stored.push([name, ownFile ? { ...option, line } : option])
+    }
+  }
+  return { stored, given: [...given], ends }
+}
+
+/** Throws unless everything that could set `read_only` was read. */
 export async function readOptions(
   run: Run,
   { groups, ...source }: (LaunchSources | Launch) & { readonly groups: readonly string[] },
   names = RELEVANT,
 ): Promise<Options> {
   const launch = 'args' in source ? source : await readLaunch(run, source, names)
-  const given = new Map(launch.args.map((each) => parseOption(each, `${launch.program} ${each}`)))
-  const { MYSQL_GROUP_SUFFIX = '', MARIADB_GROUP_SUFFIX = MYSQL_GROUP_SUFFIX } = launch.environment
-  const suffix = (given.get('defaults_group_suffix')?.value ?? MARIADB_GROUP_SUFFIX).toLowerCase()
-  const shows = filesOf(given, launch).map((file) => `show ${shellQuote(file)} 0`)
-  const groupByFile = new Map<string, string>()
-  const stored = (shows.length === 0 ? [] : await run(`${showFile(names)}\n${shows.join(' && ')}`)).flatMap((each) => {
-    const [file = '', line = ''] = each.split(/\t(.*)/, 2)
-    const header = /^\[([^\]]*)\]/.exec(line)?.[1]
-    if (header !== undefined) groupByFile.set(file, header.trim().toLowerCase())
-    const isRead = groups.some((group) => [group, group + suffix].includes(groupByFile.get(file) ?? ''))
-    return header === undefined && isRead ? [parseOption(line.replace(/#.*/, ''), file)] : []
-  })
+  const { stored, given } = await readOptionList(run, { ...launch, groups }, names)
   const options = new Map([...stored, ...given])
   const initFile = options.get('init_file')?.value
   if (initFile) await run(`sql=$(try cat ${shellQuote(initFile)}) && ! printf %s "$sql" | grep -qiE 'read_only *:?='`)

@@ -1,11 +1,13 @@
 import type { EngineReadiness } from '#console/engines/engine'
 import type { SqlControl } from '../operations/control'
+import { CATALOGUE } from '../operations/set/catalogue'
 import { readCatalog } from './catalog'
 import { RULES } from './checks'
 import { readServer } from './read'
 
 export const READINESS: EngineReadiness<SqlControl> = {
   ...RULES,
+  catalogue: CATALOGUE,
   configFiles: [
     'mysqld-auto.cnf',
     '/etc/my.cnf',

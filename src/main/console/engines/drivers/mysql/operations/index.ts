@@ -13,6 +13,7 @@ import { BOOTSTRAP } from './group-bootstrap'
 import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MYSQL_REPAIR } from './repair'
 import { restartHook } from './restart'
+import { setHook } from './set'
 import { FAILOVER, SWITCHOVER } from './verbs'
 
 export const OPERATIONS: EngineOperations<SqlControl> = {
@@ -22,6 +23,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   repairHook: withUnpolledMembers(MYSQL_REPAIR, (dialect) => repairHookOf(dialect, MYSQL_COPIER)),
   restartHook,
   removeHook: removeHookOf(MYSQL_REPAIR.replication),
+  setHook,
   locate: locatorOf(MYSQL_REPAIR),
   readFiles: filesReaderOf(MYSQL_REPAIR),
   readLaunch: readContainerLaunch,

@@ -8,6 +8,7 @@ import { readLaunch } from './launch'
 import { removeHook } from './remove'
 import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
+import { setHook } from './set'
 import { readStart } from './start-reading'
 import { SWITCHOVER } from './switchover'
 
@@ -19,6 +20,7 @@ export const OPERATIONS: EngineOperations<RedisControl> = {
   restartHook,
   repairHook,
   removeHook,
+  setHook,
   locate,
   readStart,
   readFiles,

@@ -2,7 +2,9 @@
 import path from 'node:path'
 import { mountOf, type DefinedRole } from '#contract/deployment'
 import { roleInEnvironment, type LaunchReader } from '#console/operations/deployment'
+import { isSettable } from '#console/operations/set/catalogue'
 import { SECRET, SHOWN } from './configuration'
+import { CATALOGUE } from './set/catalogue'
 
 const SERVER = /\b(?:redis|valkey)-(?:server|sentinel)\b[^\n]*|entrypoint\.sh (?:--|\S+\.conf)[^\n]*/g
 const OPTION = new RegExp(`--(?:replica|slave)of +\\S+ +\\w+|--(?:${SHOWN}) +[^\\s;]+|--(?:${SECRET})\\b`, 'g')
@@ -40,12 +42,15 @@ export const readLaunch: LaunchReader = (startup, mounts) => {
   const keepsRole = mount?.kind === 'own' && mount.path !== file && !isGenerated
   if (/-sentinel\b/.test(command)) return { options: '', ...(!keepsRole && { role: sentinelRole(script) }) }
   const options = Array.from(command.matchAll(OPTION), ([option]) => option)
+  const tuning = Array.from(command.matchAll(/--([\w-]+)(?: +(?!--)[\w$-]+)?/g)).flatMap(([option, name = '']) =>
+    isSettable(CATALOGUE, name.replace('slave', 'replica')) && !options.includes(option) ? option : [],
+  )
   const argument = options.findLast((each) => /^--(replica|slave)of /.test(each))
   const isFixed = argument !== undefined || !(keepsRole || command.includes('--cluster-enabled yes'))
   const dataDirectory = path.posix.resolve(startup.workingDirectory, /--dir +(\/[^\s;]+)/.exec(command)?.[1] ?? '.')
   return {
     // They begin with the file that has the others, or with the program if there are no others.
-    options: [isGenerated ? '…' : (file ?? 'redis-server'), ...options].join(' '),
+    options: [isGenerated ? '…' : (file ?? 'redis-server'), ...options, ...tuning].join(' '),
     dataDirectory,
     ...(isFixed && { role: serverRole(argument, file !== undefined) }),
   }

@@ -7,6 +7,7 @@ import { numericField, parseFields, parsePairs, parseRecords, parseString } from
 import { maxmemoryUsedBytes, modeOf, wouldEvict } from '../info'
 import { aclGrantCommand } from '../login'
 import type { RedisControl } from '../operations/control'
+import { CATALOGUE } from '../operations/set/catalogue'
 import { RULES } from './checks'
 import { canonicalName, compareWithFile } from './saved'
 
@@ -19,6 +20,7 @@ const ADMINISTRATIVE = 'config|set acl|setuser acl|deluser acl|load script|flush
 
 export const READINESS: EngineReadiness<RedisControl> = {
   ...RULES,
+  catalogue: CATALOGUE,
   async read({ control, access, observation, start, onHost }, sheet) {
     const info = await control.info()
     if (modeOf(info) === 'sentinel') {

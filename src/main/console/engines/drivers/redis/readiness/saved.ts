@@ -5,7 +5,7 @@ import { named, type Sheet } from '#console/engines/readiness'
 
 const FILES_MAX = 8
 /** What the most important settings return to if no file has them. */
-const DEFAULTS = {
+export const DEFAULTS: Readonly<Record<string, string>> = {
   appendonly: 'no',
   appendfsync: 'everysec',
   maxmemory: '0',
