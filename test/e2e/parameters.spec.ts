@@ -6,7 +6,7 @@ import { installed } from '../integration/engines/support/servers'
 import { expect, screenshotPath, test } from './support'
 import { command } from './support/command'
 import { resize } from './support/inspection'
-import { accessibilityOf, chooseLanguage, chooseTheme, goTo, openCluster, search } from './support/story'
+import { accessibilityOf, chooseLanguage, chooseTheme, goTo, openCluster, operate, search } from './support/story'
 
 test('a parameter is found, edited and applied', async ({ quorate }) => {
   test.skip(!installed('postgresql', program('postgres')))
@@ -40,6 +40,18 @@ test('a parameter is found, edited and applied', async ({ quorate }) => {
     await page.keyboard.press('Escape')
     await expect.soft(edit).toBeFocused()
     await expect(page.getByRole('row', { name: /^work_mem/ })).toContainText('8MB')
+
+    await operate(page, 'Add replica')
+    await page.keyboard.type('db4')
+    await expect(page.getByLabel('Address')).toHaveValue('db4')
+    await expect(page.getByLabel('Data directory')).toBeHidden()
+    await page.getByText('Host, commands and paths').press('Enter')
+    await expect(page.getByLabel('Data directory')).toBeVisible()
+    await photograph('add')
+    await page.keyboard.press('Escape')
+    await goTo(page, 'Audit log')
+    await expect(page.getByRole('row', { name: /Make plan.*Parameter: work_mem/ })).toBeVisible()
+    await photograph('audit')
 
     for (const name of ['p1', 'p2', 'p3']) await cluster.sql(name, 'alter system set max_connections = 150')
     await goTo(page, 'Readiness')

@@ -56,7 +56,8 @@ const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown'
           </SetupButtons>
           <p v-else-if="reason?.advice" class="advice">{{ translate(reason.advice) }}</p>
           <ScriptText v-if="command" :label="t('operate.plan.probe')" :script="command" />
-          <template v-if="waived && status === 'unknown'">
+          <!-- A plan waives by itself what it only warns of, and the user cannot take that back. -->
+          <template v-if="waived && status === 'unknown' && (shown !== 'waived' || waived.includes(code))">
             <Checkbox
               v-if="canWaive"
               :model-value="waived.includes(code)"

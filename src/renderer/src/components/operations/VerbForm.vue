@@ -152,7 +152,7 @@ const select = (name: TextName, value: string): void =>
         <Field v-for="name of folded" :key="name" :label="t(`operate.form.labels.${name}`)">
           <TextInput
             :model-value="draft[name] ?? ''"
-            :placeholder="t(`operate.form.placeholders.${name}`)"
+            :placeholder="t(`operate.form.placeholders.${name === 'host' ? 'replicaHost' : name}`)"
             @update:model-value="draft = { ...draft, [name]: $event }"
             @enter="emit('commit')"
           />
@@ -189,6 +189,9 @@ const select = (name: TextName, value: string): void =>
 }
 .form > .wide {
   flex-basis: 100%;
+}
+details .form {
+  margin-top: var(--space-3);
 }
 details .form > * {
   flex-basis: 300px;

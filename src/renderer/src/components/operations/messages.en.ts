@@ -94,6 +94,7 @@ export default {
         peerUrl: 'For example https://10.0.0.4:2380',
         file: 'Absolute path on the console’s machine',
         address: 'The new server, for example db4 or 10.0.0.8:5432',
+        replicaHost: 'The host of the address',
         name: 'Derived from the address',
         start: 'As on the other members',
         stop: 'As on the other members',

@@ -97,6 +97,7 @@ export default {
         peerUrl: '例如 https://10.0.0.4:2380',
         file: '控制台所在机器上的绝对路径',
         address: '新服务器，例如 db4 或 10.0.0.8:5432',
+        replicaHost: '该地址所在的主机',
         name: '根据地址生成',
         start: '与其他成员相同',
         stop: '与其他成员相同',

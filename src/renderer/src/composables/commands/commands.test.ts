@@ -40,3 +40,14 @@ describe('a query', () => {
   it('is text, in any order of words', () => expect(among(':5432 [::1', '[::1]:5432', '(')).toEqual(['[::1]:5432']))
   it('finds in Chinese', () => expect(among('集群', '总览', 'etcd集群')).toEqual(['etcd集群']))
 })
+
+it('lists one of many only by its own text, after the usual commands', () => {
+  const all = [{ ...command('log_statement'), isOneOfMany: true }, command('Logs')].map((each) => ({ ...each, group: 'ledger' }))
+  const found = (query: string) =>
+    findCommands(query, all).map(({ text }) => text)
+  expect(['ledger', 'log', 'ledger log_st'].map(found)).toEqual([
+    ['Logs'],
+    ['Logs', 'log_statement'],
+    ['log_statement'],
+  ])
+})

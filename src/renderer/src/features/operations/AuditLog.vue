@@ -81,6 +81,7 @@ const outcomeOf = ({ outcome }: AuditEntry): string =>
 /** Leaves out the parts of a field's path that only wrap others. */
 const fieldLabelOf = (path: string): string =>
   path
+    .replace(/^input\.settings\.\d+\.name$/, 'parameter')
     .replace(/^((input|target|auth|service|settings|spec)\.)+/, '')
     .split('.')
     .map((part) => labelOf(part, ...FIELD_LABELS.map((table) => `${table}.${part}`)))

@@ -37,7 +37,7 @@ export default {
       waive: 'Skipped checks',
       acceptLoss: 'Data loss accepted',
       rebuild: 'Rebuild',
-      settings: 'Parameters',
+      parameter: 'Parameter',
     },
     actions: {
       tokens: { create: 'Create token', revoke: 'Revoke token' },

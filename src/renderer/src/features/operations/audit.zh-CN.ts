@@ -37,7 +37,7 @@ export default {
       waive: '跳过的检查',
       acceptLoss: '接受数据丢失',
       rebuild: '重建',
-      settings: '参数',
+      parameter: '参数',
     },
     actions: {
       tokens: { create: '创建令牌', revoke: '吊销令牌' },

@@ -93,7 +93,7 @@ watch(
       <summary @click.prevent="unfolded[section.id] = !unfolded[section.id]">
         {{ t(`readiness.parameters.${section.id}`) }} <small>{{ section.rows.length }}</small>
       </summary>
-      <table v-if="section.isOpen && section.rows.length > 0" class="q-grid">
+      <table v-if="section.isOpen && section.rows.length > 0" class="q-grid" :class="section.id">
         <thead>
           <tr>
             <th scope="col">{{ t('readiness.parameters.name') }}</th>
@@ -161,6 +161,9 @@ summary {
 }
 tbody th {
   width: 38%;
+}
+table.same tbody th {
+  width: 60%;
 }
 tbody th :deep(button) {
   margin-block: calc(-1 * var(--space-1));
