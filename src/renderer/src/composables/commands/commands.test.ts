@@ -42,9 +42,11 @@ describe('a query', () => {
 })
 
 it('lists one of many only by its own text, after the usual commands', () => {
-  const all = [{ ...command('log_statement'), isOneOfMany: true }, command('Logs')].map((each) => ({ ...each, group: 'ledger' }))
-  const found = (query: string) =>
-    findCommands(query, all).map(({ text }) => text)
+  const all = [{ ...command('log_statement'), isOneOfMany: true }, command('Logs')].map((each) => ({
+    ...each,
+    group: 'ledger',
+  }))
+  const found = (query: string) => findCommands(query, all).map(({ text }) => text)
   expect(['ledger', 'log', 'ledger log_st'].map(found)).toEqual([
     ['Logs'],
     ['Logs', 'log_statement'],
