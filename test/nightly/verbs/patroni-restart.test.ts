@@ -27,7 +27,7 @@ const valuesOf = (cluster: PatroniCluster, setting: string): Promise<string[]> =
 describe.skipIf(!patroniInstalled())('Patroni', () => {
   test('a change made elsewhere is one item, whose plan announces it', async () => {
     const { cluster, quorate, store } = await operatedPatroni({ hasLogin: true })
-    await configure(cluster, { parameters: { max_connections: 150, max_files_per_process: 900 } }, () => {})
+    await configure(cluster, { parameters: { max_connections: 150, shared_buffers: '48MB' } }, () => {})
     const { stdout } = await quorate.cli('observe', CLUSTER)
     const items = JSON.parse(stdout).summary.issues.filter(({ code }) => code === 'patroni.pending-restart')
     expect(items.map((each) => JSON.stringify(each))).toEqual([
@@ -38,7 +38,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const plan = await quorate.readyPlan('restart', '--all')
     const { run } = await quorate.succeed('apply', plan.id, '--yes')
     expect(JSON.stringify(plan.summary)).toMatch(
-      /max_connections: 100->150.*max_files_per_process|max_files_per_process.*max_connections: 100->150/,
+      /max_connections: 100->150.*shared_buffers|shared_buffers.*max_connections: 100->150/,
     )
     expect(run?.check?.findings).toEqual([])
     expect(await valuesOf(cluster, 'max_connections')).toEqual(['150', '150', '150'])

@@ -50,7 +50,7 @@ export function restartPolicyConditions<Control>({ deployment }: ControlledServi
         file === null
           ? undefined
           : t`In the service ${name} of ${file}, ${t`replace \`${'restart: always'}\` with \`${'restart: unless-stopped'}\``}.`,
-        t`Change the container’s policy with \`${'docker update --restart unless-stopped CONTAINER'}\`.`,
+        t`Change the container’s policy with its runtime’s command \`${'update --restart unless-stopped CONTAINER'}\`.`,
         t`To continue: ${remedy.waive(STAYS_STOPPED)}`,
       ),
     })

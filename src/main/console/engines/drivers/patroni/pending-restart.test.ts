@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { pendingSettings } from './pending-restart'
+import { pendingBetween, pendingSettings } from './pending-restart'
 import { parseMemberStatus } from './responses'
 import { primary } from './responses.fixture'
 
@@ -16,6 +16,12 @@ test('pending settings are named, without values that may be secret', () => {
   expect(pendingSettings(status).slice(2)).toEqual(['shared_buffers: 2048->1024', 'primary_conninfo'])
   expect(pendingSettings(status, 'lowered')).toEqual(['max_connections: 100->30'])
   expect(pendingSettings(status, 'raised')).toEqual(['max_wal_senders: 8->12'])
+})
+
+test('without a reason, they are the running values that differ from those that Patroni would use', () => {
+  const running = { max_connections: '100', max_wal_senders: '10', max_worker_processes: '8', work_mem: '4MB' }
+  const configured = { max_connections: 150, max_wal_senders: 1, max_worker_processes: 8 }
+  expect(pendingSettings(pendingBetween(running, configured))).toEqual(['max_connections: 100->150'])
 })
 
 test.each([undefined, null, 'yes', { max_connections: 3 }])('the reason %j names none', (reason) => {

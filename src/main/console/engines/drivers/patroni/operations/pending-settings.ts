@@ -4,6 +4,7 @@ import { listed, listedNames, remedy, t, type Translations } from '#core/base'
 import { namesOf } from '#console/operations/members'
 import { OperationError, type ClusterSnapshot, type Condition, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
+import { alsoChanged } from '../../postgres/operations/set/review'
 import { pendingBetween, pendingSettings } from '../pending-restart'
 import { walEndOf, type MemberStatus } from '../responses'
 import { databaseOf } from './casualties'
@@ -110,6 +111,11 @@ export const replayStep = ({ leader }: Topology, standby: Member, timeoutMs: num
   },
 })
 
+function changedBy(members: readonly Member[], { settings }: Pending): string[] {
+  const names = members.flatMap(({ id }) => settings[id] ?? []).map((entry) => entry.replace(/:.*/, ''))
+  return [...names, ...alsoChanged(names)]
+}
+
 /** Fails the run, without a rollback, if a member still waits for a restart. Patroni sets the flag before it starts. */
 export const verifyStep = (members: readonly Member[], pending: Pending): Step<PatroniControl> => ({
   id: 'settings-applied',
@@ -117,7 +123,7 @@ export const verifyStep = (members: readonly Member[], pending: Pending): Step<P
   title: t`Check that no restart is pending`,
   command: '',
   appliesPendingSettings: true,
-  changesSettings: members.flatMap(({ id }) => pending.settings[id] ?? []).map((entry) => entry.replace(/:.*/, '')),
+  changesSettings: changedBy(members, pending),
   async isDone(context) {
     const statuses = await Promise.all(members.map(({ id }) => context.control(id).status()))
     const names = namesOf(members.filter((_, i) => statuses[i]?.pending_restart))

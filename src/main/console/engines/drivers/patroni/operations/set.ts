@@ -1,10 +1,8 @@
 /** `set` for Patroni: one PATCH of the dynamic configuration, which every member applies in its next cycle. */
-import * as v from 'valibot'
 import { commandLine } from '#contract/receivers'
 import { t, TextError } from '#core/base'
 import { managerOf } from '#core/observation'
 import { named } from '#console/engines/readiness'
-import { parseBoundedJson } from '#console/engines/polling/bounded-json'
 import type { Objection, SetHook, SettingState } from '#console/operations/set/hook'
 import { memberName, OperationError, type ClusterSnapshot, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
@@ -13,38 +11,19 @@ import { loweredOnPrimary, type Change } from '../../postgres/operations/set/lim
 import { alteredValue, readSettings, type Row, type ServerFacts } from '../../postgres/operations/set/read'
 import { alsoChanged, reviewOf, type Access } from '../../postgres/operations/set/review'
 import { amountOf, canonical, formatAmount, unquoted } from '../../postgres/operations/set/values'
+import { MINIMUMS } from '../pending-restart'
 import { databaseOf } from './casualties'
-import { formatChange, mayChange, rejection, type PatroniContext, type PatroniControl } from './control'
+import { formatChange, mayChange, parametersOf, rejection, type PatroniContext, type PatroniControl } from './control'
 import { membersOf, readStore } from './members'
 import { restartOf } from './restart'
 
 const POLL_INTERVAL_MS = 500
 /** Several cycles, with the default loop_wait of 10 s. */
 const ARRIVAL_TIMEOUT_MS = 45_000
-/**
- * Patroni takes these from the dynamic configuration alone, and silently uses its default in place of a lower value
- * (CMDLINE_OPTIONS in patroni/postgresql/config.py).
- */
-const MINIMUMS: Readonly<Record<string, number>> = {
-  max_connections: 25,
-  max_locks_per_transaction: 32,
-  max_prepared_transactions: 0,
-  max_replication_slots: 4,
-  max_wal_senders: 3,
-  max_worker_processes: 2,
-  wal_keep_size: 16 * 2 ** 20,
-  wal_level: 0,
-  wal_log_hints: 0,
-}
 const OWN_SETTINGS = named(`patroni.* ttl loop_wait retry_timeout maximum_lag_on_* (primary|master)_st*_timeout
   synchronous_(mode*|node_count) failsafe_mode check_timeline postgresql.*`)
 
 type Stored = Readonly<Record<string, unknown>>
-const configSchema = v.object({
-  postgresql: v.nullish(v.object({ parameters: v.nullish(v.record(v.string(), v.unknown())) })),
-})
-const parametersOf = async (control: PatroniControl): Promise<Stored> =>
-  v.parse(configSchema, parseBoundedJson(await control.config())).postgresql?.parameters ?? {}
 
 /** PostgreSQL ignores the case of a name, but a patch does not. */
 const keyOf = (parameters: Stored, name: string): string =>
@@ -149,7 +128,10 @@ function writeSteps(cluster: ClusterSnapshot, change: Change): Step<PatroniContr
       memberId,
       title: t`Write the new values to the dynamic configuration`,
       command: formatChange(patchOf(settings.map(({ name, wanted }) => [name, wanted]))),
-      changesSettings: [...alsoChanged(change), ...settings.map(({ name }) => `patroni.postgresql.parameters.${name}`)],
+      changesSettings: [
+        ...alsoChanged(settings.map(({ name }) => name)),
+        ...settings.map(({ name }) => `patroni.postgresql.parameters.${name}`),
+      ],
       send: (context) => patch(context, cluster, change, 'wanted'),
       undo: (context) => patch(context, cluster, change, 'entry'),
     },

@@ -84,7 +84,7 @@ function writeStep(cluster: ClusterSnapshot, change: Change): PgStep {
     memberId,
     title: t`Write the new values on ${name}`,
     command: statements.map((each) => `${each};`).join('\n'),
-    changesSettings: alsoChanged(change),
+    changesSettings: alsoChanged(change.settings.map(({ name }) => name)),
     send: (context) => context.control(memberId).execute(statements),
     async undo(context) {
       const control = context.control(memberId)
