@@ -24,6 +24,7 @@ test('an unsafe successor is found, compared and accepted', { tag: '@variant' },
     await expect(page.getByRole('heading', { name: `Failover may make an unsafe choice: ${small}` })).toBeVisible()
     const findings = page.getByRole('region', { name: 'Findings' })
     await expect(findings).toContainText('CONFIG SET maxmemory 0')
+    await expect(findings.getByRole('button', { name: 'Apply maxmemory = 0…' })).toBeVisible()
 
     await redis.cli(other, 'config', 'set', 'timeout', '300')
     await findings.getByRole('button', { name: 'Check now' }).press('Enter')

@@ -3,13 +3,13 @@ import { remedyOf, type ReadinessFinding } from '#contract/readiness'
 import type { GroupProspect } from '#core/observe'
 import { READINESS as ETCD } from '../engines/drivers/etcd/readiness'
 import { READINESS as KAFKA } from '../engines/drivers/kafka/readiness'
-import { RULES as MARIADB } from '../engines/drivers/mysql-family/readiness/checks'
+import { READINESS as MARIADB } from '../engines/drivers/mysql-family/readiness'
 import { READINESS as MONGODB } from '../engines/drivers/mongodb/readiness'
 import { READINESS as MYSQL } from '../engines/drivers/mysql/readiness'
 import { READINESS as OPENSEARCH } from '../engines/drivers/opensearch/readiness'
 import { READINESS as PATRONI } from '../engines/drivers/patroni/readiness'
 import { READINESS as POSTGRES } from '../engines/drivers/postgres/readiness'
-import { RULES as REDIS } from '../engines/drivers/redis/readiness/checks'
+import { READINESS as REDIS } from '../engines/drivers/redis/readiness'
 import { Sheet, type ReadinessRules, type Setting } from '../engines/readiness'
 import { judge } from './judge'
 import { membersOf } from '../engines/readiness/members'
@@ -212,6 +212,15 @@ describe('the plan of a finding', () => {
   ])('is absent where `set` %s', (_, rules, code, members) =>
     expect(findingOf(rules, code, ...members)).not.toHaveProperty('plan'),
   )
+
+  test.each([
+    ['MARIADB', 'wait_timeout'],
+    ['MYSQL', 'wait_timeout'],
+    ['REDIS', 'timeout'],
+  ] as const)('is `set` for a %s member that differs in %s', (engine, name) => {
+    const members = withValues(name, '300', '60', '300').map((each) => ({ ...each, '@config_file': '/etc/db.conf' }))
+    expect(findingOf(RULES[engine], `differs.${name}`, ...members).plan).toEqual(set([name, '300']))
+  })
 
   test('applies everything that awaits a restart', () => {
     const waiting = { max_connections: pending('100', '150'), shared_buffers: pending('128MB', '1GB') }
