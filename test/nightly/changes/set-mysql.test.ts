@@ -61,6 +61,7 @@ describe.concurrent('set on MariaDB and MySQL', { timeout: 600_000 }, () => {
     test.runIf(canRun(engine))(`${engine.name} gets the values on every node`, async ({ expect }) => {
       await using site = await deploy(engine, LAYOUT)
       const writer = await site.startWriter()
+      for (const [text, reason] of REFUSED) expect.soft(await obstacles(site, text), text).toMatch(reason)
       if (engine === galera) {
         // Its servers do not run as root.
         const host = site.bed.host('n2')

@@ -1,6 +1,6 @@
 /** Where a variable is saved so that the server reads it last. */
 import path from 'node:path'
-import { t, TextError, type Translations } from '#core/base'
+import { t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { besideServer } from '#console/operations/deployment'
 import { fieldsOf } from '#console/operations/repair/host'
@@ -8,6 +8,7 @@ import { HAS_ADDRESS } from '#console/operations/repair/shell'
 import { hostWithFiles, notOnHost, runOn, whyNotOwnFile, type LineEdit } from '#console/operations/set/file-line'
 import type { Objection } from '#console/operations/set/hook'
 import { addressOf } from '#console/operations/repair/address'
+import { unknownConfiguration } from '#console/operations/repair/start-role'
 import { TRY } from '../../mysql-family/operations/installation'
 import { findProcess, type SetDialect } from '../../mysql-family/operations/set'
 import { namesOf } from '../../mysql-family/operations/set/catalogue'
@@ -63,9 +64,12 @@ export const readSaved: SetDialect<OptionFile>['readSaved'] = async (context, cl
   const prefixes = ['defaults', ...names.map((name) => name.slice(0, PREFIX_CHARACTERS).replaceAll('_', '[_-]'))]
   const pattern = `((loose|skip|enable|disable|autoset|no)[_-])*(${prefixes.join('|')})`
   const pidFile = await readPidFile(context, cluster, member)
-  const launch = await readLaunch(run, { ...service, pidFile }, pattern)
+  const unknown = (): never => {
+    throw unknownConfiguration({ cluster, member, service, leader: null, request: { waive: [] }, stamp: '' })
+  }
+  const launch = await readLaunch(run, { ...service, pidFile }, pattern).catch(unknown)
   const groups = optionGroups(seriesOf(cluster, member))
-  const { stored, given, ends } = await readOptionList(run, { ...launch, groups }, pattern, OWN_FILE)
+  const { stored, given, ends } = await readOptionList(run, { ...launch, groups }, pattern, OWN_FILE).catch(unknown)
   // Without an included folder, the lines go to the end of the last file.
   const end = ends.findLast(({ file }) => path.posix.basename(file) === OWN_FILE) ?? ends.at(-1)
   const refuse = (name: string, detail: Translations, advice?: Translations): Objection => ({
@@ -82,7 +86,7 @@ export const readSaved: SetDialect<OptionFile>['readSaved'] = async (context, cl
   ]
   const script = accessScript(pidFile ?? '', addressOf(cluster, member.id).host, paths)
   const access = fieldsOf(await runOn(context, onHost, besideServer(service, script)))
-  if (access['host'] === undefined) throw new TextError(t`A file cannot be read`)
+  if (access['host'] === undefined) unknown()
   if (access['host'] !== server.variables.get('hostname') && !access['isOwn']) throw notOnHost(onHost)
   const skipped = access['skipped']
   if (skipped !== undefined)

@@ -88,7 +88,7 @@ const showFile = (names: string, ownFile?: string): string => `show() (
     case $word:$rest in
       '!include:/'*) show "$rest" $(($2 + 1)) ;;
       '!includedir:/'*) names=$(try ls -A "$rest") && printf '%s\\n' "$names"${ownFile ? ` ${ownFile}` : ''} | grep '\\.cnf$' | LC_ALL=C sort${ownFile ? ' -u' : ''} |
-        while read -r name; do show "\${rest%/}/$name" $(($2 + 1)) || exit 1; ${ownFile ? `[ "$name" != ${ownFile} ] || printf '%s\\t!end\\n' "\${rest%/}/$name"; ` : ''}done ;;
+        while read -r name; do ${ownFile ? `! printf '%s\\n' "$names" | grep -qxF -- "$name" || ` : ''}show "\${rest%/}/$name" $(($2 + 1)) || exit 1; ${ownFile ? `[ "$name" != ${ownFile} ] || printf '%s\\t!end\\n' "\${rest%/}/$name"; ` : ''}done ;;
       '!'*) false ;;
       *) printf '%s\\t%s %s\\n' "$1" "$word" "$rest" ;;
     esac || exit 1
