@@ -14,7 +14,7 @@ export interface ProcessSignature {
    * "listen".
    */
   readonly port: RegExp
-  /** For a server that opens its client port only once it has joined: its default ports. */
+  /** For a server that opens its client port only once it has joined or recovered: its default ports. */
   readonly whileJoining?: { readonly clientPort: number; readonly peerPorts: readonly number[] }
   readonly layout?: ProcessLayout
 }

@@ -45,6 +45,7 @@ export const DISCOVERY: EngineDiscovery = {
     programs: ['mongod'],
     files: ['/etc/mongod.conf', '/etc/mongodb.conf'],
     port: /(?:^\s*port\s*[:=]\s*|--port[ =])(\d+)/,
+    whileJoining: { clientPort: 27017, peerPorts: [] },
     layout: {
       units: /mongo/,
       dataMarker: 'WiredTiger.turtle',
