@@ -1,6 +1,5 @@
 /** The operations domain: the one path on which a cluster is changed. It runs one operation per cluster at a time. */
 import type { Incident } from '#contract/incidents'
-import { isDeepStrictEqual } from 'node:util'
 import { needsApproval } from '#contract/approvals'
 import { HA_CONDITION } from '#contract/ha'
 import type { operationsContract, Refusable, Refusal } from '#contract/operations'
@@ -43,7 +42,7 @@ import { areSameAdditions, restoreProcedure } from './restore'
 import { Runner } from './runner'
 import { Session } from './session'
 import { electionConditions, SharedOperations, TERM_ENDED } from './shared'
-import { snapshotOf } from './snapshot'
+import { hasSameAccess, snapshotOf } from './snapshot'
 import { OperationStore, type StoredOperation } from './store'
 import { withUnfinishedRun } from './unfinished'
 import type { ClusterSnapshot, Procedure, Verb } from './verb'
@@ -411,12 +410,7 @@ export class Operations {
     if ('code' in now) return now
     const change = topologyChange(snapshot.moment, now.moment, request.group)
     if (change !== null) return { code: 'cluster-changed', ...change }
-    if (
-      !(['services', 'operatorUser', 'replicationUser'] as const).every((key) =>
-        isDeepStrictEqual(now[key], snapshot[key]),
-      )
-    )
-      return refusals.SETTINGS_CHANGED
+    if (!hasSameAccess(snapshot, now)) return refusals.SETTINGS_CHANGED
     const planned = { cluster: snapshot, verb: verb.id, input: operation.progress.plan.input }
     const participants = this.#ports.participants?.() ?? []
     const asked = allConditions(verb, withChecks(procedure, planned, participants), gate, request, {

@@ -1,4 +1,5 @@
 /** Takes the snapshot of a cluster from which plans are derived, and in which the gate judges. */
+import { isDeepStrictEqual } from 'node:util'
 import { controlledServices, readableServices } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { VerbInput } from '#contract/plans'
@@ -87,6 +88,23 @@ export async function withDeployments(
     services[id] = { ...service, deployment: { ...defined, launch } }
   }
   return { ...snapshot, services }
+}
+
+type Access = Pick<ClusterSnapshot, 'services' | 'operatorUser' | 'replicationUser'>
+
+/** A server's first report of its files, or a rotated log, is no change. Another data directory or configuration is. */
+export function hasSameAccess(planned: Access, now: Access): boolean {
+  const accessOf = ({ services, operatorUser, replicationUser }: Access): unknown => [
+    operatorUser,
+    replicationUser,
+    Object.fromEntries(
+      Object.entries(services).map(([id, { reported, ...service }]) => {
+        const known = (['dataDir', 'configFile'] as const).filter((name) => planned.services[id]?.reported?.[name])
+        return [id, [service, known.map((name) => reported?.[name])]]
+      }),
+    ),
+  ]
+  return isDeepStrictEqual(accessOf(planned), accessOf(now))
 }
 
 /** The services as the cluster's settings have them. */
