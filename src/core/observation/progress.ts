@@ -128,7 +128,7 @@ export interface RequestOutcome {
 }
 
 /** A full copy that is under way. */
-export interface CopyFacts extends Joining {
+export interface CopyFacts extends Omit<Joining, 'isUnconfirmed'> {
   /** Differs for each attempt, if the engine tells them apart. */
   readonly attempt?: number | string
   /** In the stage `preparing`: its source has not begun to work on it. */
@@ -218,6 +218,8 @@ export interface Joining {
   readonly copiedBytes?: number
   /** The source's estimate, which `copiedBytes` may exceed. */
   readonly totalBytes?: number
+  /** The copy has not been seen to move, or its present stage shows no progress. It may have stalled. */
+  readonly isUnconfirmed?: true
 }
 
 /** Below 1, since the total is an estimate and the copy is not complete. */

@@ -56,7 +56,13 @@ export class FirstCopy {
     const isLooping = this.#attempts >= COPY_ATTEMPTS_MIN
     if (atMs < this.#untilMs) {
       const isCounted = stage === 'copying' && copiedBytes !== undefined
-      return { stage, ...(isCounted && { copiedBytes }), ...(isCounted && totalBytes && { totalBytes }) }
+      const isConfirmed = step !== undefined && isMeasured(step) && this.#hasMoved
+      return {
+        stage,
+        ...(isCounted && { copiedBytes }),
+        ...(isCounted && totalBytes && { totalBytes }),
+        ...(!isConfirmed && { isUnconfirmed: true }),
+      }
     }
     const sinceMs = this.#advancedAtMs
     if (isLooping) return { sinceMs, detail: t`it has started ${this.#attempts} times` }

@@ -1,5 +1,13 @@
 import { expect, test } from 'vitest'
-import { unreachableObservation, type NodeObservation, type ProgressFacts, type SentCopy } from '../observation'
+import {
+  unreachableObservation,
+  type CopyFacts,
+  type Joining,
+  type NodeObservation,
+  type ProgressFacts,
+  type SentCopy,
+} from '../observation'
+import { FirstCopy } from './copy-stages'
 import { JoinWatch, type JoinHistory } from './joining'
 
 const EMPTY: ProgressFacts = { join: { lacksData: true } }
@@ -51,6 +59,16 @@ test('a console that starts in mid-copy believes only a copy that it sees move',
   expect(watch.takeUndecided()).toBe(true)
   expect(poll(4, { copiedBytes: 7 })).toBeUndefined()
   expect(poll(5, { copiedBytes: 8 })).toBe('copying')
+})
+
+test('a copy is unconfirmed until it is seen to move, and in every stage that shows no progress', () => {
+  const isUnconfirmed = (...steps: (CopyFacts | undefined)[]) => {
+    const copy = new FirstCopy()
+    return steps.map((step, at) => (copy.judge(step, 1_000 * at) as Joining).isUnconfirmed ?? false)
+  }
+  const copied = (copiedBytes: number) => ({ stage: 'copying', copiedBytes }) as const
+  expect(isUnconfirmed(copied(1), copied(2), undefined, { stage: 'catching-up' })).toEqual([true, false, true, true])
+  expect(isUnconfirmed({ stage: 'preparing', isQueued: true }, { stage: 'copying' })).toEqual([true, true])
 })
 
 test('attempts that keep failing are a fault, until one gets further', () => {

@@ -72,7 +72,7 @@ function firstCopyNote(joining: Joining): string {
 }
 
 function statusOf({ reachability, plannedStop, isOutOfReach, joining }: NodeObservation): string {
-  if (joining) return 'joining'
+  if (joining) return joining.isUnconfirmed ? 'joining (unconfirmed)' : 'joining'
   if (isOutOfReach) return 'not reachable'
   if (plannedStop) return plannedStop.maintenanceOf === undefined ? `stopped by ${plannedStop.by}` : 'in maintenance'
   return paint(reachability === 'ok' ? 'good' : reachability === 'stopped' ? undefined : 'warning', reachability)

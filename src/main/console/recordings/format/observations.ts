@@ -259,7 +259,7 @@ export const observation = fields(
     clientWrites,
     routeFaults: v.array(fields({ name, kind: code }, { member })),
     progress,
-    joining: fields({ stage: code }, all(number, 'copiedBytes', 'totalBytes')),
+    joining: fields({ stage: code }, { ...all(number, 'copiedBytes', 'totalBytes'), isUnconfirmed: flag }),
     operation: fields({ id, ...all(code, 'verb', 'state', 'next') }),
     plannedStop: fields({ by: user, sinceMs: time }, { untilMs: time, maintenanceOf: host }),
     dependency: fields({ clusterId: id, name: clusterName, writes: code, canLose: number }, { isAtRisk: flag }),

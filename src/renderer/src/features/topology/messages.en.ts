@@ -54,6 +54,7 @@ export default {
       stoppedFor: 'Stopped for maintenance of {host} by {name}',
       joining: 'Joining',
       joiningAt: 'Joining, {amount}',
+      joiningUnconfirmed: 'Joining, unconfirmed',
       firstCopy: 'First copy',
       copied: '{copied} of about {total}',
       stages: { preparing: 'Waiting for the source', copying: 'Copying', 'catching-up': 'Catching up' },

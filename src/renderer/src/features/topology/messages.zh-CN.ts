@@ -53,6 +53,7 @@ export default {
       stoppedFor: '因维护 {host}，已由 {name} 停止',
       joining: '正在加入',
       joiningAt: '正在加入，{amount}',
+      joiningUnconfirmed: '正在加入，未确认',
       firstCopy: '首次复制',
       copied: '{copied} / 约 {total}',
       stages: { preparing: '等待复制源', copying: '正在复制', 'catching-up': '正在追赶' },

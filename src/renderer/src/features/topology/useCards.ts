@@ -53,6 +53,7 @@ export function useCards(
   }
 
   function joiningText(joining: Joining): string {
+    if (joining.isUnconfirmed) return t('topology.card.joiningUnconfirmed')
     const share = joinedShareOf(joining)
     return share === undefined
       ? t('topology.card.joining')
