@@ -458,6 +458,7 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
   const unread = unidentified.find(({ observation }) => observation?.reachability === 'unknown')?.observation
   const reason = unread ? textOf(unread, 'reason') : undefined
   if (reason !== undefined) return message('state.unknown.unread', { reason })
+  if (unidentified.length > 1) return membersMessage('state.unknown.all-unidentified', unidentified)
   if (unidentified.length > 0) return membersMessage('state.unknown.unidentified', unidentified)
   const responseTimes = [...prior.respondedAtMs.values()]
   for (const { observation } of groupState.memberStates)
@@ -477,6 +478,7 @@ const KEYS_NAMING_THE_CAUSE = [
   'state.unknown.no-secret',
   'state.unknown.rejected',
   'state.unknown.unidentified',
+  'state.unknown.all-unidentified',
   'state.unknown.unread',
 ]
 

@@ -141,7 +141,8 @@ export interface AttachFlags extends TargetFlags {
   readonly allowDown?: true
 }
 
-const ATTACH_ANYWAY = 'If the cluster is down, list every member’s address, and add --allow-down to attach it anyway.'
+const ATTACH_ANYWAY =
+  'If the cluster is down or has not formed, list every member’s address, and add --allow-down to attach it anyway.'
 
 async function downNotice({ attempt }: Context, { id, name }: ClusterInfo): Promise<string> {
   const view = await attempt('clusters.view', { clusterId: id })
