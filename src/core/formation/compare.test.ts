@@ -71,6 +71,15 @@ describe('a mismatch', () => {
           : { sees: resolving('10.0.0.1') },
       { kind: 'not-listening', declared: 'db1:70', found: '127.0.1.1:70' },
     ],
+    [
+      'a member that knows the joiners, which cannot learn of it',
+      (n) => {
+        const peers = list(n === 3 ? ALL : ALL.slice(0, 2), { isComplete: true, isLearned: true })
+        const sees = { listeners: [{ ...at('10.0.0.3:71'), isOwn: true } as const] }
+        return { declares: { peers }, ...(n === 3 && { standing: 'member' as const, sees }) }
+      },
+      { kind: 'not-listening', memberId: 'm3', declared: '10.0.0.3:70', found: '10.0.0.3:71' },
+    ],
     ['a name that does not resolve', { 1: BY_NAME, 3: { sees: resolving() } }, { kind: 'unresolved', peerId: 'm3' }],
     [
       'advertised loopback',

@@ -23,9 +23,14 @@ interface Route {
   readonly address: Address
 }
 
-/** A joiner needs the leader, all of a complete list, and a seed only if it has no other. */
+/**
+ * A joiner needs the leader, all of a complete list, and a seed only if it has no other. A learned list lacks the very
+ * members that it cannot reach, so there it also needs those that know it.
+ */
 function needs(joiner: Participant, member: Participant, all: readonly Participant[]): boolean {
-  const listed = othersListedBy(joiner, all).map((entry) => memberAt(entry, joiner, all))
+  const listedBy = (lister: Participant) => othersListedBy(lister, all).map((entry) => memberAt(entry, lister, all))
+  if (joiner.declaration?.peers?.isLearned && listedBy(member).includes(joiner)) return true
+  const listed = listedBy(joiner)
   if (listed.length === 0) return member.standing === 'leader' || (isJoiner(member) && !all.some(hasJoined))
   return joiner.declaration?.peers?.isComplete ? listed.includes(member) : listed.every((each) => each === member)
 }

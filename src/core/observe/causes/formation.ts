@@ -9,10 +9,6 @@ const ADVERTISE = onMember(
   'correct-advertised-address',
   t`Make {name} advertise an address of its host that the other members can reach.`,
 )
-const CORRECT_PEERS = onMember(
-  'correct-peers',
-  t`Give {name} and {peer} the same members, at the addresses that they advertise. A running cluster must add a new member before that member starts.`,
-)
 const ADMIT = onMember('admit-member', t`Correct what makes {peer} reject {name}. The quoted line gives the reason.`)
 
 export const MISMATCHES = [
@@ -47,12 +43,18 @@ export const MISMATCHES = [
   {
     kind: 'join-wrong-address',
     text: t`{names} lists {peer} at {declared}, but {peer} advertises {found}.`,
-    step: CORRECT_PEERS,
+    step: onMember(
+      'correct-peers',
+      t`Correct the address that {name} has for {peer}. If {declared} is intended, make {peer} use it.`,
+    ),
   },
   {
     kind: 'join-peers-differ',
     text: t`{names} lists the members {declared}, but {peer} lists {found}.`,
-    step: CORRECT_PEERS,
+    step: onMember(
+      'correct-peers',
+      t`Give {name} and {peer} the same members, at the addresses that they advertise. A running cluster must add a new member before that member starts.`,
+    ),
   },
   {
     kind: 'join-not-met',
