@@ -171,6 +171,13 @@ function hasNeverFollowed({ member: { lines, table, before }, atMs, source }: Pr
   )
 }
 
+/** True if nothing shows that the absent member ever ran, and the log has the successor's start but no earlier leader. */
+function hasNeverLed({ upAtMs, downAtMs }: Absence, promotion: Promotion): boolean {
+  const { member, atMs, source } = promotion
+  if (upAtMs !== null || downAtMs !== null || source !== 'log' || !member.table?.past?.follows) return false
+  return isFirstElection(promotion) && between(member.lines, 0, atMs).some(({ kind }) => kind === 'starting')
+}
+
 const isUnexplainedStart = ({ member, ending, downAtMs, backAtMs }: Absence): boolean =>
   ending === 'unknown' &&
   between(member.lines, downAtMs ?? Infinity, backAtMs ?? 0).some(({ kind }) => kind === 'starting')
@@ -180,6 +187,7 @@ function takeoverOf(promotion: Promotion, sinceMs: number, group: Group): Disrup
   const { members, fromMs } = group
   const known = predecessorOf(promotion, group)
   const absence = absenceBefore(promotion, known, sinceMs, group)
+  if (!known && absence && hasNeverLed(absence, promotion)) return []
   const suspect = known ?? absence?.member
   const lateMs = suspect === successor ? atMs : atMs + faultMs
   const stepDown = stepDownIn(linesOf(suspect ? [suspect] : members, sinceMs, suspect ? lateMs : atMs), group)

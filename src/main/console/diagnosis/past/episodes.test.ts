@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { rootCauseOf } from '#contract/diagnosis'
+import { CAUSES as ETCD } from '../../engines/drivers/etcd/causes'
 import { CAUSES as REDIS } from '../../engines/drivers/redis/causes'
 import { findEpisodes } from './episodes'
 import { findOnsets } from './onset'
@@ -27,6 +28,18 @@ const episodesIn = (n1: Log, n2: Log = STANDBY) =>
 
 test('a bootstrap and a clean restart are no episodes', () => {
   expect(episodesIn([...PRIMARY, [500, STOPPING], [503, STARTING], [504, READY]])).toEqual([])
+})
+
+test('a first election is no failover from a member that has not started yet', () => {
+  const failoversAfter = (...earlier: Log) => {
+    const log: Log = [[10, 'starting an etcd server', 'etcd'], ...earlier, [30, 'a1 became leader at term 2', 'etcd']]
+    const members = { n1: { log, after: poll('n1', END, 'primary') }, n3: { after: poll('n3', END, 'down') } }
+    return findEpisodes({ ...evidenceOf(members), table: ETCD }).flatMap(({ failovers }) => failovers)
+  }
+  expect(failoversAfter()).toEqual([])
+  expect(failoversAfter([29, 'raft.node: a1 lost leader c3 at term 2', 'etcd'])).toMatchObject([
+    { from: { name: 'n3' } },
+  ])
 })
 
 test('a restart that needs a second attempt is a failure, whatever its error', () => {
