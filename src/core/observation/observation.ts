@@ -538,6 +538,8 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly lacksSecret?: true
   /** A limit on the monitoring user alone turned the poll away. */
   readonly isOwnLimit?: true
+  /** The server has replied that it belongs to no cluster yet. */
+  readonly isUnjoined?: true
   /** With 'timeout': its platform's own probe of the polled port succeeds. `reason` names the path that fails. */
   readonly isReportedReady?: true
   /** With 'tunnel-down': the first host on the route that cannot be reached, such as a jump host. */

@@ -6,7 +6,7 @@
 export const ADVICE_TARGETS = {
   member: [],
   sessions: [],
-  logs: [],
+  logs: ['advice.unjoined'],
   'host-access': [],
   'lost-writes': [],
   maintenance: [],

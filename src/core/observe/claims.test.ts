@@ -260,6 +260,7 @@ describe('blindness is no outage', () => {
     [{ reachability: 'auth-failed', lacksSecret: true }, 'enter it again'],
     [{ reachability: 'tunnel-down', unreachedHost: 'jump1' }, 'Quorate cannot reach jump1'],
     [{ reachability: 'timeout' }, 'Quorate cannot reach n1, n2 and n3.'],
+    [{ reachability: 'unknown', isUnjoined: true }, 'have not joined a cluster'],
     [{ reachability: 'refused', isUnidentified: true }, 'may be down, out of reach, or not formed yet'],
   ] as const)('a whole cluster that is %o is one critical alert', (why, text) => {
     expect(seen(['n1', 'n2', 'n3'].map((id) => away(id, why.reachability, why)))).toMatchObject({

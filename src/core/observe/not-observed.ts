@@ -13,6 +13,7 @@ const CAUSES = [
   { kind: 'tunnel-down', cause: 'cause.tunnel', advice: 'advice.check-tunnel' },
   { kind: 'login', cause: 'cause.login', advice: 'advice.fix-login' },
   { kind: 'auth-failed', cause: 'cause.credentials', advice: 'advice.check-credentials' },
+  { kind: 'unjoined', cause: 'cause.unjoined', advice: 'advice.unjoined' },
   { kind: 'unidentified', cause: 'cause.unidentified', advice: 'advice.other-address' },
   { kind: 'unread', cause: 'cause.unread', advice: 'advice.check-route' },
   { kind: 'unreachable', cause: 'cause.route', advice: 'advice.check-route' },
@@ -37,6 +38,7 @@ function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
     return observation.unreachedHost === undefined ? 'tunnel-down' : 'host'
   // Only the reason tells a wrong password from a locked user or a missing TLS setting.
   if (observation?.reachability === 'auth-failed') return observation.reason ? 'login' : 'auth-failed'
+  if (observation?.isUnjoined) return 'unjoined'
   if (observation?.reachability === 'unknown' || observation?.isReportedReady) return 'unread'
   return observation?.isUnidentified ? 'unidentified' : 'unreachable'
 }
@@ -102,14 +104,15 @@ export function notObservedIssues({
         named,
         kind === 'host'
           ? { hosts }
-          : kind === 'unread' || kind === 'login' || kind === 'unsupported'
+          : ['unread', 'login', 'unsupported', 'unjoined'].includes(kind)
             ? { reason: (named[0]?.observation && textOf(named[0].observation, 'reason')) ?? '' }
             : {},
       ),
       cause,
       advice: named.every(({ observation }) => observation?.isOwnLimit) ? 'advice.raise-own-limit' : advice,
       ...(named.every(({ observation }) => observation?.isReportedReady) && CLOSED_PATH),
-      ...((kind === 'unreachable' || kind === 'unread') && !isWholeCluster && { pendingForMsMin: DETECTED_WITHIN_MS }),
+      ...(['unreachable', 'unread', 'unjoined'].includes(kind) &&
+        !isWholeCluster && { pendingForMsMin: DETECTED_WITHIN_MS }),
     },
   ]
 }

@@ -16,7 +16,11 @@ const DISRUPTIVE_FAMILIES: readonly Family[] = ['member', 'lie', 'network', 'eff
 /** Families that have one remedy for all members. */
 export const SHARED_REMEDY_FAMILIES: readonly Family[] = ['space', 'certificate']
 /** Message keys for an unobserved member with no cause on the console's side. */
-const UNEXPLAINED_UNOBSERVED_KEYS = ['issue.not-observed.unreachable', 'issue.not-observed.unread']
+const UNEXPLAINED_UNOBSERVED_KEYS = [
+  'issue.not-observed.unreachable',
+  'issue.not-observed.unread',
+  'issue.not-observed.unjoined',
+]
 export const NEVER_RESPONDED_KEY = 'issue.not-observed.unidentified'
 
 export const DEPENDENCY_DOWN = 'dependency-down'

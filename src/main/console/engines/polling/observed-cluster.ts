@@ -694,6 +694,8 @@ export class ObservedCluster {
         ...(lacksSecret && { lacksSecret }),
         ...(outcome.connectionError.isOtherCluster && { isOtherCluster: true }),
         ...(isOwnLimit && !rejectsClients && { isOwnLimit }),
+        ...(outcome.connectionError.isUnjoined &&
+          outcome.connectionError.reachability === 'unknown' && { isUnjoined: true }),
         ...(isUnpolled && { isUnpolled }),
         ...(untested ? { untested } : relative !== undefined && { relative }),
         ...outcome.connectionError.intent,

@@ -237,7 +237,7 @@ export const observation = fields(
   },
   {
     ...all(flag, 'lacksSecret', 'isOtherCluster', 'isUnidentified', 'isUnpolled', 'isSuspected', 'isUntimed'),
-    ...all(flag, 'isSwitchingOver', 'hasMoreGroups', 'isOwnLimit', 'isReportedReady'),
+    ...all(flag, 'isSwitchingOver', 'hasMoreGroups', 'isOwnLimit', 'isReportedReady', 'isUnjoined'),
     ...all(flag, 'isOutOfReach', 'isWatcher', 'needsStore'),
     unreachedPeers: v.array(address),
     ...all(number, 'graceMs', 'latencyLimitMs', 'recentOutages'),

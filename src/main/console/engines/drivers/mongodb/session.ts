@@ -50,7 +50,7 @@ function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pic
     throw hello.isreplicaset === true || setName !== undefined
       ? notAMember(
           t`${endpoint} has no replica set configuration, or is not listed in it.`,
-          t`The server may still be starting. If not, run rs.add() on the primary. If the replica set already exists, do not run rs.initiate(), which would start a second one.`,
+          t`The server may still be starting. If the replica set exists, run rs.add() on its primary, and do not run rs.initiate(), which would start a second one. Only a new set needs rs.initiate().`,
           { isUnjoined: true },
         )
       : notAMember(
