@@ -7,7 +7,7 @@ import {
   type ProgressFacts,
   type SentCopy,
 } from '../observation'
-import { FirstCopy } from './copy-stages'
+import { FirstCopy } from './join-stages'
 import { JoinWatch, type JoinHistory } from './joining'
 
 const EMPTY: ProgressFacts = { join: { lacksData: true } }

@@ -9,7 +9,7 @@ import {
   type SentCopy,
 } from '../observation'
 import { takesWrites } from './annotate'
-import { FirstCopy } from './copy-stages'
+import { FirstCopy } from './join-stages'
 import { entryOf, findingOf } from './sample'
 
 /** A source's list of its copies counts for this long. */
