@@ -156,8 +156,12 @@ describe.runIf(canRun(REPAIRABLE.sentinel)).each([REPAIRABLE.redis, REPAIRABLE.s
     await n4.stop('redis-server')
     expect.soft(await refusalOf(site)).toContain('may hold data')
     await n4.run('rm -rf appendonlydir dump.rdb')
+    expect.soft(await refusalOf(site, addition(site).with(2, `${n4.address}:6390`))).toContain('--config-file')
 
     await start()
+    await db.query('n4', 'config set maxmemory 100kb')
+    expect.soft(await refusalOf(site)).toContain('Once promoted')
+    await db.query('n4', 'config set maxmemory 0')
     quorate.atStep({ phase: 'before', stepId: 'follow' }, () => db.query('n4', 'set late 1'))
     expect.soft((await (await apply(site)).ended).run).toMatchObject({ state: 'rolled-back' })
     expect([await db.query('n4', 'get late'), await db.query('n4', 'config get masterauth')]).toEqual([

@@ -813,3 +813,16 @@ test('a run of an earlier release keeps its own steps', async () => {
   expect(await next.finish('continue', { id })).toMatchObject({ state: 'done' })
   expect(world.cluster.sent).toEqual(['pause', 'promote', 'repoint', 'resume'])
 })
+
+test('a rollback that ends at a safe point says what stays changed', async () => {
+  const world = Object.assign(setUp(), { hasNewStep: true })
+  world.cluster.overrides = {
+    new: { isSafePoint: true, leaves: { message: t('n1 is changed.'), advice: t('Reverse it.') } },
+    'catch-up': { isDone: () => Promise.reject(new OperationError({ message: t('n2 died.') })) },
+    resume: { leaves: { message: t('All are changed.') } },
+  }
+  expect(await world.console.perform()).toMatchObject({
+    state: 'rolled-back',
+    failure: { message: { en: 'n2 died. n1 is changed.' }, advice: { en: 'Reverse it.' } },
+  })
+})

@@ -167,6 +167,12 @@ export class Runner {
     await this.#end(state, failure, left?.isUnsafe ? 'watch' : 'undo')
   }
 
+  #withLeftChanges(failure: Explanation | null): Explanation | null {
+    const left = this.#procedure.steps.findLast(({ leaves }, i) => leaves && this.#progress.isDone(i))?.leaves
+    if (failure === null || left === undefined) return failure
+    return { ...failure, message: joined(failure.message, left.message), advice: joined(failure.advice, left.advice) }
+  }
+
   /** A rollback ends at a safe point, and so may leave a member with other data, or none. */
   #replacedData(): Obstacle | null {
     const done = this.#procedure.steps.filter((_, i) => this.#progress.isDone(i))
@@ -211,10 +217,11 @@ export class Runner {
     pending.flush()
     this.execution.recordProvenPause()
     const state = acting.length > 0 && reached !== 'halted' ? 'unknown' : reached
-    const failure =
+    const failure = this.#withLeftChanges(
       acting.length > 0
         ? { message: joined(cause?.message, pending.describe(acting)), ...(cause?.advice && { advice: cause.advice }) }
-        : cause
+        : cause,
+    )
     const isLeft = state === 'halted' || state === 'unknown' || (state === 'failed' && recovery === 'undo')
     let missed: Explanation | undefined
     for (const [index, { participation }] of this.#procedure.steps.entries()) {

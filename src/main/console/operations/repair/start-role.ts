@@ -132,12 +132,14 @@ export const unknownConfiguration = ({ member: { name }, service: { host, deploy
   })
 
 export const foreignConfiguration = (
-  { member: { name }, service: { host } }: Repair,
+  { cluster, member: { name }, service: { host } }: Repair,
   setting: string,
 ): OperationError =>
   new OperationError({
     message: t`The server on ${host} is configured with ${setting}, so it cannot be ${name}.`,
-    advice: t`Correct the member’s host and files ${remedy.with('cluster service')}`,
+    advice: cluster.newcomer
+      ? t`Correct the port in the address, or specify another file with ${remedy.flag('--config-file')}.`
+      : t`Correct the member’s host and files ${remedy.with('cluster service')}`,
   })
 
 export interface Preparation<Control> {

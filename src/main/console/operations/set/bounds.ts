@@ -1,7 +1,7 @@
 /** What the catalogues and hooks of engines with dynamic settings ask of a value. Pure. */
 import { t } from '#core/base'
 import type { Refused } from './catalogue'
-import type { Objection, SettingState } from './hook'
+import type { Move, Objection, SettingState } from './hook'
 
 /** Room for a burst of clients, for replicas that reconnect, and for Quorate. */
 const SPARE_CONNECTIONS = { share: 0.1, count: 10 }
@@ -43,10 +43,10 @@ export const unknownTo = (member: string, name: string): Objection => ({
   message: t`${member} has no setting ${name}.`,
 })
 
-export const isLowered = ({ running, wanted }: SettingState): boolean => Number(wanted) < Number(running)
+export const isLowered = ({ running, wanted }: Move): boolean => Number(wanted) < Number(running)
 
 /** For a limit on what clients may already send or hold. */
-export const whyNotLower = (setting: SettingState): Objection | null =>
+export const whyNotLower = (setting: Move): Objection | null =>
   isLowered(setting)
     ? {
         name: setting.name,

@@ -34,6 +34,8 @@ export interface CatalogueEntry {
   readonly refused?: RefusalKind | Refused | ((value: string) => Refused | null)
   /** Shown in the plan. */
   readonly warning?: Translations
+  /** It decides how many replicas a write needs, so only later polls show how many failures the cluster tolerates. */
+  readonly changesTolerance?: true
 }
 
 /** The first entry that matches a name decides. A name without one is refused as `unlisted`. */

@@ -23,6 +23,8 @@ export interface SettingState {
   readonly needsRestart?: boolean
 }
 
+export type Move = Pick<SettingState, 'name' | 'running' | 'wanted'>
+
 /** Why a member cannot take a value. */
 export type Objection =
   /** The user may still do it by hand, and gets the commands. `advice` replaces them where they would not help. */
@@ -85,6 +87,8 @@ export interface SetHook<Control, Facts = unknown> {
     memberId: string,
     assignments: readonly Assignment[],
   ): Promise<Reading<Facts> | Objection>
+  /** What `read` or `review` refuses for the direction of a change alone. No such reversal is offered. Pure. */
+  whyNotDirection?(move: Move): Objection | null
   /** `changes` is never empty. Pure. */
   review?(cluster: ClusterSnapshot, changes: readonly MemberChange<Facts>[]): Review<Control>
   /**

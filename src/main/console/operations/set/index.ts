@@ -154,11 +154,13 @@ export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Con
         changes: review.isLeaderFirst ? changes.toReversed() : changes,
       }
       const { canLose } = cluster.derivation.margin
+      const entries = assignments.flatMap(({ name }) => entryFor(hook.catalogue, name) ?? [])
       const names = namesOf(changes.map(({ memberId, name }) => ({ id: memberId, name })))
       return {
         risk: 'none',
         tolerates: { during: canLose, after: canLose },
         ...(restarts && { ...restarts, risk: restarts.risk ?? 'pauses-writes' }),
+        ...(entries.some((each) => each.changesTolerance) && { tolerates: { during: null, after: null } }),
         summary: joined(t`Set ${describeSettings(changes)} on ${listedNames(names)}.`, restarts?.summary),
         settings: tableOf(inspected),
         undo: joined(
@@ -166,7 +168,7 @@ export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Con
           reversal,
         ),
         warnings: [
-          ...new Set(assignments.flatMap(({ name }) => entryFor(hook.catalogue, name)?.warning ?? [])),
+          ...new Set(entries.flatMap(({ warning }) => warning ?? [])),
           ...(review.warnings ?? []),
           ...(restarts?.warnings ?? []),
         ],

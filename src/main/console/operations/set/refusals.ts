@@ -7,7 +7,7 @@ import { argumentFor, type ClusterSnapshot } from '../verb'
 import { isSettable, reasonFor, whyRefused, type RefusalKind } from './catalogue'
 import type { MemberChange, Objection, SetHook } from './hook'
 
-type Hook = Pick<SetHook<unknown>, 'catalogue' | 'spell' | 'byHand'>
+type Hook = Pick<SetHook<unknown>, 'catalogue' | 'spell' | 'byHand' | 'whyNotDirection'>
 
 const PLACEHOLDER = 'VALUE'
 /** The catalogue knows the settings that it refuses like this, and their values are no secrets. */
@@ -66,10 +66,13 @@ export function reversalOf(
   const changed = changes.flatMap(({ settings }) => settings).filter(({ running, wanted }) => running !== wanted)
   const old = [...Map.groupBy(changed, ({ name }) => name)].map(([name, states]) => {
     const [value = '', another] = new Set(states.map(({ running }) => running))
-    return { name, value, isUniform: another === undefined }
+    const isOneWay = states.some(({ running, wanted }) =>
+      hook.whyNotDirection?.({ name, running: wanted, wanted: running }),
+    )
+    return { name, value, isOneWay, isUniform: another === undefined }
   })
   const [uniform, mixed] = [old.filter(({ isUniform }) => isUniform), old.filter(({ isUniform }) => !isUniform)]
-  const accepted = uniform.filter((each) => whyRefused(hook.catalogue, each) === null)
+  const accepted = uniform.filter((each) => !each.isOneWay && whyRefused(hook.catalogue, each) === null)
   const others = uniform.filter((each) => !accepted.includes(each))
   const words = accepted.map(({ name, value }) => `${name}=${value}`)
   const command = commandLine(['quorate', 'plan', argumentFor(cluster.info), 'set', ...words])

@@ -12,7 +12,13 @@ const CLUSTER = { info: { id: 'db', name: 'db' }, moment, derivation: derive(mom
 
 async function plan(running: Readonly<Record<string, string>>, ...texts: string[]) {
   const hook: SetHook<unknown, null> = {
-    catalogue: [{ names: /^size$/ }, { names: /^password$/, refused: 'secret' }],
+    catalogue: [
+      { names: /^size$/ },
+      { names: /^copies$/, changesTolerance: true },
+      { names: /^password$/, refused: 'secret' },
+    ],
+    whyNotDirection: ({ name, running: from, wanted }) =>
+      name === 'copies' && wanted < from ? { name, kind: 'durability' } : null,
     byHand: ({ name, value }) => [`SET ${name} ${value}`],
     read: (_context, _cluster, id, assignments) =>
       Promise.resolve({
@@ -40,6 +46,20 @@ test('verifies each member that differs before the next, and the leader last', a
 
 test('offers no reversal that would give members a value they never had', async () => {
   expect(JSON.stringify((await plan({ n1: '5' }, 'size=2')).made)).not.toContain('quorate plan')
+})
+
+test('each turn names the members that a later failure leaves changed', async () => {
+  const { made } = await plan({}, 'size=2')
+  const left = 'steps' in made ? made.steps.flatMap(({ leaves }) => leaves ?? []) : []
+  expect(left.map(({ message }) => message.en.match(/n\d/g)?.join())).toEqual(['n1', 'n1,n3', 'n1,n3,n2'])
+  expect(left[0]?.advice?.en).toContain('quorate plan db set size=1')
+})
+
+test('offers no reversal that it would refuse, and no tolerance that it cannot know', async () => {
+  expect((await plan({}, 'copies=2', 'size=2')).made).toMatchObject({
+    undo: { en: expect.stringMatching(/SET copies 1.*quorate plan db set size=1$/) },
+    tolerates: { during: null, after: null },
+  })
 })
 
 test.each([['password=hunter2'], ['unknown=hunter2'], ['size=hunter2', 'Size=2'], ['size=hunter2\n'], ['size=1']])(

@@ -38,21 +38,18 @@ function writeSteps<Control, Facts>(
 }
 
 function verifyStep<Control, Facts>(change: Change<Control, Facts>, own: MemberChange<Facts>): Step<Control> {
-  const [{ hook, cluster, assignments, reversal }, { memberId, name }] = [change, own]
-  const hasOthers = change.changes.length > 1
+  const [{ hook, cluster, assignments }, { memberId, name }] = [change, own]
   return {
     id: `set-${memberId}.verify`,
     memberId,
     title: t`Check the running and saved values on ${name}`,
     command: '',
     timeoutMs: VERIFY_TIMEOUT_MS,
-    ...(hasOthers && { advice: t`Members that were already changed keep the new values. ${reversal}` }),
-    isSafePoint: true,
     async isDone(context) {
       if (context.recall(rescuedKey(memberId)))
         throw new OperationError({
           message: t`${name} did not start with the new values, so its previous values were restored.`,
-          advice: t`Read the log of ${name} for the cause. Members that were already changed keep the new values. ${reversal}`,
+          advice: t`Read the log of ${name} for the cause.`,
         })
       context.reconnect?.(memberId)
       const reading = await hook.read(context, cluster, memberId, assignments)
@@ -114,23 +111,27 @@ export function stepsOf<Control, Facts>(
   change: Change<Control, Facts>,
   restarts: readonly Step<Control>[],
 ): Step<Control>[] {
-  const { hook, changes } = change
+  const { hook, changes, reversal } = change
   const turns = [
     ...changes.filter((each) => !needsRestart(each)).map(({ memberId }) => ({ memberId, steps: [] })),
     ...restartTurns(restarts),
   ]
   const settings = [...new Map(changes.flatMap((each) => each.settings.map((it) => [it.name, it]))).values()]
   const once = hook.writesOnce ? changes.slice(-1).flatMap((each) => writeSteps(change, { ...each, settings })) : []
-  const inTurn = turns.flatMap(({ memberId, steps }) =>
+  const inTurn = turns.flatMap(({ memberId, steps }, turn) =>
     changes
       .filter((each) => each.memberId === memberId)
       .flatMap((own) => {
-        const { isSafePoint: _isSafePoint, ...check } = verifyStep(change, own)
+        const check = verifyStep(change, own)
+        const done = turns.slice(0, turn + 1).flatMap((each) => changes.filter((it) => it.memberId === each.memberId))
+        const message = t`These members run with the new values: ${listed(done.map(({ name }) => name))}.`
         return [
           ...(hook.writesOnce ? [] : writeSteps(change, own)),
           ...steps.map((step) => withRestore(change, own, step)),
           // Until a member has restarted, a write that reached all of them can be undone for all.
-          hook.writesOnce && steps.length === 0 ? check : verifyStep(change, own),
+          hook.writesOnce && steps.length === 0
+            ? check
+            : { ...check, isSafePoint: true as const, leaves: { message, advice: reversal } },
         ]
       }),
   )

@@ -7,7 +7,7 @@ import type { Objection, SetHook, SettingState } from '#console/operations/set/h
 import { memberName, OperationError, type ClusterSnapshot, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
 import { CATALOGUE } from '../../postgres/operations/set/catalogue'
-import { loweredOnPrimary, type Change } from '../../postgres/operations/set/limits'
+import { loweredOnPrimary, whyNotDirection, type Change } from '../../postgres/operations/set/limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from '../../postgres/operations/set/read'
 import { alsoChanged, reviewOf, type Access } from '../../postgres/operations/set/review'
 import { amountOf, canonical, formatAmount, unquoted } from '../../postgres/operations/set/values'
@@ -154,6 +154,7 @@ function writeSteps(cluster: ClusterSnapshot, change: Change): Step<PatroniContr
 
 export const SET_HOOK: SetHook<PatroniControl, ServerFacts> = {
   catalogue: CATALOGUE,
+  whyNotDirection,
   writesOnce: true,
   whyNot({ moment }) {
     const name = managerOf(moment.observations)?.name ?? 'Patroni'

@@ -14,7 +14,7 @@ import { memberIn, TRY } from '../installation'
 import { readPidFile } from '../start-options'
 import type { Member } from '../state'
 import { CATALOGUE, namesOf, SESSION_MEMORY, SHARED_MEMORY } from './catalogue'
-import { canonical, inOrder, reported, whyHarmful, type Definition, type Server } from './values'
+import { canonical, inOrder, reported, whyHarmful, whyNotDirection, type Definition, type Server } from './values'
 
 /** A resize waits for open transactions. */
 const RESIZE_TIMEOUT_MS = 1_800_000
@@ -139,6 +139,7 @@ export const setHookOf = <Saved>(dialect: SetDialect<Saved>): SetHook<SqlControl
   catalogue: CATALOGUE,
   spell: (name) => name.replaceAll('-', '_'),
   byHand: (assignment) => dialect.byHand(assignment),
+  whyNotDirection,
   async read(context, cluster, id, assignments) {
     const [control, member] = [context.control(id), memberIn(cluster, { id, name: id })]
     const server = await readServer(control, member.name)

@@ -1,7 +1,7 @@
 /** Whether a server would take a value as it is, and what it would do to the server. Pure. */
 import { t } from '#core/base'
 import { invalid, isLowered, outOfRange, whyNotLower, whyTooFew } from '#console/operations/set/bounds'
-import type { Objection, SettingState } from '#console/operations/set/hook'
+import type { Move, Objection, SettingState } from '#console/operations/set/hook'
 import { OFF, ON, ONLY_RAISED } from './catalogue'
 
 /** What a server says about one of its variables. */
@@ -62,15 +62,26 @@ export function canonical({ name, value: running, least, most, step }: Definitio
   }
 }
 
+export function whyNotDirection(move: Move): Objection | null {
+  const { name, running, wanted } = move
+  if (ONLY_RAISED.test(name)) return whyNotLower(move)
+  if (name === 'binlog_expire_logs_seconds' && (Number(wanted) || Infinity) < (Number(running) || Infinity))
+    return {
+      name,
+      kind: 'irreversible',
+      detail: t`A shorter time deletes binary logs, which a replica or a restore may need.`,
+    }
+  return null
+}
+
 function whyNotOne(
   { name: member, variables, status }: Server,
   setting: SettingState,
   all: readonly SettingState[],
 ): Objection | null {
-  const { name, running, wanted } = setting
+  const { name } = setting
   const after = (other: string): number =>
     Number(all.find((each) => each.name === other)?.wanted ?? variables.get(other))
-  if (ONLY_RAISED.test(name)) return whyNotLower(setting)
   if (/^max_(user_)?connections$/.test(name)) {
     const few = whyTooFew(member, setting, Number(status.get('threads_connected')))
     if (few !== null) return few
@@ -84,12 +95,6 @@ function whyNotOne(
       name,
       kind: 'restart',
       detail: t`${member} may open ${after('open_files_limit')} files, and would need ${files}. Raise open_files_limit first, which needs a restart.`,
-    }
-  if (name === 'binlog_expire_logs_seconds' && (Number(wanted) || Infinity) < (Number(running) || Infinity))
-    return {
-      name,
-      kind: 'irreversible',
-      detail: t`A shorter time deletes binary logs, which a replica or a restore may need.`,
     }
   if (name === 'innodb_buffer_pool_size' && after(name) > after('innodb_buffer_pool_size_max'))
     return {
@@ -112,5 +117,6 @@ export function inOrder(settings: readonly SettingState[]): SettingState[] {
 }
 
 export const whyHarmful = (server: Server, settings: readonly SettingState[]): Objection | null =>
-  settings.map((each) => (each.running === each.wanted ? null : whyNotOne(server, each, settings))).find(Boolean) ??
-  null
+  settings
+    .map((each) => (each.running === each.wanted ? null : (whyNotDirection(each) ?? whyNotOne(server, each, settings))))
+    .find(Boolean) ?? null

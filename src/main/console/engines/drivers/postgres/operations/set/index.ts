@@ -19,7 +19,7 @@ import type { PgContext } from '../server'
 import { SWITCHOVER } from '../switchover'
 import { CATALOGUE } from './catalogue'
 import { onHost } from './fits'
-import { loweredOnPrimary, type Change } from './limits'
+import { loweredOnPrimary, whyNotDirection, type Change } from './limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from './read'
 import { alsoChanged, reviewOf } from './review'
 import { canonical, unquoted } from './values'
@@ -112,6 +112,7 @@ const restartHookFor = (lowered: readonly string[]): RestartHook<PostgresControl
 
 export const SET_HOOK: SetHook<PostgresControl, ServerFacts> = {
   catalogue: CATALOGUE,
+  whyNotDirection,
   whyNot: whyManaged,
   byHand: ({ name, value }) => [
     `${statementFor(name, unquoted(value))};`,

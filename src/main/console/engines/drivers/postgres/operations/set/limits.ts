@@ -2,7 +2,7 @@
 import { t, type Translations } from '#core/base'
 import { groupsLedBy } from '#console/operations/restart/readiness'
 import type { RefusalKind } from '#console/operations/set/catalogue'
-import type { MemberChange, Objection } from '#console/operations/set/hook'
+import type { MemberChange, Move, Objection } from '#console/operations/set/hook'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { CAPACITY_SETTINGS } from '../../queries'
 import { listedCount, requiredCount } from '../sync-names'
@@ -85,11 +85,14 @@ function whyTooLow(row: Row, floor: Floor | undefined): Objection | null {
   return { name: row.name, kind: floor.kind, detail: t`It must be at least ${least}. ${floor.harm}` }
 }
 
+export const whyNotDirection = ({ name, running, wanted }: Move): Objection | null =>
+  name === 'synchronous_commit' && COMMIT_LEVELS.indexOf(wanted) < COMMIT_LEVELS.indexOf(running)
+    ? { name, kind: 'durability', detail: t`With a weaker level, a failure could lose acknowledged writes.` }
+    : null
+
 function whyNotCommitLevel(row: Row, { facts }: Change, isPrimary: boolean): Objection | null {
-  const [{ name }, from, to] = [row, COMMIT_LEVELS.indexOf(row.running), COMMIT_LEVELS.indexOf(row.wanted)]
+  const { name } = row
   if (name !== 'synchronous_commit') return null
-  if (to < from)
-    return { name, kind: 'durability', detail: t`With a weaker level, a failure could lose acknowledged writes.` }
   const lacksStandbys = listedCount(facts.syncNames, facts.senders) < requiredCount(facts.syncNames)
   if (!isPrimary || row.wanted === 'local' || !lacksStandbys) return null
   return { name, kind: 'cuts-off', detail: t`Commits would hang, because too few synchronous standbys are streaming.` }
@@ -124,7 +127,10 @@ export function objectionsTo(cluster: ClusterSnapshot, changes: readonly Change[
   const floors = floorsOf(cluster, changes)
   const own = changes.flatMap((change) =>
     changedRows(change).map(
-      (row) => whyTooLow(row, floors[row.name]) ?? whyNotCommitLevel(row, change, leads(cluster, change)),
+      (row) =>
+        whyTooLow(row, floors[row.name]) ??
+        whyNotDirection(row) ??
+        whyNotCommitLevel(row, change, leads(cluster, change)),
     ),
   )
   return [...own, whyNoOrder(cluster, changes)].filter((each) => each !== null)

@@ -14,8 +14,8 @@ import { appendSetting, unknownConfiguration } from '#console/operations/repair/
 import { HOST_TIMEOUT_MS, takesSpace } from '#console/operations/repair/steps'
 import { responds } from '#console/operations/restart/readiness'
 import { OperationError, type Condition, type Reason } from '#console/operations/verb'
-import type { Fields } from '../../fields'
-import { versionOf } from '../../info'
+import { numericField, type Fields } from '../../fields'
+import { maxmemoryUsedBytes, versionOf } from '../../info'
 import { readConfiguration, targetOf, type Configuration } from '../configuration'
 import type { RedisContext, RedisControl } from '../control'
 import { FACTS } from '../facts'
@@ -94,7 +94,8 @@ function whyMisconfigured({ member: { name }, service }: Join, { settings }: Con
 /** Compares the running server with the primary. */
 async function whyUnlike(context: RedisContext, { member, leader }: Join): Promise<Reason | null> {
   const [own, primary] = [context.control(member.id), context.control(leader.id)]
-  const [release, needed] = [releaseOf(await own.info()), releaseOf(await primary.info())]
+  const [ownInfo, primaryInfo] = [await own.info(), await primary.info()]
+  const [release, needed] = [releaseOf(ownInfo), releaseOf(primaryInfo)]
   if (BY_RELEASE.compare(release, needed) < 0)
     return {
       message: t`${member.name} runs version ${release}, which may not read the data of version ${needed}.`,
@@ -102,6 +103,13 @@ async function whyUnlike(context: RedisContext, { member, leader }: Join): Promi
     }
   if (Number((await own.setting('databases')) ?? Infinity) < Number(await primary.setting('databases')))
     return unfit(t`${member.name} has fewer databases than ${leader.name}.`)
+  // A replica ignores its limit until it is promoted.
+  const limitOf = (info: Fields): number => numericField(info, 'maxmemory') || Infinity
+  const [limit, used] = [limitOf(ownInfo), maxmemoryUsedBytes(primaryInfo)]
+  if (limit < Math.min(used, limitOf(primaryInfo)))
+    return unfit(
+      t`${member.name} has a maxmemory of ${formatBytes(limit)}, and ${leader.name} uses ${formatBytes(used)}. Once promoted, it would evict keys or reject writes.`,
+    )
   const password = await primary.setting('requirepass')
   return password && ![password, null].includes(await own.setting('requirepass'))
     ? unfit(

@@ -2,7 +2,7 @@
 import { t } from '#core/base'
 import { formatBytes } from '#core/observe'
 import { isLowered, WEAKER, whyNotLower, whyTooFew } from '#console/operations/set/bounds'
-import type { Objection, SettingState } from '#console/operations/set/hook'
+import type { Move, Objection, SettingState } from '#console/operations/set/hook'
 import { numberedFields, numericField, parseFields, type Fields } from '../../fields'
 import { isPrimary, maxmemoryUsedBytes } from '../../info'
 
@@ -50,30 +50,43 @@ function whyTooStrict({ name: member, info, related }: Server, { name, wanted }:
     .map((each) => parseFields(each, ',', '='))
     .filter((each) => each.get('state') === 'online')
     .filter((each) => numericField(each, 'lag') <= (Number(related.get('min-replicas-max-lag')) || Infinity)).length
-  if (!isPrimary(info) || replicas >= Number(wanted)) return null
+  if (!isPrimary(info) || replicas > Number(wanted)) return null
   return {
     name,
     kind: 'cuts-off',
-    detail: t`${member} would reject writes: the number of its replicas that count is ${replicas}.`,
+    detail:
+      replicas === Number(wanted)
+        ? t`${member} has no replica to spare, so one failure, restart or failover would stop writes.`
+        : t`${member} would reject writes: the number of its replicas that count is ${replicas}.`,
     advice: t`Add replicas first, or choose a lower value.`,
   }
 }
 
+export function whyNotDirection(move: Move): Objection | null {
+  const { name, running } = move
+  switch (name) {
+    case 'proto-max-bulk-len':
+    case 'client-query-buffer-limit':
+      return whyNotLower(move)
+    case 'appendfsync':
+      return running === 'always' ? { name, ...WEAKER } : null
+    case 'min-replicas-to-write':
+      return isLowered(move) ? { name, ...WEAKER } : null
+    default:
+      return null
+  }
+}
+
 function whyNotOne(server: Server, setting: SettingState): Objection | null {
-  const [{ info, related }, { name, running, wanted }] = [server, setting]
+  const [{ info, related }, { name, wanted }] = [server, setting]
   switch (name) {
     case 'maxclients': {
       const counts = ['connected_clients', 'connected_slaves', 'cluster_connections']
       const connected = counts.reduce((sum, field) => sum + numericField(info, field, 0), 0)
       return whyTooFew(server.name, setting, connected)
     }
-    case 'proto-max-bulk-len':
-    case 'client-query-buffer-limit':
-      return whyNotLower(setting)
-    case 'appendfsync':
-      return running === 'always' ? { name, ...WEAKER } : null
     case 'min-replicas-to-write':
-      return isLowered(setting) ? { name, ...WEAKER } : whyTooStrict(server, setting)
+      return whyTooStrict(server, setting)
     case 'repl-timeout':
       return isLowered(setting) && Number(wanted) < 2 * Number(related.get('repl-ping-replica-period'))
         ? { name, kind: 'cuts-off', detail: t`It must be at least twice repl-ping-replica-period.` }
@@ -85,5 +98,9 @@ function whyNotOne(server: Server, setting: SettingState): Objection | null {
 
 export function whyHarmful(server: Server, settings: readonly SettingState[]): Objection | null {
   const changed = settings.filter(({ running, wanted }) => running !== wanted)
-  return whyFull(server, changed) ?? changed.map((each) => whyNotOne(server, each)).find(Boolean) ?? null
+  return (
+    whyFull(server, changed) ??
+    changed.map((each) => whyNotDirection(each) ?? whyNotOne(server, each)).find(Boolean) ??
+    null
+  )
 }

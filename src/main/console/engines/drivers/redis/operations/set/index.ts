@@ -10,6 +10,7 @@ import type { RedisControl } from '../control'
 import { groupsOf } from '../group'
 import { permitted, PROBES } from '../members'
 import { CATALOGUE } from './catalogue'
+import { whyNotDirection } from './harm'
 import { read, type Facts } from './read'
 import { fileOf, write } from './steps'
 
@@ -42,6 +43,7 @@ export const setHook: SetHook<RedisControl, Facts> = {
     return [`CONFIG SET ${line}`, t`in the configuration file of each server: ${line}`]
   },
   read,
+  whyNotDirection,
   review(cluster, changes) {
     const hidden = changes.flatMap(({ name, facts }) => (facts.areArgumentsKnown ? [] : name)).join(', ')
     const included = changes.flatMap((each) => filesOf(each).filter((file) => file !== each.facts.mainFile))
