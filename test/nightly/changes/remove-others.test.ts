@@ -53,6 +53,8 @@ describe.concurrent('retiring a replica', () => {
       expect(await obstaclesOf(site, kept)).toContain('patroni-can-spare')
       expect(await writers.finish()).toMatchObject(WHOLE)
       expect(pagedRules(site)).toEqual([])
+      await bed.host(kept).kill('patroni')
+      await untilRefused(site, kept, 'patroni-runs')
     },
   )
 

@@ -9,6 +9,7 @@ import { argumentFor, type Condition, type Step } from '#console/operations/verb
 import { isNeverSynchronous } from '../promotion'
 import { ask, formatChange, rejection, type Change, type PatroniContext, type PatroniControl } from './control'
 import { CHECK_TIMEOUT_MS, inspectTopology, membersOf, readCluster, streamsFrom, without } from './members'
+import { lacksPatroni } from './repair'
 
 /** Covers the lease of a dead member, and the WAL sender that holds its slot. */
 const GONE_TIMEOUT_MS = 180_000
@@ -98,6 +99,21 @@ const readyCondition = ({ cluster, member, leader }: Retirement): Condition<Patr
   },
 })
 
+/** The stop command ends Patroni, and only Patroni ends PostgreSQL. */
+const managedCondition = ({ member: { id, name } }: Retirement): Condition<PatroniControl> => ({
+  code: 'patroni-runs',
+  text: t`PostgreSQL on ${name} does not run without Patroni`,
+  timeoutMs: CHECK_TIMEOUT_MS,
+  async check(context) {
+    const observation = observationOf((await context.observe()).moment, id)
+    if (!observation || !lacksPatroni(observation)) return null
+    return {
+      message: t`Patroni on ${name} is not responding, so its stop command may leave PostgreSQL running.`,
+      advice: t`Start Patroni there, or stop PostgreSQL yourself. Then make a new plan.`,
+    }
+  },
+})
+
 function patchStep(
   { member, leader }: Retirement,
   id: string,
@@ -179,7 +195,7 @@ export const removeHook: RemoveHook<PatroniControl, Facts> = {
         t`Patroni will not drop the slot ${slot}. If only ${member.name} used it, drop it with pg_drop_replication_slot().`,
     ]
     return {
-      conditions: [ready],
+      conditions: [ready, managedCondition(retirement)],
       afterStop: afterStop.filter((each) => each !== false),
       leftOver: leftOver.filter((each) => each !== false),
       guard: async (context, { stopsMember }) => (stopsMember ? ready.check(context) : null),

@@ -98,7 +98,7 @@ const NO_RATE: Refusal = {
 }
 
 /** False for a primary without the lock: it may still take writes, which a starting Patroni would erase. */
-const lacksPatroni = ({ readings = [] }: NodeObservation): boolean =>
+export const lacksPatroni = ({ readings = [] }: NodeObservation): boolean =>
   readings.some(({ rule }) => rule === 'patroni.api-silent')
 
 async function inspect(context: PatroniContext, repair: Rejoin): Promise<Facts> {
