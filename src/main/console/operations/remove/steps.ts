@@ -1,8 +1,10 @@
 /** The steps of a removal that all engines share. */
 import type { ControlledService } from '#contract/operation-settings'
 import { t, TextError, type Translations } from '#core/base'
+import { isDown } from '#core/observation'
 import { retry } from '../../platform/time/wait'
 import { stopAndStart } from '../restart/member-steps'
+import { observationOf } from '../restart/readiness'
 import { OperationError, type Step } from '../verb'
 import { forgetCommand, whyBack } from './absence'
 import type { Retirement, Roster } from './hook'
@@ -11,11 +13,28 @@ import type { Retirement, Roster } from './hook'
 const RETURN_WAIT = { timeoutMs: 8_000, intervalMs: 500 }
 /** A manager lists a dead member until its lease has run out. */
 const UNLISTED_WAIT = { timeoutMs: 120_000, intervalMs: 500 }
+const STOP_SENT = 'stop-sent'
+
+/** The command may outlive the console. The gate would refuse a second one: it cannot judge the member any more. */
+const sentOnce = <Control>(stop: Step<Control>, memberId: string): Step<Control> => ({
+  ...stop,
+  async isDone(context) {
+    if (await stop.isDone?.(context)) return true
+    if (context.recall(STOP_SENT) === undefined) return false
+    return isDown(observationOf((await context.observe()).moment, memberId)?.reachability)
+  },
+  async send(context) {
+    context.remember(STOP_SENT, 'yes')
+    await stop.send?.(context)
+  },
+})
 
 /** Nothing that the member needs is dropped until it has stayed down. A container's restart policy is known instead. */
-export function stopSteps<Control>({ cluster, member }: Retirement, service: ControlledService): Step<Control>[] {
+export function stopSteps<Control>(retirement: Retirement, service: ControlledService): Step<Control>[] {
+  const { cluster, member, isUp } = retirement
   const options = { memberId: member.id, service, prefix: '', pausesWrites: false, afterStart: [] }
-  const [stop] = stopAndStart<Control>(cluster, options)
+  const [plain] = stopAndStart<Control>(cluster, options)
+  const stop = isUp ? sentOnce(plain, member.id) : plain
   const watch: Step<Control> = {
     id: 'stays-down',
     memberId: member.id,
