@@ -32,6 +32,8 @@ export interface RemovePart<Control> extends Partial<Pick<Procedure<Control>, 'c
   /** Each needs an undo: the stop is the point of no return. */
   readonly beforeStop?: readonly Step<Control>[]
   readonly afterStop?: readonly Step<Control>[]
+  /** They put back what `afterStop` has changed for a while, also if the member is running again. */
+  readonly restoring?: readonly Step<Control>[]
   /** Why the member may hold writes of its own although its position does not show any. The gate judges it. */
   readonly ownWrites?: Translations | undefined
   /** What stays behind, and what to do about it. The plan warns of it, and the run reports it. */

@@ -121,11 +121,13 @@ export const removeVerb = <Control>(hook: RemoveHook<Control>, roster: Roster): 
     const part = hook.plan(retirement, facts?.hook)
     if ('code' in part) return part
     const { member, leader } = retirement
-    const { beforeStop = [], afterStop = [], conditions = [], warnings = [], leftOver = [], ownWrites } = part
+    const { beforeStop = [], afterStop = [], restoring = [] } = part
+    const { conditions = [], warnings = [], leftOver = [], ownWrites } = part
     const service = facts?.canStop ? cluster.services[member.id] : undefined
     const reminders = [...remindersOf(retirement, service), ...leftOver]
     const stop = service ? stopSteps<Control>(retirement, service) : []
-    const own: Step<Control>[] = [...beforeStop, ...stop, ...afterStop, forgetStep(retirement, roster, reminders)]
+    const forget = forgetStep<Control>(retirement, roster, reminders)
+    const own: Step<Control>[] = [...beforeStop, ...stop, ...afterStop, ...restoring, forget]
     const retiring: Effect = {
       kind: 'retires',
       memberId: member.id,
@@ -138,7 +140,7 @@ export const removeVerb = <Control>(hook: RemoveHook<Control>, roster: Roster): 
       const effects = [retiring, ...(step.effects ?? [])]
       return { ...step, effects, ...(at === beforeStop.length && { isPointOfNoReturn: true }) }
     })
-    const needsAbsence = new Set(own.slice(beforeStop.length + stop.length).map(({ id }) => id))
+    const needsAbsence = new Set([...afterStop, forget].map(({ id }) => id))
     const left = toleranceWithout(retirement)
     return {
       summary: service

@@ -130,13 +130,14 @@ function patchStep(
     changesSettings: ['member_slots_ttl', slot, `${slot}.type`, `${slot}.cluster_type`].map(
       (name) => `patroni.${name}`,
     ),
-    isOptional: true,
     async send(context) {
       const answer = await context.control(leader.id).send(change)
       if (answer.status !== 200) throw rejection(leader, answer)
     },
   }
 }
+
+const optional = (step: Step<PatroniControl>): Step<PatroniControl> => ({ ...step, isOptional: true })
 
 export const removeHook: RemoveHook<PatroniControl, Facts> = {
   inspect,
@@ -174,15 +175,27 @@ export const removeHook: RemoveHook<PatroniControl, Facts> = {
     const afterStop = [
       unlisted,
       isPermanent &&
-        patchStep(retirement, 'drop-permanent-slot', t`Remove the permanent slot ${slot}`, { slots: { [slot]: null } }),
+        optional(
+          patchStep(retirement, 'drop-permanent-slot', t`Remove the permanent slot ${slot}`, {
+            slots: { [slot]: null },
+          }),
+        ),
+      // Not optional: a run that is continued would repeat it after the retention was restored.
       awaitsSlot &&
         expires &&
         patchStep(retirement, 'expire-slot', t`Let the slot ${slot} expire now`, { member_slots_ttl: 0 }),
       awaitsSlot && dropped,
-      awaitsSlot &&
-        expires &&
-        patchStep(retirement, 'restore-retention', t`Restore ${'member_slots_ttl'}`, { member_slots_ttl: retention }),
     ]
+    const restoring =
+      awaitsSlot && expires
+        ? [
+            optional(
+              patchStep(retirement, 'restore-retention', t`Restore ${'member_slots_ttl'}`, {
+                member_slots_ttl: retention,
+              }),
+            ),
+          ]
+        : []
     const leftOver = [
       isRetained &&
         !awaitsSlot &&
@@ -197,6 +210,7 @@ export const removeHook: RemoveHook<PatroniControl, Facts> = {
     return {
       conditions: [ready, managedCondition(retirement)],
       afterStop: afterStop.filter((each) => each !== false),
+      restoring,
       leftOver: leftOver.filter((each) => each !== false),
       guard: async (context, { stopsMember }) => (stopsMember ? ready.check(context) : null),
     }
