@@ -6,7 +6,7 @@ import { reportCopied } from '#console/operations/repair/job'
 import { OperationError, type Step } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { numberedFields, numericField, parseFields } from '../../fields'
-import { isLoading, isMasterLinkUp } from '../../info'
+import { isLoading, isMasterLinkUp, keyCounts } from '../../info'
 import { follows } from '../aftermath'
 import { offsetOf } from '../candidate'
 import type { RedisContext, RedisControl } from '../control'
@@ -91,6 +91,8 @@ export function followStep(join: Join, target: Target, source: readonly [string,
     async send(context) {
       await follow(context)
       if (await waitUntil(() => isAdmitted(context, join), { ...ADMISSION, signal: context.signal })) return
+      // A run that is continued may find a whole copy without its link, which must not become a second primary.
+      if (keyCounts(await context.control(id).info()).all > 0n) return
       await context.control(id).send('replicaof', 'no', 'one')
       throw new OperationError(
         {
