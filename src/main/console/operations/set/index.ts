@@ -164,7 +164,10 @@ export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Con
         summary: joined(t`Set ${describeSettings(changes)} on ${listedNames(names)}.`, restarts?.summary),
         settings: tableOf(inspected),
         undo: joined(
-          hook.writesOnce && !restarts ? undefined : t`A rollback leaves the members that are done as they are.`,
+          hook.writesOnce
+            ? restarts &&
+                t`Once a member has restarted, a rollback leaves the new values saved for all members, and the others await a restart.`
+            : t`A rollback leaves the members that are done as they are.`,
           reversal,
         ),
         warnings: [

@@ -7,7 +7,7 @@ import { shellQuote } from '#main/ssh/shell'
 import { whyOutsideVolume } from '#console/operations/repair/host'
 import { restartVerb } from '#console/operations/restart'
 import type { RestartHook } from '#console/operations/restart/hook'
-import type { Objection, SetHook } from '#console/operations/set/hook'
+import type { Objection, Restarts, SetHook } from '#console/operations/set/hook'
 import { needsRestart } from '#console/operations/set/turns'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { memberName } from '#console/operations/verb'
@@ -19,7 +19,7 @@ import type { PgContext } from '../server'
 import { SWITCHOVER } from '../switchover'
 import { CATALOGUE } from './catalogue'
 import { onHost } from './fits'
-import { loweredOnPrimary, whyNotDirection, type Change } from './limits'
+import { isHalfRaised, loweredOnPrimary, whyNotDirection, type Change } from './limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from './read'
 import { alsoChanged, reviewOf } from './review'
 import { canonical, unquoted } from './values'
@@ -110,6 +110,19 @@ const restartHookFor = (lowered: readonly string[]): RestartHook<PostgresControl
     { inPlace: () => Promise.resolve(lowered) },
   )
 
+const verbFor: Restarts<PostgresControl, ServerFacts>['verbFor'] = (cluster, changes) => {
+  const among = changes.map(({ memberId }) => memberId)
+  const verb = restartVerb(SWITCHOVER, restartHookFor(loweredOnPrimary(cluster, changes)), among)
+  if (!isHalfRaised(cluster, changes)) return verb
+  // The others cannot follow the candidate until the run has raised their limits. The hand-over checks that then.
+  const plan: typeof verb.plan = (...args) => {
+    const made = verb.plan(...args)
+    if ('code' in made) return made
+    return { ...made, conditions: made.conditions.filter(({ code }) => code !== 'settings-compatible') }
+  }
+  return { ...verb, plan }
+}
+
 export const SET_HOOK: SetHook<PostgresControl, ServerFacts> = {
   catalogue: CATALOGUE,
   whyNotDirection,
@@ -166,13 +179,5 @@ export const SET_HOOK: SetHook<PostgresControl, ServerFacts> = {
     return { objections, warnings: review.warnings ?? [], conditions: [privileges, ...(review.conditions ?? [])] }
   },
   write: (cluster, change) => [writeStep(cluster, change)],
-  restart: {
-    verbFor: (cluster, changes) =>
-      restartVerb(
-        SWITCHOVER,
-        restartHookFor(loweredOnPrimary(cluster, changes)),
-        changes.map(({ memberId }) => memberId),
-      ),
-    restore,
-  },
+  restart: { verbFor, restore },
 }

@@ -109,6 +109,12 @@ export const loweredOnPrimary = (cluster: ClusterSnapshot, changes: readonly Cha
     .flatMap(standbyLimits)
     .flatMap((row) => (growthOf(row) < 0 ? row.name : []))
 
+/** True if some members already have a limit that the others are to raise, as after a run that ended halfway. */
+export function isHalfRaised({ moment }: ClusterSnapshot, changes: readonly Change[]): boolean {
+  const raised = changes.flatMap(standbyLimits).flatMap((row) => (growthOf(row) > 0 ? row.name : []))
+  return raised.some((name) => raised.filter((each) => each === name).length < moment.expected.length)
+}
+
 function whyNoOrder(cluster: ClusterSnapshot, changes: readonly Change[]): Objection | null {
   const [lowered] = loweredOnPrimary(cluster, changes)
   const raised = changes
