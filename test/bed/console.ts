@@ -118,8 +118,8 @@ export class BedConsole extends Commands<JsonReply> {
     return this.call('health.list', { clusterId: null, resolvedSinceMs: null, limit: 100 })
   }
 
-  /** Runs `action` when a run first reaches this point. The console is blocked meanwhile. */
-  atStep({ phase, stepId }: KillPoint, action: () => unknown): void {
+  /** Runs `action` when a run first reaches this point. The console is blocked meanwhile. Returns a cancellation. */
+  atStep({ phase, stepId }: KillPoint, action: () => unknown): () => void {
     const file = path.join(this.#steps, `${phase}-${encodeURIComponent(stepId)}`)
     const watcher = watch(this.#steps, async () => {
       if (!existsSync(`${file}.reached`)) return
@@ -132,6 +132,10 @@ export class BedConsole extends Commands<JsonReply> {
     })
     this.#watchers.push(watcher)
     writeFileSync(file, '')
+    return () => {
+      rmSync(file, { force: true })
+      watcher.close()
+    }
   }
 
   close(): void {

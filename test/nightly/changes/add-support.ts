@@ -3,6 +3,7 @@ import { expect } from 'vitest'
 import { deploy, type Layout, type Site } from '../../bed'
 import { PATIENCE_MS } from '../../bed/database'
 import { MEMBERS, type Engine } from '../../bed/engine'
+import { DATA } from '../../bed/host'
 import { pagesOf } from '../../bed/pages'
 import type { Writer } from '../../integration/engines/support/operations-writer'
 import { until } from '../../integration/support/until'
@@ -12,6 +13,15 @@ export const deployWithSpare = (engine: Engine, layout: Layout = {}): Promise<Si
     { ...engine, hosts: [...(engine.hosts ?? []), 'n4'] },
     { sshUser: 'sudoer', hasRoute: false, hasPager: true, isDeclared: false, ...layout },
   )
+
+/** n4 gets the service of n2, without starting it, and these of its files with its own name and address. */
+export async function install({ bed, db }: Site, owner: string, ...files: string[]): Promise<void> {
+  const [model, host] = [bed.host('n2'), bed.host('n4')]
+  const service = ['sh', 'signal'].map((ending) => `/run/services/${db.engine.service}.${ending}`)
+  for (const file of [...service, ...files])
+    host.write(file, model.read(file).replaceAll(model.address, host.address).replaceAll('"n2"', '"n4"'))
+  await host.run(`chown -R ${owner}: ${DATA}`)
+}
 
 export const addition = ({ bed }: Site, ...more: string[]): string[] => [
   ...['add', '--address', bed.host('n4').address, '--host', 'n4'],
@@ -39,17 +49,21 @@ export async function serviceCount({ quorate }: Site): Promise<number> {
 export const isListed = async ({ quorate, bed }: Site): Promise<boolean> =>
   (await quorate.cli('status', 'db')).stdout.includes(bed.host('n4').address)
 
-/** Nobody was paged, and after a restart of n4 by its new host commands, all four hold every write. */
+/** n4 restarts by its new host commands, nobody was paged, and after a restart of all four, each gets every write. */
 export async function expectOrdinary(site: Site, writer: Writer): Promise<void> {
   const { db, bed } = site
   expect(await serviceCount(site)).toBe(4)
   const restart = await apply(site, ['restart', db.endpoint('n4')])
   expect((await restart.ended).run).toMatchObject({ state: 'done' })
+  // A console that was killed says so.
+  expect(pagesOf(bed, 0).filter(({ rule }) => rule !== 'operation-interrupted')).toEqual([])
+  const hosts = [...MEMBERS, 'n4'].map((name) => bed.host(name))
+  // The primary is the last to stop and the first to start, so that nothing fails over.
+  for (const host of hosts.toReversed()) await host.stop(db.engine.service)
+  for (const host of hosts) await host.start(db.engine.service)
   expect(await writer.finish()).toMatchObject({ lost: 0 })
   await until('equal data', PATIENCE_MS, async () => {
     const contents = await Promise.all([...MEMBERS, 'n4'].map(async (each) => (await db.keysOn(each)).sort().join()))
     return new Set(contents).size === 1
   })
-  // A console that was killed says so.
-  expect(pagesOf(bed, 0).filter(({ rule }) => rule !== 'operation-interrupted')).toEqual([])
 }

@@ -8,16 +8,16 @@ import { DATA } from '../../bed/host'
 import { performOnce } from '../../bed/rejoin'
 import { until } from '../../integration/support/until'
 import type { Site } from '../../bed'
-import { addition, apply, deployWithSpare, expectOrdinary, isListed, refusalOf, serviceCount } from './add-support'
-
-/** n4 gets the service of n2, without starting it, and these of its files with its own name and address. */
-async function install({ bed, db }: Site, owner: string, ...files: string[]): Promise<void> {
-  const [model, host] = [bed.host('n2'), bed.host('n4')]
-  const service = ['sh', 'signal'].map((ending) => `/run/services/${db.engine.service}.${ending}`)
-  for (const file of [...service, ...files])
-    host.write(file, model.read(file).replaceAll(model.address, host.address).replaceAll('"n2"', '"n4"'))
-  await host.run(`chown -R ${owner}: ${DATA}`)
-}
+import {
+  addition,
+  apply,
+  deployWithSpare,
+  expectOrdinary,
+  install,
+  isListed,
+  refusalOf,
+  serviceCount,
+} from './add-support'
 
 /** Kills the console after a step, and starts it again. Resolves once the run has ended. */
 async function killAfter(site: Site, stepId: string, argv = addition(site)): Promise<string> {

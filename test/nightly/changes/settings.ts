@@ -26,6 +26,13 @@ export async function planOf(site: Site, ...texts: readonly string[]): Promise<P
   return reply.plan
 }
 
+/** Members need a moment to stream again after a run. */
+export async function readyPlan(site: Site, ...texts: readonly string[]): Promise<Plan> {
+  let last: unknown
+  const ready = () => planOf(site, ...texts).catch((error: unknown) => void (last = error))
+  return until('a plan that can be applied', PATIENCE_MS / 4, ready, () => JSON.stringify([String(last), last]))
+}
+
 export async function ended({ quorate }: Site, id: string): Promise<Run> {
   const run = async () => (await quorate.call('operations.get', { id })).run
   await until('its end', 3 * PATIENCE_MS, async () => typeof (await run())?.endedAtMs === 'number')

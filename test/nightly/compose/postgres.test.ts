@@ -48,11 +48,15 @@ describe.runIf(canRunDocker()).concurrent('PostgreSQL in Compose', LONG, () => {
     await context.expect.poll(temporary, { timeout: 60_000, interval: 1_000 }).toBe('')
   })
 
-  test('settings: a change survives a recreation, and one on the command line is refused', async (context) => {
+  test('settings: a change survives a recreation, and one on the command line is refused, as is add', async (context) => {
     const story = await Story.begin(context, 'pg-set', 'linux', postgresStack())
     const writer = await story.project.startWriter()
     const refusal = await story.obstacles('set', { settings: [{ name: 'shared_buffers', value: '16MB' }] })
     context.expect(refusal).toContain('command line')
+    const addition = await story.plan('add', { address: 'pg4' })
+    context.expect
+      .soft('refusal' in addition && addition.refusal.advice?.en)
+      .toMatch(/In the Compose file.*pg_basebackup -h pg1 .*compose up/)
     const settings = [
       { name: 'work_mem', value: '8MB' },
       { name: 'max_connections', value: '120' },
