@@ -1,4 +1,6 @@
-/** What `core/formation/` finds by comparing the members' declarations with their hosts. No step starts or wipes one. */
+/**
+ * What `core/formation/` finds by comparing the members' declarations with their hosts. No step starts or wipes one.
+ */
 import { t } from '../../base'
 import type { Step } from '../steps'
 import type { Cause } from './cause'
@@ -43,10 +45,7 @@ export const MISMATCHES = [
   {
     kind: 'join-wrong-address',
     text: t`{names} lists {peer} at {declared}, but {peer} advertises {found}.`,
-    step: onMember(
-      'correct-peers',
-      t`Correct the address that {name} has for {peer}. If {declared} is intended, make {peer} use it.`,
-    ),
+    step: onMember('correct-peers', t`Correct the address that {name} has for {peer}, or make {peer} use {declared}.`),
   },
   {
     kind: 'join-peers-differ',
