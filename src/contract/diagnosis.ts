@@ -42,7 +42,9 @@ const unreadSchema = v.object({
   clusterId: v.string(),
   /** Names. */
   members: v.array(v.string()),
-  /** A `LogSourceKind`, `sessions`, or `formation` for what could not be compared about a member that has not joined. */
+  /**
+   * A `LogSourceKind`, `sessions`, or `formation` for what could not be compared about a member that has not joined.
+   */
   source: v.string(),
   code: v.string(),
   message: v.string(),

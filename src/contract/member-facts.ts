@@ -1,4 +1,6 @@
-/** A member's directories, files, programs and commands, each with its source. Everything that uses one asks here. Pure. */
+/**
+ * A member's directories, files, programs and commands, each with its source. Everything that uses one asks here. Pure.
+ */
 import * as v from 'valibot'
 import type { Translations } from '#core/base'
 import type { NodeObservation } from '#core/observation'

@@ -29,7 +29,9 @@ const duration = ({ minMs, maxMs }: { readonly minMs: number; readonly maxMs: nu
 export const ASSIGNMENTS_MAX = 32
 const SETTING_NAME = /^[a-z_][\w.-]{0,127}$/i
 export const isSettingName = (name: string): boolean => SETTING_NAME.test(name)
-/** A value may be a secret until the engine's catalogue has accepted its name, so no audit record or error quotes it. */
+/**
+ * A value may be a secret until the engine's catalogue has accepted its name, so no audit record or error quotes it.
+ */
 const assignment = v.strictObject(
   {
     name: marked(v.pipe(v.string('Expected a name'), v.regex(SETTING_NAME, 'Expected a name')), 'audited'),

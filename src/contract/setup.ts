@@ -77,7 +77,9 @@ export interface Setup {
 }
 
 export interface GrantsPlan {
-  /** A shell script with the generated passwords, as hashes where the engine takes them. Empty if nothing is missing. */
+  /**
+   * A shell script with the generated passwords, as hashes where the engine takes them. Empty if nothing is missing.
+   */
   readonly script: string
   readonly logins: readonly { readonly role: LoginRole; readonly user: string; readonly password: string }[]
   /** The database part, without passwords. */

@@ -11,6 +11,16 @@ export interface Slices {
   read(offset: number, length: number): Promise<Uint8Array>
 }
 
+export interface Content {
+  readonly name: string
+  readonly bytes: Bytes
+  readonly slices?: Slices | undefined
+  readonly isDeflated?: boolean
+}
+
+/** A file, or why it cannot be read. */
+export type Packed = Content | { readonly name: string; readonly reason: SkipReason }
+
 /** Ends the reading of one file. `failure` says more than the reason does. */
 export class Unreadable extends Error {
   readonly reason: SkipReason

@@ -1,6 +1,5 @@
 import { createTarDecoder } from 'modern-tar'
-import { bytesOf, metered, streamOf, Unreadable, type Bytes } from './bytes'
-import type { Packed } from './unpack'
+import { bytesOf, metered, streamOf, Unreadable, type Bytes, type Packed } from './bytes'
 
 async function* bodyOf(body: ReadableStream<Uint8Array>, size: number): Bytes {
   let left = size

@@ -1,21 +1,20 @@
 /** Finds the plain files in whatever is compressed or archived. Formats are recognised by their content. */
-import { LOG_FILE_LIMITS as LIMITS, type SkipReason } from '#contract/log-files'
+import { LOG_FILE_LIMITS as LIMITS } from '#contract/log-files'
 import { fail, t } from '#core/base'
 import { HEAD_BYTES } from '#core/log-files'
-import { ByteReader, concatenated, metered, Unreadable, type Bytes, type Slices } from './bytes'
+import {
+  ByteReader,
+  concatenated,
+  metered,
+  Unreadable,
+  type Bytes,
+  type Content,
+  type Packed,
+  type Slices,
+} from './bytes'
 
 /** Node and browsers each have a fast one of their own. */
 export type Inflate = (format: 'gzip' | 'deflate-raw', bytes: Bytes) => Bytes
-
-interface Content {
-  readonly name: string
-  readonly bytes: Bytes
-  readonly slices?: Slices | undefined
-  readonly isDeflated?: boolean
-}
-
-/** A file, or why it cannot be read. */
-export type Packed = Content | { readonly name: string; readonly reason: SkipReason }
 
 export interface Visitor {
   readonly inflate: Inflate

@@ -1,7 +1,6 @@
 /** The library reads a ZIP file's directory. Its files are unpacked like any others, under the same limits. */
 import { Reader, ZipReader, type Entry } from '@zip.js/zip.js/lib/zip-core.js'
-import { CHUNK_BYTES, Unreadable, type Bytes, type Slices } from './bytes'
-import type { Packed } from './unpack'
+import { CHUNK_BYTES, Unreadable, type Bytes, type Packed, type Slices } from './bytes'
 
 const DIRECTORY_BYTES_MAX = 32 * 1024 * 1024
 const LOCAL_HEADER = { bytes: 30, nameLengthAt: 26, extraLengthAt: 28 }

@@ -16,8 +16,8 @@ export type PlannedEffect = (typeof PLANNED_EFFECTS)[number]
 
 export interface Excuse {
   /**
-   * `reboot`: the members' host is in maintenance. `late-polls`: the console cannot trust its own timing. `joining`: the
-   * members' first copies advance.
+   * `reboot`: the members' host is in maintenance. `late-polls`: the console cannot trust its own timing. `joining`:
+   * the members' first copies advance.
    */
   readonly effect: PlannedEffect | 'reboot' | 'late-polls' | 'joining'
   readonly memberIds: readonly string[]

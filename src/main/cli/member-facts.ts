@@ -1,4 +1,6 @@
-/** What `cluster service` adds to a member's settings: the facts from other sources, and the settings without effect. */
+/**
+ * What `cluster service` adds to a member's settings: the facts from other sources, and the settings without effect.
+ */
 import { FACT_NAMES, type FactSource, type MemberFactsReport } from '#contract/member-facts'
 import { serviceFlag } from '#contract/operation-settings'
 

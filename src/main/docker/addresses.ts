@@ -54,7 +54,9 @@ export function resolve(listing: Listing, to: Destination): ContainerPort | null
   return sharing && !another ? { name: sharing.name, port: to.port } : null
 }
 
-/** Where the port is published for the console's machine. `machine` is the daemon's host, or null if that is the same. */
+/**
+ * Where the port is published for the console's machine. `machine` is the daemon's host, or null if that is the same.
+ */
 export function publishedAddressOf({ published }: Container, port: number, machine: string | null): string | undefined {
   const binding = published.find((each) => each.port === port && (machine === null || !isLoopbackHost(each.host)))
   if (binding === undefined) return undefined

@@ -147,7 +147,9 @@ async function tailOf(stream: Readable, charactersMax: number): Promise<string> 
   return text
 }
 
-/** Sends the input to a shell, and returns the exit code and the end of the output. An abort does not end the process. */
+/**
+ * Sends the input to a shell, and returns the exit code and the end of the output. An abort does not end the process.
+ */
 export async function collect(
   process: ContainerProcess,
   signal: AbortSignal,

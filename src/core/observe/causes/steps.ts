@@ -1,4 +1,6 @@
-/** The steps of causes that only a log line shows. None discards data or chooses a leader, unless it is in `REPAIRS`. */
+/**
+ * The steps of causes that only a log line shows. None discards data or chooses a leader, unless it is in `REPAIRS`.
+ */
 import { t } from '../../base'
 import type { Step } from '../steps'
 

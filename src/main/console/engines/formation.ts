@@ -26,8 +26,8 @@ export interface DeclarationSource {
   readonly launched: Launched | null
   /**
    * Runs a further script that changes nothing on its host, and returns the output, or null. The script has the
-   * functions of `PRIVILEGES`, `$pid` (empty unless the process was found), `as_owner PROGRAM…`, and `settings_in FILE`, which prints what
-   * `files` would hold. It must print no secret.
+   * functions of `PRIVILEGES`, `$pid` (empty unless the process was found), `as_owner PROGRAM…`, and
+   * `settings_in FILE`, which prints what `files` would hold. It must print no secret.
    */
   readonly onHost: (script: string) => Promise<string | null>
   /** Asks the member through the driver's read-only control. Rejects if it does not respond. */

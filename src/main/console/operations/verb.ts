@@ -136,7 +136,9 @@ export interface Step<Control> extends PlanStep {
   readonly isOptional?: true
   /** The cluster is whole once it is done: no rollback goes back past it, and a cancelled run can end here. */
   readonly isSafePoint?: true
-  /** For a safe point: what stays changed once it is done. A run that fails later adds the last of these to its failure. */
+  /**
+   * For a safe point: what stays changed once it is done. A run that fails later adds the last of these to its failure.
+   */
   readonly leaves?: Explanation
   /** The gate judges them when planning, right before the step, and while a copy runs. */
   readonly effects?: readonly Effect[]

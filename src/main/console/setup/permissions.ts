@@ -11,7 +11,10 @@ const SUDOERS_FILE = '/etc/sudoers.d/quorate'
 /** A host's output must not add a command or a wildcard to a line of sudoers. */
 const PLAIN_WORD = /^[\w@./-]+$/
 
-/** Prints `lacks WHAT` for each permission that is missing. Needs $owner, $unit, $directory, $program, and the logs in "$@". */
+/**
+ * Prints `lacks WHAT` for each permission that is missing. Needs $owner, $unit, $directory, $program, and the logs in
+ * "$@".
+ */
 const SCRIPT = String.raw`exec 2>/dev/null
 echo "login $(id -un)"
 echo "program $(command -v "$program")"

@@ -14,6 +14,12 @@ export interface ChosenLog extends MemberDigest {
   readonly program: string | null
 }
 
+/** With what the user says about its member and zone. */
+export interface CorrectedLog extends ChosenLog {
+  readonly detectedName: string
+  readonly timeZone: string | undefined
+}
+
 /** Of a log in an unknown format, at least this share of the lines has a time. */
 const DATED_SHARE_MIN = 0.2
 export const ENGINE_IDS = ENGINES.map(({ id }) => id).join(', ')

@@ -73,8 +73,8 @@ function statedZoneOf({ entries }: MemberDigest): FileZone | null {
 }
 
 /**
- * Every entry that has a time comes back as `zoned`. A file's `timeZone` is the user's word for it, and `toUtc` the last
- * resort. Its `zone` is the least certain one that it needed.
+ * Every entry that has a time comes back as `zoned`. A file's `timeZone` is the user's word for it, and `toUtc` the
+ * last resort. Its `zone` is the least certain one that it needed.
  */
 export function onOneClock<Log extends MemberDigest & { readonly timeZone?: string | undefined }>(
   digests: readonly Log[],

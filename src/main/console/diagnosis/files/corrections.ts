@@ -2,13 +2,8 @@
 import type { LogCorrection } from '#contract/log-files'
 import { fail, listed, ok, oneLine, t, type Result } from '#core/base'
 import { seriesOf } from '#core/log-files'
-import type { ChosenLog } from './choice'
+import type { ChosenLog, CorrectedLog } from './choice'
 import { pathsOf } from './listing'
-
-export interface CorrectedLog extends ChosenLog {
-  readonly detectedName: string
-  readonly timeZone: string | undefined
-}
 
 /** Matches without backtracking, whatever the number of stars. */
 function matchesName(name: string, pattern: string): boolean {

@@ -2,9 +2,8 @@
 import type { LogFilesReport, ReadFile, SkippedFile } from '#contract/log-files'
 import { oneLine, UNIT_MS } from '#core/base'
 import type { MemberDigest } from '#core/log-files'
-import type { ChosenLog } from './choice'
+import type { ChosenLog, CorrectedLog } from './choice'
 import type { FileZone } from './clocks'
-import type { CorrectedLog } from './corrections'
 
 type ReadLog = CorrectedLog & { readonly zone: FileZone | null }
 

@@ -171,7 +171,9 @@ function hasNeverFollowed({ member: { lines, table, before }, atMs, source }: Pr
   )
 }
 
-/** True if nothing shows that the absent member ever ran, and the log has the successor's start but no earlier leader. */
+/**
+ * True if nothing shows that the absent member ever ran, and the log has the successor's start but no earlier leader.
+ */
 function hasNeverLed({ upAtMs, downAtMs }: Absence, promotion: Promotion): boolean {
   const { member, atMs, source } = promotion
   if (upAtMs !== null || downAtMs !== null || source !== 'log' || !member.table?.past?.follows) return false

@@ -1,4 +1,6 @@
-/** Settles what an address leaves open: an engine or its fork, which share a scheme, and whether a port takes only TLS. */
+/**
+ * Settles what an address leaves open: an engine or its fork, which share a scheme, and whether a port takes only TLS.
+ */
 import { plaintextOptionsOf, type Target } from '#contract/engines'
 import { TextError, textOf } from '#core/base'
 import { hasNoTlsMode } from '../connection/required-tls'

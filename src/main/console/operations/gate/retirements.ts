@@ -52,7 +52,9 @@ export const NONE_STRANDED: Rule = {
   }),
 }
 
-/** Its findings are losses: the plan states them, and only `--accept-loss` overrides them, also if they are unproven. */
+/**
+ * Its findings are losses: the plan states them, and only `--accept-loss` overrides them, also if they are unproven.
+ */
 export const WRITES_HELD: Rule = {
   code: 'writes-held-elsewhere',
   text: t`The primary has all the writes of the retired member`,

@@ -1,7 +1,8 @@
 /**
- * What an engine gives to `set`. The verb checks the catalogue, calls `read` for every member, and plans a turn for each
- * one that differs: the steps of `write`, a restart if one is needed, and `read` again on a new connection. It supplies
- * the conditions that all members respond and that their values are still as planned, the plan's table and its reversal.
+ * What an engine gives to `set`. The verb checks the catalogue, calls `read` for every member, and plans a turn for
+ * each one that differs: the steps of `write`, a restart if one is needed, and `read` again on a new connection. It
+ * supplies the conditions that all members respond and that their values are still as planned, the plan's table and its
+ * reversal.
  */
 import type { Assignment, Explanation } from '#contract/plans'
 import type { Translations } from '#core/base'
@@ -96,7 +97,9 @@ export interface SetHook<Control, Facts = unknown> {
    * `entry` or its absence. The verb makes their ids unique, and sets `changesSettings`. Pure.
    */
   write(cluster: ClusterSnapshot, change: MemberChange<Facts>): readonly Step<Control>[]
-  /** One write reaches all members. `write` is called once, with the settings of all changes, and waits for them all. */
+  /**
+   * One write reaches all members. `write` is called once, with the settings of all changes, and waits for them all.
+   */
   readonly writesOnce?: true
   readonly restart?: Restarts<Control, Facts>
 }

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** A member's parameters beside those of the others. The differences that matter come first. An edit opens the plan of `set`. */
+/**
+ * A member's parameters beside those of the others. The differences that matter come first. An edit opens the plan of
+ * `set`.
+ */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Pencil } from 'lucide-vue-next'

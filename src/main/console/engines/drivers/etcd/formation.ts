@@ -44,7 +44,9 @@ const declarationOf = (name: string | undefined, own: readonly Address[], entrie
     ...(entries.length > 0 && { peers: { setting: '--initial-cluster', purpose: 'peer', entries, isComplete: true } }),
   }) satisfies Omit<Declaration, 'identity'>
 
-/** A member that has joined has published its client URLs, and ignores its initial flags from then on. Null is unknown. */
+/**
+ * A member that has joined has published its client URLs, and ignores its initial flags from then on. Null is unknown.
+ */
 async function hasJoinedBefore(directory: string, { onHost }: DeclarationSource): Promise<boolean | null> {
   const output = await onHost(`dir=${shellQuote(directory)}
 case $dir in /*) ;; *) dir=$(as_owner readlink /proc/$pid/cwd)/$dir ;; esac

@@ -88,7 +88,9 @@ const argumentsOf = (own: readonly Grant[]): v.InferOutput<typeof argumentSchema
 
 type Command = readonly [database: string, command: object]
 
-/** For a user that exists. Only roles of `admin` may have privileges on the cluster, whereas users belong to `source`. */
+/**
+ * For a user that exists. Only roles of `admin` may have privileges on the cluster, whereas users belong to `source`.
+ */
 const commandsOf = (own: readonly Grant[], user: string, source: string): Command[] =>
   argumentsOf(own).flatMap((argument): Command[] =>
     'role' in argument

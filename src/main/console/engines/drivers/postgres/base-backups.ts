@@ -2,7 +2,6 @@
 import * as v from 'valibot'
 import type { SentCopy } from '#core/observation'
 import { json, name, number, rows, rowsAsJson } from './columns'
-import { resolveReportedEndpoint, type PollResult } from './identity'
 
 /** The view exists from version 13. */
 export const BASE_BACKUPS_VERSION_MIN = 130_000
@@ -23,8 +22,9 @@ export const baseBackupsSchema = v.object({
 })
 export type BaseBackup = v.InferOutput<typeof baseBackupsSchema>['backups'][number]
 
-export const sentCopyOf = (poll: PollResult, { pid, address, phase, streamed, total }: BaseBackup): SentCopy => ({
-  to: resolveReportedEndpoint(poll, address, 0).replace(/:0$/, ''),
+/** `to` is the host that takes it. */
+export const sentCopyOf = (to: string, { pid, phase, streamed, total }: BaseBackup): SentCopy => ({
+  to,
   attempt: pid,
   stage: /^(initializing|waiting for checkpoint|estimating)/.test(phase ?? '') ? 'preparing' : 'copying',
   ...(streamed !== null && { copiedBytes: streamed }),

@@ -14,7 +14,7 @@ import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation, startedAt } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
 import { activityOf } from './activity'
-import { sentCopyOf } from './base-backups'
+import { sentCopyOf, type BaseBackup } from './base-backups'
 import { isOnSameHost, trustedUpstreams } from './candidate-members'
 import {
   clusterNameOf,
@@ -23,6 +23,7 @@ import {
   matchSendersToMembers,
   noteOf,
   buildOwnMember,
+  resolveReportedEndpoint,
   upstreamMember,
   upstreamEndpoints,
   type PollResult,
@@ -44,6 +45,9 @@ import {
 import { writeAvailabilityOf } from './write-availability'
 
 const when = (condition: boolean, reading: Reading): Reading[] => (condition ? [reading] : [])
+
+const receiverOf = (poll: PollResult, { address }: BaseBackup): string =>
+  resolveReportedEndpoint(poll, address, 0).replace(/:0$/, '')
 
 function syncReadings({ status, known }: PollResult, self: KnownMember): Reading[] {
   if (status.primary === null || commitsWait(status)) return []
@@ -228,7 +232,9 @@ export function buildMemberResponse(
     progress: {
       ...progressOf(work, diagnosis, canCommit(requiredAcksOf(status, downstreams))),
       ...(activity && { activity }),
-      join: { ...(diagnosis.backups && { sends: diagnosis.backups.map((each) => sentCopyOf(poll, each)) }) },
+      join: {
+        ...(diagnosis.backups && { sends: diagnosis.backups.map((each) => sentCopyOf(receiverOf(poll, each), each)) }),
+      },
     },
     strangers: unknownSenders,
     hasNeighbour:

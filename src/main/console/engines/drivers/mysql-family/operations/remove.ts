@@ -1,4 +1,6 @@
-/** Retires a replica. A source keeps nothing for its replicas, so all there is to do is to check that it can be spared. */
+/**
+ * Retires a replica. A source keeps nothing for its replicas, so all there is to do is to check that it can be spared.
+ */
 import type { Explanation } from '#contract/plans'
 import { t, type Translations } from '#core/base'
 import { forgetCommand } from '#console/operations/remove/absence'

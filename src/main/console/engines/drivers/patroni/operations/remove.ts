@@ -1,4 +1,6 @@
-/** Retires a member of Patroni, which itself edits the synchronous standbys and drops the slot once the member is gone. */
+/**
+ * Retires a member of Patroni, which itself edits the synchronous standbys and drops the slot once the member is gone.
+ */
 import * as v from 'valibot'
 import { remedy, t, type Translations } from '#core/base'
 import { parseBoundedJson } from '#console/engines/polling/bounded-json'

@@ -263,7 +263,9 @@ async function inspect(
   return { topology, pending, choice, casualties, ...(among && { among }) }
 }
 
-/** Restarts some members for values that are not written yet. Patroni's flag may be stale, so the caller verifies them. */
+/**
+ * Restarts some members for values that are not written yet. Patroni's flag may be stale, so the caller verifies them.
+ */
 export const restartOf = (
   among: readonly string[],
   lowered: readonly string[],

@@ -1,4 +1,7 @@
-/** `set` for PostgreSQL: ALTER SYSTEM and a reload, and the host's copy of postgresql.auto.conf for a server that is down. */
+/**
+ * `set` for PostgreSQL: ALTER SYSTEM and a reload, and the host's copy of postgresql.auto.conf for a server that is
+ * down.
+ */
 import type { Explanation } from '#contract/plans'
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
