@@ -68,7 +68,12 @@ describe.skipIf(!redisInstalled())('the activity of Redis', () => {
     const shop = await connect('shop')
     const digest = await redis.cli(primary, 'script', 'load', "return redis.call('incr', KEYS[1])")
     keepWriting(() => shop.evalsha(digest, 1, 'key'))
-    await watched.untilActivity('writes', Date.now(), ({ writesPerSecond }) => (writesPerSecond.now ?? 0) > 0)
+    // A fall is judged against a steady level of writes, which takes five periods to learn.
+    await watched.untilActivity(
+      'a level of writes',
+      Date.now(),
+      ({ writesPerSecond, observedMs }) => (writesPerSecond.now ?? 0) > 0 && observedMs >= 30_000,
+    )
     await redis.cli(primary, 'script', 'flush')
     await watched.untilFiring('client-writes-failing')
     expect((await watched.see()).sentence).toContain('NOSCRIPT')
