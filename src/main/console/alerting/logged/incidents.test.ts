@@ -85,7 +85,7 @@ describe('a lost store', { timeout: 60_000 }, () => {
     expect(report.incidents[0]?.incident).toMatchObject({ sinceMs: at(100), untilMs: at(160) })
   })
 
-  test('a split vote is none', async () => {
+  test('a split vote is not a lost quorum', async () => {
     const e = etcd([...elected(0), ...repeated(CAMPAIGNS, 100, 106, 2), ...elected(107)])
     expect(chainsOf(await reportOf({ e }))).toEqual([])
   })

@@ -40,7 +40,7 @@ export function withNewcomer(cluster: ClusterSnapshot): ClusterSnapshot {
 const shared = <Value>(values: readonly Value[]): Value | undefined =>
   new Set(values.map((each) => JSON.stringify(each))).size === 1 ? values[0] : undefined
 
-/** The members that are servers like the leader, and have host commands. A sentinel is none. */
+/** The members that hold data and have host commands. That excludes sentinels. */
 const modelsOf = (cluster: ClusterSnapshot) =>
   cluster.moment.expected.flatMap((member) => {
     const service = cluster.services[member.id]

@@ -71,7 +71,7 @@ const exitOnReplica = (program: string): string[] => [
   `[ -z "$source" ] || { echo 'This server is a replica. Run the script on the primary.' >&2; exit 1; }`,
 ]
 
-/** Defines `replicas_with COUNT [OPTIONS]`, which prints the replicas that have so many accounts named $user. */
+/** Defines `replicas_with COUNT [OPTIONS]`, which prints the replicas that have COUNT accounts named $user. */
 const replicaLookup = (program: string, isMysql: boolean): string[] => [
   `replicas=$(${program} "$@" -Ne '${isMysql ? 'SHOW REPLICAS' : 'SHOW REPLICA HOSTS'}' 2>/dev/null) ||`,
   `  ${warn('The replicas could not be listed, so their accounts are not checked.')}`,

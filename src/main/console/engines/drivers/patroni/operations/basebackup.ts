@@ -60,7 +60,7 @@ function leaderOf({ cluster, leader }: Target): Conninfo | null {
 const identifyScript = (login: Login): string =>
   `${logIn(login)}\npsql -XwAt -d ${connectionOf(login)}' replication=true' -c IDENTIFY_SYSTEM`
 
-/** Returns the leader's answer to the login in this file, or why there is none. */
+/** Returns the leader's response to the login in this file, or why it did not respond. */
 export async function identifyLeader(context: PatroniContext, target: Target, file: string): Promise<string> {
   const conninfo = leaderOf(target)
   if (conninfo === null) throw new TextError(t`The member does not report its database address.`)
