@@ -64,7 +64,7 @@ async function playInParallel() {
 async function replay() {
   const recordingCode = options.record ? await record() : 0
   await buildProgram()
-  return (await (options.parallel && !options.perturb ? playInParallel() : play())) || recordingCode
+  return (await (options.parallel ? playInParallel() : play())) || recordingCode
 }
 
 async function findPlantedBugs() {

@@ -34,6 +34,9 @@ const FLAGS = [
   'help',
 ]
 
+/** These renew the baseline that all tapes share, or do not divide their work. */
+const SERIAL_FLAGS = ['rewrite', 'record', 'adopt', 'planted', 'perturb']
+
 export function exitWithUsage(mistake) {
   console.error(`${mistake}\n\n${USAGE}`)
   process.exit(2)
@@ -48,6 +51,9 @@ export function readOptions() {
   }
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true })
+    values.rewrite ||= process.env.REWRITE === '1'
+    const serial = values.parallel && SERIAL_FLAGS.find((name) => values[name])
+    if (serial) exitWithUsage(`--${serial} runs in one process, so omit --parallel.`)
     if (!values.help) return { ...values, names: positionals }
   } catch (error) {
     exitWithUsage(error.message)

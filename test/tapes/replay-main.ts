@@ -38,7 +38,7 @@ const SHOWN_CHARACTERS_MAX = 240
 
 const options = readOptions()
 const isAdopting = options.adopt || options.record
-const isRewriting = isAdopting || options.rewrite || process.env['REWRITE'] === '1'
+const isRewriting = isAdopting || options.rewrite
 const folder = isAdopting ? FOLDERS.fresh : FOLDERS.accepted
 const baseline = readBaseline()
 const grades: Grades = new Map()
@@ -144,7 +144,6 @@ for (const filter of isAdopting ? [] : filters)
   if (!names.some((name) => isChosen(name, [filter]))) exitWithUsage(`No tape in ${folder} matches ${filter}.`)
 if (options.mode !== undefined && !(options.mode in MODES)) exitWithUsage(`There is no mode ${options.mode}.`)
 if (options.mode !== undefined && isRewriting) exitWithUsage('A transcript has all modes, so omit --mode to renew it.')
-if (options.parallel && isRewriting) exitWithUsage('All tapes share one baseline, so omit --parallel to renew it.')
 for (const name of baseline.keys()) {
   if (existsSync(tapeFile(FOLDERS.accepted, name))) continue
   if (isRewriting) baseline.delete(name)
