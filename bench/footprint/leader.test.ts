@@ -57,7 +57,7 @@ async function costOf(host: Host, read: () => Promise<unknown>): Promise<Record<
 
 /** A check on request reads the whole fingerprint, and retries what was denied. The parameters are only its settings. */
 async function fingerprintCosts(site: Site, leader: Host): Promise<object> {
-  await site.startConsoles(['console'], { hasRoute: false })
+  await site.startConsoles(['console'], { hasRoute: false, isDeclared: false })
   const clusterId = await site.quorate.clusterId()
   const check = () => site.quorate.call('readiness.get', { clusterId, isFresh: true })
   await check()
