@@ -2,8 +2,8 @@
 #   mkdir -p dist && npm pack --pack-destination dist
 #   docker build --file Containerfile --tag quorate dist
 
-# Debian or Ubuntu, with Node 22.14 or newer.
-ARG BASE=docker.io/library/node:24-bookworm-slim
+# Debian or Ubuntu, with Node 26 or newer.
+ARG BASE=docker.io/library/node:26-bookworm-slim
 FROM ${BASE}
 
 # Routes need haproxy, and some SSH configurations need openssh-client.

@@ -16,8 +16,10 @@ const isNodeTooOld = Number(process.versions.napi) < NAPI_MIN
 
 const [major, minor] = process.versions.node.split('.').map(Number)
 /** As in scripts/setup/supported-node.mjs. */
-const isSupported = major > 20 || (major === 20 && minor >= 19)
-/** From this version on, an unsupported Node can still hand the npm package over to the bundled one. */
+const MAJOR_MIN = 26
+/** The bundle is built for an older Node too, so that a service which was installed on one survives an upgrade. */
+const canRunBundle = major > 20 || (major === 20 && minor >= 19)
+/** From this version on, a Node that cannot run the bundle can still hand it over to the bundled Node. */
 const HANDOVER_MAJOR_MIN = 16
 /** npm never packs the lockfile. */
 const isCheckout = existsSync(new URL('../package-lock.json', import.meta.url))
@@ -59,10 +61,9 @@ async function runBundle(node) {
   }
 }
 
-/** Whether a checkout has to go through its script, which installs, fetches a newer Node and builds. */
-async function needsSetUp(node) {
+/** Whether a checkout has to go through its script, which installs and builds. */
+async function needsSetUp() {
   if (!isCheckout) return false
-  if (isNodeTooOld && node === null) return true
   // Under npx, that script also ends the command when npm is killed.
   if (process.env.npm_lifecycle_event !== undefined) return true
   const { isBuildVerified } = await import('../scripts/setup/build-inputs.mjs')
@@ -71,10 +72,11 @@ async function needsSetUp(node) {
 
 if (reloads) process.on('SIGHUP', () => {})
 const newerNode = isNodeTooOld ? findBundledNode() : null
-if (!isSupported && (isCheckout || newerNode === null || major < HANDOVER_MAJOR_MIN)) {
+const canHandOver = newerNode !== null && major >= HANDOVER_MAJOR_MIN
+if (isCheckout ? major < MAJOR_MIN : !canRunBundle && !canHandOver) {
   console.error(
-    `✗ Quorate needs Node 20.19 or later, but this is Node ${process.versions.node}: install a newer one from https://nodejs.org.`,
+    `✗ Quorate needs Node ${MAJOR_MIN} or later, but this is Node ${process.versions.node}: install a newer one from https://nodejs.org.`,
   )
   process.exit(FAILED)
 }
-void needsSetUp(newerNode).then((isNeeded) => (isNeeded ? import('../scripts/quorate.mjs') : runBundle(newerNode)))
+void needsSetUp().then((isNeeded) => (isNeeded ? import('../scripts/quorate.mjs') : runBundle(newerNode)))

@@ -11,7 +11,6 @@ import { compareInTurn } from './bench/in-turn.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { preferCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
-import { ensureNode } from './setup/node.mjs'
 
 // Standard output belongs to the benchmark: its JSON is read by programs.
 console.log = console.error
@@ -41,7 +40,6 @@ const run = (file) => {
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   preferCurrentEngines()
   if (against !== null) {
     const baseline = buildBaseline(against)
@@ -66,7 +64,7 @@ await runStep(async () => {
           ssr: true,
           outDir: out,
           emptyOutDir: false,
-          target: 'node20',
+          target: 'node26',
           minify: false,
           reportCompressedSize: false,
           rolldownOptions: {

@@ -105,11 +105,9 @@ export async function buildApp({ force = false, withoutWindow = false } = {}) {
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
   process.chdir(fileURLToPath(new URL('..', import.meta.url)))
   const { runStep } = await import('./setup/failure.mjs')
-  const { ensureNode } = await import('./setup/node.mjs')
   const { ensureDependencies } = await import('./setup/dependencies.mjs')
   await runStep(async () => {
     await ensureDependencies()
-    await ensureNode(import.meta.url)
     if (
       (await buildApp({
         force: process.argv.includes('--force'),

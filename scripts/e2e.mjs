@@ -7,7 +7,6 @@ import { ensureDependencies } from './setup/dependencies.mjs'
 import { preferCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 
@@ -101,7 +100,6 @@ export async function runEndToEnd({ electron, missing, extra = [] }) {
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
   await runStep(async () => {
     await ensureDependencies()
-    await ensureNode(import.meta.url)
     const { prepareBuild, prepareTests, prepareWindowTests } = await import('./setup/steps.mjs')
     const missing = await prepareTests()
     const electron = await prepareWindowTests()

@@ -8,7 +8,6 @@ import path from 'node:path'
 import { parseArgs } from 'node:util'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep, SetupFailure } from './setup/failure.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { NEEDS, requireNeeds } from './setup/packages.mjs'
 import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
@@ -89,7 +88,6 @@ async function pack({ targets, ...options }) {
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const [{ prepareBuild, prepareDesktop }, { TARGETS }] = await Promise.all([
     import('./setup/steps.mjs'),
     import('./package/configuration.mjs'),

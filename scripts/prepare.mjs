@@ -4,7 +4,6 @@ import { existsSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { root } from './setup/places.mjs'
 
 /**
@@ -34,7 +33,6 @@ console.log = console.error
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const { buildApp } = await import('./build.mjs')
   await buildApp()
   restoreGlobalFolder(process.env)

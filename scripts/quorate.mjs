@@ -5,23 +5,17 @@ import './setup/supported-node.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
 
 // Standard output belongs to the command: its JSON is read by programs.
 console.log = console.error
 // As in src/main/cli/exit-codes.ts: 0, 1 and 2 are answers of commands.
 const FAILED = 6
-const LAUNCHER_POLL_MS = 100
-
-// As in src/main/cli/main.ts, each process ends with the one that launched it. An old Node launches this script again.
-const launcherPid = Number(process.env.QUORATE_LAUNCHER_PID)
-if (launcherPid > 0) setInterval(() => process.ppid === launcherPid || process.exit(FAILED), LAUNCHER_POLL_MS).unref()
 
 await runStep(async () => {
   await ensureDependencies()
+  // As in src/main/cli/main.ts, the command ends with the process that launched it.
   process.env.QUORATE_LAUNCHER_PID = String(process.pid)
-  await ensureNode(import.meta.url)
   const { prepareBuild } = await import('./setup/steps.mjs')
   await prepareBuild()
   const args = process.argv.slice(2)

@@ -6,7 +6,6 @@ import { readOptions } from '../test/tapes/options.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
 import { run } from './setup/run.mjs'
 
@@ -83,7 +82,6 @@ async function findPlantedBugs() {
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   try {
     process.exitCode = await (options.planted ? findPlantedBugs() : replay())
   } finally {

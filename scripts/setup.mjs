@@ -2,12 +2,10 @@
 import './setup/supported-node.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep, warn } from './setup/failure.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { say } from './setup/say.mjs'
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const { prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   await prepareTests()
   try {

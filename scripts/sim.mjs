@@ -7,7 +7,6 @@ import { fileURLToPath } from 'node:url'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
-import { ensureNode } from './setup/node.mjs'
 
 // Standard output belongs to the simulator: its JSON is read by programs.
 console.log = console.error
@@ -15,7 +14,6 @@ const root = path.resolve(fileURLToPath(import.meta.url), '../..')
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const { build, runnerImport } = await import('vite')
   const {
     module: { plantedBugs },
@@ -35,7 +33,7 @@ await runStep(async () => {
         ssr: true,
         outDir: out,
         emptyOutDir: false,
-        target: 'node20',
+        target: 'node26',
         minify: false,
         reportCompressedSize: false,
         rolldownOptions: {

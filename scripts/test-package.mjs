@@ -4,12 +4,10 @@ import './setup/supported-node.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   if (!canTestPackage(await prepareTests(), await prepareDesktop())) return
   await prepareBuild()

@@ -3,12 +3,10 @@ import './setup/supported-node.mjs'
 import { writeFileSync } from 'node:fs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
-import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const { readCatalogues, updatedCatalogues } = await import('./texts/catalogues.mjs')
   const before = readCatalogues()
   for (const [file, catalogue] of updatedCatalogues(before)) {

@@ -2,6 +2,6 @@
  * Properties draw the same cases in every run, so that a failure is one of the change at hand. `npm run nightly --
  * properties` draws new ones.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 fc.configureGlobal({ seed: Number(process.env['PROPERTY_SEED'] ?? 1) })

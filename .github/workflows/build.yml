@@ -22,10 +22,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      # The oldest Node that the README names.
       - uses: actions/setup-node@v5
         with:
-          node-version: '20.19'
+          node-version: '26'
           cache: npm
       - name: Install the window's libraries, and allow Chromium's sandbox
         if: runner.os == 'Linux'

@@ -1,6 +1,7 @@
 // node_modules as the lockfile says, without running any package's install script.
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
 import { SetupFailure } from './failure.mjs'
 import { withLock } from './lock.mjs'
 import { inRoot } from './places.mjs'
@@ -58,7 +59,10 @@ async function install() {
   writeFileSync(stamp, hashOf(lockfile))
 }
 
+/** Also puts their commands first on the path, as npm run does. */
 export async function ensureDependencies() {
+  const [bin, { PATH = '' }] = [inRoot('node_modules', '.bin'), process.env]
+  if (PATH.split(path.delimiter)[0] !== bin) process.env.PATH = bin + path.delimiter + PATH
   if (upToDate()) return
   await withLock('dependencies', install)
   say.done('Dependencies are in place')

@@ -6,7 +6,7 @@ const STOP_GRACE_MS = 8_000
 const PARENT_POLL_MS = 1_000
 
 /** On Windows, the console itself tells every process of its events, and any signal would kill the child outright. */
-export function passSignal(child, signal) {
+function passSignal(child, signal) {
   if (process.platform !== 'win32' || signal === 'SIGTERM') child.kill(signal)
 }
 

@@ -89,6 +89,7 @@ export const NEEDS = {
     command('/usr/lib/wine/wine64', 'wine64'),
     command('qemu-aarch64-static', 'qemu-user-static'),
     command('/usr/aarch64-linux-gnu/lib/libstdc++.so.6', 'libstdc++6-arm64-cross'),
+    command('/usr/aarch64-linux-gnu/lib/libatomic.so.1', 'libatomic1-arm64-cross'),
   ],
 }
 

@@ -1,5 +1,5 @@
 // SQLite for an Electron whose Node-API is older than the package's prebuilt module asks for: that module would end the
-// process without a word, so one is compiled that loads everywhere. Current Electrons and Node 24 take the prebuilt
+// process without a word, so one is compiled that loads everywhere. Current Electrons and Nodes take the prebuilt
 // one.
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import path from 'node:path'

@@ -1,10 +1,8 @@
 // The first import of every script: it ends the process on a Node that the others would crash on. Node 12 must be able
 // to parse it. bin/quorate.mjs has the same check, since the npm package lacks this file.
-const [major, minor] = process.versions.node.split('.').map(Number)
-
-if (major < 20 || (major === 20 && minor < 19)) {
+if (parseInt(process.versions.node, 10) < 26) {
   console.error(
-    `✗ Quorate needs Node 20.19 or later, but this is Node ${process.versions.node}: install a newer one from https://nodejs.org.`,
+    `✗ Quorate needs Node 26 or later, but this is Node ${process.versions.node}: install a newer one from https://nodejs.org.`,
   )
   process.exit(1)
 }

@@ -4,7 +4,6 @@ import { parseArgs } from 'node:util'
 import { ensureDependencies } from '../setup/dependencies.mjs'
 import { runStep, SetupFailure } from '../setup/failure.mjs'
 import { isRoot, runInForeground } from '../setup/launch.mjs'
-import { ensureNode } from '../setup/node.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { say } from '../setup/say.mjs'
 
@@ -105,7 +104,6 @@ if (values.help) {
 }
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const electron = await chooseElectron(values)
   process.exit(await (electron === null ? startServe(values) : startDesktop(electron, values)))
 })

@@ -8,7 +8,6 @@ import { ensureDependencies } from '../setup/dependencies.mjs'
 import { CI_ENGINES, ensureCurrentEngines } from '../setup/engines.mjs'
 import { runStep } from '../setup/failure.mjs'
 import { runInForeground } from '../setup/launch.mjs'
-import { ensureNode } from '../setup/node.mjs'
 import { NEEDS } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { run } from '../setup/run.mjs'
@@ -231,7 +230,6 @@ function summarise(parts) {
 
 await runStep(async () => {
   await ensureDependencies()
-  await ensureNode(import.meta.url)
   const suite = process.argv.includes('--full') ? FULL : QUICK
   const parts = await runSuite(suite)
   reportFailures(parts, results(`failures-${suite.name}.txt`))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { responding } from '#core/observe/cluster.fixture'
 import { parseFromAgent, parseToAgent, type ToAgent } from './agent'
@@ -79,13 +79,13 @@ test('every message of the contract is read as it is', () => {
   for (const message of MESSAGES) expect(parseToAgent(message)).toEqual(message)
 })
 
-test('nothing makes it throw', () => {
-  fc.assert(
+test('nothing makes it throw', async () => {
+  await fc.assert(
     fc.property(fc.anything(), (value) => {
       expect(typeof parseToAgent(value)).toBe('string')
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...MESSAGES), fc.anything(), fc.nat(), (message, value, which) => {
       const keys = Object.keys(message)
       parseToAgent({ ...message, [keys[which % keys.length] as string]: value })

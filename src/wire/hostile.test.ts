@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as v from 'valibot'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { ok } from '#core/base'
@@ -110,7 +110,7 @@ it('survives hostile payloads on every call and stream, and lets only parsed inp
     heard += 1
   })
   let sent = 0
-  const inputs = [...HUGE, ...fc.sample(payload, { numRuns: PAYLOADS_PER_CALL, seed: 20_241 })]
+  const inputs = [...HUGE, ...(await fc.sample(payload, { numRuns: PAYLOADS_PER_CALL, seed: 20_241 }))]
   for (const name of names) {
     const opens = consoleContract[name].kind === 'stream'
     for (const input of sent === 0 ? [...HUGEST, ...inputs] : inputs) {
@@ -146,12 +146,12 @@ function clonable(value: unknown): boolean {
   return result
 }
 
-it('survives anything in place of an envelope', () => {
+it('survives anything in place of an envelope', async () => {
   const [client, server] = channelPair()
   const logged: string[] = []
   const handlers = {} as unknown as Handlers<typeof consoleContract>
   serveChannel(server, consoleContract, handlers, { log: { error: (text) => logged.push(text), warn: () => {} } })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.anything({ withBigInt: true, withMap: true }), (anything) => {
       if (clonable(anything)) client.post(anything)
     }),

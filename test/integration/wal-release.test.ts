@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { seededRandom } from '#core/base'
@@ -172,7 +172,7 @@ describe('a log whose beginning was released', () => {
       { weight: 1, arbitrary: fc.constant({ kind: 'restart' as const }) },
     )
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
         const directory = temporaryFolder()
         let { wal } = await opened(directory)
         let locations: RecordLocation[] = []

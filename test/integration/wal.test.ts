@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { crc32 } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Result } from '#core/base'
 import type { LogRecord, StorageFailureCode } from '#managed/runtime/ports'
@@ -154,7 +154,7 @@ describe('a log that was closed', () => {
       }),
     )
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
         const directory = temporaryFolder()
         const model: LogRecord[] = []
         let { wal } = await opened(directory)

@@ -15,12 +15,11 @@ const root = path.resolve(import.meta.dirname, '../..')
 const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-npm-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }))
 
-/** The path without the checkout's own commands: its Node is the system's, which may be as old as 20. */
+/** The path without the checkout's own commands: its Node is the system's. */
 const SYSTEM_PATH = (process.env['PATH'] ?? '')
   .split(path.delimiter)
   .filter((entry) => !entry.includes('node_modules'))
   .join(path.delimiter)
-const NODE_24_PATH = [path.dirname(process.execPath), SYSTEM_PATH].join(path.delimiter)
 
 function emptyFolder(name: string): string {
   mkdirSync(path.join(folder, name))
@@ -106,11 +105,11 @@ describe.skipIf(process.platform === 'win32')('the npm package', () => {
     await expectMainJob(prefix, path.join(prefix, 'bin/quorate'), SYSTEM_PATH)
   })
 
-  it('installs locally from its tarball, without scripts or a bundled Node, and does the main job on Node 24', async () => {
+  it('installs locally from its tarball, without scripts or a bundled Node, and does the main job', async () => {
     const prefix = emptyFolder('local')
-    await install(prefix, NODE_24_PATH, '--ignore-scripts', '--omit=optional', await pack())
+    await install(prefix, SYSTEM_PATH, '--ignore-scripts', '--omit=optional', await pack())
     const command = path.join(prefix, 'node_modules/.bin/quorate')
-    await expectMainJob(prefix, command, NODE_24_PATH)
+    await expectMainJob(prefix, command, SYSTEM_PATH)
     expect(existsSync(path.join(prefix, 'node_modules/quorate/resources/linux/quorate.service'))).toBe(true)
 
     // This is what npm installs from git with ignore-scripts on.

@@ -22,9 +22,9 @@ describe('a Node that is too old', () => {
 
   test.for([
     ['scripts/start.mjs', '18.19.1', 1],
-    ['scripts/start.mjs', '20.18.3', 1],
+    ['scripts/start.mjs', '24.21.0', 1],
     ['bin/quorate.mjs', '18.19.1', 6],
-    ['bin/quorate.mjs', '20.18.3', 6],
+    ['bin/quorate.mjs', '24.21.0', 6],
   ] as const)('gets one line from %s on %s', ([script, version, code]) => {
     const pretence = `Object.defineProperty(process.versions, 'node', { value: '${version}' })`
     const { status, stdout, stderr } = run(inRoot(), pretence, [script, '--help'])

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ByteReader, ByteWriter, fromHex, toHex, utf8Decode, utf8Encode } from './bytes'
 
 describe('varints', () => {
-  it('give back all safe integers, however many were written', () => {
-    fc.assert(
+  it('give back all safe integers, however many were written', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.nat(300), fc.nat({ max: Number.MAX_SAFE_INTEGER })), { maxLength: 400 }),
         (values) => {
@@ -39,9 +39,9 @@ describe('UTF-8', () => {
     }
   }
 
-  it('equals the platform for any text', () => {
+  it('equals the platform for any text', async () => {
     const unit = fc.oneof(fc.nat(0xffff), fc.integer({ min: 0xd7fe, max: 0xe001 }), fc.nat(0x80))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(unit, { maxLength: 30 }).map((units) => String.fromCharCode(...units)),
         (text) => {
@@ -53,12 +53,12 @@ describe('UTF-8', () => {
     )
   })
 
-  it('equals the platform for any bytes', () => {
+  it('equals the platform for any bytes', async () => {
     const byte = fc.oneof(
       fc.nat(255),
       fc.constantFrom(0xc0, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0x80, 0x9f, 0xa0, 0xbf),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(byte, { maxLength: 5 }),
         (bytes) => utf8Decode(Uint8Array.from(bytes)) === strictly(Uint8Array.from(bytes)),
@@ -68,8 +68,8 @@ describe('UTF-8', () => {
 })
 
 describe('a reader', () => {
-  it('never reads past the end', () => {
-    fc.assert(
+  it('never reads past the end', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 20 }),
         fc.array(fc.constantFrom('byte', 'varint', 'sized', 'text'), { maxLength: 12 }),

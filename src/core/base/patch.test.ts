@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { fromJson, toJson } from './json'
 import { applyPatch, diff, type Patch } from './patch'
@@ -24,8 +24,8 @@ const plain = fc.letrec((tie) => ({
 })).value
 
 describe('patches', () => {
-  test('lead from any value to any other, through JSON as well', () => {
-    fc.assert(
+  test('lead from any value to any other, through JSON as well', async () => {
+    await fc.assert(
       fc.property(plain, plain, (before, after) => {
         const patch = diff(before, after)
         expect(patch === undefined ? before : applyPatch(before, fromJson(toJson(patch)) as Patch)).toEqual(after)
@@ -33,8 +33,8 @@ describe('patches', () => {
       { numRuns: 1_000 },
     )
   })
-  test('of equal values are none, and leave what did not change identical', () => {
-    fc.assert(
+  test('of equal values are none, and leave what did not change identical', async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         expect(diff(value, structuredClone(value))).toBeUndefined()
       }),

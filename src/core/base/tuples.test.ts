@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Tuples } from './tuples'
 
@@ -6,8 +6,8 @@ const rows = (width: number) =>
   fc.array(fc.array(fc.integer({ min: -2, max: 3 }), { minLength: width, maxLength: width }), { maxLength: 400 })
 
 describe('a table of tuples', () => {
-  test('numbers each tuple once, in the order of their coming, whatever it has grown to', () => {
-    fc.assert(
+  test('numbers each tuple once, in the order of their coming, whatever it has grown to', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }).chain(rows), (tuples) => {
         const table = new Tuples(tuples[0]?.length ?? 1)
         const numbers = new Map<string, number>()

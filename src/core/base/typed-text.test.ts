@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { splitAddresses } from './addresses'
 import { confirmsName, filterByName, isSameName } from './names'
@@ -10,9 +10,9 @@ test('controls are shown as escapes, and ordinary text stays', () => {
   expect(oneLine('a\r\nb\tc\n')).toBe('a b c ')
 })
 
-test('escaped JSON keeps its values', () => {
+test('escaped JSON keeps its values', async () => {
   const unit = fc.constantFrom(...'a\\"\n\r\u001b\u007f\u009b\u202e\u2028🙂')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (text) => {
       expect(JSON.parse(escapeControls(JSON.stringify({ [text]: text }, null, 2)))).toEqual({ [text]: text })
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { GroupObservation, NodeObservation, Position } from '../observation'
 import { expectedMembers, momentOf, NOW, responding, unreachable } from '../observe/cluster.fixture'
@@ -133,8 +133,8 @@ const pollsOf = (leaderIds: readonly string[], hasEpochs: boolean): Evidence[] =
   })
 
 describe('in any succession', () => {
-  test('repeating a piece of evidence changes nothing', () => {
-    fc.assert(
+  test('repeating a piece of evidence changes nothing', async () => {
+    await fc.assert(
       fc.property(successions, fc.boolean(), logs, (leaderIds, hasEpochs, logged) => {
         const all = [...pollsOf(leaderIds, hasEpochs), ...logged]
         expect(historyOf(...all.flatMap((each) => [each, each]))).toEqual(historyOf(...all))
@@ -143,14 +143,14 @@ describe('in any succession', () => {
     )
   })
 
-  test('claims with epochs give the same terms in whatever order they arrive', () => {
+  test('claims with epochs give the same terms in whatever order they arrive', async () => {
     const shuffled = successions.chain((leaderIds) => {
       const claims = leaderIds.flatMap((id, i) =>
         [0, 5].map((after) => claim('poll', id, 10 * i + after, { epoch: timeline(i + 1) })),
       )
       return fc.tuple(fc.constant(claims), fc.shuffledSubarray(claims, { minLength: claims.length }))
     })
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([inOrder, late]) => {
         expect(historyOf(...late).terms).toEqual(historyOf(...inOrder).terms)
       }),
@@ -158,10 +158,10 @@ describe('in any succession', () => {
     )
   })
 
-  test('logs change no proven term', () => {
+  test('logs change no proven term', async () => {
     const proven = (terms: readonly Term[]) =>
       terms.filter((each) => !isOnlyLogged(each)).map(({ loggedAtMs: _loggedAtMs, ...term }) => term)
-    fc.assert(
+    await fc.assert(
       fc.property(successions, fc.boolean(), logs, fc.nat(12), (leaderIds, hasEpochs, logged, place) => {
         const polls = pollsOf(leaderIds, hasEpochs)
         const { terms } = historyOf(...polls.toSpliced(place, 0, ...logged))

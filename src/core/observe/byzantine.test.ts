@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { NodeObservation } from '../observation'
 import { faultyAtLeast, type Accusation } from './accusations'
@@ -202,8 +202,8 @@ test('what a group tolerates, and what it needs', () => {
   expect([1, 4, 7].map((voters) => failuresTolerated('byzantine', voters))).toEqual([0, 1, 2])
 })
 
-test('the true liars always explain every accusation, so no fewer are claimed than there can be and never more than there are', () => {
-  fc.assert(
+test('the true liars always explain every accusation, so no fewer are claimed than there can be and never more than there are', async () => {
+  await fc.assert(
     fc.property(
       fc.subarray(SEVEN),
       fc.array(fc.tuple(fc.constantFrom(...SEVEN), fc.constantFrom(...SEVEN))),

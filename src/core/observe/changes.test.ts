@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { unknown, type ClusterMoment, type NodeObservation } from '../observation'
 import { responding, leader, link, momentOf, NOW, peer, unreachable } from './cluster.fixture'
@@ -154,14 +154,14 @@ describe('timeline', () => {
     ])
   })
 
-  test('spans of a member never overlap and stay within the range', () => {
+  test('spans of a member never overlap and stay within the range', async () => {
     const step = fc.record({
       node: fc.constantFrom('n1', 'n2'),
       wait: fc.integer({ min: 0, max: 5_000 }),
       role: fc.constantFrom('leader', 'follower', 'candidate'),
       term: fc.integer({ min: 1, max: 4 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), fc.integer({ min: 0, max: 60_000 }), (steps, length) => {
         let atMs = 0
         const changes = steps.map(({ node, wait, role, term }) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, NodeObservation } from '../observation'
 import { unknown } from '../observation'
@@ -276,8 +276,8 @@ describe('margin', () => {
     ),
   })
 
-  test('agrees with taking members away one by one', () => {
-    fc.assert(
+  test('agrees with taking members away one by one', async () => {
+    await fc.assert(
       fc.property(cluster, fc.integer(), (shape, order) => {
         const moment = build(shape)
         const { margin, state, leader: claim } = derive(moment, NOW)
@@ -307,8 +307,8 @@ describe('margin', () => {
     )
   })
 
-  test('does not depend on the order of the answers, nor on learners', () => {
-    fc.assert(
+  test('does not depend on the order of the answers, nor on learners', async () => {
+    await fc.assert(
       fc.property(cluster, (shape) => {
         const moment = build(shape)
         const shuffled = { ...moment, observations: [...moment.observations].reverse() }
@@ -514,7 +514,7 @@ describe('topology and issues', () => {
     expect(keys(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'stopped')))).toEqual([])
   })
 
-  test('any moment at all derives without error', () => {
+  test('any moment at all derives without error', async () => {
     const anyNode = fc.constantFrom<NodeObservation>(
       responding('n1'),
       leader('n1'),
@@ -535,7 +535,7 @@ describe('topology and issues', () => {
         ],
       },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(anyNode, { maxLength: 6 }),
         fc.integer({ min: -100_000, max: 100_000 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seededRandom } from '../base'
 import {
@@ -26,9 +26,9 @@ const roundTrip = (values: readonly number[]): void => {
 }
 
 describe('values come back to the bit', () => {
-  test('any floats', () => {
-    fc.assert(fc.property(fc.array(fc.double()), roundTrip), { numRuns: 500 })
-    fc.assert(
+  test('any floats', async () => {
+    await fc.assert(fc.property(fc.array(fc.double()), roundTrip), { numRuns: 500 })
+    await fc.assert(
       fc.property(
         fc.array(
           fc.oneof(fc.double(), fc.constantFrom(0, -0, Number.NaN, Infinity, -Infinity, 5e-324, Number.MAX_VALUE)),
@@ -38,8 +38,8 @@ describe('values come back to the bit', () => {
       ),
     )
   })
-  test('whole numbers of any size', () => {
-    fc.assert(
+  test('whole numbers of any size', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.integer(), fc.maxSafeInteger(), fc.integer({ min: -3, max: 3 })), { maxLength: 200 }),
         roundTrip,
@@ -47,8 +47,8 @@ describe('values come back to the bit', () => {
       { numRuns: 500 },
     )
   })
-  test('decimals, and a constant', () => {
-    fc.assert(
+  test('decimals, and a constant', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: -1e9, max: 1e9 })),
         fc.constantFrom(10, 100, 1_000, 1e6),
@@ -87,8 +87,8 @@ describe('size', () => {
 })
 
 describe('damage', () => {
-  test('any bytes at all decode to something or to null', () => {
-    fc.assert(
+  test('any bytes at all decode to something or to null', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         const decoded = decodeValues(bytes)
         expect(decoded === null || decoded instanceof Float64Array).toBe(true)
@@ -108,8 +108,8 @@ describe('chunks and buckets', () => {
     value: fc.double({ noNaN: true, min: -1e6, max: 1e6 }),
   })
 
-  test('a writer gives back its samples in time order', () => {
-    fc.assert(
+  test('a writer gives back its samples in time order', async () => {
+    await fc.assert(
       fc.property(fc.array(sample, { maxLength: 300 }), (samples) => {
         const writer = new ChunkWriter()
         for (const { at, value } of samples) writer.append(at, value)
@@ -122,8 +122,8 @@ describe('chunks and buckets', () => {
     )
   })
 
-  test('downsampling keeps extremes, never exceeds the points asked for, and leaves gaps empty', () => {
-    fc.assert(
+  test('downsampling keeps extremes, never exceeds the points asked for, and leaves gaps empty', async () => {
+    await fc.assert(
       fc.property(
         fc.array(sample, { minLength: 1, maxLength: 300 }),
         fc.integer({ min: 2, max: 50 }),

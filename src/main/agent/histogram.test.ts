@@ -1,13 +1,13 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Histogram } from './histogram'
 
-test('percentiles are within 1.6 % of those of the sorted list, and the maximum is exact', () => {
+test('percentiles are within 1.6 % of those of the sorted list, and the maximum is exact', async () => {
   const latency = fc.oneof(
     fc.double({ min: 0.001, max: 1, noNaN: true }),
     fc.double({ min: 1, max: 60_000, noNaN: true }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(latency, { minLength: 1, maxLength: 300 }), (latencies) => {
       const histogram = new Histogram()
       for (const each of latencies) histogram.addMs(each)

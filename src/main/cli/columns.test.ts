@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { paint, PIPE, rendered, useScreen, verbatim } from '../terminal/screen'
 import { fitted, widthOf } from '../terminal/wrap'
@@ -12,7 +12,7 @@ afterEach(() => {
   useServer(null)
 })
 
-test('any table fits from 80 columns up, and breaks no address', () => {
+test('any table fits from 80 columns up, and breaks no address', async () => {
   const address = 'orders-0.orders.production.svc.cluster.local:5432'
   const cell = fc
     .array(fc.constantFrom('a', 'standby', '12 ms', '订单数据库，华东一区', address), { maxLength: 6 })
@@ -20,7 +20,7 @@ test('any table fits from 80 columns up, and breaks no address', () => {
   const table = fc
     .integer({ min: 1, max: 11 })
     .chain((count) => fc.array(fc.array(cell, { minLength: count, maxLength: count }), { minLength: 1, maxLength: 3 }))
-  fc.assert(
+  await fc.assert(
     fc.property(table, fc.integer({ min: 80, max: 200 }), (rows, columns) => {
       useScreen({ columns, hasColour: true })
       const text = rendered(formatTable([rows[0].map((_, at) => `C${at}`), ...rows]))

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { resolvePageFile } from './scheme'
 
@@ -111,7 +111,7 @@ describe('the files behind app://quorate/', () => {
 
   it.each(HOSTILE)('refuses %j', (url) => expect(resolvePageFile(root, url)).toBeNull())
 
-  it('never names anything outside, whatever the address', () => {
+  it('never names anything outside, whatever the address', async () => {
     const part = fc.oneof(
       fc.constantFrom(
         '..',
@@ -131,7 +131,7 @@ describe('the files behind app://quorate/', () => {
       ),
       fc.string(),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 8 }), (parts) => {
         const found = resolvePageFile(root, `app://quorate/${parts.join('/')}`)
         expect(found === null || found.file.startsWith(root + path.sep)).toBe(true)

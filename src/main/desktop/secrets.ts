@@ -12,19 +12,24 @@ const INSECURE_BACKENDS: readonly string[] = ['basic_text', 'unknown']
  */
 const FALLBACK_PREFIX = 'v10'
 
-/** Older Electrons have only the synchronous calls, which Electron 46 removes. */
+/** Older Electrons have only these calls, which Electron 46 has removed. */
+const syncStorage = safeStorage as unknown as {
+  isEncryptionAvailable(): boolean
+  encryptString(text: string): Buffer
+  decryptString(bytes: Buffer): string
+}
 const isAsync = (): boolean => 'encryptStringAsync' in safeStorage
 
 async function storeIsTrusted(): Promise<boolean> {
   if (process.platform === 'linux' && INSECURE_BACKENDS.includes(safeStorage.getSelectedStorageBackend())) return false
-  return isAsync() ? safeStorage.isAsyncEncryptionAvailable() : safeStorage.isEncryptionAvailable()
+  return isAsync() ? safeStorage.isAsyncEncryptionAvailable() : syncStorage.isEncryptionAvailable()
 }
 
 /** Returns base64, or null if the secret must be held in memory only. */
 export async function seal(text: string, log: Pick<ErrorLog, 'write'>): Promise<string | null> {
   try {
     if (!(await storeIsTrusted())) return null
-    const sealed = isAsync() ? await safeStorage.encryptStringAsync(text) : safeStorage.encryptString(text)
+    const sealed = isAsync() ? await safeStorage.encryptStringAsync(text) : syncStorage.encryptString(text)
     return process.platform === 'linux' && sealed.toString('latin1').startsWith(FALLBACK_PREFIX)
       ? null
       : sealed.toString('base64')
@@ -39,7 +44,7 @@ export async function unseal(sealed: string, log: Pick<ErrorLog, 'write'>): Prom
   try {
     if (!(await storeIsTrusted())) return null
     const bytes = Buffer.from(sealed, 'base64')
-    return isAsync() ? (await safeStorage.decryptStringAsync(bytes)).result : safeStorage.decryptString(bytes)
+    return isAsync() ? (await safeStorage.decryptStringAsync(bytes)).result : syncStorage.decryptString(bytes)
   } catch (error) {
     log.write('secret not unsealed', error)
     return null

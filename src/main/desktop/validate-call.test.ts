@@ -1,5 +1,5 @@
 import type { WebContents } from 'electron'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ok } from '#core/base'
 import { desktopContract } from '#contract/desktop'
@@ -68,7 +68,7 @@ describe('a call from a page', () => {
       fc.constant(JSON.parse('{"__proto__":{"url":"x"}}')),
     )
     await fc.assert(
-      fc.asyncProperty(hostile, async (value) => {
+      fc.property(hostile, async (value) => {
         const { call } = setUp(name)
         expect(await call(own, value)).toHaveProperty('ok')
       }),

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openErrorLog } from './error-log'
 import { DEFAULT_WINDOW_STATE, WindowStateFile, parseWindowState, visibleBounds } from './window-state'
@@ -30,7 +30,7 @@ describe('where the window was', () => {
     if (process.platform !== 'win32') expect(statSync(path.join(folder, 'window.json')).mode & 0o777).toBe(0o600)
   })
 
-  it('is forgotten where the file is missing, damaged or absurd', () => {
+  it('is forgotten where the file is missing, damaged or absurd', async () => {
     expect(new WindowStateFile(temporary()).state).toEqual(DEFAULT_WINDOW_STATE)
     for (const text of [
       '',
@@ -40,7 +40,7 @@ describe('where the window was', () => {
       '{"bounds":{"x":0,"y":0,"width":1e9,"height":1},"maximized":false,"zoomLevel":0,"theme":"system"}',
     ])
       expect(parseWindowState(text)).toEqual(DEFAULT_WINDOW_STATE)
-    fc.assert(fc.property(fc.json(), (text) => Object.keys(parseWindowState(text)).length === 4))
+    await fc.assert(fc.property(fc.json(), (text) => Object.keys(parseWindowState(text)).length === 4))
   })
 
   it('counts only while a screen still shows it', () => {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { missingLogPermission, shellQuote, SHELL_COMMAND, scriptLine } from './shell'
 
@@ -7,14 +7,14 @@ import { missingLogPermission, shellQuote, SHELL_COMMAND, scriptLine } from './s
 const runs = (script: string, input = ''): string =>
   execFileSync('/bin/sh', ['-c', SHELL_COMMAND], { input: scriptLine(script) + input, encoding: 'utf8' })
 
-it.skipIf(process.platform === 'win32')('a shell gets every word as it was given, whatever it holds', () => {
+it.skipIf(process.platform === 'win32')('a shell gets every word as it was given, whatever it holds', async () => {
   const word = fc
     .oneof(
       fc.string({ unit: 'binary' }),
       fc.constantFrom('', '\\', '\\n', "'", '%s', '$(id)', '`id`', '-n', 'two\nlines', ' spaces ', '!!'),
     )
     .filter((text) => !text.includes('\0'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 500, maxLength: 500 }), (words) => {
       expect(
         runs(`printf '%s\\0' ${words.map(shellQuote).join(' ')}`)

@@ -1,9 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { EventQueue } from './queue'
 
-it('pops events by time, and simultaneous ones in insertion order', () => {
-  fc.assert(
+it('pops events by time, and simultaneous ones in insertion order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.nat(20), fc.constant(null)), { maxLength: 200 }), (steps) => {
       const queue = new EventQueue<string>()
       const expected: { at: number; order: number }[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   fileOf,
@@ -74,9 +74,9 @@ describe('a link or a file', () => {
     expect(notesOf(readFile('{"scenario": "cap", '))).toContain('holds no scenario')
   })
 
-  it('gives valid settings for any input', () => {
+  it('gives valid settings for any input', async () => {
     const fields = fc.dictionary(fc.constantFrom('n', 'r', 'w', 'writeBack', 'toString', 'x'), fc.jsonValue())
-    fc.assert(
+    await fc.assert(
       fc.property(fields, fc.jsonValue(), fc.string(), (settings, other, text) => {
         const files = [{ settings }, { version: other, half: other, seed: other, settings: other }].map((rest) =>
           JSON.stringify({ scenario: 'quorum-replication', ...rest }),

@@ -439,7 +439,10 @@ it.runIf(ALL_VARIANTS && mayHaveHosts())('a host that has no Node gets one, and 
       '--data',
       data,
     ),
-  ).toMatchObject({ code: 0, stderr: expect.stringMatching(/^host1: .* uploading \d+ MB\.\n$/) as string })
+  ).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^host1: .* downloaded\.\nhost1: .* uploading \d+ MB\.\n$/) as string,
+  })
   expect(hosts.processes('host1').filter((each) => /\.quorate\/node\/\w+\/node .*agent\.js$/.test(each))).toHaveLength(
     1,
   )

@@ -1,4 +1,4 @@
-/** The command line on Linux arm64, under QEMU, with the Node that set-up fetches there. */
+/** The command line on Linux arm64, under QEMU. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'

@@ -25,7 +25,7 @@ export function listAgentKeys(socketFile: string): Promise<readonly AgentKey[]> 
     let response: Buffer = Buffer.alloc(0)
     const timer = setTimeout(() => socket.destroy(), SSH_LIMITS.loginTimeoutMs)
     const isComplete = (): boolean => response.length >= HEADER_BYTES && response.length >= 4 + response.readUInt32BE(0)
-    socket.on('data', (data) => {
+    socket.on('data', (data: Buffer) => {
       response = Buffer.concat([response, data])
       if (isComplete() || response.length > SSH_LIMITS.agentBytesMax) socket.destroy()
     })

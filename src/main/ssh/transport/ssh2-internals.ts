@@ -1,5 +1,5 @@
 /**
- * Access to private internals of the ssh2 package (1.17). It does not report a key that is accepted as the first of two
+ * Access to private internals of the ssh2 package (2.0). It does not report a key that is accepted as the first of two
  * factors: the auth handler receives the previous list of methods. `Client.rekey()` is documented but missing.
  */
 import type { Client } from 'ssh2'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ballotAbove, ballotOf, ordinalOf, roundOf } from './ballot'
 import { Configuration } from './configuration'
@@ -141,9 +141,9 @@ const configuration = fc.uniqueArray(member, { maxLength: 8, selector: ({ id }) 
 const plain = ({ members, nextOrdinal }: Configuration): unknown => ({ members, nextOrdinal })
 
 describe('messages', () => {
-  it('round-trip', () => {
+  it('round-trip', async () => {
     const seen = new Set<string>()
-    fc.assert(
+    await fc.assert(
       fc.property(message, (each) => {
         seen.add(each.kind)
         expect(decodeMessage(encodeMessage(each))).toEqual(each)
@@ -153,12 +153,12 @@ describe('messages', () => {
     expect([...seen].sort()).toEqual([...MESSAGE_KINDS].sort())
   })
 
-  it('decode to null if malformed, and never throw', () => {
-    fc.assert(
+  it('decode to null if malformed, and never throw', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (garbage) => void decodeMessage(garbage)),
       { numRuns: 2000 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(message, fc.nat(), fc.nat(255), (each, at, byte) => {
         const frame = encodeMessage(each)
         expect(decodeMessage(frame.subarray(0, frame.length - 1))).toBeNull()
@@ -189,14 +189,14 @@ describe('messages', () => {
 })
 
 describe('records', () => {
-  it('round-trip', () => {
-    fc.assert(
+  it('round-trip', async () => {
+    await fc.assert(
       fc.property(run, number, number, (entries, promised, chosen) => {
         expect(decodeAccepted(acceptedRecord(entries).payload)).toEqual(entries)
         expect(decodeHardState(hardStateRecord({ promised, chosen }).payload)).toEqual({ promised, chosen })
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), number, number, bytes, (nodeId, incarnation, sequence, command) => {
         expect(decodeForwarded(encodeForwarded({ nodeId, incarnation, sequence, command }))).toEqual({
           nodeId,
@@ -208,8 +208,8 @@ describe('records', () => {
     )
   })
 
-  it('of configurations round-trip', () => {
-    fc.assert(
+  it('of configurations round-trip', async () => {
+    await fc.assert(
       fc.property(
         configuration,
         fc.array(configuration, { minLength: 1, maxLength: 3 }),
@@ -227,8 +227,8 @@ describe('records', () => {
     )
   })
 
-  it('never throw on garbage', () => {
-    fc.assert(
+  it('never throw on garbage', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (garbage) => {
         decodeAccepted(garbage)
         decodeHardState(garbage)
@@ -242,8 +242,8 @@ describe('records', () => {
 })
 
 describe('ballots', () => {
-  it('are ordered by round, then by the node, and never shared', () => {
-    fc.assert(
+  it('are ordered by round, then by the node, and never shared', async () => {
+    await fc.assert(
       fc.property(fc.nat(10_000_000), fc.nat(1023), fc.nat(1023), (round, one, other) => {
         const ballot = ballotOf(round, one)
         expect([roundOf(ballot), ordinalOf(ballot)]).toEqual([round, one])

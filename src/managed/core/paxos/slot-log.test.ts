@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { LogRecord } from '../machine'
 import { acceptedRecord } from './record-codec'
@@ -65,7 +65,7 @@ describe('slots', () => {
     expect(log.durable).toBe(1)
   })
 
-  it('are evicted only once chosen, applied and durable, and can be read back', () => {
+  it('are evicted only once chosen, applied and durable, and can be read back', async () => {
     const step = fc.record({
       count: fc.integer({ min: 1, max: 6 }),
       bytes: fc.nat(80),
@@ -74,7 +74,7 @@ describe('slots', () => {
       syncs: fc.boolean(),
       anew: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const { log, write } = make(200)
         const model: Accepted[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8Decode, utf8Encode } from '#core/base'
 import { decodeBatch, encodeBatch, makeItem } from './batch'
@@ -97,8 +97,8 @@ const frameOf = (sender: number, message: Unsigned, by: Uint8Array): Uint8Array 
   encodeStatementFrame(encodeBody(sender, message), by, null)
 
 describe('the message codec', () => {
-  it('round-trips every message with its sender, signature and signed bytes', () => {
-    fc.assert(
+  it('round-trips every message with its sender, signature and signed bytes', async () => {
+    await fc.assert(
       fc.property(fc.nat(254), body, signature, (sender, message, by) => {
         const found = decodeFrame(frameOf(sender, message, by))
         expect(found).toEqual({ sender, message, signed: encodeBody(sender, message), signature: by })
@@ -106,8 +106,8 @@ describe('the message codec', () => {
     )
   })
 
-  it('round-trips the grounds of a view change, which its signature does not cover', () => {
-    fc.assert(
+  it('round-trips the grounds of a view change, which its signature does not cover', async () => {
+    await fc.assert(
       fc.property(signatures, signature, (grounds, by) => {
         const signed = encodeBody(1, { kind: 'view-change', view: 3, stable: null, prepared: [], grounds: [] })
         const found = decodeFrame(encodeStatementFrame(signed, by, encodeGrounds(grounds)))
@@ -116,8 +116,8 @@ describe('the message codec', () => {
     )
   })
 
-  it('round-trips every statement, with the same signed bytes in any context', () => {
-    fc.assert(
+  it('round-trips every statement, with the same signed bytes in any context', async () => {
+    await fc.assert(
       fc.property(fc.nat(254), statement, signature, signature, (sender, given, by, tail) => {
         const signed = encodeStatement(sender, given)
         const found = decodeFrame(encodeStatementFrame(signed, by, tailOf(given, tail)))
@@ -133,8 +133,8 @@ describe('the message codec', () => {
     )
   })
 
-  it('binds kind, sender, view, sequence number and digest: no two statements have the same signed bytes', () => {
-    fc.assert(
+  it('binds kind, sender, view, sequence number and digest: no two statements have the same signed bytes', async () => {
+    await fc.assert(
       fc.property(fc.nat(254), statement, fc.nat(254), statement, (one, first, other, second) => {
         const isSame = String(encodeStatement(one, first)) === String(encodeStatement(other, second))
         expect(isSame).toBe(one === other && JSON.stringify(first) === JSON.stringify(second))
@@ -142,14 +142,14 @@ describe('the message codec', () => {
     )
   })
 
-  it('never throws on arbitrary bytes', () => {
-    fc.assert(
+  it('never throws on arbitrary bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
         decodeFrame(bytes)
       }),
       { numRuns: 5000 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 17 }), fc.uint8Array({ maxLength: 120 }), (of, bytes) => {
         decodeFrame(Uint8Array.of(of, ...bytes))
       }),
@@ -157,8 +157,8 @@ describe('the message codec', () => {
     )
   })
 
-  it('rejects a frame that is truncated or has trailing bytes', () => {
-    fc.assert(
+  it('rejects a frame that is truncated or has trailing bytes', async () => {
+    await fc.assert(
       fc.property(body, signature, fc.nat(), (message, by, cut) => {
         const frame = frameOf(1, message, by)
         expect(decodeFrame(frame.subarray(0, cut % frame.length))).toBeNull()
@@ -230,14 +230,14 @@ describe('a signature', () => {
   }
   const RUNS = { numRuns: 15 }
 
-  it('is tested below for every kind of message', () => {
-    const sampled = fc.sample(fc.oneof(body, statement), 2_000).map((each) => each.kind)
+  it('is tested below for every kind of message', async () => {
+    const sampled = (await fc.sample(fc.oneof(body, statement), { numRuns: 2_000 })).map((each) => each.kind)
     expect(new Set(sampled)).toEqual(new Set(KINDS))
   })
 
-  it.each(KINDS)('of %s fails once any field, the sender, the kind or the group is changed', (of) => {
+  it.each(KINDS)('of %s fails once any field, the sender, the kind or the group is changed', async (of) => {
     const messages = fc.oneof(body, statement).filter((each) => each.kind === of)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(3), messages, (sender, message) => {
         const by = signatureOf(sender, message)
         const frame = (from: number, changed: typeof message) =>
@@ -257,8 +257,8 @@ describe('a signature', () => {
   })
 
   // What follows the signature of a frame is bound by a digest or by signatures of its own.
-  it('binds the batch of a pre-prepare, the proposal in a prepare and the grounds of a view change', () => {
-    fc.assert(
+  it('binds the batch of a pre-prepare, the proposal in a prepare and the grounds of a view change', async () => {
+    await fc.assert(
       fc.property(number, sequence, data, (view, at, batch) => {
         const bound = receiver.batchDigest(at, batch)
         expect(
@@ -277,8 +277,8 @@ describe('a signature', () => {
     )
   })
 
-  it('in a certificate fails once any field of the certificate is changed', () => {
-    fc.assert(
+  it('in a certificate fails once any field of the certificate is changed', async () => {
+    await fc.assert(
       fc.property(fc.record({ view: number, sequence, digest }), (subject) => {
         const primary = receiver.primaryOf(subject.view)
         const backups = [0, 1, 2, 3].filter((replica) => replica !== primary)
@@ -305,28 +305,28 @@ describe('a signature', () => {
 })
 
 describe('records, batches and snapshot metadata', () => {
-  it('round-trip', () => {
-    fc.assert(
+  it('round-trip', async () => {
+    await fc.assert(
       fc.property(prepared, (certificate) => {
         expect(decodeRecord(preparedRecord(certificate))).toEqual({ kind: 'prepared', certificate })
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(entry, (given) => {
         expect(decodeRecord(committedRecord(given))).toEqual({ kind: 'committed', entry: given })
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(checkpoint, (certificate) => {
         expect(decodeRecord(stableRecord(certificate))).toEqual({ kind: 'stable', certificate })
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(number, data, (at, batch) => {
         expect(decodeRecord(batchRecord(at, batch))).toEqual({ kind: 'batch', sequence: at, batch })
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.record({
           sequence: number,
@@ -343,15 +343,15 @@ describe('records, batches and snapshot metadata', () => {
     const item = fc
       .tuple(fc.constantFrom('command' as const, 'marker' as const, 'repeat' as const), data)
       .map(([of, bytes]) => makeItem(group, of, bytes))
-    fc.assert(
+    await fc.assert(
       fc.property(list(item), (items) => {
         expect(decodeBatch(group, encodeBatch(items))).toEqual(items)
       }),
     )
   })
 
-  it('never throw on arbitrary bytes', () => {
-    fc.assert(
+  it('never throw on arbitrary bytes', async () => {
+    await fc.assert(
       fc.property(fc.nat(9), fc.uint8Array({ maxLength: 120 }), (type, payload) => {
         decodeRecord({ type, payload })
         decodeSnapshotMeta(payload)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
 import { ReplyQuorum } from './reply-quorum'
 import { plant } from '#test/simulation/planted/switch'
@@ -39,8 +39,8 @@ describe('replies at a client', () => {
     expect(quorum.isSplit).toBe(true)
   })
 
-  it('are never decided by Byzantine replicas alone, in any order', () => {
-    fc.assert(
+  it('are never decided by Byzantine replicas alone, in any order', async () => {
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray(IDS),
         fc.array(fc.nat(2), { minLength: 7, maxLength: 7 }),
@@ -114,9 +114,9 @@ describe('tentative replies', () => {
     expect(quorum.conflicting()).toEqual(['c'])
   })
 
-  it('are never decided for what no quorum could have prepared in one view', () => {
+  it('are never decided for what no quorum could have prepared in one view', async () => {
     const response = fc.record({ id: fc.constantFrom(...IDS), reply: fc.nat(1), view: fc.option(fc.nat(2)) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(response, { maxLength: 30 }), (all) => {
         const quorum = new ReplyQuorum(IDS)
         for (const { id, reply, view } of all) {

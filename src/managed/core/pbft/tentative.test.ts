@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
 import { toHex, utf8Decode } from '#core/base'
 import type { PbftMachine } from './machine'
@@ -123,9 +123,9 @@ describe('tentative execution', () => {
 })
 
 describe('the window of executed requests', () => {
-  it('predicts the result of adding ids', () => {
+  it('predicts the result of adding ids', async () => {
     const id = (value: number): string => toHex(Uint8Array.from({ length: 16 }, (_, i) => (i === 0 ? value : 0)))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.array(fc.nat(9)),

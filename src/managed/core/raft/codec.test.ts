@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { decodeMessage, encodeMessage } from './codec'
 import { encodeConfiguration, encodeSnapshotMeta } from './configuration-codec'
@@ -145,16 +145,16 @@ const message: fc.Arbitrary<Message> = fc.oneof(
 )
 
 describe('the message codec', () => {
-  it('round-trips every message', () => {
-    fc.assert(
+  it('round-trips every message', async () => {
+    await fc.assert(
       fc.property(message, (given) => {
         expect(decodeMessage(encodeMessage(given))).toEqual(given)
       }),
     )
   })
 
-  it('never throws on arbitrary bytes, and whatever it accepts round-trips', () => {
-    fc.assert(
+  it('never throws on arbitrary bytes, and whatever it accepts round-trips', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
         const found = decodeMessage(bytes)
         if (found) expect(decodeMessage(encodeMessage(found))).toEqual(found)
@@ -163,8 +163,8 @@ describe('the message codec', () => {
     )
   })
 
-  it('rejects a frame that is truncated, has trailing bytes, or has inconsistent entries', () => {
-    fc.assert(
+  it('rejects a frame that is truncated, has trailing bytes, or has inconsistent entries', async () => {
+    await fc.assert(
       fc.property(message, fc.nat(), (given, cut) => {
         const frame = encodeMessage(given)
         expect(decodeMessage(frame.subarray(0, cut % frame.length))).toBeNull()
@@ -194,8 +194,8 @@ describe('the message codec', () => {
 })
 
 describe('the record codec', () => {
-  it('round-trips hard state and entries', () => {
-    fc.assert(
+  it('round-trips hard state and entries', async () => {
+    await fc.assert(
       fc.property(
         indexOrTerm,
         indexOrTerm,
@@ -205,7 +205,7 @@ describe('the record codec', () => {
         },
       ),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         indexOrTerm.chain((index) => entriesAfter(index, 1)),
         (entries) => {
@@ -216,8 +216,8 @@ describe('the record codec', () => {
     )
   })
 
-  it('round-trips a log base', () => {
-    fc.assert(
+  it('round-trips a log base', async () => {
+    await fc.assert(
       fc.property(indexOrTerm, indexOrTerm, configuration, (index, term, current) => {
         const base = { index: index + 1, term: term + 1, configuration: current }
         expect(decodeLogBase(encodeLogBase(base))).toEqual(base)
@@ -225,8 +225,8 @@ describe('the record codec', () => {
     )
   })
 
-  it('never throws on arbitrary bytes', () => {
-    fc.assert(
+  it('never throws on arbitrary bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         decodeLogBase(bytes)
         decodeHardState(bytes)

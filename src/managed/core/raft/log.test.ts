@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { entryBytes, RaftLog } from './log'
 import type { Entry } from './types'
@@ -55,14 +55,14 @@ function make(windowBytesMax = 1_000_000) {
 }
 
 describe('the log', () => {
-  it('matches an array model under arbitrary appends, in and out of memory', () => {
+  it('matches an array model under arbitrary appends, in and out of memory', async () => {
     const step = fc.record({
       back: fc.nat(4),
       terms: fc.array(fc.nat(1), { maxLength: 5 }),
       size: fc.nat(60),
       commits: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const { log, write } = make(120)
         let model: Entry[] = [entry(0, 0)]
@@ -93,8 +93,8 @@ describe('the log', () => {
     )
   })
 
-  it('computes the same agreement bound as a linear search', () => {
-    fc.assert(
+  it('computes the same agreement bound as a linear search', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(2), { maxLength: 30 }), fc.nat(35), fc.nat(40), (rises, index, term) => {
         const { log } = make()
         let last = 1

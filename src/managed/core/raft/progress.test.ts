@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Inflights } from '#core/base'
 import { LogAges } from '../log'
 import { Progress } from './progress'
 
 describe('the window of in-flight messages', () => {
-  it('is full by messages or by bytes and frees what was acknowledged', () => {
-    fc.assert(
+  it('is full by messages or by bytes and frees what was acknowledged', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(50)), { maxLength: 60 }), (steps) => {
         const inflights = new Inflights(4, 100)
         let model: { index: number; bytes: number }[] = []
@@ -35,9 +35,9 @@ describe('the window of in-flight messages', () => {
 describe('the progress of a follower', () => {
   const make = (): Progress => new Progress('b', 10, new Inflights(4, 1000))
 
-  it('keeps next above match, and match from going back, whatever arrives', () => {
+  it('keeps next above match, and match from going back, whatever arrives', async () => {
     const response = fc.record({ isRejected: fc.boolean(), index: fc.nat(30), bound: fc.nat(30) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(response, { maxLength: 40 }), (responses) => {
         const progress = make()
         for (const { isRejected, index, bound } of responses) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeCommand, type Command } from './commands'
 import { add, CLIENT, CLIENTS, MachineHarness, enqueue, put, text } from './machine.fixture'
@@ -121,8 +121,8 @@ function withChecksum(parts: Uint8Array): Uint8Array {
 }
 
 describe('two replicas', () => {
-  it('that apply the same commands give the same replies and have the same hash and the same snapshot', () => {
-    fc.assert(
+  it('that apply the same commands give the same replies and have the same hash and the same snapshot', async () => {
+    await fc.assert(
       fc.property(commands, (generated) => {
         const [one, other] = [machine(), machine()]
         for (const each of generated) {
@@ -138,8 +138,8 @@ describe('two replicas', () => {
     )
   })
 
-  it('stay identical after one is restored from a snapshot at any point', () => {
-    fc.assert(
+  it('stay identical after one is restored from a snapshot at any point', async () => {
+    await fc.assert(
       fc.property(commands, fc.nat(80), fc.array(command, { maxLength: 20 }), (generated, at, past) => {
         const one = machine()
         const other = machine()
@@ -160,8 +160,8 @@ describe('two replicas', () => {
     )
   })
 
-  it('have different hashes if one applies an extra command', () => {
-    fc.assert(
+  it('have different hashes if one applies an extra command', async () => {
+    await fc.assert(
       fc.property(commands, operation, (generated, last) => {
         const it = new MachineHarness(LIMITS)
         for (const each of generated) it.send(each)
@@ -216,10 +216,10 @@ describe('a snapshot', () => {
     expect(it.machine.restore(good).ok).toBe(true)
   })
 
-  it('with a corrupt body and a valid checksum is either rejected or round-trips exactly', () => {
+  it('with a corrupt body and a valid checksum is either rejected or round-trips exactly', async () => {
     let accepted = 0
     let refused = 0
-    fc.assert(
+    await fc.assert(
       fc.property(
         commands,
         fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 }),
@@ -263,8 +263,8 @@ describe('a snapshot', () => {
 })
 
 describe('a lock', () => {
-  it('is held by an open session or by none, and tokens rise with every grant, whatever happens', () => {
-    fc.assert(
+  it('is held by an open session or by none, and tokens rise with every grant, whatever happens', async () => {
+    await fc.assert(
       fc.property(commands, (generated) => {
         const it = new MachineHarness({ sessionsMax: 3 })
         const tokens = new Map<number, string>()
@@ -304,8 +304,8 @@ describe('a query in the log', () => {
     expect(it.machine.hash()).toBe(before)
   })
 
-  it('returns the same as a direct query', () => {
-    fc.assert(
+  it('returns the same as a direct query', async () => {
+    await fc.assert(
       fc.property(commands, query, (generated, request) => {
         const it = new MachineHarness(LIMITS)
         for (const each of generated) it.send(each)
@@ -318,10 +318,10 @@ describe('a query in the log', () => {
 })
 
 describe('bytes', () => {
-  it('that are not a valid command, query, reply or snapshot change nothing and never throw', () => {
+  it('that are not a valid command, query, reply or snapshot change nothing and never throw', async () => {
     const it = new MachineHarness()
     it.open(CLIENT)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (raw) => {
         const before = it.machine.hash()
         const kind = decodeReply(it.machine.apply(raw))?.kind
@@ -336,8 +336,8 @@ describe('bytes', () => {
     )
   })
 
-  it('of a corrupted command decode as another command or as malformed, and never throw', () => {
-    fc.assert(
+  it('of a corrupted command decode as another command or as malformed, and never throw', async () => {
+    await fc.assert(
       fc.property(commands, fc.nat(), fc.integer({ min: 1, max: 255 }), (generated, where, mask) => {
         const it = machine()
         for (const each of generated) {
@@ -379,7 +379,7 @@ describe('bytes', () => {
     }
   })
 
-  it('round-trip every reply and query', () => {
+  it('round-trip every reply and query', async () => {
     const id = fc.constantFrom('00000000deadbeef', 'ffffffffffffffff')
     const reply: fc.Arbitrary<Reply> = fc.oneof(
       fc.constantFrom<Reply>(
@@ -405,12 +405,12 @@ describe('bytes', () => {
         sessions: fc.array(fc.record({ clientId: id, lastUse: fc.nat() })),
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(reply, (given) => {
         expect(decodeReply(encodeReply(given))).toEqual(given)
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(query, (given) => {
         expect(decodeQuery(encodeQuery(given))).toEqual(given)
       }),

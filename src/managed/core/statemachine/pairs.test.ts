@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { CLIENT, MachineHarness, put, text } from './machine.fixture'
 import type { PairOperation } from './operations'
@@ -31,8 +31,8 @@ function model(plain: Map<string, string>, each: PairOperation): string {
 }
 
 describe('the pairs', () => {
-  it('equal a plain map, in content and order', () => {
-    fc.assert(
+  it('equal a plain map, in content and order', async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
         const it = new MachineHarness()
         it.open(CLIENT)
@@ -72,9 +72,9 @@ describe('the pairs', () => {
     )
   })
 
-  it('of a prefix or a range are those that a filter would find', () => {
+  it('of a prefix or a range are those that a filter would find', async () => {
     const short = fc.string({ unit: fc.constantFrom('a', 'b', '\u{ffff}'), maxLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(short.filter((each) => each !== '')),
         short,

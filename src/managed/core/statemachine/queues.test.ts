@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { add, CLIENT, MachineHarness, dequeue, enqueue, text } from './machine.fixture'
 
@@ -9,9 +9,9 @@ const opened = (): MachineHarness => {
 }
 
 describe('a queue', () => {
-  it('behaves like an array, also across restores', () => {
+  it('behaves like an array, also across restores', async () => {
     const step = fc.oneof(fc.constant('take' as const), fc.constant('restore' as const), fc.nat(99).map(String))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         let it = opened()
         const plain: string[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
 import { encodeCommand, ReplicatedMachine, Revocable, type Operation } from './index'
 import { acquire, add, CLIENTS, dequeue, enqueue, put, release } from './machine.fixture'
@@ -53,8 +53,8 @@ afterEach(() => {
 })
 
 describe('a state machine with rollback', () => {
-  it('always equals one that applied only the committed commands', () => {
-    fc.assert(
+  it('always equals one that applied only the committed commands', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
         const plain = new ReplicatedMachine(LIMITS)
         let machine = new Revocable(new ReplicatedMachine(LIMITS))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { LEVELS } from '../machine'
 import {
@@ -67,31 +67,31 @@ const welcome: fc.Arbitrary<Welcome> = fc.record({
   salt: text,
 })
 
-test('every message round-trips', () => {
-  fc.assert(
+test('every message round-trips', async () => {
+  await fc.assert(
     fc.property(request, (each) => {
       expect(decodeRequest(encodeRequest(each))).toEqual(each)
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(reply, (each) => {
       expect(decodeReply(encodeReply(each))).toEqual(each)
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(hello, (each) => {
       expect(decodeHello(encodeHello(each))).toEqual(each)
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(welcome, (each) => {
       expect(decodeWelcome(encodeWelcome(each))).toEqual(each)
     }),
   )
 })
 
-test('a request names its group, and one for group 0 has the bytes of a cluster without shards', () => {
-  fc.assert(
+test('a request names its group, and one for group 0 has the bytes of a cluster without shards', async () => {
+  await fc.assert(
     fc.property(request, fc.integer({ min: 1, max: 100_000 }), (each, group) => {
       expect(decodeRequest(encodeRequest({ ...each, group }))).toEqual({ ...each, group })
     }),
@@ -99,14 +99,14 @@ test('a request names its group, and one for group 0 has the bytes of a cluster 
   expect([...encodeRequest({ kind: 'read', id: 5, group: 0, payload: Uint8Array.of(9) })]).toEqual([1, 5, 9])
 })
 
-test('decoders never throw, and reject truncated input', () => {
-  fc.assert(
+test('decoders never throw, and reject truncated input', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
       for (const decode of [decodeRequest, decodeReply, decodeHello, decodeWelcome]) decode(bytes)
     }),
     { numRuns: 1000 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(hello, fc.nat(), (each, cut) => {
       const bytes = encodeHello(each)
       expect(decodeHello(bytes.subarray(0, cut % bytes.length))).toBeUndefined()

@@ -1,9 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { framed, FrameReader } from './frames'
 
-test('frames round-trip, however the stream is split', () => {
-  fc.assert(
+test('frames round-trip, however the stream is split', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(30)), (frames, cuts) => {
       const bytes = framed(frames)
       const reader = new FrameReader(40)

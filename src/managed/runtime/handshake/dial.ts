@@ -128,7 +128,7 @@ class Dial implements Dialled {
   #attach(socket: net.Socket): void {
     let reason = 'the connection was closed'
     let refusal = false
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       if (
         !this.#reader.push(chunk, (frame) => {
           if (!this.#isClosed) this.#receive(socket, frame)

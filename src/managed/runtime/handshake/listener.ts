@@ -217,7 +217,7 @@ export class Listener {
       else if (state.kind === 'proving') state = handleProof(socket, state.proof, frame)
       if (state.kind === 'admitted') reader.frameBytesMax = state.handler.frameBytesMax
     }
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const isValid = reader.push(chunk, (frame) => {
         if (!socket.destroyed) receive(frame)
       })

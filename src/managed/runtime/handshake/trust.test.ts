@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { credentialsOf } from '#trust/credentials.fixture'
 import { HandshakeBudget } from './handshake-budget'
@@ -31,8 +31,8 @@ test('a member in the middle cannot relay the proof of another', () => {
   expect(server.receive(diallerProof?.response ?? new Uint8Array(0))).toBeNull()
 })
 
-test('random or altered bytes are rejected without throwing', () => {
-  fc.assert(
+test('random or altered bytes are rejected without throwing', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 600 }), fc.nat(), fc.integer({ min: 1, max: 255 }), (bytes, at, by) => {
       const dialler = new DiallerProof(n1)
       expect(dialler.receive(bytes)).toBeNull()

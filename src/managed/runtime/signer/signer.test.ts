@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8Encode, type Result } from '#core/base'
 import { CommandVerifier, unwrapCommand, commandSigner, unsignedCommand } from './index'
@@ -27,7 +27,7 @@ describe('the signer', () => {
     )
   })
 
-  it('verifies what the named member signed, and nothing else', () => {
+  it('verifies what the named member signed, and nothing else', async () => {
     const keys = generateGroupKeys(['a', 'b', 'c'])
     const [a, b] = [...keys.values()].map((each) => value(signerOf(each)))
     const bytes = utf8Encode('view 3')
@@ -36,14 +36,14 @@ describe('the signer', () => {
     expect(b?.verify('b', bytes, signature)).toBe(false)
     expect(b?.verify('stranger', bytes, signature)).toBe(false)
     expect(b?.verify('a', utf8Encode('view 4'), signature)).toBe(false)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(63), fc.integer({ min: 1, max: 255 }), (at, change) => {
         const altered = signature.slice()
         altered[at] = (altered[at] ?? 0) ^ change
         return b?.verify('a', bytes, altered) === false
       }),
     )
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (noise) => b?.verify('a', bytes, noise) === false))
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (noise) => b?.verify('a', bytes, noise) === false))
   })
 
   it('rejects a seed that does not match the public key', () => {
@@ -63,8 +63,8 @@ describe('commands of clients', () => {
   const check = (): CommandVerifier => new CommandVerifier(clients.publicKey, (command) => command[0] === 7)
   const some = fc.uint8Array({ maxLength: 60 })
 
-  it('round-trip, and are signed deterministically', () => {
-    fc.assert(
+  it('round-trip, and are signed deterministically', async () => {
+    await fc.assert(
       fc.property(some, (command) => {
         expect(unwrapCommand(sign(command))).toEqual(command)
         expect(unwrapCommand(unsignedCommand(command))).toEqual(command)
@@ -73,9 +73,9 @@ describe('commands of clients', () => {
     )
   })
 
-  it('are rejected if altered, even after the original was verified', () => {
+  it('are rejected if altered, even after the original was verified', async () => {
     const checked = check()
-    fc.assert(
+    await fc.assert(
       fc.property(some, fc.nat(), fc.integer({ min: 1, max: 255 }), (command, place, change) => {
         const whole = sign(command)
         expect([checked.isSigned(whole), checked.isValid(whole)]).toEqual([true, true])
@@ -87,12 +87,12 @@ describe('commands of clients', () => {
     )
   })
 
-  it('are rejected if signed with another key, truncated or random', () => {
+  it('are rejected if signed with another key, truncated or random', async () => {
     const stranger = commandSigner(generateKeyPairSync('ed25519').privateKey)
     expect(check().isValid(stranger(Uint8Array.of(1)))).toBe(false)
     expect(check().isValid(sign(Uint8Array.of(1)).subarray(0, 50))).toBe(false)
     expect(unwrapCommand(sign(Uint8Array.of(1)).subarray(0, 50))).toHaveLength(0)
-    fc.assert(fc.property(some, (noise) => !check().isSigned(noise)))
+    await fc.assert(fc.property(some, (noise) => !check().isSigned(noise)))
   })
 
   it('without a signature are valid only if the predicate allows them', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { seededRandom } from '#core/base'
 import type { LogRecord } from '../../runtime/ports'
@@ -63,8 +63,8 @@ class Bench {
 }
 
 describe('a simulated disk', () => {
-  it('retains all flushed records, and at most a prefix of whole unflushed ones', () => {
-    fc.assert(
+  it('retains all flushed records, and at most a prefix of whole unflushed ones', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.array(fc.integer({ min: 1, max: 2000 }), { minLength: 1, maxLength: 12 }),
@@ -88,8 +88,8 @@ describe('a simulated disk', () => {
     )
   })
 
-  it('appends after the recovered records across any number of restarts', () => {
-    fc.assert(
+  it('appends after the recovered records across any number of restarts', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.array(fc.tuple(fc.integer({ min: 1, max: 900 }), fc.boolean()), { maxLength: 20 }),

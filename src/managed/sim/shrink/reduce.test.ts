@@ -1,9 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { minimise } from './reduce'
 
-it('finds exactly what is needed, wherever it lies', () => {
-  fc.assert(
+it('finds exactly what is needed, wherever it lies', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.nat(60), { maxLength: 6 }), fc.integer({ min: 61, max: 90 }), (needed, length) => {
       const items = Array.from({ length }, (_, i) => i)
       const found = minimise(

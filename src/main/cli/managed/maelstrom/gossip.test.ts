@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { seededRandom } from '#core/base'
 import { Gossip } from './gossip'
@@ -56,9 +56,9 @@ class Gossips {
 }
 
 describe('gossip', () => {
-  it('brings every node to the join of all values, whatever the network loses, doubles and reorders', () => {
+  it('brings every node to the join of all values, whatever the network loses, doubles and reorders', async () => {
     const step = fc.record({ node: fc.nat(3), key: fc.constantFrom('a', 'b', 'c'), value: fc.nat(9) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), fc.nat(), fc.boolean(), (steps, seed, isLine) => {
         const random = seededRandom(seed)
         const it = new Gossips(4)

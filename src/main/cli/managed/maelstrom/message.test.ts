@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { canonicalJson, parseMessage, type Json } from './message'
 
 const json = fc.jsonValue({ noUnicodeString: false }) as fc.Arbitrary<Json>
 
 describe('a message', () => {
-  it('is parsed from any line without an error', () => {
-    fc.assert(
+  it('is parsed from any line without an error', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),
@@ -27,8 +27,8 @@ describe('a message', () => {
 })
 
 describe('the canonical text of a value', () => {
-  it('is JSON of the same value, and the same for every order of members', () => {
-    fc.assert(
+  it('is JSON of the same value, and the same for every order of members', async () => {
+    await fc.assert(
       fc.property(json, (value) => {
         const text = canonicalJson(value)
         expect(JSON.parse(text)).toEqual(JSON.parse(JSON.stringify(value)))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { HealthIssue } from '#core/observe'
 import { ALERT_LIMITS, EMPTY_TRACKER, restoreTracker, stepAlerts, type AlertTracker, type AlertStep } from './alerts'
@@ -130,7 +130,7 @@ function reference(ticks: readonly Tick[]): string[] {
   })
 }
 
-test('agrees with the reference over any course of events', () => {
+test('agrees with the reference over any course of events', async () => {
   const tick = fc.record({
     waitMs: fc.oneof(
       { weight: 9, arbitrary: fc.integer({ min: 0, max: 1_500 }) },
@@ -140,7 +140,7 @@ test('agrees with the reference over any course of events', () => {
     tells: fc.integer({ min: 0, max: 6 }).map((n) => n > 0),
   })
   const runs = fc.array(fc.tuple(tick, fc.integer({ min: 1, max: 6 })), { maxLength: 25 })
-  fc.assert(
+  await fc.assert(
     fc.property(runs, (groups) => {
       let atMs = 0
       const ticks = groups.flatMap(([each, times]) =>

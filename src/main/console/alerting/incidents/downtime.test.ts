@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seededRandom } from '#core/base'
 import { applyChange, derive, thresholdsFor } from '#core/observe'
@@ -17,8 +17,8 @@ const failovers = fc.record({
   isBusy: fc.boolean(),
 })
 
-test('the true downtime lies within the bounds, which are a few polls wide', () => {
-  fc.assert(
+test('the true downtime lies within the bounds, which are a few polls wide', async () => {
+  await fc.assert(
     fc.property(failovers, ({ seed, intervalMs, downMs, failure, unnoticed, isBusy }) => {
       const random = seededRandom(seed)
       const failedAtMs = NOW + (4 + random.next()) * intervalMs

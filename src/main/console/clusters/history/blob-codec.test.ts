@@ -1,11 +1,11 @@
 import zlib from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { crc32 } from '#core/base'
 import { addChecksum, verifyChecksum } from './blob-codec'
 
-test('both ways of counting the checksum agree', () => {
-  fc.assert(
+test('both ways of counting the checksum agree', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       expect(crc32(bytes)).toBe(zlib.crc32(bytes))
       expect(crc32(bytes, 7)).toBe(zlib.crc32(bytes, 7))
@@ -14,8 +14,8 @@ test('both ways of counting the checksum agree', () => {
   expect(crc32(Buffer.from('123456789'))).toBe(0xcbf43926)
 })
 
-test('what was sealed comes back, and any flipped bit is found', () => {
-  fc.assert(
+test('what was sealed comes back, and any flipped bit is found', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 1 }), fc.nat(), fc.integer({ min: 0, max: 7 }), (bytes, place, bit) => {
       const sealed = addChecksum(bytes)
       expect(new Uint8Array(verifyChecksum(sealed) ?? [])).toEqual(bytes)

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync as readFile, rmSync as rmFile, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import type { AlertState } from '#contract/health'
 import type { NodeObservation } from '#core/observation'
@@ -47,7 +47,7 @@ describe('observations', () => {
   const asOf = (all: readonly NodeObservation[], atMs: number): NodeObservation[] =>
     ['n1', 'n2', 'n3'].flatMap((id) => all.filter((each) => each.nodeId === id && each.atMs <= atMs).at(-1) ?? [])
 
-  test('any past moment comes back as it was, before and after the file is opened again', () => {
+  test('any past moment comes back as it was, before and after the file is opened again', async () => {
     const all = story(1_500)
     let history = place.open()
     for (const each of all) {
@@ -55,17 +55,17 @@ describe('observations', () => {
       place.clock.nowMs = each.atMs
       if (each.atMs % 1_000 < 170) history.tick()
     }
-    const checkAll = (): void => {
-      fc.assert(
+    const checkAll = async (): Promise<void> => {
+      await fc.assert(
         fc.property(fc.integer({ min: -500, max: 1_500 * 170 + 5_000 }), (at) => {
           expect(value(history.moment('c1', START + at)).observations).toEqual(asOf(all, START + at))
         }),
         { numRuns: 100 },
       )
     }
-    checkAll()
+    await checkAll()
     history = reopened(history)
-    checkAll()
+    await checkAll()
     expect(value(history.extent('c1'))).toEqual({ fromMs: START, toMs: START + 1_499 * 170 })
     expect(value(history.extent('other'))).toEqual({ fromMs: null, toMs: null })
   })
@@ -206,7 +206,7 @@ describe('events', () => {
     expect(value(history.events({ ...ALL_EVENTS, text: 'b_1%' }, null, 100)).events.length).toBe(1)
   })
 
-  test('the stored filter and the one for the tail agree', () => {
+  test('the stored filter and the one for the tail agree', async () => {
     const history = place.open()
     const heard: number[] = []
     const anyFilter = fc.record({
@@ -228,7 +228,7 @@ describe('events', () => {
         sentence: { key: 'event.node-up', parameters: { name: pick(['n1', 'n2'], i) } },
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(anyFilter, (filter) => {
         heard.length = 0
         const stop = history.tail(filter, ({ id }) => heard.push(id))

@@ -116,8 +116,8 @@ describe('a member that is removed', () => {
     expect(expectedMembersOf(after(membership, says('a', abc))).find((each) => each.id === 'c')?.voter).toBe(true)
   })
 
-  test('nobody is forgotten in silence: without a majority for a smaller list, every member stays', () => {
-    fc.assert(
+  test('nobody is forgotten in silence: without a majority for a smaller list, every member stays', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 12 }), (tellers) => {
         // Only one member ever tells the smaller list; the others keep theirs.
         const answers = tellers.map((teller) => says(teller, teller === 'a' ? ab : abc))

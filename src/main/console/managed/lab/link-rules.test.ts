@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Fault, LinkFault } from '#contract/managed'
 import { linkRulesFor } from './link-rules'
@@ -46,7 +46,7 @@ describe('rulesFor', () => {
     expect(linkRulesFor('n3', NODES, [partition]).map((rule) => rule.to)).toEqual(['n1', 'n2'])
   })
 
-  it('does not depend on the order of the faults', () => {
+  it('does not depend on the order of the faults', async () => {
     const node = fc.constantFrom(...NODES)
     const someFault = fc
       .record({
@@ -57,7 +57,7 @@ describe('rulesFor', () => {
         latencyMs: fc.integer({ min: 0, max: 100 }),
       })
       .map((fault) => link(fault.from, fault.to, fault))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(someFault, { maxLength: 6 }), node, (faults, from) => {
         expect(linkRulesFor(from, NODES, faults)).toEqual(linkRulesFor(from, NODES, faults.toReversed()))
       }),

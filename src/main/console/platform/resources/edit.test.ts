@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
 import { failureSchema } from '#contract/failure'
@@ -97,11 +97,11 @@ it.each([
   expect(await edit(SEALED, patch, { channel: 'terminal' })).toMatchObject({ url: 'a' })
 })
 
-it('a difference leads from one spec to the other, whatever the order of keys', () => {
+it('a difference leads from one spec to the other, whatever the order of keys', async () => {
   const key = fc.constantFrom('a', 'b', 'constructor', '__proto__')
   const mapping = (value) => fc.array(fc.tuple(key, value)).map(Object.fromEntries)
   const spec = mapping(fc.oneof(fc.nat(2), fc.array(fc.nat(2)), mapping(fc.nat(2))))
-  fc.assert(
+  await fc.assert(
     fc.property(
       spec,
       spec,

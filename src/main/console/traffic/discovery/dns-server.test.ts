@@ -1,5 +1,5 @@
 import packets, { type RecordType } from 'dns-packet'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { leader, momentOf, responding } from '#core/observe/cluster.fixture'
 import type { DiscoveryPorts } from './discovery'
@@ -79,7 +79,7 @@ it('rejects malformed messages, and never responds to a response', async () => {
   expect([(await ask(pointerLoop)).rcode, (await ask(valid.subarray(0, 20))).rcode]).toEqual([1, 1])
   expect(await respond(zone, packets.encode({ type: 'response' }), true)).toBeNull()
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.nat(valid.length - 1), fc.nat(255)), { maxLength: 4 }),
       fc.nat(valid.length),
       async (changes, cut) => {

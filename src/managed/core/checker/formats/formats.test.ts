@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { History } from '../history'
 import { canonical, type Value } from '../values'
@@ -317,8 +317,8 @@ function edn(value: Value): string {
 }
 
 describe('the parsers accept or reject any input', () => {
-  test('values survive a round trip', () => {
-    fc.assert(
+  test('values survive a round trip', async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         const form = readEdn(edn(value))
         expect(form.ok && canonical(asValue(form.value[0] ?? null))).toBe(canonical(value))
@@ -329,7 +329,7 @@ describe('the parsers accept or reject any input', () => {
     )
   })
 
-  test('any text gives a history or an error message', () => {
+  test('any text gives a history or an error message', async () => {
     const pieces = fc.constantFrom(
       '{',
       '}',
@@ -360,7 +360,7 @@ describe('the parsers accept or reject any input', () => {
       '/',
       '-',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string({ unit: 'binary' }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { utf8Encode } from '#core/base'
 import { readJson, type Json } from './json'
@@ -72,12 +72,12 @@ it.each([
   })
 })
 
-it('reads JSON as JSON.parse does', () => {
+it('reads JSON as JSON.parse does', async () => {
   const plain = (json: Json): unknown => {
     if (json.kind === 'object') return Object.fromEntries([...json.fields].map(([name, each]) => [name, plain(each)]))
     return json.kind === 'list' ? json.items.map(plain) : json.value
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 4, stringUnit: 'binary' }), (text) => {
       expect(readJson(text, (json) => JSON.stringify(plain(json)))).toEqual({
         ok: true,

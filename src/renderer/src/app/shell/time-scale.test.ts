@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RANGES_MS } from '../../composables/charts/range'
 import { labelTimes, momentAt, fractionOf } from './time-scale'
 
 const MINUTE = 60_000
 describe('the scale of the time bar', () => {
-  it('finds the moment under the pointer again', () => {
+  it('finds the moment under the pointer again', async () => {
     const window = { fromMs: 1_000, toMs: 11_000 }
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: 11_000 }),
         (at) => Math.abs(momentAt(window, fractionOf(window, at)) - at) < 1e-6,

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { axisText, tickStepMs, timeTicks } from './axis'
 import { downsample } from '#core/series'
@@ -53,8 +53,8 @@ describe('points', () => {
     ])
     expect(csv).toBe('time,"n2, lag",n3\r\n1970-01-01T00:00:00.000Z,1,\r\n1970-01-01T00:00:01.000Z,2,7\r\n')
   })
-  it('finds a ceiling that holds the value and is at most 2.5 times as high', () => {
-    fc.assert(
+  it('finds a ceiling that holds the value and is at most 2.5 times as high', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 1e-6, max: 1e12, noNaN: true }), (value) => {
         const ceiling = niceCeiling(value)
         expect(ceiling).toBeGreaterThanOrEqual(value * 0.999999)
@@ -65,8 +65,8 @@ describe('points', () => {
 })
 
 describe('time axis', () => {
-  it('never has more ticks than there is room for, all round and inside', () => {
-    fc.assert(
+  it('never has more ticks than there is room for, all round and inside', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: 40 * 86_400_000 }),
         fc.integer({ min: 2, max: 20 }),

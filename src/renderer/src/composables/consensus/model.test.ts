@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { unknown, type Position } from '#core/observation'
 import type { EpochTimeline, LogPositions, TimelineSpan } from '#core/observe/types'
@@ -135,8 +135,8 @@ describe('log positions', () => {
       ),
     ).toBeNull()
   })
-  it('keeps the order first, applied, committed, last on any scale', () => {
-    fc.assert(
+  it('keeps the order first, applied, committed, last on any scale', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.bigInt({ min: 0n, max: 2n ** 62n }), { minLength: 4, maxLength: 4 }),
         fc.constantFrom('tail' as const, 'whole' as const),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { applyChange } from '#core/observe'
 import { unreachableObservation, type ClusterMoment, type NodeObservation } from '#core/observation'
 import { createRecording, momentAt } from './recording'
@@ -23,9 +23,9 @@ describe('a recording', () => {
     expect(momentAt(recording, 1_500).moment.observations).toEqual([said('n1', 1_500)])
     expect(momentAt(recording, 6_000).moment.observations).toEqual([said('n1', 1_500), said('n2', 6_000)])
   })
-  it('gives at every moment what replaying all changes up to it gives', () => {
+  it('gives at every moment what replaying all changes up to it gives', async () => {
     const change = fc.record({ node: fc.constantFrom('n1', 'n2', 'n3'), atMs: fc.integer({ min: 1_001, max: 20_000 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 60 }), fc.integer({ min: 1_000, max: 20_000 }), (raw, atMs) => {
         const changes = raw.map(({ node, atMs: at }) => said(node, at)).sort((one, other) => one.atMs - other.atMs)
         const replayed = changes.filter((each) => each.atMs <= atMs).reduce(applyChange, base)

@@ -141,8 +141,7 @@ useKeys(
           type="submit"
           :busy="busy"
           :disabled="!isReady || !access.can('operate', clusterId)"
-          >{{ t('conflicts.write') }}</Button
-        ><KeyHint keys="Mod+Enter" />
+          >{{ t('conflicts.write') }}</Button><KeyHint keys="Mod+Enter" />
       </div>
     </form>
   </Panel>

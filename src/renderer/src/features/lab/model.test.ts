@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { LOAD_DEFAULTS } from '#contract/load'
 import {
@@ -20,8 +20,8 @@ const ids = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 describe('partition', () => {
   it('is none while everyone is on one side', () => expect(partitionOf(singleGroupAssignment(ids))).toBeNull())
-  it('keeps every member in exactly one group, however they are moved', () => {
-    fc.assert(
+  it('keeps every member in exactly one group, however they are moved', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.constantFrom(...ids), fc.integer({ min: -2, max: 9 }))), (moves) => {
         const groups = groupsOf(
           moves.reduce((assignment, [id, group]) => moved(assignment, id, group), singleGroupAssignment(ids)),

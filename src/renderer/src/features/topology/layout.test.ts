@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { layOut, pointerTo, type Box } from './layout'
 
@@ -11,9 +11,9 @@ const overlap = (one: Box, other: Box): boolean =>
 const areApart = (boxes: readonly Box[]): boolean =>
   boxes.every((one, at) => !boxes.slice(at + 1).some((other) => overlap(one, other)))
 
-test('with any sources and zones, rings included, nothing overlaps and no arrow crosses a card', () => {
+test('with any sources and zones, rings included, nothing overlaps and no arrow crosses a card', async () => {
   const member = fc.record({ source: fc.option(fc.nat(6)), frame: fc.constantFrom('', 'a', 'b', 'c') })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(member, { maxLength: 60, size: 'max' }), fc.boolean(), (given, wraps) => {
       const members = given.map(({ source, frame }, at) => ({
         id: `${at}`,

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { drawingKindOf, halfLine, hullOf, layoutOf, nextInDirection, nodeAt, sidesOf } from './layout'
 
@@ -10,8 +10,8 @@ const members = (count: number, domains = 0) =>
   }))
 
 describe('layout', () => {
-  it('keeps every member inside the room and apart from the others', () => {
-    fc.assert(
+  it('keeps every member inside the room and apart from the others', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 9 }),
         fc.integer({ min: 260, max: 1600 }),

@@ -175,7 +175,7 @@ export async function mockEtcd(
           void socket.once('data', (first: Buffer) => {
             socket.pause().unshift(first)
             if (state.isGrpcOnly || first.toString('latin1', 0, 3) === 'PRI') calls.injectConnection(socket)
-            else pages.emit('connection', Duplex.from({ readable: socket, writable: socket }))
+            else pages.emit('connection', Duplex.from({ readable: socket, writable: socket } as never))
           }),
       )
       const http = await listen((socket) => void pages.emit('connection', socket))

@@ -341,7 +341,7 @@ class Wire {
         .on('data', (chunk: Buffer) => {
           internals.packetParser.execute(chunk)
         })
-        .on('error', (error: MysqlError) => {
+        .on('error', (error: NodeJS.ErrnoException) => {
           this.#fail(
             /CERT|SSL|TLS|UNABLE_TO_/.test(String(error.code))
               ? new DriverError(fromTlsError(transport.endpoint, error, transport.access.tls ?? {}, this.#dialect.spec))

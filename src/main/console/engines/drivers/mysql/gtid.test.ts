@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { countOf, describeSet, parseGtidSet, positionOf, subtract, union } from './gtid'
 import { uuid } from './servers.fixture'
@@ -18,7 +18,7 @@ test.each(['0-1-8', uuid(1), `${uuid(1)}:5-3`, `${uuid(1)}:4:2`, `${uuid(1)}:1-`
   expect(() => parseGtidSet(text)).toThrow(/GTID set/),
 )
 
-test('the difference and union of two sets are those of their numbers', () => {
+test('the difference and union of two sets are those of their numbers', async () => {
   const setOf = (bits: readonly boolean[]) => {
     const runs = [...bits.map(Number).join('').matchAll(/1+/g)].map(({ 0: run, index }) => [
       index + 1,
@@ -27,7 +27,7 @@ test('the difference and union of two sets are those of their numbers', () => {
     return parseGtidSet(runs.length === 0 ? '' : `${uuid(1)}:${runs.map((run) => run.join('-')).join(':')}`)
   }
   const bits = fc.array(fc.boolean(), { maxLength: 16, size: 'max' })
-  fc.assert(
+  await fc.assert(
     fc.property(bits, bits, (one, other) => {
       const either = Array.from({ length: 16 }, (_, at) => one[at] === true || other[at] === true)
       expect(union(setOf(one), setOf(other))).toEqual(setOf(either))
