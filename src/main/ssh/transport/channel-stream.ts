@@ -1,4 +1,5 @@
 import { Duplex } from 'node:stream'
+import type { Channel } from 'ssh2'
 import { SSH_LIMITS } from '../limits'
 
 /**
@@ -6,18 +7,16 @@ import { SSH_LIMITS } from '../limits'
  * stays open, and delivers data, until the server confirms.
  */
 export class ChannelStream extends Duplex {
-  private readonly channel: Duplex
+  private readonly channel: Channel
 
   /** @param onFlood called if the server keeps sending data that is not read */
-  constructor(channel: Duplex, onFlood: () => void) {
+  constructor(channel: Channel, onFlood: () => void) {
     super()
     this.channel = channel
     const push = channel.push.bind(channel)
-    let droppedBytes = 0
-    // ssh2 does not enforce the channel window on the server.
+    // Standard error shares the window, so reading it lets the server send more output.
     channel.push = (data: Buffer | null) => {
-      if (this.destroyed) droppedBytes += data?.length ?? 0
-      if (droppedBytes + channel.readableLength > SSH_LIMITS.unreadBytesMax) onFlood()
+      if (channel.readableLength > SSH_LIMITS.unreadBytesMax) onFlood()
       return push(data)
     }
     channel
@@ -40,7 +39,10 @@ export class ChannelStream extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.channel.destroy().resume()
+    // On its own, `destroy` would wait for a blocked write, and deliver it after the caller has given up.
+    if (this.channel.writableLength > 0) this.channel.close()
+    this.channel.destroy()
+    this.channel.resume()
     done(error)
   }
 }

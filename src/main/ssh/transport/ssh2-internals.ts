@@ -7,13 +7,18 @@ import type { Client } from 'ssh2'
 type AuthFailureHandler = (protocol: unknown, methodsLeft: readonly string[], isPartial: boolean) => void
 
 const REQUESTS = ['CHANNEL_OPEN', 'CHANNEL_REQUEST', 'GLOBAL_REQUEST'] as const
+const OUTPUTS = ['CHANNEL_DATA', 'CHANNEL_EXTENDED_DATA'] as const
+type OutputHandler = (protocol: unknown, channelId: number, data: Buffer, type?: number) => void
 type Handlers = { USERAUTH_FAILURE: AuthFailureHandler } & Record<
   (typeof REQUESTS)[number],
   (...args: unknown[]) => void
->
+> &
+  Record<(typeof OUTPUTS)[number], OutputHandler>
 
 interface ClientInternals {
   readonly _protocol?: { readonly _handlers: Handlers; _onWrite: (data: Buffer) => void; rekey(): void; ping(): void }
+  /** A channel that is still opening has no `incoming`. */
+  readonly _chanMgr?: { get(id: number): { readonly incoming?: { readonly window: number } } | undefined }
   /** Callbacks for the replies to global requests, in order. They receive an Error if the connection closes first. */
   readonly _callbacks?: ((outcome: boolean | Error) => void)[]
 }
@@ -49,6 +54,20 @@ export function onRequest(client: Client, listener: () => void): void {
     handlers[name] = (...args) => {
       handler(...args)
       listener()
+    }
+  }
+}
+
+/** Calls the listener if the server exceeds a channel's window. ssh2 would drop that data, and leave a silent gap. */
+export function onOverrun(client: Client, listener: () => void): void {
+  const handlers = protocolOf(client)?._handlers
+  if (handlers === undefined) return
+  for (const name of OUTPUTS) {
+    const handler = handlers[name]
+    handlers[name] = (protocol, channelId, data, type) => {
+      const incoming = (client as unknown as ClientInternals)._chanMgr?.get(channelId)?.incoming
+      if (incoming !== undefined && data.length > incoming.window) listener()
+      else handler(protocol, channelId, data, type)
     }
   }
 }

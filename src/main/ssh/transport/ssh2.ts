@@ -34,7 +34,7 @@ import {
   timeoutFailure,
 } from './failures'
 import { loginHandler } from './login'
-import { onAuthFailure, onRequest, onSent, ping, rekeyClient } from './ssh2-internals'
+import { onAuthFailure, onOverrun, onRequest, onSent, ping, rekeyClient } from './ssh2-internals'
 import { isUnresponsive } from '../timeout'
 
 export interface Ssh2Options {
@@ -134,6 +134,7 @@ class Ssh2Session {
       })
     onSent(this.client, (length) => void (this.bytes += length))
     onRequest(this.client, () => void (++this.requests > SSH_LIMITS.requestsMax && this.onFlood()))
+    onOverrun(this.client, this.onFlood)
     onAuthFailure(this.client, (methodsLeft, isPartial) => Object.assign(this, { methodsLeft, isPartial }))
   }
 
@@ -301,7 +302,7 @@ class Ssh2Session {
   }
 
   private async run(script: string): Promise<Result<RemoteProcess, SshErrorCode>> {
-    const opened = await this.channel<ClientChannel>((done) => this.client.exec(SHELL_COMMAND, done))
+    const opened = await this.channel((done) => this.client.exec(SHELL_COMMAND, done))
     if (!opened.ok) return opened
     const stream = new ChannelStream(opened.value, this.onFlood)
     let stderrText = ''
@@ -314,8 +315,8 @@ class Ssh2Session {
 
   private async dial(to: Destination): Promise<Result<Duplex, SshErrorCode>> {
     let isUnreachable = false
-    const opened = await this.channel<Duplex>((done) => {
-      const onOpened = (error: (Error & { readonly reason?: unknown }) | undefined, stream: Duplex): void => {
+    const opened = await this.channel((done) => {
+      const onOpened = (error: (Error & { readonly reason?: unknown }) | undefined, stream: ClientChannel): void => {
         isUnreachable = error?.reason === SSH_OPEN_CONNECT_FAILED
         done(error, stream)
       }
@@ -330,13 +331,13 @@ class Ssh2Session {
   }
 
   /** Opens a channel with a timeout. A channel that opens too late is closed. */
-  private channel<Stream extends Duplex>(
-    open: (done: (error: Error | undefined, stream: Stream) => void) => unknown,
-  ): Promise<Result<Stream, SshErrorCode>> {
+  private channel(
+    open: (done: (error: Error | undefined, stream: ClientChannel) => void) => unknown,
+  ): Promise<Result<ClientChannel, SshErrorCode>> {
     const { settings } = this.options
     return new Promise((resolve) => {
       const lost = (failure: Failure<SshErrorCode>): void => settle({ ok: false, error: failure })
-      const settle = (opened: Result<Stream, SshErrorCode>): void => {
+      const settle = (opened: Result<ClientChannel, SshErrorCode>): void => {
         clearTimeout(timer)
         this.closeNotifier.off(lost)
         resolve(opened)
