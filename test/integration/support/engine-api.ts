@@ -48,7 +48,7 @@ export class FakeEngineApi {
     this.#project = project
     this.daemon = `unix://${file}`
     const server = createServer((request, response) => void this.#respond(request, response))
-      .on('upgrade', (request, socket, head) => void this.#exec(request, socket, head))
+      .on('upgrade', (request, socket) => void this.#exec(request, socket))
       .listen(file)
     onTestFinished(async () => {
       await Promise.all([...this.#containers.keys()].map((name) => this.kill(name)))
@@ -152,10 +152,10 @@ export class FakeEngineApi {
   }
 
   /** Runs only what connects to one of its containers. Any other script would examine this machine. */
-  async #exec({ url = '' }: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const [program = '', ...words] = this.#commands[Number(url.split('/')[2])] ?? []
+  async #exec(request: IncomingMessage, socket: Duplex): Promise<void> {
+    const [program = '', ...words] = this.#commands[Number(request.url?.split('/')[2])] ?? []
     socket.on('error', () => undefined)
-    if (head.length === 0) await once(socket, 'data')
+    await once(request.resume(), 'end')
     socket.write('HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n')
     if (!this.hasShells || ![...this.#containers.values()].some(({ address }) => words.includes(address)))
       return void socket.resume().end(frame('OCI runtime exec failed: executable file not found'))
