@@ -44,7 +44,7 @@ const mavenJars = (name, version, prefix) => [
     `-Dengine.version=${version}`,
     `-DoutputDirectory=${prefix}/jars`,
     `-DmarkersDirectory=${prefix}/markers`,
-    'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies',
+    'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies',
   ],
   ['mv', `${prefix}/jars`, `${prefix}/bin`],
 ]
@@ -55,7 +55,7 @@ const elasticsearchFromMaven = (name, version, prefix) => [
     ...MAVEN,
     `-Dartifact=org.elasticsearch.distribution.integ-test-zip:${name}:${version}:zip`,
     `-DoutputDirectory=${prefix}`,
-    'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy',
+    'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy',
   ],
   ['unzip', '-q', '-o', `${prefix}/${name}-${version}.zip`, '-d', prefix],
   ['rm', `${prefix}/${name}-${version}.zip`],
