@@ -1,4 +1,5 @@
 /** Replaces the timers, clocks and load readings of this process for good. Work takes no time, and waits cost none. */
+import files from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import timerPromises from 'node:timers/promises'
 import v8 from 'node:v8'
@@ -11,6 +12,7 @@ const REAL_WORK = /Req|Immediate/
 let queue: Timer[] = []
 let monotonicMs = 0
 let wallLeadMs = 0
+let pendingFileCalls = 0
 
 class Timer {
   dueMs = 0
@@ -60,6 +62,20 @@ const scheduler =
   (work: (...values: unknown[]) => void, delayMs = 0, ...values: unknown[]): Timer =>
     new Timer(() => work(...values), delayMs, repeats)
 
+/** Node does not list every file operation among its active resources: it omits `readFile`, for one. */
+function countFileCalls(): void {
+  const counted =
+    (call: Function) =>
+    (...values: unknown[]): unknown => {
+      const result = call(...values)
+      if (!(result instanceof Promise)) return result
+      pendingFileCalls += 1
+      return result.finally(() => (pendingFileCalls -= 1))
+    }
+  for (const [name, call] of Object.entries(files))
+    if (typeof call === 'function') Object.assign(files, { [name]: counted(call) })
+}
+
 export function installVirtualTime(): void {
   Date.now = () => wallLeadMs + monotonicMs
   globalThis.Date = new Proxy(Date, {
@@ -81,13 +97,14 @@ export function installVirtualTime(): void {
     })
   // The console limits its heap, and each full collection discards the code that earlier replays have optimized.
   v8.setFlagsFromString = () => undefined
+  countFileCalls()
   syncBuiltinESMExports()
 }
 
 /** Time stands still while files are read or written, so the speed of the machine changes nothing. */
 async function settle(): Promise<void> {
   do await timerPromises.setImmediate()
-  while (process.getActiveResourcesInfo().some((kind) => REAL_WORK.test(kind)))
+  while (pendingFileCalls > 0 || process.getActiveResourcesInfo().some((kind) => REAL_WORK.test(kind)))
 }
 
 /** Sets the clock to `startMs`, and fires timers until `work` has ended. Throws if it outlasts `limitMs`. */
