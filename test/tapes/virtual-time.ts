@@ -65,7 +65,7 @@ const scheduler =
 /** Node does not list every file operation among its active resources: it omits `readFile`, for one. */
 function countFileCalls(): void {
   const counted =
-    (call: Function) =>
+    (call: (...values: unknown[]) => unknown) =>
     (...values: unknown[]): unknown => {
       const result = call(...values)
       if (!(result instanceof Promise)) return result
@@ -73,7 +73,7 @@ function countFileCalls(): void {
       return result.finally(() => (pendingFileCalls -= 1))
     }
   for (const [name, call] of Object.entries(files))
-    if (typeof call === 'function') Object.assign(files, { [name]: counted(call) })
+    if (typeof call === 'function') Object.assign(files, { [name]: counted(call as never) })
 }
 
 export function installVirtualTime(): void {
