@@ -21,6 +21,8 @@ java=$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")
     "$java/bin/java" "$java/lib" "$java/conf" -type f | grep -v -e bitcode -e llvmjit -e '/config-3' -e '/man/'
 } | grep '^/' >tmp/files
 grep -E 'bin/|\.so' tmp/files | xargs ldd 2>/dev/null | grep '^\s' | grep -o '/[^ ]*' | xargs realpath -s >tmp/libraries
+# The loader finds a library outside its default folders only through this cache.
+install -D -m 644 /etc/ld.so.cache etc/ld.so.cache
 sort -u tmp/files tmp/libraries | xargs cp -L --parents --preserve=timestamps -t .
 rm tmp/files tmp/libraries
 cp -a --parents "${patroni%/bin}" .
