@@ -3,16 +3,19 @@
  * in `data/` as a packed folder, named after the commit that wrote it: an attached etcd, and a cluster of each protocol
  * with thirty counted writes. Log files are cut after their last record.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { UNIT_MS, utf8Decode } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
 import { setInterceptor } from '#console/platform/seam'
+import { headlessSecretStore } from '#console/platform/stored-secret/key-file'
+import type { ConsoleOptions } from '#console/service'
 import { connectDeck } from '../tapes/adapters'
 import { runHere } from './support/command-here'
 import { clientOn, startConsole, untilState, value } from './support/console'
-import { restoreLogSizes, unpackDataDirectory } from './support/data-directories'
+import { EB12DA35F, restoreLogSizes, unpackDataDirectory } from './support/data-directories'
+import { temporaryFolder } from './support/folders'
 import { conclusionOf, STORED_FAILOVERS } from './support/stored-failovers'
 
 const WRITES = 30
@@ -178,11 +181,11 @@ test('a data folder of fbb10ac9 with a planned stop, a maintenance and a silence
 })
 
 /** No request leaves the process or gets a reply, so the console knows only what was stored. */
-async function startCutOff(folder: string, closedAtMs: number) {
+async function startCutOff(folder: string, closedAtMs: number, options: Partial<ConsoleOptions> = {}) {
   connectDeck({ isLive: false, exchange: () => new Promise(() => undefined) })
   onTestFinished(() => setInterceptor(null))
   const behindMs = Date.now() - closedAtMs
-  return startConsole(folder, { nowMs: () => Date.now() - behindMs })
+  return startConsole(folder, { nowMs: () => Date.now() - behindMs, ...options })
 }
 
 /** A PostgreSQL lost writes in a failover. Its console was killed during the rejoin, and left SQLite's WAL. */
@@ -210,6 +213,33 @@ test('a data folder of c565a59c with a reconstructed incident, changes and an in
   const { notices } = value(await client.call('system.status', {}))
   // The password's file is not part of the folder.
   expect(notices.filter(({ id }) => !['interrupted-6c76dd71', 'secrets-in-memory'].includes(id))).toEqual([])
+})
+
+/** A PostgreSQL (`db`) and a Redis (`cache`) were attached without a TLS mode. The former had a failover. */
+test('a data folder of eb12da35f with sealed passwords, a limited token, a receiver and a failover', async () => {
+  const folder = unpackDataDirectory('eb12da35f')
+  const keyFile = path.join(temporaryFolder(), 'secret.key')
+  writeFileSync(keyFile, EB12DA35F.secretKey, { mode: 0o600 })
+  const secrets = headlessSecretStore(expect.fail, keyFile)
+  const { client } = await startCutOff(folder, EB12DA35F.closedAtMs, { secrets })
+
+  const clusters = value(await client.call('clusters.list', {}))
+  expect(clusters.map(({ name }) => name).sort()).toEqual(['cache', 'db'])
+  for (const { id: clusterId } of clusters)
+    await expect
+      .poll(() => client.call('engines.target', { clusterId }))
+      .toMatchObject({ value: { secretsHeld: 'kept' } })
+  for (const [command, expected] of Object.entries({
+    'token list': /kim +operator +db /,
+    'alerts receivers': /pager .*6460/,
+    'incidents show postgres-de8ca09dd3a4-myn7husa-2': /Failover from pg1 to pg2/,
+    audit: /db +engines\.attach[^]*tokens\.create/,
+    [`audit verify --head ${EB12DA35F.auditHead}`]: /intact/,
+  })) {
+    const { stdout, stderr } = await runHere(...command.split(' '), '--data', folder)
+    expect.soft(stdout, `${command}: ${stderr}`).toMatch(expected)
+  }
+  expect(value(await client.call('system.status', {})).notices).toEqual([])
 })
 
 test.for(STORED_FAILOVERS)('the data folder $name with a failover', async ({ name, closedAtMs, expected }) => {

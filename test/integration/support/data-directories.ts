@@ -8,6 +8,16 @@ import { temporaryFolder } from './folders'
 
 const SEGMENT_BYTES = 16 * 1024 * 1024
 
+/** What it takes to use the data directory of eb12da35f. Its passwords are `sealed-postgres` and `sealed-redis`. */
+export const EB12DA35F = {
+  closedAtMs: Date.parse('2027-01-08T16:25:45Z'),
+  secretKey: Buffer.alloc(32, 'fixture').toString('base64'),
+  /** Of kim, an operator of `db` only. */
+  token: 'qrt_1WxLFlwmcEc-XJnfeerCoWh7AGG2543vSXBQEEdkT5A',
+  /** Saved after the fourth of five entries. */
+  auditHead: '97de6811ed9a449fff52d75aaff08830b1f69b9ac5fe05767a6bc2a78e90b08a',
+} as const
+
 const filesIn = (folder: string): string[] => readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
 
 export function unpackDataDirectory(commit: string, folder = temporaryFolder()): string {
