@@ -1,5 +1,6 @@
 /** Compares what a console showed with the injected fault, and with what the writer experienced. Pure. */
 import { newMessages } from '#contract/diagnosis'
+import { awaitsAcknowledgement } from '#contract/health'
 import type { Judgement } from '#contract/judgement'
 import { causeByKind, CONSEQUENCES } from '#core/observe/causes'
 import { failedLoginsIn } from './console'
@@ -97,6 +98,16 @@ function* marksOfImpact({ severity, writes, lostWrites }: Judgement, atMs: numbe
   if (facts.writer.lost && lostWrites?.verdict === 'none-known') yield ['misleading', 'lost writes are not reported']
 }
 
+/** A console that attaches late has never seen what the primary held. */
+function* marksOfLoss({ incidents, alerts }: Verdict, { truth: { losesData }, mode }: Facts): Iterable<Mark> {
+  const lost = incidents.filter(({ judgement }) => judgement.lostWrites?.verdict === 'lost')
+  const isAlerted = alerts.some(awaitsAcknowledgement)
+  if (losesData === false && (lost.length > 0 || isAlerted)) yield ['wrong', 'a loss is claimed']
+  if (losesData && mode === 'late' && lost.length === 0) yield ['unknown', 'the loss is not seen']
+  if (losesData && mode !== 'late' && !(isAlerted && lost.some(({ untilMs }) => untilMs === null)))
+    yield ['wrong', 'the loss has no open incident']
+}
+
 export function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snapshots'>, facts: Facts): Iterable<Mark> {
   const { row } = facts.truth
   if (row) return yield* marksOfRow(verdict, facts.mode === 'late' ? { ...row, ...row.late } : row)
@@ -111,6 +122,7 @@ export function* marksOf({ verdict, snapshots }: Pick<Replay, 'verdict' | 'snaps
     return
   }
   yield* marksOfSummary(verdict, facts)
+  yield* marksOfLoss(verdict, facts)
   if (incidents.length === 0) yield markOfSilence(verdict, facts)
   if (incidents.length > (facts.truth.faultCount ?? 1))
     yield ['misleading', `${incidents.length} incidents for one fault`]

@@ -76,6 +76,8 @@ export interface Truth {
   readonly decisiveLine?: RegExp
   /** A process ended abruptly, or could not start. A console that was closed must report that. */
   readonly isCrash?: true
+  /** Whether the primary returned without data that it had replicated. Omitted if that is not graded. */
+  readonly losesData?: boolean
   /** Members fail one after another, with writes in between, so each failure may have its own incident. Default: 1. */
   readonly faultCount?: number
 }

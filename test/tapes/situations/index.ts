@@ -1,12 +1,14 @@
 import { CLIENT_ERROR_SITUATIONS } from './client-errors'
 import { FAULT_SITUATIONS } from './faults'
 import { HARMLESS_SITUATIONS } from './harmless'
+import { RESTART_SITUATIONS } from './restarts'
 import type { Situations } from './situation'
 import { SUCCESSION_SITUATIONS } from './successions'
 
 export const SITUATIONS: Situations = {
   ...FAULT_SITUATIONS,
   ...SUCCESSION_SITUATIONS,
+  ...RESTART_SITUATIONS,
   ...HARMLESS_SITUATIONS,
   ...CLIENT_ERROR_SITUATIONS,
 }
