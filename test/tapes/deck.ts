@@ -1,5 +1,6 @@
 /** What the adapters need of the recorder and the player. Each adapter serves both, so their keys cannot differ. */
 import type { Service } from '#contract/operation-settings'
+import type { Page } from '#console/alerting/health/receivers/page'
 import type { Selection } from '#console/hosts/places/log-source'
 import type { Outcome, Sample } from './tape'
 
@@ -49,6 +50,7 @@ export interface Deck {
   listen?(peer: string, listener: Listener): () => void
   /** Returns what the script that reads logs would print now. */
   readLogs?(service: Service, selection: Selection): string
+  onPage?(page: Page): void
 }
 
 export function retime({ sentMs, endMs }: Sample, clockMs: number, resolutionMs = 1): number {

@@ -31,7 +31,7 @@ export function setupOf(mode: Mode, setup: Setup): Setup {
   if (mode === 'watched' || mode === 'restarted') return setup
   if ('target' in setup) return { ...setup, target: { ...setup.target, endpoints: [...setup.endpoints] } }
   const clusters = mode === 'no-hosts' ? setup.clusters.map((each) => ({ ...each, members: {} })) : setup.clusters
-  return { clusters, settings: { pollInterval: `${POLL_SECONDS[mode]}s` } }
+  return { ...setup, clusters, settings: { pollInterval: `${POLL_SECONDS[mode]}s` } }
 }
 
 interface Span {

@@ -4,6 +4,7 @@ import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { newMessages, type Evidence } from '#contract/diagnosis'
 import { truncate } from '#core/base'
+import type { Page } from '#console/alerting/health/receivers/page'
 import { formatInEnglish } from '#console/engines/messages'
 import { resetPhases } from '#console/engines/polling/phase'
 import { sleep } from '#console/platform/time/wait'
@@ -59,7 +60,8 @@ async function play(tape: Tape, mode: Mode, home: string): Promise<Replay> {
   const errors: string[] = []
   const notifications: string[] = []
   let verdict: Verdict | undefined
-  connectDeck(player)
+  const onPage = ({ title }: Page): void => transcript.add(Date.now(), 'page', title)
+  connectDeck(Object.assign(player, { onPage }))
   resetPhases()
   let overrunMs = 0
   for (const { fromMs, toMs, awaitsIncident } of spans) {

@@ -36,6 +36,8 @@ const WAIT_MS = { fault: 8_000, attach: 18_000, verdict: 22_000, reopen: 8_000, 
 /** Without hosts and logs, there is less to learn. */
 const LOOPBACK_WAIT_MS = { ...WAIT_MS, fault: 3_000, attach: 4_000, verdict: 18_000, end: 1_000 }
 const LOG_CHECK_MS = 250
+/** Nothing is sent to this address. */
+const CHAT = { name: 'chat', kind: 'slack', url: 'https://chat.invalid/hook' }
 
 /** Optimizing and collecting garbage would cost a recorder more than its polls do. */
 const V8_FLAGS = ['--no-turbofan', '--single-threaded-gc', '--min-semi-space-size=16', '--no-flush-bytecode']
@@ -78,12 +80,19 @@ export class Taping {
   readonly #logTimer: NodeJS.Timeout
   #attached: Promise<unknown> | undefined
 
-  /** With host access and the logs of all services. Resolves once the cluster is healthy. */
-  static async onBed(site: Site): Promise<Taping> {
-    const clusters = JSON.parse(JSON.stringify(declareWithLogs(site)).replaceAll(site.passwordFile, PASSWORD_FILE))
+  /**
+   * With host access and the logs of all services. Resolves once the cluster is healthy. `neighbour` is another cluster
+   * on the same hosts.
+   */
+  static async onBed(site: Site, neighbour?: Site): Promise<Taping> {
+    const declared = [
+      ...declareWithLogs(site),
+      ...(neighbour ? declareWithLogs(neighbour) : []).map((each) => ({ ...each, name: 'neighbour' })),
+    ]
+    const clusters = JSON.parse(JSON.stringify(declared).replaceAll(site.passwordFile, PASSWORD_FILE))
     const recorder = await startRecorder(site.bed.host('console'))
     const hosts = site.bed.hosts.filter(({ name }) => name !== 'console')
-    return new Taping(recorder, { clusters }, [PASSWORD], hosts).#start()
+    return new Taping(recorder, { clusters, ...(neighbour && { receivers: [CHAT] }) }, [PASSWORD], hosts).#start()
   }
 
   /** Without host access. */

@@ -113,7 +113,7 @@ describe.skipIf(!canRun(postgres, patroni, etcd, sentinel, mariadb, mongodb)).co
     expect(unprivileged.problems.map(({ hint }) => hint).join()).toContain('Add to sudoers: ops ')
   })
 
-  test('a host of three clusters pages once when it fails, and its volume alerts', async ({ expect }) => {
+  test('a host of three clusters is one incident when it fails, and its volume alerts', async ({ expect }) => {
     const settings = () => [`logfile ${DATA}/redis.log`]
     await using site = await deploy(postgres, { consoles: 0, sshUser: 'sudoer' })
     const { bed } = site
@@ -164,5 +164,6 @@ describe.skipIf(!canRun(postgres, patroni, etcd, sentinel, mariadb, mongodb)).co
     await untilJoined(/^incident\.host-down/)
     expect(await incidents(), await shown()).toHaveLength(2)
     expect(pages(), own.log('chat')).toBe(2)
+    await expect.poll(() => own.log('chat'), { timeout: PATIENCE_MS }).toMatch(/\[Critical\] postgres: /)
   })
 })

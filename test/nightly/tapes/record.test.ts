@@ -4,6 +4,7 @@ import { test } from 'vitest'
 import { present } from '#core/base'
 import { canRun, etcd, mariadb, mongodb, mysql, patroni, postgres, redis, sentinel } from '../../bed'
 import { deployForCauses } from '../../bed/causes/prepare'
+import { Site } from '../../bed/site'
 import { isChosen, SITUATIONS } from '../../tapes/situations'
 import { Taping, writerRecordOf } from '../../tapes/taping'
 
@@ -19,10 +20,13 @@ for (const [name, situation] of Object.entries(SITUATIONS).filter(([each]) => is
   )
   test.runIf(canRun(engine)).concurrent(name, async () => {
     await using site = await deployForCauses(engine, situation.settings, 'root')
+    const beside = ENGINES.find((each) => each.name === situation.neighbour)
+    const neighbour = beside && new Site(site.bed, beside)
+    await neighbour?.db.engine.start(neighbour.db, () => [])
     const leader = site.bed.host(await site.db.primary())
     await situation.prepare?.(site, leader)
     const writer = situation.hasOwnLoad ? null : await site.startWriter(undefined, PACE)
-    using taping = await Taping.onBed(site)
+    using taping = await Taping.onBed(site, neighbour)
     const repair = await taping.inject(() => situation.begin(site, leader), situation.healthyMs)
     await delay(situation.faultMs ?? 0)
     await taping.heal(repair)

@@ -10,6 +10,7 @@ import { mongodb } from './mongodb'
 import { mysql } from './mysql'
 import { nats } from './nats'
 import { postgres } from './postgres'
+import { receiver } from './receiver'
 import { redis } from './redis'
 import { zookeeper } from './zookeeper'
 
@@ -33,6 +34,7 @@ const ADAPTERS: Record<string, Adapter> = {
   postgres,
   redis,
   zookeeper,
+  receiver,
   // Another thread would run on real time.
   'history-worker': () => undefined,
   'host-command': hostCommand,

@@ -34,6 +34,20 @@ const OPEN_DATA_DIRECTORY = failedStart(
   restartAfter('chmod 777 pg', 'chmod 700 pg'),
 )
 
+/** The host of both primaries loses power. The sentinels fail over, and nothing does for the cluster itself. */
+const SHARED_HOST_DOWN: Situation = {
+  neighbour: 'sentinel',
+  ignoresCause: true,
+  async begin({ bed }, leader) {
+    const reconnect = await bed.drop(
+      leader.name,
+      bed.hosts.flatMap((host) => (host === leader ? [] : host.name)),
+    )
+    const boot = await leader.kill()
+    return () => reconnect().then(boot)
+  },
+}
+
 /** The server is healthy, and rejects every write of the application. */
 const rejectedWrites = (begin: Situation['begin'], decisiveLine?: RegExp): Situation => ({
   healthyMs: 20_000,
@@ -162,6 +176,7 @@ export const FAULT_SITUATIONS: Situations = {
     statements(['revoke insert on written from app'], ['grant insert on written to app']),
     /permission denied for table/,
   ),
+  'postgres.shared-host-down': SHARED_HOST_DOWN,
 
   'patroni.kill': KILL,
   'patroni.store-loss': shared('store-loss'),

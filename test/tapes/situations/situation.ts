@@ -9,6 +9,8 @@ export type Repair = () => Promise<unknown>
 export interface Situation extends Truth {
   /** Further lines of each member's option file, or flags where it has none. */
   readonly settings?: readonly string[]
+  /** An engine of the bed that runs on the same hosts, as the cluster `neighbour`. The transcript then shows the pages. */
+  readonly neighbour?: string
   /** How long the console watches beforehand. Default: 8 s. */
   readonly healthyMs?: number
   /** How long the fault lasts. Default and minimum: 40 s. */

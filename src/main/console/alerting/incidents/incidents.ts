@@ -24,12 +24,20 @@ import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
 import { cachedCardOf, cardOf, type CachedCard } from './card-cache'
 import { hasLostWrites, issueOfLoss } from './failovers'
-import { addAcknowledgement, addPart, addUnique, incidentRecordSchema, type IncidentRecord } from './incident-record'
+import {
+  addAcknowledgement,
+  addPart,
+  addUnique,
+  incidentRecordSchema,
+  isOutage,
+  type IncidentRecord,
+} from './incident-record'
 import { ClusterContexts } from './judge/contexts'
 import { actionOf, gatherFacts } from './judge/gather'
 import { notePaging } from './judge/paging'
 import { INCIDENT_LIMITS } from './limits'
 import { asSeenBy } from './lost-sight'
+import { accountFor } from './paged-apart'
 import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
 import { DependencyCorrelator } from './dependency-correlator'
 import { HostCorrelator } from './host-correlator'
@@ -540,8 +548,12 @@ export class Incidents {
       ...dependents,
       { name: this.ports.nameOf?.(record.clusterId) ?? record.clusterId, ...relation, kept: record },
     ]
-    parent.isNotified ||= record.isNotified
-    Object.assign(record, { partOf: parent.id, isNotified: false })
+    record.partOf = parent.id
+    // A notification about one cluster tells nothing of another's stopped writes.
+    if (record.isNotified && !isOutage(record)) {
+      if (!parent.isNotified) Object.assign(parent, { isNotified: true, hasReassured: true })
+      record.isNotified = false
+    }
     this.parents.set(record, parent)
     this.saveAndPublish(record)
     this.saveAndPublish(parent)
@@ -560,6 +572,7 @@ export class Incidents {
   private publish(tracked: TrackedIncident, { derivation }: IncidentSnapshot): void {
     const { record, symptoms } = tracked
     const parent = this.parents.get(record) ?? record
+    const notifying = isOutage(record) || record.isNotified ? record : parent
     if (symptoms.length > 0) record.isSilenced = this.isSilenced(tracked, derivation.atMs)
     // A user who was notified that writes continue must be notified when they stop.
     const hasWorsened =
@@ -570,7 +583,7 @@ export class Incidents {
     const shouldNotify =
       record.untilMs === null &&
       record.needsYou &&
-      (!parent.isNotified || hasWorsened || hasEscalated) &&
+      (!notifying.isNotified || hasWorsened || hasEscalated) &&
       !record.isSilenced &&
       symptoms.some(
         ({ alert, isPresent }) =>
@@ -578,9 +591,8 @@ export class Incidents {
       )
     const hasStopped =
       derivation.state === 'no-quorum' || symptoms.some((symptom) => symptom.isPresent && symptom.stopsWrites)
-    if (shouldNotify) Object.assign(parent, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
-    if (parent !== record) this.saveAndPublish(record)
-    this.saveAndPublish(parent, shouldNotify)
+    if (shouldNotify) Object.assign(notifying, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
+    for (const each of new Set([record, parent])) this.saveAndPublish(each, shouldNotify && each === notifying)
   }
 
   /**
@@ -609,8 +621,10 @@ export class Incidents {
     if (record.untilMs !== null)
       this.ended = [...this.ended.filter((each) => each !== record).slice(1 - INCIDENT_LIMITS.rememberedMax), record]
     for (const listener of this.listeners) listener(incident)
-    if (shouldNotify || (isOver && !incident.isSilenced))
-      this.ports.notify(incident, notificationMessages(incident, this.summaries.get(record.clusterId)))
+    if (!shouldNotify && (!isOver || incident.isSilenced)) return
+    const account = accountFor(cardOf(this.parents.get(record) ?? record), record.clusterId)
+    const { judgement } = account
+    this.ports.notify(incident, notificationMessages({ ...incident, judgement }, this.summaries.get(record.clusterId)))
   }
 
   /** Pending effects are ignored, because they would interrupt the silence during each election. */

@@ -10,6 +10,8 @@ import { isSharedFault } from '#contract/system'
 import type { LocalizedMessage } from '#core/observe'
 import { notificationText } from '#console/engines/messages'
 import { isEnabled } from '#console/platform/resources'
+import { intercept } from '#console/platform/seam'
+import { accountFor } from '../../incidents/paged-apart'
 import { deliver } from './deliver'
 import type { Delivery } from './delivery'
 import { mayContinue, type Evidence } from './endings'
@@ -67,7 +69,7 @@ export interface DispatcherPorts {
 export class Dispatcher {
   /** Pending and firing, by id. */
   alerts: ReadonlyMap<string, AlertState> = new Map()
-  /** The open incidents that are part of no other, by id. */
+  /** The open incidents that have a page of their own, by id. */
   readonly incidents = new Map<string, Incident>()
   /** `url` and `name` are those of the configuration file, and `address` is where the server listens. */
   server: { url?: string | undefined; name?: string | undefined; address?: string } = {}
@@ -237,16 +239,20 @@ export class Dispatcher {
   ): Promise<Delivery> {
     const isTitled = KIND_TRAITS[target.kind].gets === 'incidents'
     const describe = ({ id, letter, heard, resolvedAtMs }: Outgoing): Notification => {
-      const incident = KIND_TRAITS[target.kind].gets === 'incidents' ? this.ports.incident(id) : null
+      const accountOf = (incidentId: string): Incident | null => {
+        const whole = this.ports.incident(incidentId)
+        return whole && accountFor(whole, this.clusterIdOf(letter))
+      }
+      const incident = isTitled ? accountOf(id) : null
       const link = this.linkTo(incident?.clusterId ?? letter.labels['cluster_id'] ?? '', incident?.id)
       if (incident === null) {
         // An escalation or a repetition has the current texts.
         const alert = heard === null ? undefined : this.alerts.get(id)
         const open = [...this.incidents.values()].find(({ alertIds }) => alertIds.includes(id))
-        const whole = open && (this.ports.incident(open.id) ?? open)
+        const account = open && (accountOf(open.id) ?? open)
         const annotations = {
           ...(alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter).annotations,
-          ...(whole && judgementAnnotations(whole, this.wordingOf(whole.clusterId, language))),
+          ...(account && judgementAnnotations(account, this.wordingOf(account.clusterId, language))),
         }
         // The state of the cluster when the page was sent would contradict its end.
         if (resolvedAtMs !== null && isTitled) delete annotations['situation']
@@ -265,7 +271,8 @@ export class Dispatcher {
       this.endsUnobserved(each) ? asUnobserved(describe(each), language, isTitled) : describe(each),
     )
     const to = outgoing[0]?.to
-    return deliver({ ...this.ports, target: { ...target, ...(to && { to }) }, language, notifications }, stop)
+    const attempt = { ...this.ports, target: { ...target, ...(to && { to }) }, language, notifications }
+    return intercept('receiver', attempt, () => deliver(attempt, stop))
   }
 
   private linkTo(clusterId: string, incidentId?: string): string | null {

@@ -16,6 +16,10 @@ export interface Entry extends StoredEntry {
   attempts: number
   /** Identifies its incident and the diagnosed cause, once that is known. */
   cause?: string | undefined
+  /** Its cluster's writes have stopped. `shared`: other clusters' alerts are on the same page. */
+  stop?: 'alone' | 'shared' | undefined
+  /** A message has been sent since then. */
+  hasToldStop?: true
   /** This console has sent a message about it, and so knows whether that named the cause. */
   hasSent?: true
   /** It is silenced. */

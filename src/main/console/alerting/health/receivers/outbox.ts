@@ -38,7 +38,8 @@ export interface Subject {
   readonly state: 'firing' | 'silenced' | 'idle'
   readonly severity: Severity
   /** As in an entry. */
-  readonly cause?: string | undefined
+  readonly cause?: Entry['cause']
+  readonly stop?: Entry['stop']
   /** As in a letter. */
   readonly keys?: string[] | undefined
   readonly letter: () => Letter
@@ -251,13 +252,13 @@ export class Outbox {
     return entry
   }
 
-  private add({ id, letter: write, keys, cause }: Subject): void {
+  private add({ id, letter: write, keys, cause, stop }: Subject): void {
     const letter = { ...write(), ...(keys && { keys: keys.slice(0, OUTBOX_LIMITS.keysMax) }) }
     // The end of one incident must not end the page of another with the same cause.
     for (const other of this.entries.values())
       if (other.resolvedAtMs === null && other.letter.fingerprint === letter.fingerprint)
         letter.fingerprint = fingerprintOf(id)
-    this.entries.set(id, { ...toEntry({ id, letter, heard: null, resolvedAtMs: null }), cause })
+    this.entries.set(id, { ...toEntry({ id, letter, heard: null, resolvedAtMs: null }), cause, stop })
   }
 
   /** Leaves the pages that the receiver has, as it has them. A message that is on its way may yet become one. */
@@ -268,10 +269,21 @@ export class Outbox {
       else letter.labels['severity'] = heard
   }
 
-  private needsFiringMessage({ isQuiet, heard, letter, resolvedAtMs, cause, hasSent }: Entry): boolean {
+  private needsFiringMessage({
+    isQuiet,
+    heard,
+    letter,
+    resolvedAtMs,
+    cause,
+    stop,
+    hasSent,
+    hasToldStop,
+  }: Entry): boolean {
     // No alert waits for its cause, which follows in a message of its own.
-    if (!isQuiet && resolvedAtMs === null && cause !== undefined && hasSent && !this.toldCauses.includes(cause))
-      return true
+    const hasNewCause = cause !== undefined && !this.toldCauses.includes(cause)
+    // Another cluster may have made the page critical already.
+    const hasNewStop = stop === 'shared' && !hasToldStop
+    if (!isQuiet && resolvedAtMs === null && hasSent && (hasNewCause || hasNewStop)) return true
     const severity = severityOf(letter)
     if (isQuiet || heard === severity) return false
     return heard === null || severity === 'critical' || this.ports.policy().sendsEscalation
@@ -350,6 +362,7 @@ export class Outbox {
     this.remainders.record(outgoing, failure)
     if (entry.lostTo !== undefined) for (const each of this.lost()) each.attempts = 0
     entry.hasSent = true
+    if (outgoing.stop !== undefined) entry.hasToldStop = true
     if (outgoing.cause !== undefined)
       this.toldCauses = [...this.toldCauses, outgoing.cause].slice(-OUTBOX_LIMITS.entriesMax)
     Object.assign(entry, { attempts: 0, heard: severity, lostTo: undefined })
@@ -460,8 +473,12 @@ export class Outbox {
   }
 }
 
-/** Within one cluster, the merged page is a warning that has come true, and has not told of the failure. */
+/**
+ * No page stands for another cluster's stopped writes. Within one cluster, the merged page is a warning that has come
+ * true, and has not told of the failure.
+ */
 const standsFor = (part: Letter, whole: Subject): boolean =>
+  whole.stop === undefined &&
   SEVERITIES.indexOf(severityOf(part)) >= SEVERITIES.indexOf(whole.severity) &&
   part.labels['cluster_id'] !== whole.letter().labels['cluster_id']
 
@@ -469,10 +486,11 @@ const hasLostEnd = ({ resolvedAtMs, heard, lostTo, isEndRetried }: Entry): boole
   resolvedAtMs !== null && heard !== null && lostTo !== undefined && !isEndRetried
 
 /** An entry's severity only rises, and its keys only grow. */
-function update(entry: Entry, { state, severity, cause, keys = [] }: Subject): void {
+function update(entry: Entry, { state, severity, cause, stop, keys = [] }: Subject): void {
   const { letter } = entry
   entry.resolvedAtMs = null
   entry.cause = cause
+  entry.stop = stop
   if (state !== 'idle') entry.isQuiet = state === 'silenced'
   if (SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(severityOf(letter))) letter.labels['severity'] = severity
   if (letter.keys) letter.keys = [...new Set([...letter.keys, ...keys])].slice(0, OUTBOX_LIMITS.keysMax)

@@ -157,6 +157,70 @@ describe('people', () => {
     expect(heard()).toEqual([severity, 'critical', 'resolved', 'resolved'])
   })
 
+  describe('of an incident that spans clusters', () => {
+    const STOPPED = { state: 'stopped', isPartial: false, sinceMs: 1, untilMs: null, downtime: null } as const
+    const [ORDERS, CACHE] = ['c1/orders/0', 'c2/cache/0']
+    const orders = (change = {}) => alert(ORDERS, { ...CRITICAL, ...change })
+    const cache = (change = {}) => alert(CACHE, { clusterId: 'c2', ...CRITICAL, ...change })
+    function alone(clusterId: string, alertId: string, hasStopped = true): Incident {
+      const own = incident(`${clusterId}-i`, [alertId], { clusterId })
+      const title = { key: `Title of ${clusterId}.`, parameters: {} }
+      return { ...own, judgement: { ...own.judgement, title, ...(hasStopped && { writes: STOPPED }) } }
+    }
+    const joined = (first: Incident, other: Incident): Incident[] => [
+      { ...other, partOf: first.id },
+      {
+        ...first,
+        alertIds: [...first.alertIds, ...other.alertIds],
+        dependents: [{ clusterId: other.clusterId, incidentId: other.id, leaderlessMs: 0, leaderlessSinceMs: null }],
+        clusterJudgements: [first, other].map(({ clusterId, judgement }) => ({ clusterId, judgement })),
+      },
+    ]
+    const titles = () => sent().map(({ letter }) => `${letter.labels['cluster']}: ${letter.annotations['summary']}`)
+    const BOTH = ['cache: Title of c2.', 'orders: Title of c1.']
+
+    test.each(['slack', 'pagerduty'] as const)('on %s hear of each stop, whoever came first', async (kind) => {
+      for (const isCacheFirst of [true, false]) {
+        network.attempts = []
+        const { see } = serverOf(kind)
+        const [ofOrders, ofCache] = [alone('c1', ORDERS), alone('c2', CACHE)]
+        await see([cache()], ofCache)
+        const [part, whole] = isCacheFirst ? joined(ofCache, ofOrders) : joined(ofOrders, ofCache)
+        await see([cache(), orders()], part, whole)
+        await wait(60_000)
+        expect(titles()).toEqual(BOTH)
+        expect(new Set(sent().map(({ letter }) => letter.fingerprint)).size).toBe(2)
+        await see([], ended(part), ended(whole))
+        await wait(60_000)
+        expect(heard()).toEqual(['critical', 'critical', 'resolved', 'resolved'])
+      }
+    })
+
+    test.each<[string, Options, object]>([
+      ['is silenced', {}, { silencedUntilMs: 1 }],
+      ['is not routed to them', { clusters: ['orders'] }, {}],
+    ])('hear of a stop alone if the other cluster %s', async (_name, options, change) => {
+      for (const clusters of [
+        joined(alone('c2', CACHE), alone('c1', ORDERS)),
+        joined(alone('c1', ORDERS), alone('c2', CACHE)),
+      ]) {
+        network.attempts = []
+        await serverOf('slack', options).see([cache(change), orders()], ...clusters)
+        await wait(60_000)
+        expect(titles()).toEqual([BOTH[1]])
+      }
+    })
+
+    test('hear of a stop although another cluster has made its page critical', async () => {
+      const { see } = serverOf('slack')
+      const other = alone('c2', CACHE, false)
+      await see([cache()], ...joined(alone('c1', ORDERS, false), other))
+      await see([cache(), orders()], ...joined(alone('c1', ORDERS), other))
+      await wait(60_000)
+      expect(heard()).toEqual(['critical', 'critical'])
+    })
+  })
+
   test('hear of an alert of the console itself, whatever their clusters', async () => {
     const { see } = serverOf('slack', { clusters: ['cache'] })
     await see([alert('file', { clusterId: CONSOLE_ALERTS_ID, ...CRITICAL })])

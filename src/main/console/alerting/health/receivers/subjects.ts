@@ -4,6 +4,7 @@ import { CONSOLE_ALERTS_ID, isFiringUnsilenced, type AlertState } from '#contrac
 import { affectedClusterIds, type Incident, type ReportLanguage } from '#contract/incidents'
 import { KIND_TRAITS, SEVERITIES, type ReceiverKind, type Severity } from '#contract/receivers'
 import { isSameName } from '#core/base'
+import { accountFor, haveWritesStopped } from '../../incidents/paged-apart'
 import { alertLetter, incidentLetter, type Wording } from './message'
 import type { Subject } from './outbox'
 
@@ -45,7 +46,9 @@ const causeOf = ({ id, diagnosis, judgement: { cause } }: Incident): string | un
 
 function withCauses(alerts: readonly Subject[], incidents: readonly Incident[]): Subject[] {
   const causes = new Map(
-    incidents.flatMap((incident) => incident.alertIds.map((id) => [id, causeOf(incident)] as const)),
+    incidents
+      .filter(({ partOf }) => partOf === undefined)
+      .flatMap((incident) => incident.alertIds.map((id) => [id, causeOf(incident)] as const)),
   )
   return alerts.map((alert) => ({ ...alert, cause: causes.get(alert.id) }))
 }
@@ -85,15 +88,16 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
     letter: () => alertLetter(alert, wordingOf(alert.clusterId, route.language)),
   })
   const ofIncident = (incident: Incident): Subject => {
-    const { id, clusterId, alertIds, judgement } = incident
+    const { id, clusterId, alertIds, judgement, partOf } = incident
     const parts = alertIds.flatMap((alertId) => alerts.get(alertId) ?? []).filter((each) => !pagesAlone(each))
     // Stopped writes page even if no rule has noticed them. A rule that has keeps its pending time and its silences.
-    const isUnnoticed =
-      judgement.writes.state === 'stopped' && !affectedClusterIds(incident).some((each) => criticalIn.has(each))
+    const isUnnoticed = judgement.writes.state === 'stopped' && !criticalIn.has(clusterId)
     const subject = subjectOf(id, clusterId, parts, isUnnoticed && !incident.isSilenced ? judgement.severity : 'info')
     return {
       ...subject,
-      cause: causeOf(incident),
+      ...(haveWritesStopped(judgement) && { stop: incident.dependents ? 'shared' : 'alone' }),
+      // The evidence of all its clusters is kept with the whole.
+      cause: causeOf({ ...accountFor(incidents.find((each) => each.id === partOf) ?? incident, clusterId), id }),
       letter: () => incidentLetter(incident, subject.severity, site, wordingOf(clusterId, route.language)),
     }
   }
@@ -104,7 +108,10 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
       return withCauses(open.filter(({ clusterId }) => concerns(clusterId)).map(ofAlert), incidents)
     case 'incidents':
       return [
-        ...incidents.filter((incident) => affectedClusterIds(incident).some(concerns)).map(ofIncident),
+        ...incidents
+          .map((incident) => accountFor(incident, incident.clusterId))
+          .filter((account) => affectedClusterIds(account).some(concerns))
+          .map(ofIncident),
         ...open.filter((alert) => pagesAlone(alert) && concerns(alert.clusterId)).map(ofAlert),
       ]
   }
