@@ -1,6 +1,6 @@
 /** The clusters known to the console, and their live state. */
 import * as v from 'valibot'
-import { diff, piecesOf, type Patch } from '#core/base'
+import { diff, piecesOf, type Patch, type Translations } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import type { ClusterDerivation, Condition, Thresholds } from '#core/observe'
 import type { Role } from './access'
@@ -109,10 +109,11 @@ const visibleClusters = (clusters: readonly ClusterInfo[], sees: Sees): readonly
 
 export const clustersContract = {
   'clusters.list': call<readonly ClusterInfo[]>('read', { scope: visibleClusters })(v.object({}), []),
-  'clusters.rename': call<null>('admin', { scope: 'console', configuresCluster: true })(
-    v.object({ clusterId, name: clusterName }),
-    ['name-taken'],
-  ),
+  /** `notes` name the limits by name that lose or gain the cluster. Older servers return null. */
+  'clusters.rename': call<{ readonly notes: readonly Translations[] } | null>('admin', {
+    scope: 'console',
+    configuresCluster: true,
+  })(v.object({ clusterId, name: clusterName }), ['name-taken']),
   /** An omitted `approval` is unchanged while the cluster stays critical. */
   'clusters.mark': call<null>('admin', {
     configuresCluster: true,

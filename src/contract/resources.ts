@@ -1,5 +1,6 @@
 /** The calls that every kind of resource has (docs/reference/resources.md). */
 import * as v from 'valibot'
+import type { Translations } from '#core/base'
 import { call, type Access } from './define'
 import { hasFields, marked } from './marks'
 import { RECEIVER_LIMITS } from './receivers'
@@ -32,6 +33,8 @@ export interface ResourceItem {
 export interface SavedResource extends ResourceItem {
   /** A secret that was made for it, and is shown only now. */
   readonly issued?: string
+  /** What else the change affects. */
+  readonly notes?: readonly Translations[]
 }
 
 export interface ResourceKind {

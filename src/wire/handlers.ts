@@ -1,5 +1,5 @@
 /** Callers, and the types that handlers of a contract must have. */
-import type { Failure, Result } from '#core/base'
+import { isSameName, type Failure, type Result } from '#core/base'
 import type {
   Access,
   CallDefinition,
@@ -11,6 +11,7 @@ import type {
   PayloadOf,
   StreamDefinition,
 } from '#contract/define'
+import { siteOf } from '#contract/sites'
 
 export interface Caller {
   /** As the audit log and the journal record it. */
@@ -20,6 +21,8 @@ export interface Caller {
   readonly isReporter?: boolean
   /** The names of the clusters that the caller is limited to. Absent or null: all clusters. */
   readonly clusters?: readonly string[] | null
+  /** Only for a stored token: its clusters. Those that `clusters` names then count only at sites. */
+  readonly clusterIds?: readonly string[] | null
   /** The sites that a signed-in caller may view. Absent: none. */
   readonly sites?: readonly string[]
   /** Those where its role counts, if it has others only as a viewer. Absent: all of them. */
@@ -36,6 +39,17 @@ export interface Caller {
 /** The user that runs the console, who can read its files anyway. Every signed-in caller has a signal. */
 export const isLocalUser = ({ channel, signal }: Caller): boolean =>
   signal === undefined && channel !== 'api' && channel !== 'remote'
+
+/** Whether a cluster is within the caller's limit. `name` is SITE/NAME for one of a site. */
+export function reaches(
+  { clusters, clusterIds }: Pick<Caller, 'clusters' | 'clusterIds'>,
+  id: string,
+  name: string | undefined,
+): boolean {
+  if (!clusters) return true
+  if (clusterIds && siteOf(id) === null) return clusterIds.includes(id)
+  return name !== undefined && clusters.some((each) => isSameName(each, name))
+}
 
 export interface CallContext {
   readonly caller: Caller

@@ -1,5 +1,6 @@
 /** A resource of any kind (docs/reference/resources.md). */
 import type { SavedResource } from '#contract/resources'
+import { english } from '#core/base'
 
 export const publicResource = ({
   kind,
@@ -11,7 +12,9 @@ export const publicResource = ({
   spec,
   unsavedSecrets,
   issued,
+  notes,
 }: SavedResource) => ({
   resource: { kind, id, name, revision, enabled, isDeclared, spec, ...(unsavedSecrets && { unsavedSecrets }) },
   ...(issued !== undefined && { issued }),
+  ...(notes && { notes: notes.map(english) }),
 })

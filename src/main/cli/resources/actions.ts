@@ -1,7 +1,7 @@
 /** What the verbs of a resource do. */
 import { stringify } from 'yaml'
 import { CHANGE_TIMEOUT_MS, type ResourceItem, type SavedResource, type Spec } from '#contract/resources'
-import { oneLine } from '#core/base'
+import { english, oneLine } from '#core/base'
 import type { Resource } from '#console/platform/resources'
 import { difference } from '#console/platform/resources/spec'
 import { publicResource } from '../../public-json/resources'
@@ -35,7 +35,9 @@ function withItem(text: string, item: SavedResource): Outcome {
 
 function done(verb: string, saved: SavedResource): Outcome {
   const sentence = oneLine(`${verb} the ${saved.kind} ${saved.name}.`)
-  const outcome = withItem(saved.issued ?? sentence, saved)
+  const shown = withItem(saved.issued ?? sentence, saved)
+  const notes = saved.notes?.map((each) => `! ${oneLine(english(each))}\n`).join('')
+  const outcome = notes === undefined ? shown : { ...shown, stderr: notes + (shown.stderr ?? '') }
   return saved.issued === undefined ? outcome : { ...outcome, stderr: `${sentence} Its secret is shown only once.\n` }
 }
 

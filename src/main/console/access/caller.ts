@@ -3,6 +3,7 @@ import { userInfo } from 'node:os'
 import { roleOf, type accessContract } from '#contract/access'
 import { ok } from '#core/base'
 import { isLocalUser, type Caller, type Handlers } from '#wire/handlers'
+import { namesSeenBy } from './seen-by'
 
 function systemUser(): string {
   try {
@@ -20,13 +21,15 @@ export const localCaller = (channel: Caller['channel']): Caller => ({
   channel,
 })
 
-export const accessHandlers: Handlers<Pick<typeof accessContract, 'access.caller'>> = {
+export const accessHandlers = (
+  describe: Parameters<typeof namesSeenBy>[1],
+): Handlers<Pick<typeof accessContract, 'access.caller'>> => ({
   'access.caller': (_input, { caller }) =>
     ok({
       name: caller.name,
       role: roleOf(caller.access),
-      clusters: caller.clusters ?? null,
+      clusters: caller.clusters ? namesSeenBy(caller, describe) : null,
       sites: caller.sites ?? [],
       isSignedIn: !isLocalUser(caller),
     }),
-}
+})

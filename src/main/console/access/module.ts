@@ -5,6 +5,7 @@ import type { PlatformModule } from '../platform/module'
 import { accessHandlers } from '.'
 import { AuditLog } from './audit'
 import { Tokens } from './tokens'
+import { bindingsSchema, Limits, type PresentCluster } from './tokens/limits'
 import { tokenResource } from './tokens/resource'
 
 interface Needs {
@@ -12,14 +13,22 @@ interface Needs {
   readonly clusters: ClustersModule
 }
 
+/** The console of a single command has no configuration file, and only remembers the declared clusters. */
+function presentClusters({ registry }: ClustersModule): PresentCluster[] {
+  const unlisted = registry.known().declared.filter(({ id, record }) => record !== undefined && !registry.get(id))
+  return [...registry.list(), ...unlisted.map(({ id, name }) => ({ id, name, isDeclared: true as const }))]
+}
+
 export class AccessModule implements Module {
   readonly audit: AuditLog
   readonly tokens: Tokens
+  readonly #clusters: ClustersModule
 
   constructor(modules: Needs) {
-    const { options, directory, notices, resources } = modules.platform
+    const { options, directory, document, notices, resources } = modules.platform
     const { registry } = modules.clusters
     const { nowMs } = options
+    this.#clusters = modules.clusters
     this.audit = new AuditLog({
       directory,
       nowMs,
@@ -31,12 +40,19 @@ export class AccessModule implements Module {
     })
     const tokens = resources.of(tokenResource)
     const expiry = modules.platform.clock.expiry(() => tokens.all().flatMap(({ expiresAtMs }) => expiresAtMs ?? []))
-    this.tokens = new Tokens(tokens, expiry)
+    const bindings = document('token-clusters.json', bindingsSchema, [])
+    this.tokens = new Tokens(tokens, new Limits(tokens, bindings, () => presentClusters(modules.clusters)), expiry)
     resources.control(tokenResource, this.tokens.controller)
   }
 
+  load(): Promise<void> {
+    this.tokens.clustersChanged()
+    this.#clusters.lists.subscribe(() => this.tokens.clustersChanged())
+    return Promise.resolve()
+  }
+
   handlers() {
-    return { ...accessHandlers, ...this.tokens.handlers, ...this.audit.handlers }
+    return { ...accessHandlers(this.#clusters.describe), ...this.tokens.handlers, ...this.audit.handlers }
   }
 
   stop(): void {

@@ -1,9 +1,9 @@
 /** Runs a request for a caller that is limited to some clusters. */
 import type { ViewChange } from '#contract/clusters'
 import type { Sees } from '#contract/define'
-import { fullNameOf } from '#contract/sites'
+import { fullNameOf, siteOf } from '#contract/sites'
 import { fail, nameKey, ok, t, type Result } from '#core/base'
-import type { Narrowing, Request } from '#wire/handlers'
+import type { Caller, Narrowing, Request } from '#wire/handlers'
 import { isObject, textAt } from './details'
 import { mask, maskFailure, type Masking } from './masking'
 import type { SitePorts } from './site-access'
@@ -49,13 +49,16 @@ export function clustersNamedBy(input: unknown, ports: ScopePorts): (string | nu
 }
 
 function maskingFor(
-  names: readonly string[],
+  { clusters: names, clusterIds }: Caller,
   ports: ScopePorts,
 ): Required<Omit<Masking, 'linked'>> & { readonly links: () => Masking } {
-  const keys = new Set(names.map(nameKey))
-  const seesName = (name: string): boolean => keys.has(nameKey(name))
-  // Looked up each time, because a stream outlives a change of names.
-  const sees: Sees = (clusterId) => seesName(ports.nameOf(clusterId ?? '') ?? '')
+  const [keys, ids] = [new Set(names?.map(nameKey)), clusterIds && new Set(clusterIds)]
+  // Names are looked up each time, because a stream outlives a change of them.
+  const keyOf = (clusterId: string): string => nameKey(ports.nameOf(clusterId) ?? '')
+  const seesName = (name: string): boolean =>
+    keys.has(nameKey(name)) || (clusterIds ?? []).some((id) => keyOf(id) === nameKey(name))
+  const sees: Sees = (clusterId) =>
+    ids && siteOf(clusterId ?? '') === null ? ids.has(clusterId ?? '') : keys.has(keyOf(clusterId ?? ''))
   const bySite = new WeakMap<object, Masking>()
   // The dependencies at a site are unknown here, so each of its hidden clusters counts as linked.
   const at = (site: string): Masking => {
@@ -105,10 +108,10 @@ function oncePerAudience(payload: unknown, audience: string, narrow: () => unkno
 }
 
 /** Returns why a request is outside the caller's clusters, or null. */
-export function scopeRefusal({ name, definition, input, caller }: Request, ports: ScopePorts): Result<never> | null {
+export function scopeRefusal({ definition, input, caller }: Request, ports: ScopePorts): Result<never> | null {
   const { scope } = definition
   if (!caller.clusters || scope === 'public') return null
-  const { sees } = maskingFor(caller.clusters, ports)
+  const { sees } = maskingFor(caller, ports)
   const incidentId = scope === 'cluster' ? textAt(input, 'incidentId') : undefined
   const incident = incidentId === undefined ? [] : ports.clustersOfIncident(incidentId)
   const named = [...clustersNamedBy(input, ports), ...incident]
@@ -119,7 +122,7 @@ export function scopeRefusal({ name, definition, input, caller }: Request, ports
   }
   return fail(
     'forbidden',
-    t`${name} applies to the whole console, but your access is limited to some clusters.`,
+    t`This applies to the whole console, but your access is limited to some clusters.`,
     scope === 'cluster' ? t`Specify one of your clusters.` : t`Ask an administrator of this console.`,
   )
 }
@@ -132,7 +135,7 @@ export async function runInScope(
 ): Promise<Result<unknown>> {
   const { scope } = definition
   if (!caller.clusters || scope === 'public' || !isObject(input)) return run()
-  const { sees, at, links } = maskingFor(caller.clusters, ports)
+  const { sees, at, links } = maskingFor(caller, ports)
   const show = (value: unknown): unknown => (typeof scope === 'function' ? scope(value, sees) : value)
   const target = ports.siteOfInput(input)
   const site = target.ok && definition.isForwarded ? target.value : null
@@ -144,7 +147,7 @@ export async function runInScope(
       const on = definition.carriesViews ? ports.dependencyOf((item as ViewChange).clusterId) : undefined
       return on === undefined || (on !== null && !sees(on))
     }
-    const audience = JSON.stringify([name, input, caller.clusters.map(nameKey).sort()])
+    const audience = JSON.stringify([name, input, caller.clusters.map(nameKey).sort(), caller.clusterIds?.toSorted()])
     return run({
       item: (payload) =>
         oncePerAudience(payload, audience, () => {

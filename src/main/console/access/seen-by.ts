@@ -1,9 +1,16 @@
 import type { Sees } from '#contract/define'
-import { isSameName } from '#core/base'
-import type { Caller } from '#wire/handlers'
+import { reaches, type Caller } from '#wire/handlers'
+
+type Describe = (clusterId: string) => { readonly name: string } | null | undefined
 
 /** A caller's scope, for handlers whose result the guard cannot filter alone. */
 export const seenBy =
-  ({ clusters }: Caller, describe: (clusterId: string) => { readonly name: string } | null | undefined): Sees =>
+  (caller: Caller, describe: Describe): Sees =>
   (id) =>
-    clusters?.some((name) => isSameName(name, describe(id ?? '')?.name ?? '')) ?? true
+    reaches(caller, id ?? '', describe(id ?? '')?.name)
+
+/** The present names of a limited caller's clusters. */
+export const namesSeenBy = ({ clusters, clusterIds }: Caller, describe: Describe): string[] => [
+  ...(clusterIds ?? []).flatMap((id) => describe(id)?.name ?? []),
+  ...(clusters ?? []),
+]

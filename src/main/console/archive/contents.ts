@@ -44,6 +44,7 @@ export const TOP_FILES: readonly string[] = [
   'audit.head',
   'audit.log',
   'metrics-token',
+  'token-clusters.json',
 ]
 export const OPERATIONS = 'operations'
 export const MANAGED = 'sandboxes'

@@ -12,6 +12,7 @@ import { staleError } from '../platform/resources/collection'
 import { revisionOf } from '../platform/resources/spec'
 import { canaryCollection } from '../engines/canary'
 import { prometheusCollection } from '../engines/prometheus'
+import { renameNotes } from '../clusters/named-limits'
 import type { Listing } from '../clusters/registry'
 import { CONNECTION_KEYS } from './connection'
 import { LISTING_KEYS, managedRemoval, whyRefused } from './refusals'
@@ -68,7 +69,9 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     const saved = await (previous ? save() : this.#modules.engines.engines.inTurn(save))
     if (saved?.ok === false) return saved
     const info = saved && this.#modules.clusters.registry.get(saved.value.id)
-    return info ? ok({ entry: this.#entryOf(info) }) : fail('not-found', t`${spec.name} was detached in the meantime.`)
+    if (!info) return fail('not-found', t`${spec.name} was detached in the meantime.`)
+    const notes = renameNotes(this.#modules.platform.config, previous?.name ?? info.name, info.name)
+    return ok({ entry: this.#entryOf(info), ...(notes.length > 0 && { notes }) })
   }
 
   readonly remove = async (entry: ClusterEntry): Promise<Result<unknown>> =>

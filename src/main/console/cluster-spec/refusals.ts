@@ -23,7 +23,7 @@ export const managedRemoval = ({ name }: ClusterEntry): Result<never> =>
     ),
   )
 
-/** Scopes name clusters, and a connection reaches any host, so these concern the whole console. */
+/** Limits may name clusters, and a connection reaches any host, so these concern the whole console. */
 function whyBeyondScope({ caller, changes }: ChangeContext): Result<never> | null {
   const key = Object.keys(changes).find(
     (each) => each === 'name' || CONNECTION_KEYS.includes(each) || (each === 'prometheus' && changes[each] !== null),

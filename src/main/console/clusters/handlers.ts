@@ -3,19 +3,26 @@ import type { ClusterInfo, clustersContract } from '#contract/clusters'
 import { fail, ok, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { Topic } from '#wire/topic'
+import type { Config } from '#main/config'
+import { renameNotes } from './named-limits'
 import type { StatusSources } from './status'
 
 export interface ClusterHandlersOptions extends Pick<StatusSources, 'registry' | 'live'> {
   readonly lists: Topic<readonly ClusterInfo[]>
+  readonly config: () => Config | undefined
 }
 
 export function clusterHandlers(
   options: ClusterHandlersOptions,
 ): Omit<Handlers<typeof clustersContract>, 'clusters.status'> {
-  const { registry, live, lists } = options
+  const { registry, live, lists, config } = options
   return {
     'clusters.list': () => ok(registry.list()),
-    'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
+    'clusters.rename': ({ clusterId, name }) => {
+      const notes = renameNotes(config(), registry.get(clusterId)?.name ?? name, name)
+      const renamed = registry.rename(clusterId, name)
+      return renamed.ok ? ok({ notes }) : renamed
+    },
     'clusters.group': ({ clusterId, group }) => registry.set(clusterId, { group }),
     'clusters.mark': ({ clusterId, ...marks }) => registry.set(clusterId, marks),
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),

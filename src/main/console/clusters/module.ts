@@ -191,7 +191,7 @@ export class ClustersModule implements Module {
       return recorder.handlers['history.series'](query, context)
     }
     return {
-      ...clusterHandlers({ registry, live, lists: this.lists }),
+      ...clusterHandlers({ registry, live, lists: this.lists, config: () => this.#modules.platform.config }),
       ...summaryHandlers({ registry, live, nowMs, trafficOf: this.hooks.trafficOf, derivations: this.#derivations }),
       ...groupHandlers({ registry, live, read: recorder.read }),
       ...recorder.handlers,

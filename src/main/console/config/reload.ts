@@ -3,10 +3,11 @@
  */
 import { statSync } from 'node:fs'
 import path from 'node:path'
-import { textOf } from '#core/base'
+import { english, textOf } from '#core/base'
 import { createTopic } from '#wire/topic'
 import type { Config, Mistake, Unavailable } from '#main/config'
 import { declaredOutboxes } from '../alerting/health/receivers/settings'
+import { renameNotes } from '../clusters/named-limits'
 import type { Modules } from '../modules'
 import { runInBackground } from '../platform/background'
 import { describeChanges, inventoryOf, type Inventory } from './changes'
@@ -82,6 +83,8 @@ export class Reloader {
     await engines.loaded()
     if (lifecycle.isStopping()) return
     const declareClusters = await prepareClusters(config, this.#modules)
+    const { registry } = this.#modules.clusters
+    const named = registry.known().declared
     // In one step, so that no poll and no receiver sees a mixture.
     alerting.health.batch(() => {
       declareClusters()
@@ -91,6 +94,11 @@ export class Reloader {
     this.#current = { config, inventory }
     const changes = before ? ` ${describeChanges(before.inventory, inventory)}` : ''
     platform.options.log.info(`The configuration in ${config.file} is in force.${changes}`)
+    for (const { id, name } of named) {
+      const { name: newName = name } = registry.get(id) ?? {}
+      const notes = newName === name ? [] : renameNotes(config, name, newName)
+      for (const note of notes) platform.options.log.info(`${name} is now ${newName}. ${english(note)}`)
+    }
     this.#watchUnavailable(config)
     this.applied.publish(config)
   }

@@ -11,7 +11,7 @@ import { fail, isSameName, ok, redactFields, t, TextError, type Result } from '#
 import { sshHostOf, type Thresholds } from '#core/observe'
 import type { CallContext } from '#wire/handlers'
 import { mask, type Masking } from '../access/masking'
-import { seenBy } from '../access/seen-by'
+import { namesSeenBy, seenBy } from '../access/seen-by'
 import { toIncidentCard } from '../alerting/incidents/card'
 import { incidentRecordSchema } from '../alerting/incidents/incident-record'
 import { NO_INCIDENT, type Incidents } from '../alerting/incidents/incidents'
@@ -130,7 +130,7 @@ export async function exportIncident(
   const clusterIds = related.filter((id) => sees(id))
   const masking = caller.clusters && {
     sees,
-    seesName: (name: string) => caller.clusters?.some((each) => isSameName(each, name)) === true,
+    seesName: (name: string) => namesSeenBy(caller, describe).some((each) => isSameName(each, name)),
     linked: related.flatMap((id) => (sees(id) ? [] : { id, name: describe(id)?.name ?? id })),
   }
   const runs = clusterIds.flatMap((id) => sources.runsOf(id))

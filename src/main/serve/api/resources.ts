@@ -10,6 +10,7 @@ import { described, route, type Route } from './route'
 const SAVED = {
   resource: RESPONSES.Resource,
   issued: v.exactOptional(described(v.string(), 'A new token. It is shown only now.')),
+  notes: v.exactOptional(described(v.array(v.string()), 'The limits by name that lose or gain a renamed cluster.')),
 }
 
 const revision = v.exactOptional(

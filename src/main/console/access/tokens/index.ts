@@ -4,11 +4,12 @@ import { setMaxListeners } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import { accessOf, type accessContract, type NewToken, type TokenInfo } from '#contract/access'
 import { hasAccess, type CommonErrorCode } from '#contract/define'
-import { bySurface, fail, lookUpCluster, ok, t, type Result } from '#core/base'
-import type { Caller, Handlers } from '#wire/handlers'
+import { bySurface, fail, ok, t, type Result } from '#core/base'
+import { reaches, type Caller, type Handlers } from '#wire/handlers'
 import type { Collection, Controller, Saved } from '../../platform/resources'
 import type { ExpiryClock } from '../../platform/time/clock'
 import { grantRefusal } from '../site-access'
+import type { Limits } from './limits'
 import { hashOf, type Token, type TokenSpec } from './resource'
 
 /** Lets secret scanners recognise a token. */
@@ -24,16 +25,21 @@ function switched({ enabled: _enabled, ...token }: Token, enabled = true): Token
   return enabled ? { ...token, hash } : { ...token, hash: `!${hash}`, enabled }
 }
 
+type Rights = Required<Omit<Caller, 'channel' | 'signal'>>
+
 export class Tokens {
   readonly #tokens: Collection<Token>
+  readonly #limits: Limits
   readonly #nowMs: ExpiryClock
-  /** The tokens in use, by hash, each as it was when its sessions began. */
-  readonly #inUse = new Map<string, { readonly entry: Token; readonly sessions: AbortController }>()
+  /** The tokens in use, by hash, each with the rights that its sessions began with. */
+  readonly #inUse = new Map<string, { readonly rights: Rights; readonly sessions: AbortController }>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(tokens: Collection<Token>, nowMs: ExpiryClock) {
+  constructor(tokens: Collection<Token>, limits: Limits, nowMs: ExpiryClock) {
     this.#tokens = tokens
+    this.#limits = limits
     this.#nowMs = nowMs
+    tokens.watch(() => limits.update())
     const end = (): void => this.#endStaleSessions()
     // After the reply, which a caller that revokes its own token would otherwise not get.
     tokens.watch((origin) => (origin === 'call' ? void setImmediate(end) : end()))
@@ -44,8 +50,9 @@ export class Tokens {
       if (previous === undefined) return this.#create(spec, caller)
       if (spec.expiresAtMs !== previous.expiresAtMs && this.#hasExpired(spec)) return IN_THE_PAST
       const { sites: _sites, ...kept } = previous
-      const saved =
-        grantRefusal(caller, spec.sites) ?? this.#tokens.put(switched({ ...kept, ...spec }, spec.enabled), previous)
+      const changed = switched({ ...kept, ...spec }, spec.enabled)
+      const next = isDeepStrictEqual(spec.clusters, previous.clusters) ? changed : this.#limits.issue(changed)
+      const saved = grantRefusal(caller, spec.sites) ?? this.#tokens.put(next, previous)
       return saved.ok ? ok({ entry: saved.value }) : saved
     },
     setEnabled: (token, enabled, { caller }) =>
@@ -84,22 +91,17 @@ export class Tokens {
     if (entry === undefined || (entry.role === 'reporter' && channel === 'browser')) return null
     let used = this.#inUse.get(entry.hash)
     if (used === undefined) {
-      used = { entry, sessions: new AbortController() }
+      used = { rights: this.#rightsOf(entry), sessions: new AbortController() }
       setMaxListeners(0, used.sessions.signal)
       this.#inUse.set(entry.hash, used)
       this.#scheduleExpiry()
     }
-    const { name, role, clusters, sites = [] } = entry
-    return {
-      name,
-      access: accessOf(role),
-      isReporter: role === 'reporter',
-      clusters,
-      sites,
-      sitesInRole: sites,
-      channel,
-      signal: used.sessions.signal,
-    }
+    return { ...this.#rightsOf(entry), channel, signal: used.sessions.signal }
+  }
+
+  clustersChanged(): void {
+    this.#limits.update()
+    this.#endStaleSessions()
   }
 
   /** The person's valid tokens that give this access to the cluster. */
@@ -107,7 +109,7 @@ export class Tokens {
     return this.#tokens
       .enabled()
       .filter((each) => each.name === name && !this.#hasExpired(each) && hasAccess(accessOf(each.role), access))
-      .filter(({ clusters }) => clusters?.some((each) => cluster && lookUpCluster([cluster], each)) ?? true)
+      .filter((each) => reaches(this.#limits.reachOf(each), cluster?.id ?? '', cluster?.name))
       .map(({ id }) => id)
   }
 
@@ -115,16 +117,23 @@ export class Tokens {
     clearTimeout(this.#timer)
   }
 
-  #create(spec: TokenSpec, caller: Caller): Result<Required<Saved<Token>>, CommonErrorCode> {
+  #create(spec: TokenSpec, caller: Caller): Result<Saved<Token> & { issued: string }, CommonErrorCode> {
     if (this.#hasExpired(spec)) return IN_THE_PAST
     const [id, issued] = [randomBytes(4).toString('hex'), TOKEN_PREFIX + randomBytes(32).toString('base64url')]
     const token = { id, ...spec, hash: hashOf(issued), createdAtMs: this.#nowMs(), createdBy: caller.name }
-    const saved = grantRefusal(caller, spec.sites) ?? this.#tokens.set(switched(token, spec.enabled))
+    const saved =
+      grantRefusal(caller, spec.sites) ?? this.#tokens.set(this.#limits.issue(switched(token, spec.enabled)))
     return saved.ok ? ok({ entry: saved.value, issued }) : saved
   }
 
+  #rightsOf(token: Token): Rights {
+    const { name, role, sites = [] } = token
+    const reach = this.#limits.reachOf(token)
+    return { name, access: accessOf(role), isReporter: role === 'reporter', ...reach, sites, sitesInRole: sites }
+  }
+
   #infoOf(token: Token): TokenInfo {
-    const { hash: _hash, ...info } = token
+    const { hash: _hash, limits: _limits, ...info } = token
     return { ...info, isDeclared: this.#tokens.isDeclared(token) }
   }
 
@@ -142,8 +151,9 @@ export class Tokens {
   }
 
   #endStaleSessions(): void {
-    for (const [hash, { entry, sessions }] of this.#inUse) {
-      if (isDeepStrictEqual(this.#valid(hash), entry)) continue
+    for (const [hash, { rights, sessions }] of this.#inUse) {
+      const entry = this.#valid(hash)
+      if (entry !== undefined && isDeepStrictEqual(this.#rightsOf(entry), rights)) continue
       this.#inUse.delete(hash)
       sessions.abort()
     }
@@ -152,7 +162,9 @@ export class Tokens {
 
   #scheduleExpiry(): void {
     clearTimeout(this.#timer)
-    const expiries = [...this.#inUse.values()].flatMap(({ entry }) => entry.expiresAtMs ?? [])
+    const expiries = this.#tokens
+      .all()
+      .flatMap(({ hash, expiresAtMs }) => (this.#inUse.has(hash) ? (expiresAtMs ?? []) : []))
     if (expiries.length === 0) return
     const delayMs = Math.min(EXPIRY_CHECK_MS_MAX, Math.min(...expiries) - this.#nowMs())
     this.#timer = setTimeout(() => this.#endStaleSessions(), Math.max(1, delayMs)).unref()

@@ -27,9 +27,19 @@ import {
 } from '#main/config/fields'
 import { defineResource, enabledKey, listSection } from '../../platform/resources'
 
+/** One of the `clusters` of a stored token. */
+export interface Limit {
+  /** A rename keeps it. */
+  readonly key: string
+  /** Its cluster is in the configuration file, and so on every server. */
+  readonly isDeclared?: boolean
+}
+
 export interface Token extends Omit<TokenInfo, 'isDeclared'> {
   /** SHA-256, which suffices for 256 random bits. */
   readonly hash: string
+  /** In the order of `clusters`. */
+  readonly limits?: readonly Limit[]
 }
 
 export interface TokenSpec extends NewToken, Pick<Token, 'enabled'> {
@@ -106,6 +116,7 @@ export const tokenResource = defineResource<TokenSpec, Token>({
     entry: v.object({
       id: v.string(),
       ...tokenFields,
+      limits: v.exactOptional(v.array(v.object({ key: v.string(), isDeclared: v.exactOptional(v.boolean()) }))),
       hash: v.string(),
       createdAtMs: timeMs,
       createdBy: v.string(),

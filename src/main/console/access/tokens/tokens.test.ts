@@ -4,6 +4,7 @@ import { ok, present } from '#core/base'
 import type { CallContext } from '#wire/handlers'
 import { Collection } from '../../platform/resources'
 import { Tokens } from '.'
+import { Limits } from './limits'
 import { tokenResource, type Token } from './resource'
 
 const CONTEXT = { caller: { name: 'root (terminal)' } } as CallContext
@@ -18,7 +19,9 @@ function open() {
     set: (entries) => ((list.entries = entries), ok(null)),
     onChange: (listener) => (list.changed = listener),
   })
-  const tokens = new Tokens(collection, () => Date.now())
+  const tokens = new Tokens(collection, new Limits(collection, { get: () => [], set: () => ok(null) }, () => []), () =>
+    Date.now(),
+  )
   const declare = (users) => collection.declare('quorate.yaml', users.map(tokenResource.entryOf))
   async function create(change: Partial<NewToken> = {}) {
     const wanted = { name: 'kim', role: 'viewer', clusters: null, expiresAtMs: null, ...change } as const

@@ -70,6 +70,7 @@ export class Ha {
   /** Joins, leaves or changes the election, in the background. Call it after the clusters are declared. */
   async declare(settings: StoreSettings | null): Promise<void> {
     // The clusters may have changed.
+    this.#lists.shareRenames()
     if (isDeepStrictEqual(settings, this.#settings)) return this.#changes.publish()
     this.#settings = settings
     const left = this.#election?.close()

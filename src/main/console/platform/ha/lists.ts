@@ -56,8 +56,13 @@ export interface ClusterNames {
   idOf(name: string): string | null
 }
 
-/** `cluster` is the name that the entry's `clusterId` stands for. */
-const valueSchema = v.object({ entry: v.record(v.string(), v.unknown()), cluster: v.nullable(v.string()) })
+const valueSchema = v.object({
+  entry: v.record(v.string(), v.unknown()),
+  /** The name that the entry's `clusterId` stands for. */
+  cluster: v.nullable(v.string()),
+  /** An edit has given it to another cluster. Otherwise a new `cluster` only means a rename. */
+  wasMoved: v.optional(v.boolean()),
+})
 
 export interface ListsPorts {
   readonly replica: Replica
@@ -173,6 +178,16 @@ export class SharedLists {
     this.#saveState()
     const cached = this.#lists.flatMap(({ prefix, entries }) => [...byKey(prefix, entries).keys()])
     this.#refresh([...cached, ...replica.under(LISTS).map(({ key }) => key)])
+    this.shareRenames()
+  }
+
+  /** Gives etcd the present names of the entries' clusters, for the servers that have yet to read those entries. */
+  shareRenames(): void {
+    for (const { prefix, entries } of this.#ports.replica.isCurrent ? this.#lists : [])
+      for (const [key, entry] of byKey(prefix, entries)) {
+        const [shared, name] = [this.#valueAt(key)?.cluster, this.#clusterNameOf(entry)]
+        if (shared && name && shared !== name && !this.#pending.has(key)) this.#enqueue(key, entry, false, entry)
+      }
     void this.flush()
   }
 
@@ -243,7 +258,7 @@ export class SharedLists {
     const [{ replica, log, onConflict }, { number, key }] = [this.#ports, change]
     const list = this.#lists.find(({ prefix }) => key.startsWith(prefix))
     const entry = this.#resolve(change, list)
-    const value = entry === null || entry === undefined ? entry : this.#encode(entry)
+    const value = entry === null || entry === undefined ? entry : this.#encode(entry, change)
     if (entry !== undefined && value === undefined) {
       this.#pending.delete(key)
       return log.warn(`${key} is too large to be shared with the other servers.`)
@@ -308,9 +323,8 @@ export class SharedLists {
 
   #read(list: List, key: string): Identified | undefined {
     const { prefix, schema } = list
-    const stored = this.#ports.replica.get(key)
-    if (stored === undefined) return undefined
-    const parsed = v.safeParse(schema, [this.#decode(stored.value)])
+    if (this.#ports.replica.get(key) === undefined) return undefined
+    const parsed = v.safeParse(schema, [this.#decode(list, key)])
     const entry = parsed.success ? parsed.output[0] : undefined
     if (entry !== undefined && keyOf(prefix, entry) === key) return this.#withoutForeignFiles(list, entry)
     this.#ports.log.warn(`The entry ${JSON.stringify(key.slice(0, 200))} in etcd is invalid, and is ignored.`)
@@ -332,15 +346,30 @@ export class SharedLists {
     return own
   }
 
-  #encode(entry: unknown): Buffer | undefined {
-    const clusterId = fieldOf(entry, 'clusterId')
-    return encode({ entry, cluster: typeof clusterId === 'string' ? this.#ports.clusters.nameOf(clusterId) : null })
+  #valueAt(key: string): v.InferOutput<typeof valueSchema> | undefined {
+    const value = decode(this.#ports.replica.get(key)?.value)
+    return v.is(valueSchema, value) ? value : undefined
   }
 
-  #decode(bytes: Buffer | null): unknown {
-    const value = decode(bytes)
-    if (!v.is(valueSchema, value)) return undefined
-    const clusterId = value.cluster === null ? null : this.#ports.clusters.idOf(value.cluster)
+  #clusterNameOf(entry: unknown): string | null {
+    const clusterId = fieldOf(entry, 'clusterId')
+    return typeof clusterId === 'string' ? this.#ports.clusters.nameOf(clusterId) : null
+  }
+
+  #encode(entry: unknown, { key, base }: Change): Buffer | undefined {
+    const moves = Boolean(base) && fieldOf(base, 'clusterId') !== fieldOf(entry, 'clusterId')
+    const wasMoved = moves || this.#valueAt(key)?.wasMoved
+    return encode({ entry, cluster: this.#clusterNameOf(entry), ...(wasMoved && { wasMoved }) })
+  }
+
+  /** An entry that this server knows stays with its cluster, since the servers do not rename that at the same time. */
+  #decode({ entries }: List, key: string): unknown {
+    const value = this.#valueAt(key)
+    if (!value?.cluster) return value?.entry
+    const known = value.wasMoved ? undefined : entries.find(({ id }) => id === value.entry['id'])
+    const clusterId = this.#clusterNameOf(known)
+      ? fieldOf(known, 'clusterId')
+      : this.#ports.clusters.idOf(value.cluster)
     return clusterId === null ? value.entry : { ...value.entry, clusterId }
   }
 

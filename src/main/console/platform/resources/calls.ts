@@ -6,7 +6,7 @@ import { fieldsOf, marked } from '#contract/marks'
 import type { SecretStore } from '#contract/ports'
 import type { ResourceItem, resourcesContract, SavedResource, Spec } from '#contract/resources'
 import { bySurface, fail, isSameName, nameKey, ok, t, type Result } from '#core/base'
-import type { CallContext, Guard } from '#wire/handlers'
+import { reaches, type CallContext, type Guard } from '#wire/handlers'
 import { suggestion } from '#main/config/fields'
 import { staleError } from './collection'
 import { clusterOf, isEnabled, nameOf, type Controller, type Resource } from './define'
@@ -42,9 +42,7 @@ export class ResourceCalls {
 
   constructor(resource: Resource, ports: CallsPorts, context: CallContext, directory?: string) {
     const { clusters: names, channel } = context.caller
-    const visible = ports.resources.clusters
-      .list()
-      .filter(({ name }) => names?.some((each) => isSameName(each, name)) ?? true)
+    const visible = ports.resources.clusters.list().filter(({ id, name }) => reaches(context.caller, id, name))
     this.#resource = resource
     this.#ports = ports
     this.#context = context
@@ -111,8 +109,8 @@ export class ResourceCalls {
     if (!parsed.ok) return parsed
     const saved = await this.#controller.put(parsed.value, previous, { ...this.#context, changes: edit.changes })
     if (!saved.ok) return saved
-    const { entry, ...issued } = saved.value
-    return ok({ ...this.#itemOf(entry), ...issued })
+    const { entry, ...remarks } = saved.value
+    return ok({ ...this.#itemOf(entry), ...remarks })
   }
 
   #read<Value>(verb: string, visible: Scope<Value>, run: () => Result<Value>): Promise<Result<Value>> {

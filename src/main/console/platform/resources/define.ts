@@ -5,7 +5,7 @@ import type { Access } from '#contract/define'
 import type { OpenSharedList } from '#contract/ha'
 import { marked } from '#contract/marks'
 import type { Spec } from '#contract/resources'
-import type { Result } from '#core/base'
+import type { Result, Translations } from '#core/base'
 import type { CallContext } from '#wire/handlers'
 import { optional, type Source } from '#main/config/fields'
 import type { Variables } from '#main/config/write'
@@ -110,6 +110,8 @@ export interface Saved<Entry> {
   readonly entry: Entry
   /** A secret that was made for it. */
   readonly issued?: string
+  /** What else the change affects. */
+  readonly notes?: readonly Translations[]
 }
 
 export interface ChangeContext extends CallContext {

@@ -20,7 +20,7 @@ import {
   type Result,
 } from '#core/base'
 import type { HealthIssue } from '#core/observe'
-import type { Handlers } from '#wire/handlers'
+import { reaches, type Handlers } from '#wire/handlers'
 import { missingPermission } from '#main/ssh/shell'
 import type { AlertingModule } from '../../alerting/module'
 import type { ClustersModule } from '../../clusters/module'
@@ -133,7 +133,7 @@ export class ClusterBackups {
     'backups.report': ({ cluster, report, note }, { caller }) => {
       const found = this.#modules.clusters.registry
         .list()
-        .filter(({ name }) => caller.clusters?.some((each) => isSameName(each, name)) ?? true)
+        .filter(({ id, name }) => reaches(caller, id, name))
         .find(({ id, name }) => id === cluster || isSameName(name, cluster))
       if (found === undefined) return NO_CLUSTER
       const event = { atMs: this.#modules.platform.options.nowMs(), detail: note ? redactMessage(note) : null }

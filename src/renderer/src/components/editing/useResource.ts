@@ -1,10 +1,10 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ResourceFailure } from '#contract/failure'
-import { CHANGE_TIMEOUT_MS, stemOf, type ResourceItem, type Spec } from '#contract/resources'
+import { CHANGE_TIMEOUT_MS, stemOf, type ResourceItem, type SavedResource, type Spec } from '#contract/resources'
 import { fail, joined, ok, textOf, type Result } from '#core/base'
 import { desktopApi } from '../../bridge'
-import { useTranslation, useAccess, useConsole, useRequest } from '../../composables'
+import { useTranslation, useAccess, useConsole, useRequest, useToasts } from '../../composables'
 import { carryOver, incompleteRowsOf, patchOf, placeMistakes } from './changes'
 import { formOf, pathsOf, type FormField, type MaySet } from './form'
 import { LAYOUTS } from './layout'
@@ -28,7 +28,7 @@ export function useResource(
   preset?: Spec,
 ) {
   const [client, access, { t }] = [useConsole(), useAccess(), useI18n()]
-  const translate = useTranslation()
+  const [translate, toasts] = [useTranslation(), useToasts()]
   const form = ref<FormField | null>(null)
   const item = shallowRef<Entry | null>(null)
   const failure = shallowRef<ResourceFailure | null>(null)
@@ -53,7 +53,7 @@ export function useResource(
     return entry.ok ? ok({ entry: entry.value, schema: kinds.value.find((each) => each.kind === kind)?.schema }) : entry
   })
   const writing = useRequest(
-    (signal, change: { spec: Spec; revision?: string; keepSecrets?: boolean }): Promise<Result<unknown>> => {
+    (signal, change: { spec: Spec; revision?: string; keepSecrets?: boolean }): Promise<Result<SavedResource>> => {
       const options = { signal, timeoutMs: CHANGE_TIMEOUT_MS }
       return preset
         ? client.call('resources.add', { kind, spec: { ...preset, ...change.spec } }, options)
@@ -111,6 +111,7 @@ export function useResource(
     const spec = JSON.parse(JSON.stringify({ ...patch.value, ...keys })) as Spec
     const { revision } = item.value
     const saved = await writing.run({ spec, keepSecrets, ...(revision !== undefined && { revision }) })
+    if (saved?.ok) for (const note of saved.value.notes ?? []) toasts.show(saved.value.name, translate(note), 'warning')
     if (saved === null || saved.ok) return saved !== null
     showRefusal(form.value, saved.error)
     return false

@@ -16,6 +16,7 @@ import {
   useFailureFormatter,
   useRequest,
   useToasts,
+  useTranslation,
 } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
@@ -60,6 +61,7 @@ const { t } = useI18n()
 const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
+const translate = useTranslation()
 const formatFailure = useFailureFormatter()
 const activeDialog = ref<
   | 'capture'
@@ -244,7 +246,12 @@ async function perform(call: Promise<Result<unknown>>, leavesPage: boolean): Pro
   activeDialog.value = null
   if (leavesPage) await router.push('/')
 }
-const rename = () => client.call('clusters.rename', { clusterId: props.cluster.id, name: newName.value.trim() })
+async function rename() {
+  const name = newName.value.trim()
+  const renamed = await client.call('clusters.rename', { clusterId: props.cluster.id, name })
+  if (renamed.ok) for (const note of renamed.value?.notes ?? []) toasts.show(name, translate(note), 'warning')
+  return renamed
+}
 const regroup = () =>
   client.call('clusters.group', { clusterId: props.cluster.id, group: newName.value.trim() || null })
 function confirmed(): void {
