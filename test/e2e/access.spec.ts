@@ -23,13 +23,15 @@ async function signIn(owner: Page, token: string): Promise<{ page: Page; refusal
   const page = await (await sharedBrowser()).newPage({ viewport: owner.viewportSize(), reducedMotion: 'reduce' })
   const refusals: string[] = []
   page.on('pageerror', (error) => refusals.push(error.message))
-  page.on('websocket', (socket) =>
+  page.on('websocket', (socket) => {
+    // Every window subscribes to SSH prompts, and shows nothing of a refusal.
+    const ignored = new Set<unknown>()
+    const idOf = (payload: string | Buffer): unknown => /"id":(\d+)/.exec(String(payload))?.[1]
+    socket.on('framesent', ({ payload }) => /hosts\.questions/.test(String(payload)) && ignored.add(idOf(payload)))
     socket.on('framereceived', ({ payload }) => {
-      // Every window subscribes to SSH prompts, and shows nothing of a refusal.
-      if (/"forbidden"/.test(String(payload)) && !/hosts\.questions/.test(String(payload)))
-        refusals.push(String(payload))
-    }),
-  )
+      if (/"forbidden"/.test(String(payload)) && !ignored.has(idOf(payload))) refusals.push(String(payload))
+    })
+  })
   await page.goto(`${origin}/#token=${token}`)
   return { page, refusals }
 }
@@ -78,7 +80,11 @@ test('a viewer only looks, and an operator approves the plan of somebody else', 
 
   await owner.getByRole('button', { name: 'Revoke: vera' }).click()
   await owner.getByRole('alertdialog').or(owner.getByRole('dialog')).getByRole('button', { name: 'Revoke' }).click()
-  await expect(viewer.getByText('连接已断开')).toBeVisible()
+  await expect(viewer.getByRole('alert')).toHaveText('此令牌不存在、已吊销或已过期。')
+  await inBothThemes(viewer, 'access-revoked')
+  await viewer.getByLabel('令牌').fill(leeToken)
+  await viewer.keyboard.press('Enter')
+  await expect(viewer.getByRole('link', { name: 'lee · 操作员' })).toBeVisible()
   await viewer.context().close()
 
   await openCluster(owner, CLUSTER)

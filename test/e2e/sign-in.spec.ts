@@ -121,7 +121,7 @@ test('a token signs in by keyboard, and its revocation returns to the sign-in pa
   await page.keyboard.press('Enter')
   await expect(page.getByRole('link', { name: 'eve · 查看者' })).toBeVisible()
   await quorate('token', 'revoke', 'eve')
-  await expect(page.getByText('会话已结束。请重新登录以继续。')).toBeVisible()
+  await expect(page.getByText('会话已过期，或其令牌已吊销。')).toBeVisible()
   expect(page.url()).toContain('#/settings')
   expect(printed).toContain('eve signed in from 127.0.0.1.')
   expect(printed).not.toMatch(/qrt_|#token|mistyped/)

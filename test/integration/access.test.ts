@@ -127,6 +127,7 @@ describe.skipIf(!installed('redis-server', 'redis-server'))('the whole contract'
     for (const entry of CONTRACT) {
       const result = await request(viewer, entry, own)
       expect(codeOf(result) === 'forbidden', entry[0]).toBe(entry[1].access !== 'read')
+      if (codeOf(result) === 'forbidden') expect(toJson(result)).not.toContain(entry[0])
       shown.push(result)
     }
     expect(storedText()).toBe(before)

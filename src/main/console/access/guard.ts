@@ -34,7 +34,7 @@ export interface GuardPorts extends ScopePorts, SitePorts {
 }
 
 function callerRefusal(request: Request, ports: GuardPorts): Result<never> | null {
-  const { name, definition, input, caller } = request
+  const { definition, input, caller } = request
   if (caller.signal?.aborted) return fail('forbidden', t`This session has ended.`, t`Sign in again.`)
   if (caller.isReporter && !('admitsReporters' in definition))
     return fail(
@@ -47,7 +47,7 @@ function callerRefusal(request: Request, ports: GuardPorts): Result<never> | nul
   if (!caller.isReporter && !hasAccess(caller.access, definition.access))
     return fail(
       'forbidden',
-      t`${name} needs the role ${roleOf(definition.access)}, but ${caller.name} has the role ${roleOf(caller.access)}.`,
+      t`This needs the role ${roleOf(definition.access)}, but ${caller.name} has the role ${roleOf(caller.access)}.`,
       t`Ask an administrator of this console.`,
     )
   const outOfScope = scopeRefusal(request, ports)

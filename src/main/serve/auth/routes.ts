@@ -61,7 +61,8 @@ const signInWithToken: Route = async (auth, { request, response, baseUrl }) => {
     return sendFailure(response, 400, { code: 'invalid-input', message: 'Send {"token": "…"} as JSON.' })
   const caller = auth.ofToken(request, body.token, 'browser')
   if ('status' in caller) return sendFailure(response, caller.status, caller.failure, caller.headers)
-  sendJson(response, 200, {}, { 'Set-Cookie': auth.signIn(request, baseUrl, caller.name, body) })
+  // The page of a server that is not shared keeps its token itself.
+  sendJson(response, 200, {}, auth.isShared ? { 'Set-Cookie': auth.signIn(request, baseUrl, caller.name, body) } : {})
 }
 
 const signOut: Route = (auth, { request, response, baseUrl }) =>

@@ -27,7 +27,7 @@ export async function mountApp(language: Language): Promise<void> {
   const [client] = await Promise.all([connectConsole(), setLanguage(i18n, language)])
   if ('isSignedIn' in client) {
     const { default: SignInPage } = await import('./sign-in/SignInPage.vue')
-    createApp(SignInPage, { i18n, singleSignOnUrl: client.singleSignOnUrl })
+    createApp(SignInPage, { i18n, singleSignOnUrl: client.singleSignOnUrl, isShared: client.isShared })
       .use(i18n as unknown as Plugin)
       .mount('#app')
     return

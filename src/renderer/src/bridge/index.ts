@@ -2,7 +2,7 @@ import type { SessionState } from '#contract/loopback'
 import { createConsoleClient, type ConsoleClient } from '#wire/client'
 import { desktopApi, desktopConnector } from './desktop'
 import { loopbackConnector } from './loopback'
-import { extractToken, readSession } from './session'
+import { extractToken, hasSessionEnded, readSession } from './session'
 
 export { desktopApi, openTextFile } from './desktop'
 export { notifyInBrowser } from './notifications'
@@ -27,6 +27,6 @@ export async function connectConsole(): Promise<ConsoleClient | SessionState> {
   const token = extractToken()
   if (token !== null) return createConsoleClient(loopbackConnector(token))
   const session = await readSession()
-  if (session?.isShared && !session.isSignedIn) return session
+  if (session && !session.isSignedIn && (session.isShared || hasSessionEnded())) return session
   return createConsoleClient(loopbackConnector(null, session?.isShared ?? true))
 }

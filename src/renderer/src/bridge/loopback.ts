@@ -3,7 +3,7 @@ import { fail, ok, t, type Result } from '#core/base'
 import { LOOPBACK_PROTOCOL, loopbackProtocols, loopbackSocketUrl } from '#contract/loopback'
 import { webSocketChannel, type Channel } from '#wire/channel'
 import type { Connector } from '#wire/client'
-import { readSession, restartPage } from './session'
+import { isRejected, readSession, restartPage } from './session'
 
 const NO_TOKEN = fail(
   'no-token',
@@ -41,7 +41,9 @@ export function loopbackConnector(token: string | null, isShared = false): Conne
     if (channel) return ok(channel)
     // A browser does not tell why a WebSocket was refused.
     const session = await readSession()
-    if (session?.isShared && (token !== null || !session.isSignedIn)) restartPage(!session.isSignedIn)
+    if (session && token !== null && (await isRejected(token))) restartPage(session.isSignedIn ? null : 'unauthorized')
+    else if (session?.isShared && token !== null) restartPage(null)
+    else if (session?.isShared && !session.isSignedIn) restartPage('ended')
     return (session?.isShared ?? isShared) ? SERVER_GONE : token === null ? NO_TOKEN : LOOPBACK_GONE
   }
 }

@@ -14,6 +14,8 @@ export type SignInProblem = SignInError | 'ended' | 'unreachable' | 'wrong-addre
 /** Session storage key of a token from the page's address. */
 const TOKEN_KEY = 'quorate.token'
 const ENDED_KEY = 'quorate.session-ended'
+/** The session's cookie, or the token of the page's address, no longer works. */
+const ENDINGS = ['ended', 'unauthorized'] as const
 const TIMEOUT_MS = 10_000
 const PROBLEMS: Readonly<Record<number, SignInProblem>> = {
   400: 'unauthorized',
@@ -38,8 +40,15 @@ export async function readSession(): Promise<SessionState | null> {
 export async function signIn(token: string): Promise<SignInProblem | null> {
   const response = await send(AUTH_ROUTES.token, { token })
   if (!response?.ok) return PROBLEMS[response?.status ?? 0] ?? 'unreachable'
-  return (await readSession())?.isSignedIn === false ? 'no-cookie' : null
+  const session = await readSession()
+  if (session?.isShared !== false) return session?.isSignedIn === false ? 'no-cookie' : null
+  sessionStorage.setItem(TOKEN_KEY, token.trim())
+  return null
 }
+
+/** A valid token passes the limit of failed attempts, so that refusal rejects a token too. */
+export const isRejected = async (token: string): Promise<boolean> =>
+  [401, 429].includes((await send(AUTH_ROUTES.token, { token }))?.status ?? 0)
 
 /** Returns the address that begins single sign-on, and then returns to the present route. */
 export const singleSignOnLink = (url: string): string => `${url}?next=${encodeURIComponent(location.hash)}`
@@ -50,27 +59,29 @@ let isSigningOut = false
 export async function signOut(): Promise<boolean> {
   isSigningOut = true
   const isSignedOut = (await send(AUTH_ROUTES.logout, {}))?.ok === true
-  if (isSignedOut) restartPage(false)
+  if (isSignedOut) restartPage(null)
   else isSigningOut = false
   return isSignedOut
 }
 
 /** Reloads the page at the same route, so that it keeps nothing of what the session could see. */
-export function restartPage(hasSessionEnded: boolean): void {
+export function restartPage(why: (typeof ENDINGS)[number] | null): void {
   sessionStorage.removeItem(TOKEN_KEY)
-  if (hasSessionEnded && !isSigningOut) sessionStorage.setItem(ENDED_KEY, 'true')
+  if (why !== null && !isSigningOut) sessionStorage.setItem(ENDED_KEY, why)
   location.reload()
 }
+
+export const hasSessionEnded = (): boolean => sessionStorage.getItem(ENDED_KEY) !== null
 
 /** Returns what led to the sign-in page, once. */
 export function takeSignInProblem(): SignInProblem | null {
   const url = new URL(location.href)
   const error = SIGN_IN_ERRORS.find((each) => each === url.searchParams.get(SIGN_IN_ERROR_PARAMETER))
-  const hasEnded = sessionStorage.getItem(ENDED_KEY) !== null
+  const ending = ENDINGS.find((each) => each === sessionStorage.getItem(ENDED_KEY))
   sessionStorage.removeItem(ENDED_KEY)
   url.searchParams.delete(SIGN_IN_ERROR_PARAMETER)
   if (error) history.replaceState(null, '', url)
-  return error ?? (hasEnded ? 'ended' : null)
+  return error ?? ending ?? null
 }
 
 /**

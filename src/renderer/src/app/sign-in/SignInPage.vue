@@ -9,7 +9,7 @@ import { loadAppearance, saveAppearance } from '../appearance'
 import { setLanguage, type AppI18n, type Language } from '../i18n'
 import { keepChosenLanguage, LANGUAGES } from './chosen-language'
 
-const props = defineProps<{ i18n: AppI18n; singleSignOnUrl: string | null }>()
+const props = defineProps<{ i18n: AppI18n; singleSignOnUrl: string | null; isShared: boolean }>()
 const { t, locale } = useI18n()
 const notice = ref(takeSignInProblem())
 const error = ref<SignInProblem | 'empty' | null>(null)
@@ -49,7 +49,11 @@ function chooseLanguage(language: Language): void {
         <Button variant="primary" size="l" @press="leaveFor(singleSignOnUrl)">{{ t('signIn.singleSignOn') }}</Button>
         <p class="or">{{ t('signIn.or') }}</p>
       </template>
-      <Field :label="t('signIn.token')" :hint="t('signIn.tokenHint')" :error="error && t(`signIn.problems.${error}`)">
+      <Field
+        :label="t('signIn.token')"
+        :hint="t(isShared ? 'signIn.tokenHint' : 'signIn.runTokenHint')"
+        :error="error && t(`signIn.problems.${error}`)"
+      >
         <TextInput ref="input" v-model="token" type="password" autocomplete="current-password" mono />
       </Field>
       <Button type="submit" size="l" :variant="singleSignOnUrl ? 'default' : 'primary'" :busy="isBusy">{{

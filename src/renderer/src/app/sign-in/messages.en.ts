@@ -5,6 +5,8 @@ export default {
     or: 'or',
     token: 'Token',
     tokenHint: 'Ask an administrator to create a token with “quorate token create”.',
+    runTokenHint:
+      'Create a token with “quorate token create”, or open the URL that “quorate serve” printed at its last start.',
     submit: 'Sign in',
     signOut: 'Sign out',
     signOutFailed: 'Could not sign out',
@@ -13,7 +15,7 @@ export default {
       unauthorized: 'This token is unknown, revoked or expired.',
       'rate-limited':
         'Sign-in failed, and there have been too many failed attempts from your address. Check your credentials, and try again in a minute.',
-      ended: 'Your session has ended. Sign in again to continue.',
+      ended: 'Your session has expired, or its token was revoked. Sign in again to continue.',
       unreachable: 'The server is unreachable. Try again.',
       'wrong-address': 'The server does not accept sign-ins at this address. Open its configured URL.',
       'no-cookie': 'The browser did not keep the session. Allow cookies for this site.',
