@@ -1,7 +1,10 @@
 import { availableParallelism } from 'node:os'
 import path from 'node:path'
 import { defineConfig } from '@playwright/test'
+import { useTemporaryKey } from './scripts/setup/test-key.mjs'
 import type { Options } from './test/e2e/support'
+
+useTemporaryKey()
 
 const output = process.env['QUORATE_E2E_OUTPUT'] ?? path.join(import.meta.dirname, 'test-results', 'e2e')
 /**

@@ -4,9 +4,11 @@ import { runnerImport, type Plugin } from 'vite'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { preferCurrentEngines } from './scripts/setup/engines.mjs'
+import { useTemporaryKey } from './scripts/setup/test-key.mjs'
 import { SLOW_TESTS } from './scripts/test/slow.mjs'
 
 preferCurrentEngines()
+useTemporaryKey()
 
 const UNIT = [
   'src/{core,contract,log-reader,wire,trust,managed,main,preload}/**/*.test.ts',

@@ -11,6 +11,7 @@ import { compareInTurn } from './bench/in-turn.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { preferCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
+import { useTemporaryKey } from './setup/test-key.mjs'
 
 // Standard output belongs to the benchmark: its JSON is read by programs.
 console.log = console.error
@@ -41,6 +42,7 @@ const run = (file) => {
 await runStep(async () => {
   await ensureDependencies()
   preferCurrentEngines()
+  useTemporaryKey()
   if (against !== null) {
     const baseline = buildBaseline(against)
     if (!COMPARING.includes(name)) {

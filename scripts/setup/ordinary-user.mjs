@@ -51,6 +51,7 @@ export async function ordinaryUser(electron) {
     TMPDIR: path.join(home, 'tmp'),
     XDG_CACHE_HOME: path.join(home, 'cache'),
     XDG_CONFIG_HOME: path.join(home, 'config'),
+    XDG_DATA_HOME: path.join(home, 'data'),
     NODE_COMPILE_CACHE: path.join(home, 'compiled'),
     USER,
     LOGNAME: USER,

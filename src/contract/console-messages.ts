@@ -275,6 +275,8 @@ export const CONSOLE_MESSAGES = {
   'notice.update': t`Quorate {version} is available; you are running {running}. On Linux, install it with your package manager.`,
   'notice.update-unknown': t`{address} did not report the latest version. Quorate will check again tomorrow.`,
   'notice.secrets-in-memory': t`This system has no usable secret store. Passwords and keys are held in memory and must be entered again after a restart.`,
+  'notice.key-unwritable': t`Passwords cannot be saved, and will be lost when Quorate restarts. {reason}`,
+  'notice.secret-key': t`Saved passwords cannot be decrypted without their key. {reason} Restore the key, or enter the passwords again.`,
   'notice.metrics-port': t`Prometheus cannot scrape Quorate at {address}: {reason} Choose another port in the settings.`,
   'notice.prometheus-set-aside': t`The list of Prometheus servers could not be read. It was saved as {file}. Add the servers again.`,
   'notice.clusters-set-aside': t`The list of clusters could not be read. It was saved as {file}, and a new one was started.`,

@@ -529,7 +529,8 @@ export const enginesContract = {
     scope: (clusters, sees) => clusters.filter(({ id }) => sees(id)),
   })(v.object({}), []),
   /** Returns the target without its secrets, for the edit form. */
-  'engines.target': call<{ readonly target: Target; readonly secretsHeld: 'none' | 'kept' | 'memory' | 'missing' }>(
-    'read',
-  )(v.object({ clusterId }), []),
+  'engines.target': call<{
+    readonly target: Target
+    readonly secretsHeld: 'none' | 'kept' | 'memory' | 'locked' | 'missing'
+  }>('read')(v.object({ clusterId }), []),
 } as const

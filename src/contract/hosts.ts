@@ -91,6 +91,8 @@ export type HostPrompt =
       readonly isVisible: boolean
       /** True if the previous answer was rejected. */
       readonly isRepeated: boolean
+      /** The answer is saved, and unlocking the saved passwords gives it. */
+      readonly isLocked?: true
     }
   /** Any answer except null allows the commands from now on. */
   | { readonly kind: 'commands'; readonly id: string; readonly host: string; readonly commands: readonly HostCommand[] }

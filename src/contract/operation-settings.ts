@@ -135,6 +135,8 @@ export interface OperationSettings {
   readonly replicationUser: string | null
   /** A password was not stored, and must be entered again. */
   readonly lacksSecret: boolean
+  /** A password is stored, and waits for the passphrase. */
+  readonly isLocked?: true
   /** A password is not stored, so the next console will lack it. */
   readonly isInMemory?: boolean
   /** By member id. */

@@ -1,5 +1,5 @@
 /** Interfaces that several parts of the console need from their environment. */
-import type { Text } from '#core/base'
+import type { Failure } from '#core/base'
 
 export interface Log {
   info(text: string): void
@@ -9,12 +9,20 @@ export interface Log {
 
 /** Encrypts secrets for storage, if the system supports it. */
 export interface SecretStore {
-  /** Returns null if the system has no secret store. The secret must then stay in memory. */
+  /** Returns null if there is no place for a key. The secret must then stay in memory. */
   seal(text: string): Promise<string | null>
-  /** Returns null if the secret can no longer be decrypted. */
+  /** Returns null if the secret cannot be decrypted now. */
   unseal(sealed: string): Promise<string | null>
-  /** Only a store with a key file has this. It never prompts, so it may be tried again and again. */
-  whyUnusable?(): Promise<Text | null>
+  /** Why `unseal` has returned null. */
+  whyUnreadable?(sealed: string): Failure<'locked' | 'undecryptable'>
+}
+
+/** The absolute paths of the secret key. */
+export interface KeyFiles {
+  /** Created when it is first needed. */
+  readonly default: string
+  /** The user's choice, which is never created. */
+  readonly explicit?: string
 }
 
 /** For systems without a secret store. */

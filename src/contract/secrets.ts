@@ -1,9 +1,19 @@
-/** Stored passwords on a system without a secret store: the passphrase that protects them, and those that are lost. */
+/** Stored passwords: the passphrase that may protect them, and those that cannot be read. */
 import * as v from 'valibot'
+import { bySurface, fail, t } from '#core/base'
 import { ADMIN_VIEW, call, notForwarded } from './define'
 import { marked } from './marks'
 
 export const PASSPHRASE_CHARACTERS_MIN = 8
+
+export const LOCKED = fail(
+  'locked',
+  t`The saved passwords are locked.`,
+  bySurface(
+    t`Unlock them with \`quorate unlock\` while the console runs, or in its window.`,
+    t`Select Unlock, and enter the passphrase.`,
+  ),
+)
 
 export interface MissingSecrets {
   /** The kind of resource. */

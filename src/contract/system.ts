@@ -39,9 +39,11 @@ export interface SystemStatus {
   readonly dataDirectory: string
   /** Null if history is not being recorded; a notice gives the reason. */
   readonly databaseBytes: number | null
-  /** `system`: secrets can be stored, also under an unlocked passphrase. */
+  /** `system`: secrets can be stored, in the system's store, under a key file or under a passphrase. */
   readonly secretStore: 'system' | 'memory-only'
-  /** Only on a desktop that has a passphrase, or needs one for lack of a secret store. */
+  /** The key file that protects them, if one does. */
+  readonly keyFile?: string
+  /** Omitted if there is none, and the system's store or an explicit key takes its place. */
   readonly passphrase?: 'unset' | 'locked' | 'unlocked'
   readonly startedAtMs: number
   /** The path of the configuration file, if the console has one. */

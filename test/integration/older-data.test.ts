@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { UNIT_MS, utf8Decode } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
 import { setInterceptor } from '#console/platform/seam'
-import { headlessSecretStore } from '#console/platform/stored-secret/key-file'
+import { findKeyFiles } from '#console/platform/stored-secret/key-file'
 import type { ConsoleOptions } from '#console/service'
 import { connectDeck } from '../tapes/adapters'
 import { runHere } from './support/command-here'
@@ -220,8 +220,8 @@ test('a data folder of eb12da35f with sealed passwords, a limited token, a recei
   const folder = unpackDataDirectory('eb12da35f')
   const keyFile = path.join(temporaryFolder(), 'secret.key')
   writeFileSync(keyFile, EB12DA35F.secretKey, { mode: 0o600 })
-  const secrets = headlessSecretStore(expect.fail, keyFile)
-  const { client } = await startCutOff(folder, EB12DA35F.closedAtMs, { secrets })
+  const keyFiles = { ...findKeyFiles(), explicit: keyFile }
+  const { client } = await startCutOff(folder, EB12DA35F.closedAtMs, { keyFiles })
 
   const clusters = value(await client.call('clusters.list', {}))
   expect(clusters.map(({ name }) => name).sort()).toEqual(['cache', 'db'])

@@ -76,7 +76,7 @@ export const isDown = (reachability: Reachability | undefined): boolean =>
 
 /** False if a server has answered at the member's address, if only to reject the console. */
 export const mayBeStopped = ({ reachability, lacksSecret, isOtherCluster }: NodeObservation): boolean =>
-  lacksSecret ?? !(isOtherCluster ?? ['ok', 'auth-failed', 'damaged'].includes(reachability))
+  lacksSecret !== undefined || !(isOtherCluster ?? ['ok', 'auth-failed', 'damaged'].includes(reachability))
 
 export type Role =
   | 'leader'
@@ -543,8 +543,8 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly reachability: Reachability
   /** Why it is unreachable, as text. */
   readonly reason?: string
-  /** With 'auth-failed': the member was not polled, because its password or key was not stored. */
-  readonly lacksSecret?: true
+  /** With 'auth-failed': the member was not polled, because its password or key is locked or unavailable. */
+  readonly lacksSecret?: true | 'locked'
   /** A limit on the monitoring user alone turned the poll away. */
   readonly isOwnLimit?: true
   /** The server has replied that it belongs to no cluster yet. */
@@ -668,8 +668,8 @@ export const unreachableReasonOf = ({
   reachability,
   lacksSecret,
   isOtherCluster,
-}: NodeObservation): Reachability | 'no-secret' | 'other-cluster' =>
-  lacksSecret ? 'no-secret' : isOtherCluster ? 'other-cluster' : reachability
+}: NodeObservation): Reachability | 'locked' | 'no-secret' | 'other-cluster' =>
+  lacksSecret === 'locked' ? 'locked' : lacksSecret ? 'no-secret' : isOtherCluster ? 'other-cluster' : reachability
 
 /** Returns the address for clients. Members of a managed cluster serve them at their own endpoint. */
 export const clientAddressOf = (

@@ -39,7 +39,7 @@ export interface IssueInput {
   readonly lag: readonly FollowerLag[]
 }
 
-const CAUSE_OF: Readonly<Partial<Record<Reachability | 'no-secret', string>>> = {
+const CAUSE_OF: Readonly<Partial<Record<Reachability | 'locked' | 'no-secret', string>>> = {
   refused: 'cause.process-down',
   stopped: 'cause.stopped',
   ended: 'cause.ended',

@@ -8,6 +8,7 @@ import type { ClusterDerivation, ClusterState, HealthIssue } from './types'
 /** The first cause that applies to any member names the issue. */
 const CAUSES = [
   { kind: 'unsupported', cause: 'cause.unsupported', advice: 'advice.unsupported' },
+  { kind: 'locked', cause: 'cause.locked', advice: 'advice.unlock' },
   { kind: 'no-secret', cause: 'cause.no-secret', advice: 'advice.check-credentials' },
   { kind: 'host', cause: 'cause.route', advice: 'advice.check-route' },
   { kind: 'tunnel-down', cause: 'cause.tunnel', advice: 'advice.check-tunnel' },
@@ -29,6 +30,7 @@ const SHORT_GAP_MS = 20_000
 
 function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
   if (observation?.relative !== undefined) return 'unsupported'
+  if (observation?.lacksSecret === 'locked') return 'locked'
   if (observation?.lacksSecret) return 'no-secret'
   // Only the reason tells an expired token from a missing privilege or an unreachable API server.
   if (observation?.reachability === 'tunnel-down' && observation.source.path === 'port-forward') return 'unread'

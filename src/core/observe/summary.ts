@@ -447,8 +447,8 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
     return message('state.unknown.no-groups')
   if (margin.answering > 0)
     return message('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
-  if (groupState.memberStates.some(({ observation }) => observation?.lacksSecret))
-    return message('state.unknown.no-secret')
+  const lacking = groupState.memberStates.find(({ observation }) => observation?.lacksSecret)?.observation
+  if (lacking) return message(lacking.lacksSecret === 'locked' ? 'state.unknown.locked' : 'state.unknown.no-secret')
   const unreached = groupState.voters.filter((each) => isOutOfReach(each, groupState.unobserved))
   if (unreached.length > 0) return message('state.unknown.out-of-reach')
   const rejecting = groupState.voters.filter(
@@ -478,6 +478,7 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
 }
 
 const KEYS_NAMING_THE_CAUSE = [
+  'state.unknown.locked',
   'state.unknown.no-secret',
   'state.unknown.rejected',
   'state.unknown.unidentified',

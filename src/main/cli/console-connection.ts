@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isOperationInProgress } from '#contract/managed-change'
-import type { Log } from '#contract/ports'
+import { MEMORY_ONLY_SECRET_STORE, type Log } from '#contract/ports'
 import { fail, ok, type Failure, type Result } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import type { ClusterState } from '#core/observe'
@@ -11,7 +11,7 @@ import { clientOver, type ConsoleClient } from '#wire/client'
 import { connectToConsole } from '#console/command-socket'
 import { checkFormat } from '#console/platform/data-directory/format'
 import { childProcesses } from '#console/hosts'
-import { headlessSecretStore } from '#console/platform/stored-secret/key-file'
+import { findKeyFiles } from '#console/platform/stored-secret/key-file'
 import { readClusterFiles } from '#console/managed/cluster-file'
 import type { ConsoleMode, ConsoleOptions, Notification } from '#console/options'
 import { nativeBinding } from '../installed'
@@ -63,7 +63,8 @@ export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Prom
     transport: 'loopback',
     forkAgent: childProcesses({ agentEntry, log: options.log }),
     programs,
-    secrets: headlessSecretStore((text) => options.log.warn(text)),
+    secrets: MEMORY_ONLY_SECRET_STORE,
+    keyFiles: findKeyFiles(),
     nativeBinding: nativeBinding(),
     firstCluster: false,
     nowMs: Date.now,

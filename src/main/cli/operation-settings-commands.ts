@@ -125,10 +125,11 @@ async function readLogin(
 }
 
 function loginsOutcome(cluster: ClusterInfo, settings: OperationSettings): Outcome {
-  const { operatorUser, replicationUser, lacksSecret, isInMemory } = settings
+  const { operatorUser, replicationUser, lacksSecret, isLocked, isInMemory } = settings
   const lines = [
     `Operations on ${cluster.name} use ${operatorUser === null ? 'the monitoring login' : `the login ${operatorUser}`}.`,
     replicationUser !== null && `A demoted primary replicates as ${replicationUser}.`,
+    isLocked && 'The saved passwords are locked. Unlock them with `quorate unlock`.',
     lacksSecret
       ? 'A password is unavailable. Provide it again with --password-file or --replication-password-file.'
       : isInMemory &&

@@ -141,7 +141,7 @@ export function siteCommand(): Command {
         .addHelpText(
           'after',
           `
-The token is saved in the desktop app's secret store. Without one, the file is read again at each connection.
+The token is saved encrypted.
 
 Examples:
   $ quorate site add eu-1 https://ops.example:8443/ --token-file eu-1.token

@@ -20,13 +20,14 @@ const secretCache = new Map<string, string>()
 const SECRET_LABELS = { password: 'Password for', passphrase: 'Passphrase for', answer: '' } as const
 
 async function promptForSecret(
-  { kind, host, text, isVisible, isRepeated }: SecretPrompt,
+  { kind, host, text, isVisible, isRepeated, isLocked }: SecretPrompt,
   terminal: TerminalIo,
   signal: AbortSignal,
 ): Promise<string | null> {
   const cacheKey = JSON.stringify([kind, kind === 'passphrase' ? '' : host, text])
   const known = secretCache.get(cacheKey)
   if (known !== undefined && !isRepeated) return known
+  if (isLocked) terminal.printLine('The saved answer is locked. Enter it here, or run `quorate unlock`.')
   if (isRepeated) terminal.printLine('That was not accepted.')
   const answer = await terminal.prompt(kind === 'answer' ? `${host}: ${text} ` : `${SECRET_LABELS[kind]} ${text}: `, {
     isVisible,

@@ -1,4 +1,4 @@
-/** `quorate unlock`: gives the running desktop app the passphrase of its stored passwords. */
+/** `quorate unlock`: gives the running console the passphrase of its stored passwords. */
 import type { Command } from 'commander'
 import { fail, ok, type Result } from '#core/base'
 import { processTerminal } from '../terminal/prompts'
@@ -31,7 +31,7 @@ async function readPassphrase(flags: Flags): Promise<Result<string>> {
 export const unlockCommand = (): Command =>
   defineCommand({
     name: 'unlock',
-    description: "unlock the desktop app's passphrase-protected passwords",
+    description: 'unlock the saved passwords, or protect them with a passphrase',
     remote: false,
     json: false,
     async run({ flags, call }: Context<Flags>) {

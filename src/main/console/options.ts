@@ -2,7 +2,7 @@
 import type { Text } from '#core/base'
 import type { HostPort } from '#contract/discovery'
 import type { Appearance, Badge } from '#contract/host'
-import type { Log, SecretStore } from '#contract/ports'
+import type { KeyFiles, Log, SecretStore } from '#contract/ports'
 import type { Config } from '#main/config'
 import type { ForkAgent } from './fork'
 
@@ -38,7 +38,10 @@ export interface ConsoleOptions {
   readonly forkAgent: ForkAgent
   /** The build folder, with the programs that are uploaded to remote hosts. */
   readonly programs: string
+  /** The system's store. */
   readonly secrets: SecretStore
+  /** For the secrets that the system's store does not take. */
+  readonly keyFiles?: KeyFiles
   /** Path of the native SQLite module, or null for the default. */
   readonly nativeBinding: string | null
   /** Whether to create and start a local three-node cluster in a new data directory. */

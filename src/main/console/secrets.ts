@@ -1,48 +1,22 @@
-/** The passwords of all modules on a system without a secret store: which are at risk or lost, and saving them. */
-import type { MissingSecrets, secretsContract } from '#contract/secrets'
-import { fail, ok, t, textOf, type Result } from '#core/base'
+/** The passwords of all modules: which cannot be saved or read, and resuming once they can. */
+import { messageWithHint } from '#contract/failure'
+import { LOCKED, type MissingSecrets, type secretsContract } from '#contract/secrets'
+import { english, fail, ok, textOf, type Result } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { canaryCollection } from './engines/canary'
 import { prometheusCollection } from './engines/prometheus'
 import type { Modules } from './modules'
 import { operationSettingsCollection, type StoredSettings } from './operations/settings'
+import { runsForCommand } from './options'
+import { runInBackground } from './platform/background'
 import type { Collection } from './platform/resources'
 import { nameOf } from './platform/resources/define'
 import { secretsIn } from './platform/resources/spec'
-import { isUnsaved } from './platform/stored-secret'
-import { resealed, storedSecretOf, withResealed } from './platform/stored-secret/held'
+import { resealed, withResealed } from './platform/stored-secret/held'
+import { every } from './platform/time/beat'
 import { RESOURCES } from './resources'
 
-const NO_PASSPHRASE = fail(
-  'invalid-input',
-  t`Only the desktop app protects passwords with a passphrase.`,
-  t`On a server, set QUORATE_SECRET_KEY_FILE.`,
-)
-
-const collectionsOf = ({ platform: { resources } }: Modules) => ({
-  logins: resources.of(operationSettingsCollection),
-  canaries: resources.of(canaryCollection),
-  sources: resources.of(prometheusCollection),
-})
-
-/** Raises the notice as soon as any password of a cluster would not survive a restart. */
-export function watchUnsavedSecrets(modules: Modules): void {
-  const { platform, engines } = modules
-  const { logins, canaries, sources } = collectionsOf(modules)
-  const secrets = () => [
-    ...logins.all().flatMap(({ operator, replication }) => [operator?.password, replication?.password]),
-    ...[...canaries.all(), ...sources.all()].map(storedSecretOf),
-  ]
-  platform.hooks.hasUnsavedSecrets.register(() => engines.engines.hasUnsavedSecrets || secrets().some(isUnsaved))
-  // Other settings change in these collections too, and must not bring back a dismissed notice.
-  let unsaved = 0
-  for (const collection of [logins, canaries, sources])
-    collection.watch(() => {
-      const before = unsaved
-      unsaved = secrets().filter(isUnsaved).length
-      if (unsaved > before) platform.warnOfUnsavedSecrets()
-    })
-}
+const KEY_CHECK_INTERVAL_MS = 5_000
 
 /** An entry that is changed meanwhile keeps that change. */
 async function rewrite<Entry extends object>(
@@ -54,30 +28,35 @@ async function rewrite<Entry extends object>(
   return collection.update((all) => all.map((entry) => changed.get(entry) ?? entry))
 }
 
-/** Saves the passwords that are only in memory, and resumes the clusters that were waiting for theirs. */
-async function useUnlockedStore(modules: Modules): Promise<Result<null, 'internal'>> {
-  const { platform, clusters, engines } = modules
-  const { secrets } = platform.options
-  const { logins, canaries, sources } = collectionsOf(modules)
+/** Saves the passwords that are only in memory, and resumes all that was waiting for its own. */
+async function useOpenedStore(modules: Modules): Promise<Result<null, 'internal'>> {
+  const { platform, clusters, hosts, engines, sites } = modules
+  const [{ secrets }, { resources }] = [platform.options, platform]
   const reseal = async (login: StoredSettings['operator']) =>
     login && { ...login, password: await resealed(secrets, login.password) }
   await engines.loaded()
   const results = await Promise.all([
     ...clusters.registry.list().flatMap(({ id }) => engines.engines.attachment(id)?.syncSecrets() ?? []),
-    rewrite(logins, async (entry) => ({
+    rewrite(resources.of(operationSettingsCollection), async (entry) => ({
       ...entry,
       operator: await reseal(entry.operator),
       replication: await reseal(entry.replication),
     })),
-    rewrite(canaries, (entry) => withResealed(secrets, entry)),
-    rewrite(sources, (entry) => withResealed(secrets, entry)),
+    rewrite(resources.of(canaryCollection), (entry) => withResealed(secrets, entry)),
+    rewrite(resources.of(prometheusCollection), (entry) => withResealed(secrets, entry)),
   ])
-  await platform.checkSecretStore()
+  await hosts.prompts.retrySaved()
+  hosts.onWake()
+  sites.sites.retry()
+  await reportKeyFault(modules)
   const failed = results.find((each) => !each.ok)
   return failed ? fail('internal', textOf(failed.error, 'message'), textOf(failed.error, 'hint')) : ok(null)
 }
 
-async function findMissing({ platform: { resources, options }, engines }: Modules): Promise<MissingSecrets[]> {
+/** While the store is locked, no secret counts as missing. */
+async function findMissing({ platform, engines }: Modules): Promise<MissingSecrets[]> {
+  const { resources, options, keyring } = platform
+  if (keyring.passphrase === 'locked') return []
   await engines.loaded()
   const missing: MissingSecrets[] = []
   for (const resource of RESOURCES) {
@@ -95,14 +74,50 @@ async function findMissing({ platform: { resources, options }, engines }: Module
   return missing
 }
 
+/** A key that no secret needs any more is no fault. */
+async function reportKeyFault(modules: Modules): Promise<void> {
+  const { keyring, notices } = modules.platform
+  const reason = keyring.keyFault
+  if (reason !== null && (await findMissing(modules)).length > 0)
+    notices.raise('secret-key', 'critical', 'notice.secret-key', { reason }, false)
+  else notices.withdraw('secret-key')
+}
+
+async function openSecretStore(modules: Modules): Promise<void> {
+  const { keyring, options } = modules.platform
+  const { log } = options
+  await keyring.prepare()
+  const [unusable, { file }] = [keyring.explicitKeyFault ?? keyring.whyUnwritable, keyring]
+  if (keyring.passphrase === 'locked') log.warn(english(messageWithHint(LOCKED.error)))
+  if (unusable !== null)
+    log.warn(`The secret key is unusable. ${english(unusable)} QUORATE_SECRET_KEY_FILE can name another.`)
+  if (file !== undefined && keyring.isInside(file))
+    log.warn(`The secret key ${file} is inside the data directory. Set XDG_DATA_HOME to a folder outside it.`)
+  await reportKeyFault(modules)
+}
+
+/** Creates the key or reports what is wrong with it, and waits for a key file that may come back. */
+export function watchSecretStore(modules: Modules): void {
+  const { keyring, options } = modules.platform
+  if (runsForCommand(options.mode)) return
+  const run = (work: () => Promise<void>) => void runInBackground(options.log, 'the secret store', work)
+  run(() => openSecretStore(modules))
+  if (options.keyFiles === undefined) return
+  const stop = every(KEY_CHECK_INTERVAL_MS, () => {
+    if (modules.lifecycle.isStopping()) stop()
+    else if (keyring.keyFault !== null || options.keyFiles?.explicit !== undefined)
+      run(async () => void (await ((await keyring.reload()) ? useOpenedStore(modules) : reportKeyFault(modules))))
+  })
+}
+
 export function secretsHandlers(modules: Modules): Handlers<typeof secretsContract> {
-  const open = async (method: 'set' | 'unlock', passphrase: string) => {
-    const opened = (await modules.platform.passphrase?.[method](passphrase)) ?? NO_PASSPHRASE
-    return opened.ok ? useUnlockedStore(modules) : opened
+  const open = async (method: 'setPassphrase' | 'unlock', passphrase: string) => {
+    const opened = await modules.platform.keyring[method](passphrase)
+    return opened.ok ? useOpenedStore(modules) : opened
   }
   return {
     'secrets.missing': async () => ok(await findMissing(modules)),
-    'secrets.setPassphrase': ({ passphrase }) => open('set', passphrase),
+    'secrets.setPassphrase': ({ passphrase }) => open('setPassphrase', passphrase),
     'secrets.unlock': ({ passphrase }) => open('unlock', passphrase),
   }
 }

@@ -56,7 +56,7 @@ import { ReadinessModule } from './readiness/module'
 import { RecordingsModule } from './recordings/module'
 import { withRecordings } from './recordings/router'
 import { RESOURCES } from './resources'
-import { secretsHandlers, watchUnsavedSecrets } from './secrets'
+import { secretsHandlers, watchSecretStore } from './secrets'
 import { SetupModule } from './setup/module'
 import { ownsSites, withGrantedSites, withSites } from './sites'
 import { SitesModule } from './sites/module'
@@ -175,7 +175,6 @@ function joinModules(modules: Modules): void {
   const { platform, operations, engines, managed, traffic, functions, readiness } = modules
   const { reservations } = modules.maintenance.maintenance
   platform.resources.control(clusterResource, new ClusterController(modules))
-  watchUnsavedSecrets(modules)
   operations.hooks.cluster.register((clusterId) => operableCluster(modules, clusterId))
   operations.participants.push(
     reservations.participant,
@@ -325,6 +324,7 @@ export class ConsoleService {
     if (!directory.isReadOnly) await listen()
     this.modules.platform.disk?.recovered.subscribe(() => void (this.commandSocket ?? this.stopping ?? listen()))
     for (const each of this.inOrder('resume')) each.resume?.()
+    watchSecretStore(this.modules)
     await this.ha.joined()
   }
 

@@ -18,6 +18,7 @@ import {
   type Desktop,
   type ParentPort,
 } from './desktop'
+import { findKeyFiles } from './platform/stored-secret/key-file'
 import { postponeHeapLimits } from './platform/system'
 import { createConsole, type ConsoleService } from './service'
 
@@ -77,6 +78,7 @@ async function open(configuration: Configuration, desktop: Desktop): Promise<Con
     forkAgent: utilityProcesses(desktop),
     programs: import.meta.dirname,
     secrets: desktopSecrets(desktop),
+    keyFiles: findKeyFiles(),
     mayRun: desktopConsent(desktop),
     nowMs: Date.now,
     notify: (notification) => desktop.post({ kind: 'notify', ...notification }),

@@ -5,10 +5,10 @@ import type { Result } from '#core/base'
 import { fail, ok } from '#core/base'
 import type { Config } from '../config'
 import { childProcesses } from '#console/hosts'
-import { headlessSecretStore } from '#console/platform/stored-secret/key-file'
+import { findKeyFiles } from '#console/platform/stored-secret/key-file'
 import { formatAddress, hostOf, isLoopbackHost, TOKEN_PARAMETER } from '#contract/loopback'
 import { METRICS_PATH } from '#contract/metrics'
-import type { Log } from '#contract/ports'
+import { MEMORY_ONLY_SECRET_STORE, type Log } from '#contract/ports'
 import { createConsole, type ConsoleOptions, type ConsoleService } from '#console/service'
 import { newToken } from '../listening'
 import { findBuildPaths, type BuildPaths } from './build-paths'
@@ -83,7 +83,8 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
     transport: 'loopback',
     forkAgent: childProcesses({ agentEntry: buildPaths.agentEntry, log }),
     programs: path.dirname(buildPaths.agentEntry),
-    secrets: headlessSecretStore((text) => log.warn(text)),
+    secrets: MEMORY_ONLY_SECRET_STORE,
+    keyFiles: findKeyFiles(),
     nowMs: Date.now,
     notify: ({ title, body }) => log.info(`${title}: ${body}`),
   })

@@ -241,6 +241,7 @@ export const AVAILABILITY_RULES = [
     title: t`Not monitored`,
     description: t`Quorate cannot reach members, or lacks credentials.`,
     messages: {
+      'issue.not-observed.locked': t`Quorate cannot observe {names} until the saved passwords are unlocked.`,
       'issue.not-observed.no-secret': t`Quorate lacks the password or key for {names}.`,
       'issue.not-observed.host': t`Quorate cannot reach {hosts}, so it cannot observe {names}.`,
       'issue.not-observed.own-host': t`Quorate cannot reach {names}.`,
@@ -271,7 +272,12 @@ export const AVAILABILITY_RULES = [
       'cause.unjoined': t`The server responds, but reports no cluster. It may be starting, or may never have been added.`,
       'advice.unjoined': t`Find out whether the cluster exists already. Members must be added to an existing cluster, and never initialised as a second one.`,
       'cause.credentials': t`The user, password or certificate is no longer accepted.`,
-      'cause.no-secret': t`This system has no secret store, or the store is locked.`,
+      'cause.locked': t`A passphrase protects the saved passwords, and has not been entered since Quorate started.`,
+      'advice.unlock': bySurface(
+        t`Unlock them with \`quorate unlock\` while the console runs, or in its window.`,
+        t`Select Unlock, and enter the passphrase.`,
+      ),
+      'cause.no-secret': t`The password was not saved, or its file or the secret key cannot be read.`,
       'advice.check-credentials': t`Enter the credentials again.`,
       'advice.check-tunnel': t`Check the SSH connection to the host.`,
     },

@@ -72,7 +72,7 @@ async function run({ call, attempt, scope, warn }: Context, changes: Changes): P
     warn('No console is running. Nothing will be served until a console starts.')
   if (changes.consul?.token !== undefined) {
     const system = await attempt('system.status', {})
-    if (!isLive || (system.ok && system.value.secretStore !== 'system'))
+    if (system.ok && system.value.secretStore !== 'system')
       warn(
         'The token is not stored, and will be lost when the console stops. Declare it in the configuration file instead.',
       )

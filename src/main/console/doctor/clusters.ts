@@ -23,6 +23,8 @@ export function checkCluster(
   if (polled.length === 0) return [finding('cluster', 'unknown', 'doctor.not-polled', {}, name)]
   // A command has neither the window's secret store nor what a console holds in memory.
   const lacking = polled.find(({ lacksSecret }) => lacksSecret)
+  if (lacking?.lacksSecret === 'locked')
+    return [finding('secrets', isLive ? 'critical' : 'unknown', 'doctor.secrets-locked', {}, name)]
   if (lacking) {
     const reason = textOf(lacking, 'reason') ?? ''
     return [finding('secrets', isLive ? 'critical' : 'unknown', 'doctor.secret-missing', { reason }, name)]

@@ -25,6 +25,7 @@ const FAULT_KINDS: readonly (readonly [RegExp, DoctorFinding['check'], string?])
   [/set-aside|unreadable|record-invalid/, 'disk', 'doctor.restore'],
   [/clock/, 'clock', 'doctor.clock-ahead.remedy'],
   [/certificate/, 'certificate'],
+  [/^secret-key/, 'secrets'],
   [/secret/, 'secrets', 'doctor.receiver-secret.remedy'],
   [/^ha-isolated/, 'console', 'doctor.ha'],
   [/^function-failed/, 'console', 'advice.function-failed'],
@@ -117,7 +118,8 @@ export async function examine(modules: Modules): Promise<DoctorReport> {
     checkCertificate(modules.platform),
     checkReceivers(modules, isLive),
   ])
-  const keyFault = await options.secrets.whyUnusable?.()
+  const { explicitKeyFault, whyUnwritable } = modules.platform.keyring
+  const keyFault = explicitKeyFault ?? whyUnwritable
   const findings = [
     ...(keyFault ? [finding('secrets', 'critical', 'doctor.secret-key', { reason: keyFault })] : []),
     ...faults.filter((each) => each !== damage).map(findingOfFault),

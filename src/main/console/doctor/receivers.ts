@@ -32,7 +32,7 @@ export async function checkReceiver(
   } else if (target) {
     const resolved = await resolveEndpoint(target, secrets)
     // A command cannot open the window's secret store.
-    if (!resolved.ok && (isLive || resolved.error.code !== 'undecryptable'))
+    if (!resolved.ok && (isLive || resolved.error.code === 'invalid-input'))
       return finding(
         'secrets',
         'critical',

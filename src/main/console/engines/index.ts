@@ -25,7 +25,7 @@ import { Connector, type ChangeOptions, type Prepared } from './attach/connector
 import { passwordFilesOf, recordSchema, secretsOf, type EngineRecord } from './attach/stored-record'
 import { changesRecipients } from './attach/target-change'
 import { engineOf, KNOWN_ENGINES } from './driver-table'
-import { failAs, missingSecretError } from './connection/errors'
+import { failAs } from './connection/errors'
 
 export { draftFromAddress, exampleAddress, describeAddressFormats, parseAddress, type Address } from './attach/address'
 export { withActualEngine } from './attach/actual-engine'
@@ -148,7 +148,7 @@ export class Engines {
         target,
         record: { membership },
       } = attached
-      if (target === null) return failed(missingSecretError(t`password`))
+      if (target === null) return failed(attached.secretError)
       if (membership.given.length >= MEMBERS_MAX)
         return fail(
           'too-large',
@@ -389,7 +389,7 @@ export class Engines {
 
   /** True if some secret is held in memory only, or is missing. */
   get hasUnsavedSecrets(): boolean {
-    return [...this.#attached.values()].some(({ secretsHeld }) => secretsHeld === 'memory' || secretsHeld === 'missing')
+    return [...this.#attached.values()].some(({ secretsHeld }) => secretsHeld === 'memory')
   }
 
   /**

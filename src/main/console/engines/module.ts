@@ -134,7 +134,6 @@ export class EnginesModule implements Module {
         this.reconnected.publish(clusterId)
         this.canaries.disconnect(clusterId)
         this.prometheus.disconnect((entry) => entry.clusterId === clusterId)
-        platform.warnOfUnsavedSecrets()
       },
       hasOtherSecrets: (clusterId) => {
         const { operator, replication } = resources.of(operationSettingsCollection).get(clusterId) ?? {}
@@ -148,8 +147,7 @@ export class EnginesModule implements Module {
         ]
         return holders.some((each) => each && hasSecret(each) && !isMissing(each))
       },
-      onAttached: ({ id, name, isDeclared }) => {
-        if (!isDeclared) platform.warnOfUnsavedSecrets()
+      onAttached: ({ id, name }) => {
         recorder.event(
           consoleEvent(
             'operation-cluster-attached',
@@ -277,7 +275,6 @@ export class EnginesModule implements Module {
           file: platform.directory.file('clusters.json'),
         })
     this.engines.pollAll()
-    platform.warnOfUnsavedSecrets()
   }
 
   #register(): void {

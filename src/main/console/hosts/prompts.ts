@@ -31,13 +31,15 @@ export interface PromptBroker {
   watch(listener: (questions: readonly HostPrompt[]) => void): () => void
   /** Clears earlier refusals, because the user has requested a connection. */
   clearRefusals(): void
+  /** Answers the pending prompts whose saved secrets can be read now. */
+  retrySaved(): Promise<void>
 }
 
 interface SecretSources {
   readonly savedSecrets: SavedSecrets
   readonly responses: Map<string, string | null>
   readonly isPending: (cacheKey: string) => boolean
-  readonly prompt: (question: SecretPrompt, cacheKey: string, isRepeated: boolean) => Promise<string | null>
+  readonly prompt: (question: NewPrompt, cacheKey: string, isRepeated: boolean) => Promise<string | null>
 }
 
 /** Returns a cached or saved secret, or prompts for it. A rejected secret is deleted from both memory and disk. */
@@ -47,7 +49,8 @@ function resolveSecret(
 ): Promise<string | null> {
   // A key's passphrase is the same for all hosts.
   const cacheKey = JSON.stringify([question.kind, question.kind === 'passphrase' ? '' : question.host, question.text])
-  const promptUser = (): Promise<string | null> => prompt(question, cacheKey, question.isRepeated)
+  const promptUser = (): Promise<string | null> =>
+    prompt({ ...question, ...(savedSecrets.isLocked(cacheKey) && { isLocked: true }) }, cacheKey, question.isRepeated)
   if (question.isRepeated) {
     if (responses.get(cacheKey) !== null) responses.delete(cacheKey)
     void savedSecrets.forget(cacheKey)
@@ -150,5 +153,12 @@ export function createPromptBroker(allowed: AllowedCommands, savedSecrets: Saved
       }
     },
     clearRefusals,
+    retrySaved: async () => {
+      clearRefusals()
+      for (const cacheKey of [...pending.keys()]) {
+        const saved = await savedSecrets.read(cacheKey)
+        if (saved !== null) pending.get(cacheKey)?.settle(saved)
+      }
+    },
   }
 }

@@ -1,7 +1,4 @@
-/**
- * Passwords and passphrases that the user chose to save. The system's secret store encrypts them; without one, nothing
- * is saved.
- */
+/** Passwords and passphrases that the user chose to save. The secret store encrypts them. */
 import * as v from 'valibot'
 import type { Log, SecretStore } from '#contract/ports'
 import type { OpenDocument } from '../platform/data-directory'
@@ -11,12 +8,14 @@ const schema = v.array(v.object({ about: v.string(), sealed: v.string() }))
 export interface SavedSecrets {
   /** Returns null if no secret is saved. The promise resolves to null if the secret can no longer be decrypted. */
   read(about: string): Promise<string | null> | null
+  isLocked(about: string): boolean
   save(about: string, text: string): Promise<void>
   forget(about: string): Promise<void>
 }
 
 export const NO_SAVED_SECRETS: SavedSecrets = {
   read: () => null,
+  isLocked: () => false,
   save: () => Promise.resolve(),
   forget: () => Promise.resolve(),
 }
@@ -41,6 +40,8 @@ export function openSavedSecrets(open: OpenDocument, store: SecretStore, log: Pi
       const saved = document.get().find((each) => each.about === about)
       return saved === undefined ? null : store.unseal(saved.sealed).catch(() => null)
     },
+    isLocked: (about) =>
+      document.get().some((each) => each.about === about && store.whyUnreadable?.(each.sealed).code === 'locked'),
     save: (about, text) => change(about, () => store.seal(text)),
     forget: (about) => change(about, () => Promise.resolve(null)),
   }

@@ -268,8 +268,13 @@ export class Operations {
   /** From now on, recovers the runs that have stopped with something left to do. For a console that stays. */
   watch(): void {
     this.#store.isWatched = (clusterId) => {
-      const [{ mode, lacksSecret }, { ha }] = [this.#ports.settings(clusterId), this.#ports]
-      return mode !== 'read-only' && !lacksSecret && !(ha?.role() === 'isolated' && ha.nameOf(clusterId) !== null)
+      const [{ mode, lacksSecret, isLocked }, { ha }] = [this.#ports.settings(clusterId), this.#ports]
+      return (
+        mode !== 'read-only' &&
+        !lacksSecret &&
+        !isLocked &&
+        !(ha?.role() === 'isolated' && ha.nameOf(clusterId) !== null)
+      )
     }
     this.subscribe((run) => this.#watcher.consider(run))
     for (const run of this.#store.runs()) this.#watcher.consider(run)

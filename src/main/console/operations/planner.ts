@@ -1,6 +1,8 @@
 /** Makes the plan of a verb: polls the members, derives the procedure, and checks its conditions. */
 import { randomBytes } from 'node:crypto'
 import { needsApproval } from '#contract/approvals'
+import { messageWithHint } from '#contract/failure'
+import { LOCKED } from '#contract/secrets'
 import { asTranslations, bySurface, joined, remedy, t, textOf, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import {
@@ -84,7 +86,7 @@ export function whyNotAllowed(
   verb?: string,
 ): Explanation | null {
   if (isDecision(verb)) return null
-  const { mode, lacksSecret } = ports.settings(id)
+  const { mode, lacksSecret, isLocked } = ports.settings(id)
   if (mode === 'read-only')
     return {
       message: t`${name} is read-only in Quorate.`,
@@ -93,12 +95,13 @@ export function whyNotAllowed(
         t`Allow operations ${remedy.with('cluster mode')}`,
       ),
     }
+  if (isLocked) return { message: messageWithHint(LOCKED.error) }
   return lacksSecret ? passwordMissing({ id, name }) : null
 }
 
 function passwordMissing(cluster: Named): Explanation {
   return {
-    message: t`The password for operations was not stored.`,
+    message: t`The password for operations is unavailable.`,
     advice: bySurface(
       t`Enter the password again in the Settings tab, or with: quorate cluster operator ${argumentFor(cluster)}`,
       t`Enter the password again ${remedy.with('cluster operator')}`,

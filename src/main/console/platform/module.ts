@@ -5,7 +5,6 @@ import { createTopic, type Topic } from '#wire/topic'
 import type { Config } from '#main/config'
 import type { Module } from '../module'
 import { runsForCommand, type ConsoleOptions } from '../options'
-import { runInBackground } from './background'
 import type { DataDirectory, OpenDocument } from './data-directory'
 import { Ha, haStateSchema } from './ha'
 import type { OpenStore } from './ha/ports'
@@ -15,7 +14,7 @@ import { consoleFamilies } from './metrics/console-families'
 import type { MetricsEndpointOptions } from './metrics/endpoint'
 import type { MetricFamily } from './metrics/exposition'
 import { Resources, type Resource } from './resources'
-import { PassphraseStore } from './stored-secret/passphrase'
+import { Keyring } from './stored-secret/keyring'
 import { createNotices, createSettings, UpdateChecker, type Notices, type SettingsStore } from './system'
 import type { ServerCertificate } from './system/certificate'
 import { restoreDeferredNotices } from './system/deferred-notices'
@@ -44,7 +43,6 @@ export class PlatformModule implements Module {
     isRecording: createHook<() => boolean>(),
     databaseBytes: createHook<() => SystemStatus['databaseBytes']>(),
     awaitsFirstPolls: createHook<() => boolean>(),
-    hasUnsavedSecrets: createHook<() => boolean>(),
   }
   readonly metricSources: { metricFamilies(): readonly MetricFamily[] }[] = []
   readonly settingsChanged = createTopic<Settings>()
@@ -58,8 +56,7 @@ export class PlatformModule implements Module {
   /** Null for a single command, which holds nothing in memory. */
   readonly disk: DiskWatch | null
   readonly document: OpenDocument
-  /** Null except on a desktop. */
-  readonly passphrase: PassphraseStore | null
+  readonly keyring: Keyring
   readonly ha: Ha
   readonly resources: Resources
   readonly settings: SettingsStore
@@ -72,7 +69,6 @@ export class PlatformModule implements Module {
   readonly #saveDeferredNotices: () => void
   /** Null while the modules are constructed, which already raises notices. */
   #statuses: Topic<SystemStatus> | null = null
-  #secretStore: SystemStatus['secretStore'] = 'system'
   #configuredAtMs: number | null = null
 
   constructor({ options, directory, kinds, openStore }: Needs) {
@@ -85,9 +81,14 @@ export class PlatformModule implements Module {
     this.disk = isForCommand ? null : new DiskWatch(directory, this.notices)
     const open = reportingInvalidData(directory, this.notices)
     this.document = this.disk?.watching(open) ?? open
-    const mayUsePassphrase = options.transport === 'desktop' && !('whyUnusable' in options.secrets)
-    this.passphrase = mayUsePassphrase ? new PassphraseStore(options.secrets, this.document) : null
-    this.options = this.passphrase ? { ...options, secrets: this.passphrase } : options
+    this.keyring = new Keyring({
+      system: options.secrets,
+      files: options.keyFiles,
+      dataDirectory: directory.path,
+      open: this.document,
+      onChange: () => this.#onKeyringChange(),
+    })
+    this.options = { ...options, secrets: this.keyring }
     this.#saveDeferredNotices = restoreDeferredNotices(this.document, this.notices, isForCommand)
     this.ha = new Ha({
       ...options,
@@ -153,7 +154,6 @@ export class PlatformModule implements Module {
   }
 
   resume(): void {
-    void runInBackground(this.options.log, 'the secret store', () => this.checkSecretStore())
     this.#applySettings(this.settings.get())
   }
 
@@ -169,17 +169,11 @@ export class PlatformModule implements Module {
     this.directory.close()
   }
 
-  /** Warns that the secret store is unavailable, but only if there are secrets to store. */
-  warnOfUnsavedSecrets(): void {
-    if (this.#secretStore !== 'system' && this.passphrase?.state !== 'locked' && this.hooks.hasUnsavedSecrets())
-      this.notices.raise('secrets-in-memory', 'info', 'notice.secrets-in-memory')
-  }
-
-  async checkSecretStore(): Promise<void> {
-    this.#secretStore = (await this.options.secrets.seal('quorate')) === null ? 'memory-only' : 'system'
-    if (this.#secretStore === 'system') this.notices.withdraw('secrets-in-memory')
+  #onKeyringChange(): void {
+    const { canSeal, whyUnwritable: reason } = this.keyring
+    if (canSeal || reason === null) this.notices.withdraw('secrets-in-memory')
+    else this.notices.raise('secrets-in-memory', 'info', 'notice.key-unwritable', { reason })
     this.#publishStatus()
-    this.warnOfUnsavedSecrets()
   }
 
   #applySettings(settings: Settings): void {
@@ -190,14 +184,16 @@ export class PlatformModule implements Module {
 
   #status(): SystemStatus {
     const [{ version, transport }, ha] = [this.options, this.ha.status()]
-    const passphrase = this.passphrase?.state
+    const { canSeal, usesSystem, file, passphrase } = this.keyring
+    const offersPassphrase = !usesSystem && this.options.keyFiles?.explicit === undefined
     return {
       version,
       transport,
       dataDirectory: this.directory.path,
       databaseBytes: this.hooks.databaseBytes(),
-      secretStore: this.#secretStore,
-      ...(passphrase && (passphrase !== 'unset' || this.#secretStore !== 'system') && { passphrase }),
+      secretStore: canSeal ? 'system' : 'memory-only',
+      ...(file !== undefined && !usesSystem && { keyFile: file }),
+      ...((passphrase !== 'unset' || offersPassphrase) && { passphrase }),
       startedAtMs: this.startedAtMs,
       ...(this.options.config && {
         configFile: this.options.config.file,

@@ -13,13 +13,15 @@ type Status = Pick<ChecklistItem, 'state' | 'text' | 'blocksRepairs'>
 
 const NAMES_MAX = 5
 const REASONS_MAX = 3
-const PASSWORD_MISSING: Status = { state: 'partial', text: t`The password was not stored. Enter it again.` }
+const PASSWORD_MISSING: Status = { state: 'partial', text: t`The password is unavailable. Enter it again.` }
+
+const PASSWORD_LOCKED: Status = { state: 'partial', text: t`The saved passwords are locked.` }
 
 const namesOf = (members: readonly ExpectedMember[]): Translations =>
   listed([...members.slice(0, NAMES_MAX).map(({ name }) => name), ...(members.length > NAMES_MAX ? ['…'] : [])])
 
-async function membersStatus({ engine, observed, target }: Attachment): Promise<Status> {
-  if (target === null) return PASSWORD_MISSING
+async function membersStatus({ engine, observed, target, secretsHeld }: Attachment): Promise<Status> {
+  if (target === null) return secretsHeld === 'locked' ? PASSWORD_LOCKED : PASSWORD_MISSING
   const { expected, observations } = observed.moment()
   const silent = expected.filter(
     ({ id }) => !observations.some((each) => each.nodeId === id && each.reachability === 'ok'),
@@ -36,6 +38,7 @@ function databaseStatus({ record, secretsHeld }: Attachment): Status {
   const user = record.target.dbAuth?.user
   if (user === undefined)
     return { state: 'missing', text: t`Set this up to let Quorate show sessions, locks and the database’s settings.` }
+  if (secretsHeld === 'locked') return PASSWORD_LOCKED
   return secretsHeld === 'missing' ? PASSWORD_MISSING : { state: 'done', text: t`Logs in as ${user}.` }
 }
 
@@ -121,9 +124,10 @@ async function commandsStatus({ hosts, operations }: Needs, attachment: Attachme
 }
 
 async function operationsStatus({ operations }: Needs, { info, record, engine }: Attachment): Promise<Status> {
-  const { mode, operatorUser, lacksSecret } = operations.settings.settings(info.id)
+  const { mode, operatorUser, lacksSecret, isLocked } = operations.settings.settings(info.id)
   if (mode !== 'operate')
     return { state: 'off', text: t`Set this up to allow switchovers, restarts and repairs, each previewed as a plan.` }
+  if (isLocked) return PASSWORD_LOCKED
   if (lacksSecret) return PASSWORD_MISSING
   const user = record.target.auth?.user
   if (operatorUser === null && user !== undefined)

@@ -7,6 +7,7 @@ import type { Incident } from '#contract/incidents'
 import { notificationMessages } from '#contract/judgement-fields'
 import type { Run } from '#contract/plans'
 import type { Log, SecretStore } from '#contract/ports'
+import { LOCKED } from '#contract/secrets'
 import type { Status } from '#contract/ranking'
 import { fullNameOf, SITE_LIMITS, siteOf, statusWithoutLink, type Site, type SiteState } from '#contract/sites'
 import type { ClusterSummary } from '#contract/summaries'
@@ -14,7 +15,7 @@ import { bySurface, fail, ok, t, type Result } from '#core/base'
 import type { LocalizedMessage } from '#core/observe'
 import { createTopic, type Topic } from '#wire/topic'
 import { isEnabled, type Collection } from '../platform/resources'
-import { isUnsaved, sealSecret, unsealSecret } from '../platform/stored-secret'
+import { isUnsaved, sealSecret, unsealSecret, whyUnreadable } from '../platform/stored-secret'
 import type { DialSite } from './dial'
 import { Link, type Dialled } from './link'
 import { Mirror } from './mirror'
@@ -114,6 +115,11 @@ export class Sites {
   wake(): void {
     if (this.#saveTimer === undefined) return
     for (const site of this.all()) if (this.describe(site).state !== 'rejected') void site.link.retry()
+  }
+
+  /** Tries the sites that are not connected again at once. */
+  retry(): void {
+    for (const { link } of this.all()) if (!link.isUp) void link.retry()
   }
 
   close(): void {
@@ -322,7 +328,8 @@ export class Sites {
       nowMs,
       dial: async (signal) => {
         const token = await this.#tokenOf(entry)
-        return token === null ? TOKEN_MISSING : dial(entry, token.trim(), signal)
+        if (token !== null) return dial(entry, token.trim(), signal)
+        return whyUnreadable(this.#ports.secrets, entry.token)?.code === 'locked' ? LOCKED : TOKEN_MISSING
       },
       synchronize: (session) => mirror.synchronize(session),
       onChange: () => {

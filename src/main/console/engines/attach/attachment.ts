@@ -4,7 +4,7 @@ import type { ClusterInfo } from '#contract/clusters'
 import type { Target } from '#contract/engines'
 import { localize, ok, t, textOf, type Result, type Text } from '#core/base'
 import type { Pace } from '../../clusters/cadence'
-import { isUnsaved } from '../../platform/stored-secret'
+import { isUnsaved, whyUnreadable } from '../../platform/stored-secret'
 import type { Engine } from '../engine'
 import { Backlog } from '../polling/backlog'
 import { FirstRound } from '../polling/first-round'
@@ -66,7 +66,7 @@ export class Attachment {
     record: EngineRecord,
     secrets: PlaintextSecrets | null,
   ): Promise<Attachment> {
-    return new Attachment(ports, engine, info, record, secrets, await loadTlsState(record, secrets, ports.nowMs()))
+    return new Attachment(ports, engine, info, record, secrets, await loadTlsState(ports, record, secrets))
   }
 
   /** For a declared cluster whose password or certificate cannot be read. */
@@ -122,14 +122,21 @@ export class Attachment {
   }
 
   /**
-   * Where the secrets are: not needed (`none`), stored on disk (`kept`), only in this process (`memory`), or `missing`.
+   * Where the secrets are: not needed (`none`), stored on disk (`kept`), only in this process (`memory`), `locked`
+   * or `missing`.
    */
-  get secretsHeld(): 'none' | 'kept' | 'memory' | 'missing' {
+  get secretsHeld(): 'none' | 'kept' | 'memory' | 'locked' | 'missing' {
     const { password, secondPassword, dbPassword, key } = this.#record
     const stored = [password, secondPassword, dbPassword, key]
     if (stored.every((secret) => secret === undefined || secret.kind === 'none')) return 'none'
-    if (this.#secrets === null || (dbPassword !== undefined && this.#secrets.dbPassword === null)) return 'missing'
+    if (this.#secrets === null || (dbPassword !== undefined && this.#secrets.dbPassword === null))
+      return this.secretError.lacksSecret === 'locked' ? 'locked' : 'missing'
     return stored.some(isUnsaved) && !this.#record.target.compose?.passwords ? 'memory' : 'kept'
+  }
+
+  /** Why the secrets are missing. */
+  get secretError(): ConnectionError {
+    return secretErrorOf(this.#ports, this.#record)
   }
 
   get waitedMs(): number {
@@ -169,9 +176,7 @@ export class Attachment {
     const lacksFile =
       (this.#secrets === null || (!this.#secrets.dbPassword && !!this.#record.target.compose?.passwords?.dbPassword)) &&
       !this.#info.isDeclared &&
-      ('whyUnusable' in this.#ports.secrets ||
-        this.#record.target.compose?.passwords !== undefined ||
-        Object.keys(passwordFilesOf(this.#record)).length > 0)
+      (this.#record.target.compose?.passwords !== undefined || Object.keys(passwordFilesOf(this.#record)).length > 0)
     if ((!fromFiles && !lacksFile) || Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS) return
     this.#certificatesReadMs = now
     const secrets = lacksFile ? await loadSecrets(this.#ports, this.#record) : this.#secrets
@@ -189,16 +194,17 @@ export class Attachment {
 
   /** Call it once the secret store is usable. Saves the secrets that are only in memory, and reads the missing ones. */
   async syncSecrets(): Promise<Result<null>> {
-    const { secrets: store, clusters, nowMs } = this.#ports
+    const { secrets: store, clusters } = this.#ports
     if (this.#info.isDeclared) return ok(null)
     if (this.#secrets !== null && this.secretsHeld === 'memory') {
       const sealed = await sealSecrets(store, this.#secrets, passwordFilesOf(this.#record))
       this.#record = { ...this.#record, ...sealed }
       return this.#closed ? ok(null) : clusters.add(this.#info, this.#record)
     }
-    const secrets = this.secretsHeld === 'missing' ? await loadSecrets(this.#ports, this.#record) : null
-    const tlsState = secrets && (await loadTlsState(this.#record, secrets, nowMs()))
-    if (tlsState === null || this.#closed) return ok(null)
+    if (this.secretsHeld !== 'missing') return ok(null)
+    const secrets = await loadSecrets(this.#ports, this.#record)
+    const tlsState = await loadTlsState(this.#ports, this.#record, secrets)
+    if (this.#closed) return ok(null)
     this.#secrets = secrets
     this.#tlsState = tlsState
     this.replaceMembership(this.#record.membership)
@@ -256,10 +262,20 @@ interface TlsState {
   readonly withheld: ConnectionError | null
 }
 
-async function loadTlsState(record: EngineRecord, secrets: PlaintextSecrets | null, nowMs: number): Promise<TlsState> {
-  if (secrets === null)
-    return { tls: null, withheld: missingSecretError(record.password.kind === 'none' ? t`client key` : t`password`) }
-  const tls = await loadTls(withSecrets(record.target, secrets).tls, nowMs)
+function secretErrorOf({ secrets }: EnginesPorts, record: EngineRecord): ConnectionError {
+  const { password, secondPassword, key, dbPassword } = record
+  const reasons = [password, secondPassword, key, dbPassword].flatMap((each) => whyUnreadable(secrets, each) ?? [])
+  const why = reasons.find(({ code }) => code === 'locked') ?? reasons[0]
+  return missingSecretError(password.kind === 'none' ? t`client key` : t`password`, why)
+}
+
+async function loadTlsState(
+  ports: EnginesPorts,
+  record: EngineRecord,
+  secrets: PlaintextSecrets | null,
+): Promise<TlsState> {
+  if (secrets === null) return { tls: null, withheld: secretErrorOf(ports, record) }
+  const tls = await loadTls(withSecrets(record.target, secrets).tls, ports.nowMs())
   if (tls.ok) return { tls: tls.value, withheld: null }
   const texts = localize({
     message: textOf(tls.error, 'message'),

@@ -12,7 +12,7 @@ import { derive } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
 import type { AttachedCluster } from '..'
 import { defineCollection, type Collection } from '../../platform/resources'
-import { readSecret, sealedFields, withSealed } from '../../platform/stored-secret/held'
+import { isLocked, readSecret, sealedFields, whyMissing, withSealed } from '../../platform/stored-secret/held'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
@@ -130,6 +130,8 @@ export class Canaries {
     if (entry === undefined || this.#isClosed) return
     const running = this.#running.get(clusterId) ?? { entry, writer: this.#createWriter(entry) }
     this.#running.set(clusterId, running)
+    // A locked password says nothing about the cluster, so the canary waits without a result.
+    if (isLocked(this.#ports.secrets, entry)) return
     void running.writer.step(writableLeader(view, this.#ports.attached(clusterId)?.observed.canaryGroupId))
   }
 
@@ -164,7 +166,10 @@ export class Canaries {
     return new CanaryWriter(async ({ source: { endpoint }, clientAddress }) => {
       const attached = trial ?? this.#ports.attached(entry.clusterId)
       const password = await readSecret(this.#ports.secrets, entry)
-      if (password === null) throw new TextError(t`The canary’s password was not saved on this machine.`)
+      if (password === null) {
+        const why = whyMissing(this.#ports.secrets, entry)
+        throw new TextError(why ? textOf(why, 'message') : t`The canary’s password was not saved on this machine.`)
+      }
       const auth = entry.user === null ? null : { user: entry.user, password }
       const openCanary = (await attached?.engine.driver())?.openCanary
       const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)

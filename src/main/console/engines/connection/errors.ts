@@ -34,7 +34,7 @@ export interface ConnectionError extends Localized<'message' | 'hint'> {
   readonly step: ConnectionTestStep['step']
   readonly message: string
   readonly hint: string
-  readonly lacksSecret?: true
+  readonly lacksSecret?: true | 'locked'
   readonly isUnpolled?: true
   /** It was not found through the member's tunnel, so that tunnel's last failure does not explain it. */
   readonly isBesideTunnel?: boolean
@@ -468,15 +468,16 @@ export const responseTooLargeError = (endpoint: string, bytesMax: number): Conne
     t`Check what is listening on that port.`,
   )
 
-export const missingSecretError = (what: Text): ConnectionError => ({
+/** `why` is given for a secret that is stored, but cannot be decrypted. */
+export const missingSecretError = (what: Text, why?: Failure): ConnectionError => ({
   ...connectionError(
     'auth-failed',
     'auth-failed',
     'auth',
-    t`The ${what} was not saved on this machine.`,
-    t`Enter it again to resume monitoring.`,
+    why ? textOf(why, 'message') : t`The ${what} was not saved on this machine.`,
+    (why && textOf(why, 'hint')) ?? t`Enter it again to resume monitoring.`,
   ),
-  lacksSecret: true,
+  lacksSecret: why?.code === 'locked' ? 'locked' : true,
 })
 
 export const notRelayedError = (name: string): ConnectionError => ({

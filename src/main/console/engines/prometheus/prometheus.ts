@@ -11,12 +11,13 @@ import {
   type prometheusContract,
   type PrometheusSource,
 } from '#contract/prometheus'
+import { LOCKED } from '#contract/secrets'
 import { bySurface, fail, ok, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import { tunnelsTo, type EnginesPorts } from '../ports'
 import { engineOf, ENGINES } from '../driver-table'
 import { defineCollection, type Collection } from '../../platform/resources'
-import { isMissing, readSecret, sealedFields, withSealed } from '../../platform/stored-secret/held'
+import { isLocked, isMissing, readSecret, sealedFields, withSealed } from '../../platform/stored-secret/held'
 import { backfillSeries, findHistoryGaps, EMPTY_BACKFILL } from './backfill'
 import { checkMemberCoverage } from './check'
 import { LIMITS } from './limits'
@@ -88,7 +89,7 @@ export class Prometheus {
         this.#scopeOf(clusterId, source),
       ]
       if (scope === null) return NOT_EXPORTED
-      if (resolvedSecret === null) return NO_SECRET
+      if (resolvedSecret === null) return this.#noSecret(clusterId)
       const server = this.#connect(clusterId, source, resolvedSecret)
       return checkMemberCoverage(server, scope, this.#ports.nowMs()).finally(() => server.close())
     },
@@ -116,7 +117,7 @@ export class Prometheus {
       if (gaps.length === 0) return ok(EMPTY_BACKFILL)
       const secret = await this.#secretFor(clusterId, stored.source)
       if (this.#isClosed || this.#ports.stored.get(clusterId) !== stored) return ok(EMPTY_BACKFILL)
-      if (secret === null) return ok({ ...EMPTY_BACKFILL, failure: NO_SECRET.error })
+      if (secret === null) return ok({ ...EMPTY_BACKFILL, failure: this.#noSecret(clusterId).error })
       const server = this.#servers.get(stored) ?? this.#connect(clusterId, stored.source, secret)
       this.#servers.set(stored, server)
       return ok(await backfillSeries(server, scope, query, gaps))
@@ -143,6 +144,13 @@ export class Prometheus {
       clusterId,
       secretHeld: sealed === '' ? 'none' : (sealed ?? file) ? 'kept' : isMissing(entry) ? 'missing' : 'memory',
     }
+  }
+
+  #noSecret(clusterId: string): typeof NO_SECRET {
+    const stored = this.#ports.stored.get(clusterId)
+    return stored && isLocked(this.#ports.secrets, stored)
+      ? { ok: false, error: { ...LOCKED.error, code: 'prometheus-refused' } }
+      : NO_SECRET
   }
 
   #scopeOf(clusterId: string, { selector }: PrometheusSource): QueryScope | null {

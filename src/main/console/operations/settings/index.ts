@@ -19,6 +19,7 @@ import {
   type operationSettingsContract,
   type Service,
 } from '#contract/operation-settings'
+import { messageWithHint } from '#contract/failure'
 import type { SecretStore } from '#contract/ports'
 import { commandLine } from '#contract/receivers'
 import { bySurface, fail, joined, ok, remedy, t, TextError, textOf, type Result, type Text } from '#core/base'
@@ -30,7 +31,7 @@ import type { Logins, OperationsPorts } from '../ports'
 import type { Newcomer } from '../verb'
 import { defineCollection, type Collection } from '../../platform/resources'
 import { isUnsaved, storedSecretSchema } from '../../platform/stored-secret'
-import { isMissing, readSecret, sealAndHold } from '../../platform/stored-secret/held'
+import { isLocked, isMissing, readSecret, sealAndHold, whyMissing } from '../../platform/stored-secret/held'
 import { consentText } from './consent-text'
 import { Managers, type ManagerPorts } from './managers'
 import { overImplied, unusedFields, withoutImpliedFields, type Circumstances } from './unused-fields'
@@ -245,7 +246,8 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       mode,
       operatorUser: operator?.user ?? null,
       replicationUser: replication?.user ?? null,
-      lacksSecret: logins.some(({ password }) => isMissing(password)),
+      lacksSecret: logins.some(({ password }) => isMissing(password) && !isLocked(this.#ports.secrets, password)),
+      ...(logins.some(({ password }) => isLocked(this.#ports.secrets, password)) && { isLocked: true }),
       isInMemory: logins.some(({ password }) => isUnsaved(password)),
       services: { ...saved, ...Object.fromEntries(implied.map(([id, each]) => [id, overImplied(each, saved[id])])) },
     }
@@ -267,6 +269,8 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       if (login === null) return null
       const password = await readSecret(this.#ports.secrets, login.password)
       if (password !== null) return { user: login.user, password }
+      const why = whyMissing(this.#ports.secrets, login.password)
+      if (why) throw new TextError(messageWithHint(why))
       const advice = bySurface(
         t`Enter the password again with \`quorate cluster operator\`.`,
         t`Enter the password again ${remedy.with('cluster operator')}`,

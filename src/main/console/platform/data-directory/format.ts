@@ -52,6 +52,7 @@ export const DOCUMENTS = [
   'rebalancing.json',
   'receivers.json',
   'routes.json',
+  'secret-keys.json',
   'services.json',
   'settings.json',
   'silences.json',

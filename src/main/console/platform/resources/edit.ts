@@ -149,8 +149,8 @@ export class Edit<Parsed> {
       const secret = kept instanceof KeptSecret ? await kept.read(secrets) : null
       if (secret === null)
         return invalidFields(
-          [[labelOf(path), t`The secret is not stored, or cannot be read.`]],
-          t`Enter the secret again.`,
+          [[labelOf(path), t`The secret is locked or unavailable.`]],
+          t`Unlock the saved passwords, or enter the secret again.`,
         )
       values.set(path.join('\0'), secret)
     }

@@ -2,11 +2,12 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { SecretStore } from '#contract/ports'
-import { isUnsaved, passwordFileOf, sealSecret, secretVersion, unsealSecret, type StoredSecret } from '.'
+import type { Failure } from '#core/base'
+import { isUnsaved, passwordFileOf, sealSecret, secretVersion, unsealSecret, whyUnreadable, type StoredSecret } from '.'
 
 /** A secret as fields of its entry. */
 export const sealedFields = {
-  /** Null if the system has no secret store; empty if there is no secret. */
+  /** Null if it could not be sealed; empty if there is no secret. */
   sealed: v.nullable(v.string()),
   /** The file to read a secret from that could not be sealed. */
   file: v.exactOptional(v.string()),
@@ -79,6 +80,13 @@ export async function withResealed<Entry extends SealedFields>(store: SecretStor
 /** True if it ended with an earlier process, or could not be read the last time. */
 export const isMissing = (holder: SecretHolder): boolean =>
   texts.has(holder) ? texts.get(holder) === null && hasSecret(holder) : isUnsaved(storedSecretOf(holder))
+
+/** Why a sealed secret could not be read the last time. */
+export const whyMissing = (store: SecretStore, holder: SecretHolder): Failure | undefined =>
+  isMissing(holder) ? whyUnreadable(store, storedSecretOf(holder)) : undefined
+
+export const isLocked = (store: SecretStore, holder: SecretHolder): boolean =>
+  !texts.get(holder) && whyUnreadable(store, storedSecretOf(holder))?.code === 'locked'
 
 export const hasSecret = (holder: SecretHolder): boolean => storedSecretOf(holder).kind !== 'none'
 

@@ -1,7 +1,8 @@
-/** How a secret is stored: sealed by the system's secret store, or else as a reference to the user's password file. */
+/** How a secret is stored: sealed by the secret store, or if that fails as a reference to the user's password file. */
 import path from 'node:path'
 import * as v from 'valibot'
 import type { SecretStore } from '#contract/ports'
+import type { Failure } from '#core/base'
 import { readTextFile } from '#main/text-file'
 
 /** Random. It tells apart two secrets of which nothing else is stored. */
@@ -41,6 +42,10 @@ export const passwordFileOf = (secret: StoredSecret | undefined): string | undef
 /** True if the secret ends with this process. */
 export const isUnsaved = (secret: StoredSecret | undefined): boolean =>
   secret?.kind === 'memory' && secret.file === undefined
+
+/** Why a sealed secret could not be read. Undefined for one that was never sealed. */
+export const whyUnreadable = (store: SecretStore, secret: StoredSecret | undefined): Failure | undefined =>
+  secret?.kind === 'sealed' ? store.whyUnreadable?.(secret.sealed) : undefined
 
 /** Null if the secret is unavailable. */
 export async function unsealSecret(store: SecretStore, secret: StoredSecret): Promise<string | null> {

@@ -1,32 +1,31 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { headlessSecretStore } from './key-file'
+import { expect, onTestFinished, test } from 'vitest'
+import { defaultDataDirectory } from '../data-directory/default-data-directory'
+import { findKeyFiles, readOrCreateKeys } from './key-file'
 
-const [OLD, NEW] = ['o'.repeat(32), 'n'.repeat(44)]
-
-function storeWith(keys: string) {
+function newFile(): string {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-key-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [file, warn] = [path.join(folder, 'key'), vi.fn()]
-  writeFileSync(file, keys)
-  return { file, warn, ...headlessSecretStore(warn, file) }
+  return path.join(folder, 'new', 'secret.key')
 }
 
-test('a secret opens under its key, also after a rotation, and under no other', async () => {
-  const sealed = (await storeWith(`${OLD}\n`).seal('pässword')) ?? ''
-  expect(Buffer.from(sealed, 'base64').toString()).not.toContain('ssword')
-  expect(await storeWith(`${NEW}\r\n${OLD}\r\n`).unseal(sealed)).toBe('pässword')
-  expect(await storeWith(NEW).unseal(sealed)).toBeNull()
-  for (const damaged of ['', sealed.slice(0, -8), `AAAA${sealed.slice(4)}`])
-    expect(await storeWith(OLD).unseal(damaged)).toBeNull()
+test.each(['linux', 'darwin', 'win32'] as const)('on %s, the key is outside the default data directory', (platform) => {
+  for (const environment of [{}, { XDG_DATA_HOME: '/same', XDG_CONFIG_HOME: '/same' }]) {
+    const key = findKeyFiles(platform, environment, '/home/me').default
+    const data = defaultDataDirectory(platform, environment, '/home/me')
+    expect(path.relative(data.toLowerCase(), key.toLowerCase())).toMatch(/^\.\./)
+  }
 })
 
-test('a weak key seals nothing and is reported once, until the file is mended', async () => {
-  const { seal, warn, file } = storeWith('short')
-  expect([await seal('a'), await seal('b')]).toEqual([null, null])
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('at least 32'))
-  writeFileSync(file, NEW)
-  expect(await seal('a')).not.toBeNull()
+test('a key is created once, for its owner only, and a damaged one is not replaced', async () => {
+  const file = newFile()
+  const [first, second] = await Promise.all([readOrCreateKeys(file), readOrCreateKeys(file)])
+  expect([first.ok, second]).toEqual([true, first])
+  expect([file, path.dirname(file)].map((each) => (statSync(each).mode & 0o777).toString(8))).toEqual(['600', '700'])
+  expect(readdirSync(path.dirname(file))).toEqual(['secret.key'])
+  writeFileSync(file, 'short')
+  expect(await readOrCreateKeys(file)).toMatchObject({ error: { message: expect.stringContaining(file) } })
+  expect(readFileSync(file, 'utf8')).toBe('short')
 })

@@ -1,54 +1,63 @@
-/** The secret store of a console without a desktop: AES-256-GCM, under a key that the data directory does not hold. */
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
-import { MEMORY_ONLY_SECRET_STORE, type SecretStore } from '#contract/ports'
-import { fail, ok, t, textOf, type Result } from '#core/base'
+/** The file with the secret key: where it is, and how it is read and created. */
+import { hkdfSync, randomBytes, randomUUID } from 'node:crypto'
+import { existsSync, linkSync, mkdirSync, rmSync } from 'node:fs'
+import os from 'node:os'
+import path from 'node:path'
+import type { KeyFiles } from '#contract/ports'
+import { fail, ok, t, type Result } from '#core/base'
 import { readTextFile } from '#main/text-file'
+import { errorCode, flushDirectory, writeDurably, writeFailure } from '../data-directory/durable-files'
+import { KEY_BYTES } from './cipher'
 
-const VARIABLE = 'QUORATE_SECRET_KEY_FILE'
 const KEY_CHARACTERS_MIN = 32
-const [CIPHER, NONCE_BYTES, TAG_BYTES] = ['aes-256-gcm', 12, 16] as const
 
-/** Returns nonce, ciphertext and tag, in base64. */
-export function encrypt(key: Buffer, text: string): string {
-  const nonce = randomBytes(NONCE_BYTES)
-  const cipher = createCipheriv(CIPHER, key, nonce)
-  return Buffer.concat([nonce, cipher.update(text), cipher.final(), cipher.getAuthTag()]).toString('base64')
+/** The first encrypts and all decrypt, so that a key can be rotated. */
+export type Keys = readonly [Buffer, ...Buffer[]]
+
+function userDataHome(platform: NodeJS.Platform, environment: NodeJS.ProcessEnv, home: string): string {
+  if (platform === 'darwin') return path.join(home, 'Library', 'Application Support')
+  if (platform === 'win32') return environment['LOCALAPPDATA'] ?? path.join(home, 'AppData', 'Local')
+  return path.join(home, '.local', 'share')
 }
 
-export function decrypt(key: Buffer, sealed: string): string | null {
-  try {
-    const bytes = Buffer.from(sealed, 'base64')
-    const decipher = createDecipheriv(CIPHER, key, bytes.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES })
-    decipher.setAuthTag(bytes.subarray(-TAG_BYTES))
-    return Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]).toString()
-  } catch {
-    return null
+export function findKeyFiles(platform = process.platform, environment = process.env, home = os.homedir()): KeyFiles {
+  const { XDG_DATA_HOME: dataHome, QUORATE_SECRET_KEY_FILE: explicit } = environment
+  return {
+    default: path.resolve(dataHome || userDataHome(platform, environment, home), 'quorate-key', 'secret.key'),
+    ...(explicit && { explicit: path.resolve(explicit) }),
   }
 }
 
-/** One key for each line. The first encrypts and all decrypt, so that a key can be rotated. */
-async function readKeys(file: string): Promise<Result<Buffer[]>> {
+/** One key for each line. */
+export async function readKeys(file: string): Promise<Result<Keys>> {
   const read = await readTextFile(file, { bytesMax: 4_096, isRegular: true })
   if (!read.ok) return read
-  const lines = read.value.trim().split(/\s*\n\s*/)
-  return lines.every((line) => line.length >= KEY_CHARACTERS_MIN)
-    ? ok(lines.map((line) => Buffer.from(hkdfSync('sha256', line, '', 'quorate secrets', 32))))
+  const [first = '', ...others] = read.value.trim().split(/\s*\n\s*/)
+  const keyOf = (line: string): Buffer => Buffer.from(hkdfSync('sha256', line, '', 'quorate secrets', KEY_BYTES))
+  return [first, ...others].every((line) => line.length >= KEY_CHARACTERS_MIN)
+    ? ok([keyOf(first), ...others.map(keyOf)])
     : fail('invalid-input', t`Each line of ${file} needs at least ${KEY_CHARACTERS_MIN} random characters.`)
 }
 
-/** The file is read at each use. While it is unusable, only the stored secrets are lacking. Warns once. */
-export function headlessSecretStore(warn: (text: string) => void, file = process.env[VARIABLE]): SecretStore {
-  if (!file) return MEMORY_ONLY_SECRET_STORE
-  let wasUsable = true
-  const keys = async (): Promise<Buffer[]> => {
-    const read = await readKeys(file)
-    if (!read.ok && wasUsable) warn(`${VARIABLE}: ${read.error.message} No secret can be stored or decrypted.`)
-    wasUsable = read.ok
-    return read.ok ? read.value : []
+/** Creates the file durably, unless it exists. Of several processes that try at once, all get the key of the first. */
+export async function readOrCreateKeys(file: string): Promise<Result<Keys>> {
+  const [folder, draft] = [path.dirname(file), `${file}.${randomUUID()}`]
+  try {
+    if (!existsSync(file)) {
+      mkdirSync(folder, { recursive: true, mode: 0o700 })
+      try {
+        writeDurably(draft, `${randomBytes(KEY_BYTES).toString('base64')}\n`)
+        // Unlike a rename, a link never replaces a file.
+        linkSync(draft, file)
+      } catch (error) {
+        if (errorCode(error) !== 'EEXIST') throw error
+      } finally {
+        rmSync(draft, { force: true })
+      }
+      for (const each of [folder, path.dirname(folder)]) flushDirectory(each)
+    }
+  } catch (error) {
+    return writeFailure(file, error)
   }
-  return {
-    whyUnusable: () => readKeys(file).then((read) => (read.ok ? null : textOf(read.error, 'message'))),
-    seal: (text) => keys().then(([key]) => (key ? encrypt(key, text) : null)),
-    unseal: async (sealed) => (await keys()).map((key) => decrypt(key, sealed)).find((text) => text !== null) ?? null,
-  }
+  return readKeys(file)
 }

@@ -239,7 +239,8 @@ export const observation = fields(
     extras: treated(v.record(text, v.union([text, number, integer, flag])), () => ({})),
   },
   {
-    ...all(flag, 'lacksSecret', 'isOtherCluster', 'isUnidentified', 'isUnpolled', 'isSuspected', 'isUntimed'),
+    lacksSecret: v.union([flag, v.literal('locked')]),
+    ...all(flag, 'isOtherCluster', 'isUnidentified', 'isUnpolled', 'isSuspected', 'isUntimed'),
     ...all(flag, 'isSwitchingOver', 'hasMoreGroups', 'isOwnLimit', 'isReportedReady', 'isUnjoined'),
     ...all(flag, 'isOutOfReach', 'isWatcher', 'needsStore'),
     unreachedPeers: v.array(address),

@@ -11,9 +11,9 @@ import {
   type Publishing,
 } from '#contract/discovery'
 import type { Log, SecretStore } from '#contract/ports'
-import { english, errorText, fail, ok, t, textOf, type Result, type Text } from '#core/base'
+import { english, errorText, fail, ok, t, TextError, textOf, type Result, type Text } from '#core/base'
 import type { Handlers } from '#wire/handlers'
-import { sealSecret, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
+import { sealSecret, storedSecretSchema, unsealSecret, whyUnreadable } from '../../platform/stored-secret'
 import type { Notices } from '../../platform/system'
 import type { ConsulTarget } from './consul'
 import type { Directory, RunningPublisher } from './directory'
@@ -208,6 +208,10 @@ export class Publishers {
     const { directory, isActive, stored } = this.#ports
     if (name === 'dns') return dns && (await import('./dns-server')).startDns(dns, directory)
     if (name === 'checks') return checks && (await import('./check-server')).startChecks(checks, directory)
+    // Consul would only say that the token is wrong.
+    const isUnread = consul?.token === null && !mustWork && !('consul' in this.#declared.targets)
+    const why = isUnread ? whyUnreadable(this.#ports.secrets, stored.get().consulToken) : undefined
+    if (why) throw new TextError(textOf(why, 'message'))
     const published = {
       get: () => stored.get().consulNames,
       set: (consulNames: string[]) => {

@@ -3,8 +3,9 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { HostPrompt } from '#contract/hosts'
+import PassphraseButton from '../../components/secrets/PassphraseButton.vue'
 import { useSystem } from '../../composables'
-import { Button, Checkbox, Dialog, Field, TextInput } from '../../ui'
+import { Button, Checkbox, Dialog, Field, Notice, TextInput } from '../../ui'
 
 const props = defineProps<{ question: Extract<HostPrompt, { isRepeated: boolean }>; more: number }>()
 const emit = defineEmits<{ answer: [text: string | null, keep?: boolean] }>()
@@ -29,6 +30,10 @@ const submit = (): void => emit('answer', secret.value, shouldSave.value)
   >
     <div class="q-stack">
       <p class="about" :class="kind">{{ text }}</p>
+      <Notice v-if="question.isLocked">
+        {{ t('passwords.locked') }}
+        <template #actions><PassphraseButton /></template>
+      </Notice>
       <Field
         :label="t(`hosts.secret.${kind}.label`)"
         :hint="t(shouldSave ? 'hosts.secret.kept' : `hosts.secret.${kind}.hint`)"

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /**
- * Window-wide banners: lost console connection, history playback, the open cluster's lost site, unfinished runs, the
+ * Window-wide banners: lost console connection, locked passwords, history playback, the open cluster's lost site, unfinished runs, the
  * console's notices and uncaught errors. Only the first shows until the user asks for the others. They lie below the
  * page, which so never moves.
  */
@@ -65,16 +65,19 @@ const viewing = computed(() =>
 )
 const player = usePlayer()
 const clusters = useClusters()
+const LockedPasswords = defineAsyncComponent(() => import('./LockedPasswords.vue'))
 const MissingPasswords = defineAsyncComponent(() => import('./MissingPasswords.vue'))
 const ErrorLogDialog = defineAsyncComponent(() => import('./ErrorLogDialog.vue'))
+const isLocked = computed(() => connection.state === 'connected' && system.status?.passphrase === 'locked')
 const mayLackPasswords = computed(
   () =>
     connection.state === 'connected' &&
     access.isLoaded &&
     access.canAll('admin') &&
-    (system.status?.passphrase !== undefined ||
-      (system.status?.secretStore === 'memory-only' &&
-        clusters.own.some(({ isManaged, isDeclared }) => !isManaged && !isDeclared))),
+    !isLocked.value &&
+    (system.status?.passphrase === 'unlocked' ||
+      system.status?.notices.some(({ id }) => id === 'secret-key') ||
+      clusters.own.some(({ isManaged, isDeclared }) => !isManaged && !isDeclared)),
 )
 const [route, sites] = [useRoute(), useSites()]
 const site = computed(() => sites.of(String(route.params['clusterId'] ?? '')))
@@ -115,6 +118,7 @@ async function dismiss(id: string): Promise<void> {
         :title="t('shell.connection.reconnecting')"
         >{{ t('shell.connection.lostText') }}</Notice
       >
+      <LockedPasswords v-if="isLocked && access.isLoaded" />
       <div v-if="player.opening" class="past" role="status">{{ t('recordings.opening') }}</div>
       <section v-else-if="player.current" class="past" :aria-label="t('recordings.badge')">
         <Film :size="14" aria-hidden="true" />

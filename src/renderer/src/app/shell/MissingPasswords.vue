@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The banner for passwords that are locked, or that a restart without a secret store has lost. */
+/** The banner for passwords that were not saved, or cannot be decrypted. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import PasswordsDialog from '../../components/secrets/PasswordsDialog.vue'
@@ -12,28 +12,29 @@ const clusters = useClusters()
 const ranking = useRanking()
 const system = useSystem()
 const missing = useMissingSecrets()
-const isLocked = computed(() => system.status?.passphrase === 'locked')
 const names = computed(() => missing.list.map(({ name }) => name).join(t('incidents.comma')))
 // A password may also be entered elsewhere, which changes the state of its cluster.
 watch(
-  [isLocked, () => clusters.own.length, () => missing.list.map(({ id }) => ranking.of(id)?.condition).join()],
+  [
+    () => system.status?.notices.length,
+    () => clusters.own.length,
+    () => missing.list.map(({ id }) => ranking.of(id)?.condition).join(),
+  ],
   () => missing.load(),
   { immediate: true },
 )
 const isOpen = ref(false)
 async function open(): Promise<void> {
   await missing.load()
-  isOpen.value = isLocked.value || missing.list.length > 0
+  isOpen.value = missing.list.length > 0
 }
 </script>
 
 <template>
-  <Notice v-if="isLocked || missing.list.length > 0" band severity="warning">
-    {{ isLocked ? t('passwords.locked') : t('passwords.missing', { names }) }}
+  <Notice v-if="missing.list.length > 0" band severity="warning">
+    {{ t('passwords.missing', { names }) }}
     <template #actions>
-      <Button size="s" variant="primary" @press="open">{{
-        t(isLocked ? 'passwords.unlock' : 'passwords.enter')
-      }}</Button>
+      <Button size="s" variant="primary" @press="open">{{ t('passwords.enter') }}</Button>
     </template>
   </Notice>
   <PasswordsDialog v-if="isOpen" @close="isOpen = false" />

@@ -199,7 +199,7 @@ export default {
     token: 'Token',
     password: 'Password',
     secret: {
-      kept: 'Saved in the system secret store.',
+      kept: 'Saved encrypted.',
       memory: 'Held in memory until Quorate exits.',
       held: 'Leave empty to keep the current value.',
       missing: 'Not saved. Enter the secret again.',

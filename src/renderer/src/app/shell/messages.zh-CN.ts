@@ -190,7 +190,7 @@ export default {
     token: '令牌',
     password: '密码',
     secret: {
-      kept: '将保存到系统的密钥存储。',
+      kept: '将加密保存。',
       memory: '仅保存在内存中，Quorate 退出后失效。',
       held: '留空则沿用现有的。',
       missing: '未保存，请重新输入。',

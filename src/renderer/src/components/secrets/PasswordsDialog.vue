@@ -1,15 +1,14 @@
 <script setup lang="ts">
-/** Asks for all passwords that a restart has lost, or for the passphrase that they are locked under. */
+/** Asks for all passwords that were not saved, or cannot be decrypted. */
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CHANGE_TIMEOUT_MS, type Spec } from '#contract/resources'
 import type { MissingSecrets } from '#contract/secrets'
 import { ok, type Failure } from '#core/base'
-import { useConsole, useFailureFormatter, useSystem } from '../../composables'
+import { useConsole, useFailureFormatter } from '../../composables'
 import { FailureNotice, Field, TextInput } from '../../ui'
 import BrowseButton from '../editing/BrowseButton.vue'
 import FormDialog from '../editing/FormDialog.vue'
-import PassphraseDialog from './PassphraseDialog.vue'
 import { useMissingSecrets } from './useMissingSecrets'
 
 const emit = defineEmits<{ done: []; close: [] }>()
@@ -17,9 +16,7 @@ const i18n = useI18n()
 const { t } = i18n
 const client = useConsole()
 const describe = useFailureFormatter()
-const system = useSystem()
 const missing = useMissingSecrets()
-const wasLocked = system.status?.passphrase === 'locked'
 /** By resource and key. */
 const typed = reactive(new Map<string, string>())
 const files = reactive(new Map<string, string>())
@@ -66,11 +63,8 @@ async function save() {
 </script>
 
 <template>
-  <PassphraseDialog v-if="wasLocked" @done="emit('done')" @close="emit('close')" />
   <FormDialog
-    v-else
     :title="t('passwords.enter')"
-    :description="system.status?.secretStore === 'system' ? undefined : t('passwords.text')"
     :action="t('attach.save')"
     :send="save"
     @done="emit('done')"

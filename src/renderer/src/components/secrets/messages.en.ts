@@ -1,8 +1,7 @@
 export default {
   passwords: {
-    missing: 'Passwords for {names} were lost when Quorate restarted.',
+    missing: 'Passwords for {names} are unavailable.',
     enter: 'Enter passwords',
-    text: 'This system has no secret store. A password that you type is held until Quorate exits; a password file is read at each start.',
     locked:
       'Saved passwords are locked. Clusters and receivers that need a password will not work until you unlock the passwords.',
     unlock: 'Unlock',

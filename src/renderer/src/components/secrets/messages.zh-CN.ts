@@ -3,9 +3,8 @@ import type en from './messages.en'
 
 export default {
   passwords: {
-    missing: '重启后以下集群的密码已丢失：{names}。',
+    missing: '以下各项的密码不可用：{names}。',
     enter: '输入密码',
-    text: '本系统没有密钥存储。输入的密码保留至 Quorate 退出；密码文件则会在每次启动时读取。',
     locked: '已保存的密码处于锁定状态。解锁之前，需要密码的集群和接收器无法工作。',
     unlock: '解锁',
     passphrase: '口令',

@@ -28,6 +28,7 @@ export default {
       none: 'no password',
       kept: 'password stored',
       memory: 'password held until Quorate exits',
+      locked: 'password locked',
       missing: 'password missing',
     },
   },

@@ -18,6 +18,12 @@ export default {
     stop: { label: '进程', hint: '停止进程后数据仍会保留。' },
     detach: { label: '移除', hint: '停止监控，集群本身不受影响。' },
     delete: { label: '移除', hint: '删除其数据和历史。' },
-    secrets: { none: '无密码', kept: '密码已保存', memory: '密码保留至 Quorate 退出', missing: '缺少密码' },
+    secrets: {
+      none: '无密码',
+      kept: '密码已保存',
+      memory: '密码保留至 Quorate 退出',
+      locked: '密码已锁定',
+      missing: '缺少密码',
+    },
   },
 } satisfies Translated<typeof en>

@@ -202,7 +202,7 @@ export default {
         hint: 'This prompt comes from the host. Your response is sent to the host and is not saved.',
         wrong: 'The host rejected this response.',
       },
-      keep: 'Save in the system secret store',
+      keep: 'Save it encrypted',
       kept: 'Stored until the host rejects it.',
       refuse: 'Do not log in',
       go: 'Log in',

@@ -32,13 +32,16 @@ const status = computed(() => system.status)
       <dd>{{ status.databaseBytes === null ? t('settings.noHistory') : format.bytes(status.databaseBytes) }}</dd>
       <dt>{{ t('settings.secretStore') }}</dt>
       <dd class="q-row">
-        {{
+        <span v-if="status.keyFile && status.passphrase !== 'locked'">{{
+          t('settings.keyFile', { file: status.keyFile })
+        }}</span>
+        <span v-else>{{
           t(
             (status.passphrase ?? 'unset') === 'unset'
               ? `settings.secretStores.${status.secretStore}`
               : `passwords.states.${status.passphrase}`,
           )
-        }}
+        }}</span>
         <PassphraseButton />
       </dd>
       <template v-if="desktopApi()">

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import type { SecretStore } from '#contract/ports'
 import { KIND_TRAITS, type Service, type ServiceKind, type ValueOrReference } from '#contract/receivers'
-import { bySurface, fail, ok, t, TextError, textOf, type Result, type Text } from '#core/base'
+import { bySurface, fail, ok, t, TextError, textOf, type Failure, type Result, type Text } from '#core/base'
 import { readTextFile } from '#main/text-file'
 
 /** A service with its secrets in clear. */
@@ -96,7 +96,14 @@ async function mapSecrets<Value>(
 }
 
 class Unusable extends TextError {}
-class Undecryptable extends Error {}
+class Undecryptable extends Error {
+  readonly why: Failure<'locked' | 'undecryptable'> | undefined
+
+  constructor(why: Undecryptable['why']) {
+    super()
+    this.why = why
+  }
+}
 
 function unusable(reason: Text): never {
   throw new Unusable(reason)
@@ -126,10 +133,10 @@ async function readReference(reference: Exclude<ValueOrReference, string>): Prom
 export async function resolveEndpoint(
   service: StoredService,
   store: SecretStore,
-): Promise<Result<Endpoint, 'invalid-input' | 'undecryptable'>> {
+): Promise<Result<Endpoint, 'invalid-input' | 'locked' | 'undecryptable'>> {
   const unseal = async (sealed: string): Promise<string> => {
     const value = await store.unseal(sealed).catch(() => null)
-    if (value === null) throw new Undecryptable()
+    if (value === null) throw new Undecryptable(store.whyUnreadable?.(sealed))
     return value
   }
   try {
@@ -143,7 +150,10 @@ export async function resolveEndpoint(
     return parsed.ok ? ok({ ...service, url: parsed.value, secret, headers, ca }) : parsed
   } catch (error) {
     if (error instanceof Unusable) return fail('invalid-input', error.text)
-    if (error instanceof Undecryptable) return fail('undecryptable', t`The secret store cannot decrypt the address.`)
+    if (error instanceof Undecryptable)
+      return error.why
+        ? { ok: false, error: error.why }
+        : fail('undecryptable', t`The secret store cannot decrypt the address.`)
     throw error
   }
 }

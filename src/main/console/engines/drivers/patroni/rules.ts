@@ -102,12 +102,12 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 0,
     source: 'Quorate',
     shows: [],
-    title: t`Database password is missing`,
-    message: t`The database password is missing, so Quorate can query only Patroni, not PostgreSQL.`,
-    cause: t`No password was entered, or this machine has no secret store and the console has restarted.`,
+    title: t`No database login`,
+    message: t`Without the database password, Quorate can query only Patroni, not PostgreSQL.`,
+    cause: t`No password was entered, or the saved passwords are locked or cannot be decrypted.`,
     advice: bySurface(
-      t`Enter the password again in the cluster’s credentials, or specify it with --db-password-file.`,
-      t`Enter the password again under Edit connection.`,
+      t`Unlock the saved passwords, enter the password in the cluster’s credentials, or specify it with --db-password-file.`,
+      t`Unlock the saved passwords, or enter the password under Edit connection.`,
     ),
   },
   {
