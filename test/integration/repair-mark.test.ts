@@ -37,7 +37,6 @@ describe.runIf(process.platform === 'linux')('the mark of a repair', () => {
   it.each([
     ['that was never repaired', 'chmod 0 lib/data', {}],
     ['in a container', 'chmod 0 lib', { container: 'db' }],
-    ['with no known directory', 'chmod 0 lib', { dataDir: undefined }],
   ])('needs no privileges for a member %s', async (_name, setUp, service) => {
     expect(await check(setUp, service)).toMatchObject({ status: 'met' })
   })
@@ -52,6 +51,11 @@ describe.runIf(process.platform === 'linux')('the mark of a repair', () => {
     expect({ status, mayStart }).toEqual({ status: 'unknown', mayStart: false })
     expect(`${reason?.message.en} ${reason?.advice?.en}`).toMatch(grant)
     expect(await check(setUp, service, ['data-complete'])).toMatchObject({ mayStart: true })
+  })
+
+  it('takes a waiver if no data directory is known', async () => {
+    expect(await check(MARK, { dataDir: undefined })).toMatchObject({ status: 'unknown', mayStart: false })
+    expect(await check(MARK, { dataDir: undefined }, ['data-complete'])).toMatchObject({ mayStart: true })
   })
 
   it('cannot be waived once it is read', async () => {

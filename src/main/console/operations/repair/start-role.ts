@@ -75,9 +75,9 @@ function unreadMark({ member: { name } }: Repair, error: unknown): OperationErro
 }
 
 /**
- * Refuses to start a member that a repair has left marked, with or without a leader. If the mark cannot be read, the
- * status is unknown. No repair touches a directory that it cannot find or reach. `find` names a directory that
- * neither the user nor the server has; its OperationError means that the member's files name none.
+ * Refuses to start a member that a repair has left marked, with or without a leader. If the mark cannot be found or
+ * read, the status is unknown. No repair touches a container whose volumes are out of reach. `find` names a directory
+ * that neither the user nor the server has; its OperationError means that the member's files name none.
  */
 export function wholeConditions<Control>(
   cluster: ClusterSnapshot,
@@ -96,7 +96,11 @@ export function wholeConditions<Control>(
         throw error
       }))
     const directory = factsOf(found, { configured }).dataDir[0]?.value
-    return directory?.startsWith('/') ? readMark(context, { ...found, directory, configured, proof: '' }) : ''
+    if (directory?.startsWith('/')) return readMark(context, { ...found, directory, configured, proof: '' })
+    throw new OperationError({
+      message: t`The data directory of ${name} is not known.`,
+      advice: t`Specify the data directory’s absolute path${remedy.by('cluster service', '… --data-dir PATH')}`,
+    })
   }
   const condition: Condition<Control> = {
     code: DATA_COMPLETE,
