@@ -3,7 +3,7 @@ import { ErrorReply, type RedisConnection } from '#console/engines/drivers/redis
 import type { Deck, Playback } from '../deck'
 import { Session } from './session'
 
-const OF_ACTIVITY = /^(client list.*|info commandstats|hello 2 setname .*)$/
+const NEWER_THAN_TAPES = /^(client list.*|command info .*|info commandstats|hello 2 setname .*)$/
 
 function decodeReply(name: string, text: string, { retime }: Playback): unknown {
   const reply = JSON.parse(text.replace(/(?<=server_time_usec:)\d+/, (us) => `${retime(Number(us) / 1_000)}000`))
@@ -32,7 +32,7 @@ export async function redis(
       hasSubscribed ||= name === 'psubscribe'
       return session.request((wire) => wire.call(...command), {
         request: (name === 'auth' ? command.slice(0, -1) : command).join(' '),
-        ifNeverSent: OF_ACTIVITY.test(command.join(' ')) ? '' : undefined,
+        ifNeverSent: NEWER_THAN_TAPES.test(command.join(' ')) ? '' : undefined,
         decode: (text, playback) => decodeReply(name, text, playback),
         unavailable: () => {
           throw new ErrorReply(command, 'ERR unknown command')

@@ -14,6 +14,7 @@ const READS = new Map<string, readonly string[] | null>([
   ['acl', ['dryrun', 'list']],
   ['client', ['id', 'info', 'list']],
   ['cluster', ['info', 'nodes']],
+  ['command', ['info']],
   ['config', ['get']],
   ['pubsub', ['numsub']],
   ['slowlog', ['get']],

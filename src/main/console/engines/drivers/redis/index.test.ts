@@ -59,6 +59,16 @@ test('a password without a user is sent as servers without ACLs take it, and the
   expect(seen).toMatchObject({ text: 'ok', commands: ['auth sesame', 'info', 'client list type normal'] })
 })
 
+test.each([
+  ['*2\r\n$-1\r\n$-1\r\n', [{ reason: 'configuration', setting: 'rename-command REPLICAOF' }]],
+  ['*2\r\n*1\r\n+replicaof\r\n$-1\r\n', []],
+  ['-NOPERM no permissions\r\n', []],
+])('a replica without sentinels that answers COMMAND INFO with %j', async (command, ineligible) => {
+  const { said } = await ask({ info: infoOf(withFields(REPLICA, { pubsub_channels: '0' })), command })
+  expect(said?.groups[0]?.ineligible ?? []).toMatchObject(ineligible)
+  expect(said?.readings?.map(({ rule }) => rule) ?? []).not.toContain('redis.right-missing')
+})
+
 test('without a password nothing but questions is sent', async () => {
   expect(await ask({ info: '-NOAUTH Authentication required.\r\n' })).toMatchObject({
     commands: ['info'],

@@ -38,6 +38,7 @@ import { failoverCount, manualFailoverCount, SwitchoverDetector } from './switch
 const MIN_MAJOR_VERSION = 5
 /** Each denial adds to the server's ACL log, so an optional command is retried only after this time. */
 const DENIED_RETRY_MS = 30_000
+const PROMOTING_COMMANDS = ['replicaof', 'slaveof']
 /** A one-shot check waits this long for a second INFO if counters may resolve an uncertainty about writes. */
 const SECOND_SAMPLE_MS = 1_200
 
@@ -60,6 +61,8 @@ class RedisSession implements Session {
   #lastRoleState = ''
   readonly #areCommandStatsDue = createRefreshSchedule('rarely')
   #commandStats: Fields | undefined
+  /** Read once, since a command is renamed only at the server's start. */
+  #renamedCommands: readonly string[] | undefined
 
   constructor(transport: MemberConnection) {
     const master = transport.access.options?.['master']
@@ -194,6 +197,7 @@ class RedisSession implements Session {
       if (stats !== undefined) this.#switchovers.observeCount(failoverCount(stats))
       this.#lastRoleState = roleState
     }
+    if (info.get('role') === 'slave') this.#renamedCommands ??= await this.#readRenamedCommands(connection)
     // Sentinels subscribe to the channel. Quorate subscribes to it as a pattern, which NUMSUB does not count.
     const subscribers =
       info.get('pubsub_channels') === '0'
@@ -204,7 +208,10 @@ class RedisSession implements Session {
     const firstHello = hasSentinels ? this.#listener.firstHello() : null
     const subscribed = hasSentinels ? await this.#callIfAllowed(connection, 'psubscribe', HELLO_CHANNEL) : null
     this.#isSubscribed = subscribed !== null && !(subscribed instanceof ErrorReply)
-    const response = buildServerResponse(context, { master: this.#master, hasSentinels, ...received })
+    const response = buildServerResponse(
+      { ...context, renamedCommands: this.#renamedCommands },
+      { master: this.#master, hasSentinels, ...received },
+    )
     const sentinels = this.#isSubscribed ? [...context.known, ...(response.members ?? [])].filter(isSentinel) : []
     const replicas = replicasOf(context.info.value).map(({ address }) => address)
     return {
@@ -212,6 +219,15 @@ class RedisSession implements Session {
       sees: sentinels.flatMap(({ id, addresses }) => (addresses.some((each) => this.#listener.hears(each)) ? id : [])),
       ...(this.#isSubscribed && firstHello !== null && { pendingUpdate: firstHello }),
     }
+  }
+
+  /** Empty if the user may not ask. */
+  async #readRenamedCommands(connection: RedisConnection): Promise<string[]> {
+    const reply = connection.call('command', 'info', ...PROMOTING_COMMANDS)
+    const rejection = await errorReplyOf(reply)
+    if (rejection?.code === 'NOPERM') this.#clients.counting.ownDenials += 1
+    const entries = rejection ?? (await reply)
+    return PROMOTING_COMMANDS.filter((_name, at) => Array.isArray(entries) && entries[at] === null)
   }
 
   async #pollSentinel(connection: RedisConnection, context: PollContext): Promise<MemberResponse> {

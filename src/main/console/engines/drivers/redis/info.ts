@@ -20,6 +20,8 @@ export interface PollContext {
    * permission.
    */
   readonly isPingRefused: Measured<boolean>
+  /** The commands that promote a replica, and that this one has renamed or disabled. */
+  readonly renamedCommands?: readonly string[] | undefined
   /** INFO commandstats, while clients are postponed. */
   readonly commandStats?: Fields | undefined
   readonly clients?: ClientCounters | undefined

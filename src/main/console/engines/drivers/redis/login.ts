@@ -16,7 +16,7 @@ import { parseFields, parseString } from './fields'
 import { modeOf } from './info'
 
 const ERROR_CHARACTERS_MAX = 160
-const WITH_SUBCOMMANDS = ['client', 'cluster', 'sentinel', 'config', 'pubsub']
+const WITH_SUBCOMMANDS = ['client', 'cluster', 'command', 'sentinel', 'config', 'pubsub']
 /** A server without a password replies with this error, and accepts every client. */
 const NO_PASSWORD = /no password is set|without any password configured/
 const MAX_CLIENTS_ERROR = /^ERR max number of clients/

@@ -112,6 +112,14 @@ function skippedBySentinel(info: Fields, memberId: string, members: readonly Kno
   ]
 }
 
+/** People and Quorate promote with REPLICAOF, and sentinels with SLAVEOF. */
+function withoutPromotion(context: PollContext, memberId: string, isMonitored: boolean): Ineligibility[] {
+  const name = context.renamedCommands?.find((each) => each === 'replicaof' || isMonitored)
+  return name === undefined || isPrimary(context.info.value)
+    ? []
+    : [{ memberId, reason: 'configuration', setting: `rename-command ${name.toUpperCase()}` }]
+}
+
 /** Loopback means the replica's own host. While the link is up, it may be a tunnel to any other. */
 function sourceAddressOf({ known, endpoint, info: { value: info } }: PollContext): string | null {
   const [host = '', port] = [info.get('master_host'), info.get('master_port')]
@@ -173,7 +181,10 @@ export function buildServerResponse(
     memberId: self.id,
     sourceId,
     replicaCount: servers.length - 1,
-    ineligible: isMonitored ? skippedBySentinel(info, self.id, all) : [],
+    ineligible: [
+      ...(isMonitored ? skippedBySentinel(info, self.id, all) : []),
+      ...withoutPromotion(context, self.id, isMonitored),
+    ],
   })
   // Without sentinels, the replicas are the only witnesses. A link that was never up has no time since it went down.
   const hasLostSource =

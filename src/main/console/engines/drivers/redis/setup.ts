@@ -16,7 +16,8 @@ const setUser = ({ user, password }: Login, rules: string): string => `ACL SETUS
 
 const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
   ...Object.entries({
-    standalone: '+info +ping +client|list +pubsub|numsub +psubscribe +punsubscribe resetchannels &__sentinel__:hello',
+    standalone:
+      '+info +ping +client|list +command|info +pubsub|numsub +psubscribe +punsubscribe resetchannels &__sentinel__:hello',
     sentinel: '+info +sentinel|masters +sentinel|replicas +sentinel|sentinels +sentinel|ckquorum +sentinel|myid',
     cluster: '+info +ping +client|list +cluster|info +cluster|nodes',
   }).map(([mode, rules]): Grant => ({ role: 'monitoring', kinds: [mode], statements: [setUser(monitoring, rules)] })),
