@@ -11,8 +11,14 @@ type Phase = readonly [seconds: number, rates: Rates & { isStopped?: true }]
 const KINDS = { login: 'login', conflict: 'conflict', rollback: 'rollback' } as const
 
 /** Polls twice a second from `attachAt` on. Without `logLinesMax`, the log is unreadable. */
-function play(phases: readonly Phase[], { logLinesMax = 0, attachAt = 0, inherited = undefined } = {}) {
-  const watch = new ClientWatch({ inherited })
+function play(
+  phases: readonly Phase[],
+  { logLinesMax = 0, attachAt = 0, inherited = undefined, storedRates = [] } = {},
+) {
+  const watch = new ClientWatch({
+    inherited,
+    storedActivity: () => storedRates.map((writesPerSecond) => ({ writesPerSecond })),
+  })
   const totals: Rates = {}
   const log: LoggedError[] = []
   const verdicts: (ClientWrites | undefined)[] = []
@@ -219,8 +225,22 @@ describe('a console that attaches during the fault', () => {
     })
   })
 
+  test('failed logins are a failure where the history shows steady writes, until writes are back', () => {
+    const options = { storedRates: [40, 42, 0] }
+    expect(play([[60, { login: 5 }]], options)).toMatchObject({ failures: 1, failure: { isOfLogins: true } })
+    expect(
+      play(
+        [
+          [60, { login: 5 }],
+          [10, { writes: 40 }],
+        ],
+        options,
+      ).failure,
+    ).toBeUndefined()
+  })
+
   test('failed logins alone are only noted', () => {
-    expect(play([[60, { login: 5 }]])).toMatchObject({
+    expect(play([[60, { login: 5 }]], { storedRates: [0, 40, 0] })).toMatchObject({
       failures: 0,
       failingLogins: { code: 'login', errorsPerSecond: 5 },
     })

@@ -21,7 +21,7 @@ import {
 } from './error-surges'
 import { LogReads, type LogRange } from './log-reads'
 import { loggedFailureIn, type LoggedFailure } from './logged-failure'
-import { rounded, sumOf } from './numbers'
+import { median, rounded, sumOf } from './numbers'
 import { minorProofOf, proofOf, type Evidence, type Proof } from './proof'
 import { WriteLevels } from './write-levels'
 import { isNamedBy, writersBefore } from './writers'
@@ -59,6 +59,8 @@ export interface WatchOptions {
   readonly inherited?: ClientFailure | undefined
   /** The latest activity of the whole cluster. */
   readonly activity?: () => readonly ActivityBucket[]
+  /** Its last activity before this watch, which may be long ago. */
+  readonly storedActivity?: () => readonly ActivityBucket[]
 }
 
 interface Finding {
@@ -106,6 +108,7 @@ export class ClientWatch {
   verdict: ClientWrites | undefined
   readonly isFollower: boolean
   readonly #activity: () => readonly ActivityBucket[]
+  readonly #storedActivity: () => readonly ActivityBucket[]
   readonly #levels: WriteLevels
   readonly #reads = new LogReads()
   readonly #cutter = new PeriodCutter()
@@ -122,6 +125,8 @@ export class ClientWatch {
   #isSuspended = false
   #hadCommits: boolean | undefined
   #hasSeenWrites = false
+  /** Whether the stored activity shows steady writes. Undefined until that matters. */
+  #wroteBefore: boolean | undefined
   #periodCount = 0
   /** Until when the log's failed writes suggest more. They may be from before the first poll. */
   #failingUntilMs = -Infinity
@@ -129,10 +134,12 @@ export class ClientWatch {
   #onsets: ReadonlyMap<string, number> | undefined
   #inherited: ClientFailure | undefined
 
-  constructor({ isFollower = false, predecessor, inherited, activity = () => [] }: WatchOptions = {}) {
+  constructor(options: WatchOptions = {}) {
+    const { isFollower = false, predecessor, inherited, activity = () => [], storedActivity = () => [] } = options
     const past = predecessor ? predecessor.#healthyPeriods : []
     this.isFollower = isFollower
     this.#activity = activity
+    this.#storedActivity = storedActivity
     this.#periods = past.slice(0, past.findLastIndex(writesIn) + 1).map((each) => ({ ...each }))
     this.#levels = new WriteLevels(predecessor && predecessor.#levels)
     this.#inherited = inherited
@@ -390,10 +397,18 @@ export class ClientWatch {
     const logins = this.#allSurges.filter(({ kind, isSustained }) => kind === 'login' && isSustained)
     const login = logins.find(({ code }) => code) ?? logins[0]
     const failingLogins = login && { errorsPerSecond: rounded(login.rate), ...(login.code && { code: login.code }) }
+    if (login?.isSteady && failingLogins && this.#stoppedWritingUnseen())
+      return { failure: { ...failingLogins, sinceMs: Math.round(login.sinceMs), writesPerSecond: 0, isOfLogins: true } }
     const silence = this.verdict?.silence ?? this.#newSilence()
     const isNews = silence !== undefined && (periods.at(-1)?.toMs ?? 0) - silence.sinceMs < SILENCE_MS_MAX
     if (!isNews && !failingLogins) return undefined
     return { ...(isNews && { silence }), ...(failingLogins && { failingLogins }) }
+  }
+
+  /** The clients may also have left since, so this proves no writer's failure. */
+  #stoppedWritingUnseen(): boolean {
+    if (this.#hasSeenWrites) return false
+    return (this.#wroteBefore ??= median(this.#storedActivity().flatMap((each) => each.writesPerSecond ?? [])) > 0)
   }
 
   #newSilence(): ClientWrites['silence'] {

@@ -38,6 +38,8 @@ interface Ports {
   readonly onBucket: (bucket: ActivityBucket) => void
   /** The failure that an earlier console has found. */
   readonly inheritedFailure: (poll: ClientPoll) => ClientFailure | undefined
+  /** The last buckets that were stored before this time. */
+  readonly storedActivity?: (toMs: number) => readonly ActivityBucket[]
 }
 
 export class ClusterClients {
@@ -125,6 +127,7 @@ export class ClusterClients {
       predecessor: former?.watch,
       inherited: this.#ports.inheritedFailure(poll),
       activity: () => this.activity.all,
+      storedActivity: () => this.#ports.storedActivity?.(atMs) ?? [],
     })
     const member = { nodeId, watch, chart, countedAtMs: atMs }
     this.members.set(nodeId, member)

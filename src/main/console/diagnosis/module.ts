@@ -47,6 +47,8 @@ export class DiagnosisModule implements Module {
       hosts: modules.hosts.members,
       engines: modules.engines,
       failures: new OpenFailures(modules.clusters.activeRecorder?.history ?? null),
+      storedActivity: (clusterId, toMs) =>
+        modules.clusters.activeRecorder?.history?.activityBefore(clusterId, toMs) ?? [],
       inBackground: (work) => runInBackground(modules.platform.options.log, 'the errors of clients', work),
     })
     modules.engines.polls.subscribe(({ observation, facts }) => this.clientErrors.record(observation, facts))

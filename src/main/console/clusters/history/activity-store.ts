@@ -88,6 +88,15 @@ export class ActivityStore {
     return distinctBuckets(all.filter((each) => each.fromMs >= fromMs && each.fromMs < toMs))
   }
 
+  /** The last block's worth or two before a time, however long ago they were recorded. Oldest first. */
+  latestBefore(clusterId: string, toMs: number): ActivityBucket[] {
+    const sql = 'SELECT max(from_ms) FROM activity WHERE cluster_id = ? AND from_ms < ?'
+    const lastMs = this.hasTable
+      ? (prepared(this.db, sql).pluck().get(clusterId, blockOf(toMs)) as number | null)
+      : null
+    return this.buckets(clusterId, { fromMs: lastMs ?? blockOf(toMs), toMs })
+  }
+
   /** Of the sealed blocks that lie wholly within the span, oldest first. */
   digests(clusterId: string, { fromMs, toMs }: Span): (Digest & Span)[] {
     // The plus keeps SQLite from the index by age, which holds the blocks of all clusters.

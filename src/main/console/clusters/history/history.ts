@@ -234,6 +234,12 @@ export class History {
     this.scheduler.schedule(clusterId, false)
   }
 
+  /** Empty if the history cannot be read. */
+  activityBefore(clusterId: string, toMs: number): ActivityBucket[] {
+    const read = this.writer.read(({ activity }) => activity.latestBefore(clusterId, toMs))
+    return read.ok ? read.value : []
+  }
+
   /** Records the expected members of a cluster from now on. Cheap if they are unchanged. */
   recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
     if (diff(this.expected.get(clusterId), expected) === undefined) return

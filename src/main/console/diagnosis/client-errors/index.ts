@@ -19,6 +19,7 @@ interface Ports {
   readonly hosts: Pick<MemberHosts, 'placesOf'>
   readonly engines: Pick<EnginesModule, 'canaries' | 'engineOf'>
   readonly failures: OpenFailures
+  readonly storedActivity: (clusterId: string, toMs: number) => readonly ActivityBucket[]
   readonly inBackground: (work: () => Promise<void>) => unknown
 }
 
@@ -116,6 +117,7 @@ export class ClientErrors {
         new ClusterClients({
           onBucket: (bucket) => this.buckets.publish({ clusterId, bucket }),
           inheritedFailure: (poll) => this.#ports.failures.take({ ...poll, clusterId }),
+          storedActivity: (toMs) => this.#ports.storedActivity(clusterId, toMs),
         }),
     )
   }
