@@ -64,6 +64,8 @@ export interface ClusterStatus {
   readonly hasOpenIncident: boolean
   /** Nothing is amiss but slow writes, which change no exit code. */
   readonly isOnlySlow?: true
+  /** Watching has just begun, and it is too early to rule out that the writes of clients fail. */
+  readonly isChecking?: true
   readonly summary: Pick<ClusterDerivation, 'state' | 'writes' | 'need'> & {
     /** In English. */
     readonly sentence: string

@@ -1,5 +1,5 @@
 /** A summary without what the fields beside it show: the leader, the replicas and the fault tolerance. */
-import type { LocalizedMessage } from './types'
+import type { ClusterDerivation, LocalizedMessage } from './types'
 
 const SHOWN_AS_FIELD = [
   /^leads\.(since|for|now|unfenced|nobody|star|alone|view)$/,
@@ -41,6 +41,10 @@ export function lineOf(summary: LocalizedMessage): LocalizedMessage | null {
   // The evidence can fill several lines, and the incident has it.
   return line?.key === 'progress.explained' ? { ...line, key: 'progress.plain' } : line
 }
+
+/** True while the claim that writes go on awaits its evidence. */
+export const isCheckingWrites = ({ sentence, evidence }: Pick<ClusterDerivation, 'sentence' | 'evidence'>): boolean =>
+  besideEvidence(sentence, evidence?.sentence?.key) !== sentence
 
 /** Returns the summary as it is shown beside its evidence: it does not vouch for writes before that is in. */
 export const besideEvidence = (summary: LocalizedMessage, evidenceKey: string | null | undefined): LocalizedMessage =>

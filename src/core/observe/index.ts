@@ -1,5 +1,5 @@
 export { applyChange } from './apply-change'
-export { besideEvidence, lineOf, remarksOf } from './brief'
+export { besideEvidence, isCheckingWrites, lineOf, remarksOf } from './brief'
 export { StopWatch, waitingSinceMs } from './stop-watch'
 export { asUntimed, isConfirmedByMember, isUntimed } from './untimed'
 export * from './condition'

@@ -10,6 +10,8 @@ import {
   INITIAL_DERIVATION_STATE,
   withReportedLocations,
   advanceDerivationState,
+  besideEvidence,
+  isCheckingWrites,
   LagClock,
   type ClusterDerivation,
   type ClusterState,
@@ -24,12 +26,14 @@ import {
   type Tunnels,
 } from '#console/engines'
 import { engineLimits } from '#console/alerting/health'
+import { retry } from '#console/platform/time/wait'
 import { describeOpenIncidents } from './alerts/format-incident'
 import type { Context } from './context'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failureOf, failed, printed, type Outcome } from './outcome'
 import { observationJson } from '../public-json/observation'
 import { clockOf } from './running-console'
+import { UNTIL_WRITES_ARE_CHECKED } from './status-command'
 import { observationTable } from './table'
 import { EXAMPLE_ADDRESS, type AddressTarget } from './target'
 import { withTunnels } from './tunnels'
@@ -182,10 +186,15 @@ export async function observeNamed(
   const showsIncidents = !options.json && options.watcher === null && !connection.isEmbedded
   const incidents = showsIncidents ? await describeOpenIncidents({ call, attempt }, found.id) : []
   const nowMs = await clockOf(connection.client)
-  return report(options, async () => {
-    const view = await (group === null
+  const readView = () =>
+    group === null
       ? attempt('clusters.view', { clusterId: found.id })
-      : attempt('groups.view', { clusterId: found.id, atMs: null, groupId: group }))
+      : attempt('groups.view', { clusterId: found.id, atMs: null, groupId: group })
+  const isChecking = (view: Awaited<ReturnType<typeof readView>>): boolean =>
+    view.ok && view.value.derivation.state === 'quorate' && isCheckingWrites(view.value.derivation)
+  const awaitsCheck = options.watcher === null && !connection.isEmbedded
+  return report(options, async () => {
+    const view = await retry(readView, (each) => awaitsCheck && isChecking(each), UNTIL_WRITES_ARE_CHECKED)
     if (!view.ok) return view
     const { moment, derivation, thresholds } = view.value
     return ok({
@@ -198,7 +207,11 @@ export async function observeNamed(
         isManaged: found.isManaged,
       },
       moment,
-      derivation: withStaleness(derivation, nowMs(), thresholds),
+      derivation: {
+        ...withStaleness(derivation, nowMs(), thresholds),
+        ...(awaitsCheck &&
+          isChecking(view) && { writes: 'unknown', sentence: besideEvidence(derivation.sentence, 'evidence.early') }),
+      },
       failure: null,
       incidents,
     })

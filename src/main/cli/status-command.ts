@@ -7,6 +7,7 @@ import type { HaStatus } from '#contract/ha'
 import { fullNameOf } from '#contract/sites'
 import { oneLine, ok, type Result } from '#core/base'
 import { CONDITION_NAMES, conditionOf } from '#core/observe/condition'
+import { retry } from '#console/platform/time/wait'
 import type { publicFaults } from '../public-json/doctor'
 import { publicClusterStatus } from '../public-json/status'
 import { paint, isFitted, verbatim } from '../terminal/screen'
@@ -22,6 +23,8 @@ import { byCondition } from './tones'
 
 /** Longer than a console waits for its first polls. A suspended console accepts the connection but never responds. */
 const RESPONSE_TIMEOUT_MS = 12_000
+/** A console that has just begun to watch an idle cluster takes about 8 s to rule out errors of its clients. */
+export const UNTIL_WRITES_ARE_CHECKED = { timeoutMs: 15_000, intervalMs: 250 } as const
 /** A data directory with none of these has no clusters. */
 const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes', 'sites.json']
 
@@ -33,8 +36,9 @@ export function hasDeclaredClusters(dataDirectory: string): boolean {
   return existsSync(file) && statSync(file).size > '[]\n'.length
 }
 
-export function formatState({ condition, section, summary }: ClusterStatus): string {
-  const shown = condition ?? conditionOf({ ...summary, margin: summary, sentence: { key: '', parameters: {} } })
+export function formatState({ condition, section, summary, isChecking }: ClusterStatus): string {
+  const judged = condition ?? conditionOf({ ...summary, margin: summary, sentence: { key: '', parameters: {} } })
+  const shown = isChecking && judged === 'healthy' ? 'unknown' : judged
   return `${byCondition(shown, verbatim(CONDITION_NAMES[shown].en.toLowerCase()))}${section === 'silenced' ? ' (silenced)' : ''}`
 }
 
@@ -90,11 +94,24 @@ async function readStatus(context: Context, detailed?: string): Promise<Result<S
   return requestWithWarnings(context, detailed)
 }
 
+const isSound = ({ section, isOnlySlow }: ClusterStatus): boolean => section === 'well' || isOnlySlow === true
+
 /** A silence mutes notifications only, so a silenced cluster counts. */
 export function statusExitCode(clusters: readonly ClusterStatus[]): ExitCode {
   const counted = clusters.filter(({ section }) => section !== 'stopped')
   if (counted.some(({ summary }) => summary.writes === 'refused' || summary.state === 'no-quorum')) return EXIT.noQuorum
-  return counted.every(({ section, isOnlySlow }) => section === 'well' || isOnlySlow) ? EXIT.ok : EXIT.atRisk
+  return counted.every((each) => isSound(each) && !each.isChecking) ? EXIT.ok : EXIT.atRisk
+}
+
+/** Reads again while the check of writes is all that stands between these clusters and success. */
+function readCheckedStatus(context: Context, name: string | undefined): Promise<Result<Status>> {
+  const awaitsCheck = (status: Result<Status>): boolean => {
+    const all = status.ok ? status.value.clusters.filter(({ section }) => section !== 'stopped') : []
+    const named = name === undefined ? null : clusterNamed(all, name)
+    const chosen = all.filter(({ cluster }) => named === null || (named.ok && cluster.id === named.value.id))
+    return chosen.every(isSound) && chosen.some(({ isChecking }) => isChecking)
+  }
+  return retry(() => readStatus(context, context.flags.json ? undefined : name), awaitsCheck, UNTIL_WRITES_ARE_CHECKED)
 }
 
 interface Listing {
@@ -170,8 +187,8 @@ async function describeIncidents(calls: Calls, clusters: readonly ClusterStatus[
 }
 
 async function listClusters(listing: Listing, context: Context, name?: string): Promise<Outcome> {
-  const { data: dataDirectory, json } = context.flags
-  const report = must(await readStatus(context, json ? undefined : name))
+  const dataDirectory = context.flags.data
+  const report = must(await (listing === STATUS ? readCheckedStatus(context, name) : readStatus(context)))
   const { atMs, isLive, faults, fields = [], clusters: all } = report
   const omitsDeclared = !isLive && hasDeclaredClusters(dataDirectory)
   // A server that has died must not pass for one without clusters.

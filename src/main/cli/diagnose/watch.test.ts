@@ -10,6 +10,7 @@ function consoleWith(memberIds: readonly string[], signs: boolean[] = [], verdic
     if (name === 'clusters.view')
       return {
         moment: { expected: memberIds.map((id) => ({ id })), observations: [{ clientWrites: verdicts.shift() }] },
+        derivation: { sentence: { key: 'writes.go-on' } },
       }
     return name === 'incidents.suspicion' ? { atMs: signs.shift() ? Date.now() : null } : []
   }
@@ -32,6 +33,12 @@ test.concurrent.for<ClientWrites>([{ hasOldWrite: true }, { isInDoubt: true }])(
     expect(verdicts).toEqual([])
   },
 )
+
+test.concurrent('an old write is watched for as long as a verdict on it takes', { timeout: 60_000 }, async () => {
+  const verdicts = Array.from({ length: 70 }, () => ({ hasOldWrite: true }) as const)
+  await readAndWatch(consoleWith(['pg1'], [], verdicts), 'db', async () => null, OPTIONS)
+  expect(verdicts).toEqual([])
+})
 
 test.concurrent('members that are found during the watch are read too', { timeout: 30_000 }, async () => {
   const memberIds = ['pg1']

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Incident } from '#contract/incidents'
 import type { NodeObservation } from '#core/observation'
+import { isCheckingWrites } from '#core/observe'
 import { alertRuleAdvising } from '#console/engines/rule-records'
 import { incidentsBetween } from '../alerts/find-incident'
 import type { Calls } from '../context'
@@ -14,6 +15,8 @@ const SETTLED_AFTER_MS = 3_000
 /** What has been read reaches an incident's judgement with the next poll. */
 const NEXT_POLL_MS = 1_000
 const OVERTIME_MS_MAX = 15_000
+/** The verdict on a slow write takes three whole buckets of activity, and its alert a few seconds more. */
+const VERDICT_MS_MAX = 55_000
 /** The command's own searches can keep a host's processors busy for that long. */
 const UNHASTENED_RULES = ['host-cpu']
 
@@ -36,12 +39,18 @@ const awaitsVerdict = ({ clientWrites }: NodeObservation): boolean =>
 /** The watch outlasts `reading`. */
 async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>, { watchMs, progress }: WatchOptions) {
   const hastened = new Set<string>()
-  const untilMs = performance.now() + watchMs
+  const startMs = performance.now()
+  const untilMs = startMs + watchMs
   const read = { atMs: Infinity }
   void Promise.allSettled([reading]).then(() => (read.atMs = performance.now()))
   let last = { state: '', atMs: 0 }
   let undecidedAtMs = -Infinity
-  for (; performance.now() < Math.max(untilMs, read.atMs) + OVERTIME_MS_MAX; await sleep(CHECK_EVERY_MS)) {
+  const deadlineMs = (): number =>
+    Math.max(
+      Math.max(untilMs, read.atMs) + OVERTIME_MS_MAX,
+      Math.min(undecidedAtMs + OVERTIME_MS_MAX, startMs + VERDICT_MS_MAX),
+    )
+  for (; performance.now() < deadlineMs(); await sleep(CHECK_EVERY_MS)) {
     const alerts = await calls.call('health.list', { clusterId, resolvedSinceMs: null, limit: 100 })
     const pending = alerts.filter(
       ({ phase, code }) => phase === 'pending' && !hastened.has(code) && !UNHASTENED_RULES.includes(code),
@@ -59,9 +68,9 @@ async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>,
       suspicion.isReading,
       open.map(({ id, judgement }) => [id, judgement.cause?.kind]),
     ])
-    const { observations } = (await calls.call('clusters.view', { clusterId })).moment
+    const { moment, derivation } = await calls.call('clusters.view', { clusterId })
     const nowMs = performance.now()
-    if (observations.some(awaitsVerdict)) undecidedAtMs = nowMs
+    if (moment.observations.some(awaitsVerdict)) undecidedAtMs = nowMs
     // Not every poll catches a slow write, and failures may come seconds apart. An outage explains both.
     const isUndecided =
       nowMs - undecidedAtMs < SETTLED_AFTER_MS && open.every(({ judgement }) => judgement.severity !== 'critical')
@@ -71,7 +80,8 @@ async function watch(calls: Calls, clusterId: string, reading: Promise<unknown>,
       nowMs >= Math.max(untilMs, read.atMs + NEXT_POLL_MS) &&
       isSettled &&
       pending.every(({ severity }) => severity !== 'critical')
-    if (mayEnd && !isSuspect && !isUndecided && !suspicion.isReading) return
+    const isChecking = open.length === 0 && isCheckingWrites(derivation)
+    if (mayEnd && !isSuspect && !isUndecided && !isChecking && !suspicion.isReading) return
     progress(
       nowMs < untilMs ? `Watching for another ${Math.ceil((untilMs - nowMs) / 1_000)} s` : 'Reading the evidence',
     )

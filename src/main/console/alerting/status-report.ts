@@ -11,7 +11,7 @@ import {
   type OpenRecords,
   type Status,
 } from '#contract/ranking'
-import { soleLeaderOf } from '#core/observe'
+import { besideEvidence, isCheckingWrites, soleLeaderOf } from '#core/observe'
 import { derivedStatus, waitForFirstPolls, type StatusSources } from '../clusters/status'
 import { formatFor, formatInEnglish } from '../engines/messages'
 import { mapInSlices } from '../platform/time/slices'
@@ -65,6 +65,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       leader: view.derivation.topology.nodes.find(({ id }) => id === leaderId)?.name,
       evidence,
       hasOpenIncident: open.incidents.length > 0,
+      isChecking: isLive && isCurrent && isCheckingWrites(view.derivation),
       isOnlySlow: isOnlySlow(derivedStatus(cluster, view, atMs), open),
     }
   })
@@ -85,9 +86,10 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
       cluster,
       section: sectionOf(each),
       condition: each.condition,
-      text: formatFor(cluster, status.sentence),
+      text: formatFor(cluster, each.isChecking ? besideEvidence(status.sentence, 'evidence.early') : status.sentence),
       hasOpenIncident,
       ...(each.isOnlySlow && { isOnlySlow: true }),
+      ...(each.isChecking && { isChecking: true }),
       ...(leader !== undefined && { leader }),
       summary,
     }
