@@ -169,8 +169,10 @@ export const LAYERS = [
   row('src/log-reader', ['src/contract', 'src/core/base', 'src/core/log-files'], false, [
     '@openpgp/unbzip2-stream',
     '@zip.js/zip.js',
-    'fzstd',
+    'crc-32',
+    'js-sha256',
     'modern-tar',
+    'pako',
   ]),
   // Both ends of the contract, for every transport.
   row('src/wire', ['src/contract', 'src/core/base'], false, ['valibot']),

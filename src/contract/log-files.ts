@@ -42,6 +42,14 @@ export type SkipReason =
   | 'too-deep'
   | 'too-large'
 
+/** True if the file may well hold a log. */
+export const isTelling = (reason: SkipReason): boolean =>
+  !['empty', 'binary', 'not-a-log', 'other-program', 'special'].includes(reason)
+
+/** Then the logs that were read cannot show that nothing failed. */
+export const hasUnreadLogs = ({ skipped }: Pick<LogFilesReport, 'skipped'>): boolean =>
+  skipped.some(({ reason }) => isTelling(reason))
+
 /** Of a file that is damaged or too large, the first part may have been read. */
 export interface SkippedFile {
   readonly file: string
@@ -119,16 +127,14 @@ const SKIPPED_SHOWN_MAX = 3
 
 /** One sentence for each reason. */
 function skipCaveatsOf({ skipped, files }: LogFilesReport): Text[] {
-  const read = new Set(files.map(({ file }) => file))
+  const isRead = (path: string): boolean => files.some(({ file }) => `${file}/`.startsWith(`${path}/`))
   const others = skipped.filter(({ reason }) => reason !== 'empty' && reason !== 'other-program')
   return [...new Set(others.map(({ reason }) => reason))].flatMap((reason) => {
     const alike = others.filter((each) => each.reason === reason)
     const why = skipTextOf(reason)
     const shown = alike
       .slice(0, SKIPPED_SHOWN_MAX)
-      .map(({ file }) =>
-        read.has(file) ? t`Only a part of ${file} was read: ${why}.` : t`${file} was skipped: ${why}.`,
-      )
+      .map(({ file }) => (isRead(file) ? t`Only a part of ${file} was read: ${why}.` : t`${file} was skipped: ${why}.`))
     const more = alike.length - shown.length
     return more > 0 ? [...shown, t`Further files skipped for that reason: ${more}.`] : shown
   })

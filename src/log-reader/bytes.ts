@@ -11,11 +11,20 @@ export interface Slices {
   read(offset: number, length: number): Promise<Uint8Array>
 }
 
+export type Compression = 'deflate' | 'gzip' | 'xz' | 'zstd' | 'bzip2'
+
+/** What a ZIP archive states of a file. */
+export interface Zipped {
+  readonly compression: Compression | null
+  /** Of the decompressed bytes. */
+  readonly crc32: number
+}
+
 export interface Content {
   readonly name: string
   readonly bytes: Bytes
   readonly slices?: Slices | undefined
-  readonly isDeflated?: boolean
+  readonly zipped?: Zipped
 }
 
 /** A file, or why it cannot be read. */
@@ -32,6 +41,15 @@ export class Unreadable extends Error {
     this.failure = failure
   }
 }
+
+/** The data is damaged unless this holds. */
+export function demand(holds: boolean): asserts holds {
+  if (!holds) throw new Unreadable('damaged')
+}
+
+export const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView => new DataView(buffer, byteOffset, length)
+
+export const littleEndian = (bytes: Uint8Array): number => bytes.reduceRight((value, byte) => value * 256 + byte, 0)
 
 /** V8's garbage collector does not copy a text of this size. */
 export const CHUNK_BYTES = 256 * 1024
@@ -61,16 +79,10 @@ export async function* bytesOf(stream: ReadableStream<Uint8Array>): Bytes {
   }
 }
 
-export function streamOf(bytes: Bytes): ReadableStream<Uint8Array> {
+/** Reads to the end, for the sake of the checks on the way. */
+export async function drain(bytes: Bytes): Promise<void> {
   const iterator = bytes[Symbol.asyncIterator]()
-  return new ReadableStream({
-    async pull(controller) {
-      const next = await iterator.next()
-      if (next.done) controller.close()
-      else controller.enqueue(next.value)
-    },
-    cancel: async () => void (await iterator.return?.()),
-  })
+  while (!(await iterator.next()).done);
 }
 
 /** Reads a stream in pieces of a chosen size. */
@@ -95,9 +107,32 @@ export class ByteReader {
 
   async take(length: number): Promise<Uint8Array> {
     const held = await this.peek(length)
-    if (held.length < length) throw new Unreadable('damaged')
+    demand(held.length >= length)
     this.#held = held.subarray(length)
     return held.subarray(0, length)
+  }
+
+  async expect(expected: ArrayLike<number>): Promise<void> {
+    demand((await this.take(expected.length)).every((byte, at) => byte === expected[at]))
+  }
+
+  /** Like `take`, for a length that may not fit in memory. */
+  async *pieces(length: number): Bytes {
+    for (let left = length; left > 0;) {
+      const piece = await this.take(Math.min(left, (await this.peek(1)).length || 1))
+      left -= piece.length
+      yield piece
+    }
+  }
+
+  /** Tapes and block devices pad a file with zeros. Returns false if nothing follows them. */
+  async skipZeros(): Promise<boolean> {
+    for (let held; (held = await this.peek(1)).length > 0;) {
+      const count = held.findIndex(Boolean)
+      await this.take(count < 0 ? held.length : count)
+      if (count >= 0) return true
+    }
+    return false
   }
 
   async *rest(): Bytes {

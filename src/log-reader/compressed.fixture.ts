@@ -31,5 +31,26 @@ export const ZEROS = {
   bzip2: bytes('QlpoOTFBWSZTWdjs3f4BMl9ACMAAABAACCAAMMwJqmmgSlFbUBKUV4u5IpwoSGx2bv8A'),
 }
 
-/** From `zstd --long=30`. */
-export const WIDE_WINDOW = bytes('KLUv/QSgMQAAaGVsbG8KU4i9kQ==')
+/** `LINES` in one stream each, by the command that read them from a pipe. */
+export const PIPED = {
+  'xz --check=crc32': bytes(
+    '/Td6WFoAAAFpIt42AgAhARYAAAB0L+Wj4AawAN5dABkMApKyqVH0SQCnxxYgvqC2qzoG7nEdDiY0zBNRYyyB5OXHLK2MOWdk0VH1oXzz59umwMsOdDb49J6GEgd8iV6lzfY6GXqceL0FTWESr53RrudDJoWsSkEwqRByYES2jDn3oM90DenbgDOQecD0S1P4+2hVEk4GD4yLowHucaql56bx2eEpu56g2aV23bs/HiT8PR2uuSv91TkU7ax8lxqUmfoV+fyk9NJgaImTFBfOYL0T7ZmYpiT3Kluvt3NlbbRdWDo/7AfNYrQvlwprzoAi98abemzwHdVgzmUb1AAAAJt9tmgAAfYBsQ0AAMW96JA+MA2LAgAAAAABWVo=',
+  ),
+  'xz --check=sha256': bytes(
+    '/Td6WFoAAArh+wyhAgAhARYAAAB0L+Wj4AawAN5dABkMApKyqVH0SQCnxxYgvqC2qzoG7nEdDiY0zBNRYyyB5OXHLK2MOWdk0VH1oXzz59umwMsOdDb49J6GEgd8iV6lzfY6GXqceL0FTWESr53RrudDJoWsSkEwqRByYES2jDn3oM90DenbgDOQecD0S1P4+2hVEk4GD4yLowHucaql56bx2eEpu56g2aV23bs/HiT8PR2uuSv91TkU7ax8lxqUmfoV+fyk9NJgaImTFBfOYL0T7ZmYpiT3Kluvt3NlbbRdWDo/7AfNYrQvlwprzoAi98abemzwHdVgzmUb1AAAAGbqmq2EiCb6HzfafGdU7wuhnS3UQKetZKzcfXG/pIXNAAGSArENAABZii1EtunfHAIAAAAAClla',
+  ),
+  'xz --threads=2 --block-size=1000': bytes(
+    '/Td6WFoAAATm1rRGA8CqAegHIQEWAAAAjkGTFeAD5wCiXQAZDAKSsqlR9EkAp8cWIL6gtqs6Bu5xHQ4mNMwTUWMsgeTlxyytjDlnZNFR9aF88+fbpsDLDnQ2+PSehhIHfIlepc32Ohl6nHi9BU1hEq+d0a7nQyaFrEpBMKkQcmBEtow596DPdA3p24AzkHnA9EtT+PtoVRJOBg+Mi6MB7nGqpeem8dnhKbueoNmldt27Px4k/D0drrkr/dU5FO2seQlpugAAAABFLsp6u9biIgPAkgHJBSEBFgAAAKPw9MzgAsgAil0AG5dABM3UO/uhuBuC5e/eihF3G8/PRxb6xJMlNB00lhbCiiMCXUvUuKJPZyta7AEYi6HZuECE+ZSmpevBqrNOACZKYFGFOeLOhr4IJHCVmLGki3Co4aiKOWjlGum9EQwZMw+fYobxWCOSKRuUOpvGXmDZIH98aO+ziI6b2Yd0MkmCr7BFva0KyDTJAAAATzbMJ2A9tZ4AAsIB6AeqAckFAAB0zXNVFBc7MAMAAAAABFla',
+  ),
+  'zstd --long=31': bytes(
+    'KLUv/QSoxQUA8skZF4ApaQN0I6+1VYpCFHpl904p5aRXXkRD7JxvNsulOSZvoS00nc+3WrXVolJr2qm9fy8l+V7bWU3ZofuR/5ZCIe1Odi8yTYf480sWZBgkHCCMURwCAEZBEQyDwMAQKUSKclAIC0GVBk6oETDy9f8MoDOStAER/EtQmh8ANEAbQQTdUxrrIEOD1zLghR2HNpxCg10vDiNigYhEmaEyFLZ6BX2wDCmitOaH+pjanlBdVsHrhVm/CiCBkyc=',
+  ),
+  bzip2: bytes(
+    'QlpoOTFBWSZTWcj/6sgAAXRfAAAQQAJ/8AiEhgoCJTABVZq2CUmhtEpkAZAaYSnqjJoAAFSSaMhRpoPUPRzOWupTllOWU5ZTllOWU5ZT3AFD3QGgDFmZm4AYm9tt1jWusdtlNkJQ8KqeKqqrNt22+/kR8CLiMiLamvOtuc+IR5EUvsItoIqNKwIzztxurWEYvxnMqi1VCgiSCYUTRju7fWqoArmcazFM4FuriKWx40zCM1jEIvMVKqr2ls8bcqtnOZl6RNEQDR6NRJGb7bApzMoCg5lWwbuRp+AGEks6098PiemSzzKyru/kBjFwGLNIdCOhGojoR+iLBHuI7EdiNBHYj0LuSKcKEhkf/VkA',
+  ),
+}
+
+/** From `xz --x86 --lzma2`. */
+export const FILTERED = bytes(
+  '/Td6WFoAAATm1rRGAgEEACEBFgANhjUfAQAFaGVsbG8KAAAApWCX8ZT2/eAAAR4GwS+kHR+2830BAAAAAARZWg==',
+)

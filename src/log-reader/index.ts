@@ -1,9 +1,9 @@
 /** Streams files and archives into a digest, for the command line and the window. Nothing is written to disk. */
-import { LOG_FILE_LIMITS as LIMITS, type SkippedFile } from '#contract/log-files'
+import { isTelling, LOG_FILE_LIMITS as LIMITS, type SkippedFile } from '#contract/log-files'
 import { fail, ok, oneLine, t, type Failure, type Result } from '#core/base'
 import { Digester, DIGEST_LIMITS, logDecoder, type MemberDigest } from '#core/log-files'
 import { metered, Unreadable, type Bytes, type Slices } from './bytes'
-import { isTelling, refusalOf } from './refusal'
+import { refusalOf } from './refusal'
 import { Halt, unpack, type Inflate, type Visitor } from './unpack'
 
 export { bytesOf, CHUNK_BYTES, Unreadable, type Bytes, type Slices } from './bytes'
@@ -62,7 +62,7 @@ class Reading implements Visitor {
     const source = (this.#source = { packed: 0, unpacked: 0 })
     this.#member = member
     this.#isFound = isFound
-    // The files of a ZIP archive may overlap.
+    // Parts of a ZIP archive are read more than once.
     const count = (length: number): void => {
       const added = Math.min(length, (slices?.size ?? Infinity) - source.packed)
       source.packed += added

@@ -1,5 +1,5 @@
 /** Decodes the chunks of LZMA2. The terms are those of the LZMA specification. */
-import { Unreadable } from './bytes'
+import { demand } from './bytes'
 
 /** Where each model begins in the table of probabilities. */
 const IS_MATCH = 0
@@ -28,6 +28,7 @@ class RangeDecoder {
   #code = 0
 
   begin(input: Uint8Array): void {
+    demand(input[0] === 0)
     this.#input = input
     this.#range = -1
     this.#code = input.subarray(1, 5).reduce((code, byte) => (code << 8) | byte, 0)
@@ -109,7 +110,7 @@ export class LzmaDecoder {
   resetState(properties: number | undefined): void {
     if (properties !== undefined)
       this.#properties = { lc: properties % 9, lp: Math.floor(properties / 9) % 5, pb: Math.floor(properties / 45) }
-    if (this.#properties.lc + this.#properties.lp > 4 || this.#properties.pb > 4) throw new Unreadable('damaged')
+    demand(this.#properties.lc + this.#properties.lp <= 4 && this.#properties.pb <= 4)
     this.#range.probabilities.fill(1_024)
     this.#reps.fill(0)
     this.#state = 0
@@ -132,11 +133,10 @@ export class LzmaDecoder {
       }
       const end = at + (this.#range.bit(IS_REP + this.#state) ? this.#rep(positionState) : this.#match(positionState))
       const distance = this.#reps[0] ?? 0
-      if (end > size || distance >= (this.#isFull ? this.dictionaryBytes : this.#position))
-        throw new Unreadable('damaged')
+      demand(end <= size && distance < (this.#isFull ? this.dictionaryBytes : this.#position))
       while (at < end) output[at++] = this.#put(this.#byteAt(distance))
     }
-    if (!this.#range.isFinished) throw new Unreadable('damaged')
+    demand(this.#range.isFinished)
     return output
   }
 

@@ -3,7 +3,7 @@ import { packTar } from 'modern-tar'
 import { describe, expect, it } from 'vitest'
 import { LOG_FILE_LIMITS } from '#contract/log-files'
 import { inflateInBrowser as inflate, readLogs } from '.'
-import { COMPRESSED, LINES, WIDE_WINDOW, ZEROS } from './compressed.fixture'
+import { COMPRESSED, FILTERED, LINES, ZEROS } from './compressed.fixture'
 
 type Files = Record<string, Uint8Array>
 
@@ -67,7 +67,7 @@ describe('readLogs', { timeout: 60_000 }, () => {
       secret: await zip({ a: LOG }, { password: 'x', zipCrypto: true }),
       core: Uint8Array.from({ length: 9_999 }, (_, at) => at + 1),
       conf: Buffer.from('port = 5432\n'),
-      wide: WIDE_WINDOW,
+      filtered: FILTERED,
       cut: (await zip({ a: LOG })).subarray(0, -40),
       log: LOG,
     })
@@ -77,7 +77,7 @@ describe('readLogs', { timeout: 60_000 }, () => {
         't/secret/a': 'encrypted',
         't/core': 'binary',
         't/conf': 'not-a-log',
-        't/wide': 'unsupported',
+        't/filtered': 'unsupported',
         't/cut': 'damaged',
       },
     })

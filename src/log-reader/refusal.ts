@@ -1,12 +1,9 @@
 /** Says why nothing is left to read. */
-import { skipTextOf, type SkipReason } from '#contract/log-files'
+import { isTelling, skipTextOf } from '#contract/log-files'
 import { fail, listed, t, type Result } from '#core/base'
 import type { Unreadable } from './bytes'
 
 const SHOWN_MAX = 3
-
-/** True if the file may well hold a log. */
-export const isTelling = (reason: SkipReason): boolean => !['binary', 'not-a-log', 'special'].includes(reason)
 
 /** Files that are no logs are named only if nothing else was skipped. */
 export function refusalOf(skipped: ReadonlyMap<string, Unreadable>): Result<never> {

@@ -5,15 +5,18 @@ import { HEAD_BYTES } from '#core/log-files'
 import {
   ByteReader,
   concatenated,
+  drain,
   metered,
   Unreadable,
   type Bytes,
+  type Compression,
   type Content,
   type Packed,
   type Slices,
+  type Zipped,
 } from './bytes'
 
-/** Node and browsers each have a fast one of their own. */
+/** Node has a faster one than the window. It must read all of `bytes`, and allow only zeros after the last member. */
 export type Inflate = (format: 'gzip' | 'deflate-raw', bytes: Bytes) => Bytes
 
 export interface Visitor {
@@ -35,7 +38,8 @@ const SIGNATURES = {
   zstd: /^(?:28b52ffd|5.2a4d18)/,
   bzip2: /^425a683[1-9](?:314159265359|177245385090)/,
   zip: /^504b(?:0304|0506)/,
-  tar: /^.{514}7573746172(?:00|202000)/,
+  /** The magic, or else the numbers from the size to the checksum, which the oldest format has too. */
+  tar: /^(?:.{514}7573746172(?:00|202000)|.{248}(?:(?:3[0-7]){11}(?:00|20)){2}(?:3[0-7]){6}0020)/,
   /** 7-Zip, RAR and LZ4. */
   other: /^(?:377abcaf|526172211a|04224d18)/,
 }
@@ -43,8 +47,9 @@ type Format = keyof typeof SIGNATURES
 const SIGNATURE_BYTES = 265
 /** A download may have compressed a file again. */
 const COMPRESSIONS_MAX = 2
-/** A browser inflates a whole chunk at once, to as much as a thousand times its size. */
-const PACKED_CHUNK_BYTES = 64 * 1024
+/** macOS keeps the attributes of a file in a namesake that begins with `._`. */
+const PACKED_NAME = /(?:^|[/\\])(?!\._)[^/\\]*\.(?:t?gz|t?xz|t?zst|t?bz2|zip|tar)$/i
+const LINE_FEED = 0x0a
 
 function formatOf(head: Uint8Array): Format | undefined {
   const hex = Array.from(head.subarray(0, SIGNATURE_BYTES), (byte) => byte.toString(16).padStart(2, '0')).join('')
@@ -66,17 +71,21 @@ async function* guarded<Item>(items: AsyncIterable<Item>, name: string, format: 
   }
 }
 
-async function decompressorOf(format: Format, { inflate }: Visitor): Promise<(bytes: Bytes) => Bytes> {
+async function decompressorOf(format: Compression, { inflate }: Visitor): Promise<(bytes: Bytes) => Bytes> {
   if (format === 'xz') return (await import('./xz')).unxz
   if (format === 'zstd') return (await import('./zstd')).unzstd
   if (format === 'bzip2') return (await import('./bzip2')).unbzip2
-  return (bytes) => inflate(format === 'zip' ? 'deflate-raw' : 'gzip', bytes)
+  return (bytes) => inflate(format === 'deflate' ? 'deflate-raw' : 'gzip', bytes)
 }
 
-async function* decompressed({ name, bytes }: Content, format: Format, visitor: Visitor): Bytes {
+async function* decompressed({ name, bytes }: Content, format: Compression, visitor: Visitor): Bytes {
   const decompress = await decompressorOf(format, visitor)
   let [packed, unpacked] = [0, 0]
-  const output = guarded(decompress(metered(bytes, (length) => (packed += length), PACKED_CHUNK_BYTES)), name, format)
+  const output = guarded(
+    decompress(metered(bytes, (length) => (packed += length))),
+    name,
+    format === 'deflate' ? 'zip' : format,
+  )
   yield* metered(output, (length) => {
     visitor.onUnpacked(length)
     unpacked += length
@@ -96,13 +105,38 @@ async function held(reader: ByteReader): Promise<Slices> {
   return { size, read: (offset, length) => Promise.resolve(whole.slice(offset, offset + length)) }
 }
 
+async function* unzipped(file: Content, { compression, crc32 }: Zipped, visitor: Visitor): Bytes {
+  const { withCrc32 } = await import('./zip')
+  const bytes = compression ? decompressed(file, compression, visitor) : file.bytes
+  yield* guarded(withCrc32(bytes, crc32), file.name, 'zip')
+}
+
+/** Damage can make a log look like a binary file, and an archive like no archive. */
+async function readPlain(file: Content, reader: ByteReader, visitor: Visitor, depth: number, isDecompressed: boolean) {
+  const head = await reader.peek(HEAD_BYTES)
+  // A download may have decompressed a log, and kept its name.
+  const isMisnamed = !isDecompressed && PACKED_NAME.test(file.name)
+  if (isMisnamed && (head.includes(0) || !head.includes(LINE_FEED))) throw new Unreadable('damaged')
+  try {
+    await visitor.read(file.name, head, reader.rest(), depth > 0)
+  } catch (error) {
+    if (!(error instanceof Unreadable) || error.reason !== 'binary') throw error
+    if (isMisnamed) throw new Unreadable('damaged')
+    if (isDecompressed || file.zipped)
+      await drain(reader.rest()).catch((later: unknown) => {
+        // A core dump may well expand beyond the limit.
+        if (!(later instanceof Unreadable) || later.reason !== 'too-large') throw later
+      })
+    throw error
+  }
+}
+
 async function open(file: Content, visitor: Visitor, depth: number, compressions: number): Promise<void> {
   const { name } = file
-  const reader = new ByteReader(file.isDeflated ? decompressed(file, 'zip', visitor) : file.bytes)
+  const reader = new ByteReader(file.zipped ? unzipped(file, file.zipped, visitor) : file.bytes)
   try {
-    const head = await reader.peek(HEAD_BYTES)
-    const format = formatOf(head)
-    if (format === undefined) return await visitor.read(name, head, reader.rest(), depth > 0)
+    const format = formatOf(await reader.peek(SIGNATURE_BYTES))
+    if (format === undefined) return await readPlain(file, reader, visitor, depth, compressions > 0)
     if (format === 'other') throw new Unreadable('unsupported')
     if (format !== 'zip' && format !== 'tar') {
       if (compressions >= COMPRESSIONS_MAX) throw new Unreadable('too-deep')

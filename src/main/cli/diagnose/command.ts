@@ -96,7 +96,7 @@ Examples:
 
 Exit codes:
   0  the cluster is healthy now; --logs: the logs show no failure
-  1  it is unhealthy, or its state is unknown; --logs: they show a failure
+  1  it is unhealthy, or its state is unknown; --logs: they show a failure, or one is damaged or unreadable
   2  usage error, or a file is not a log
   3  the route to the cluster is down, or its engine cannot be detected
   4  the cluster is down, or rejects writes

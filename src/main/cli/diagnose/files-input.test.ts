@@ -211,6 +211,14 @@ describe('diagnose --logs on a bundle', { timeout: 60_000 }, () => {
     expect(await reportOf({ cut, undetected }, '--engine', 'redis')).toMatchObject({ skipped: [{ reason: 'damaged' }] })
   })
 
+  it('never finds that nothing failed beside a damaged file', async () => {
+    const calm = postgres(PG1.slice(0, 1))
+    const whole = execFileSync('tar', ['-cf', '-', '-C', folderOf({ a: calm, b: pg1 }), 'a', 'b'])
+    expect(await reportOf({ calm })).toMatchObject({ code: 0 })
+    for (const cut of [whole.subarray(0, 1_024), whole.subarray(0, 1_224), gzipSync(whole).subarray(0, 40)])
+      expect(await reportOf({ calm, cut })).toMatchObject({ code: 1, incidents: [], skipped: [{ reason: 'damaged' }] })
+  })
+
   it('lists another program’s log by a name that is its own', async () => {
     const redis = ['7:M 10 Mar 2026 09:00:00.000 * Ready to accept connections']
     const others = ['pg2/cache.log', 'r1/redis.log', 'r1/sentinel.log', 'r2/redis.log', 'r2/sentinel.log']

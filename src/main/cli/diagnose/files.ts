@@ -1,5 +1,5 @@
 /** `quorate diagnose --logs` */
-import { caveatsOf, withSkipped, type LogFilesReport } from '#contract/log-files'
+import { caveatsOf, hasUnreadLogs, withSkipped, type LogFilesReport } from '#contract/log-files'
 import { calmText } from '#contract/log-timeline-texts'
 import { english } from '#core/base'
 import { formatCount } from '#core/observe'
@@ -54,7 +54,7 @@ export async function diagnoseFiles(request: Request, words: readonly string[]):
       ...(recording ? [`The recording was saved to ${recording}.`] : []),
     ]),
   ]
-  return printed(text.join('\n\n'), incidents.length > 0 ? EXIT.atRisk : EXIT.ok, {
+  return printed(text.join('\n\n'), incidents.length > 0 || hasUnreadLogs(report) ? EXIT.atRisk : EXIT.ok, {
     ...report,
     ...publicTimeline(report),
     engine: engine.id,

@@ -1,17 +1,12 @@
 /** Reads the log files on a command line, and what its flags say about them. */
-import { pipeline } from 'node:stream'
-import { createGunzip, createInflateRaw } from 'node:zlib'
 import { checkSettings, chooseAmong } from '#console/diagnosis/files'
 import type { LogCorrection, LogFilesReport, LogFilesRequest } from '#contract/log-files'
 import { formatBytes } from '#core/observe'
-import { CHUNK_BYTES, readLogs as read, type Inflate, type ReadLogs } from '#log-reader'
+import { readLogs as read, type ReadLogs } from '#log-reader'
 import { abort, must } from '../outcome'
+import { inflate } from './inflate'
 import type { DiagnoseFlags } from './request'
 import { sourcesOf, STANDARD_INPUT } from './sources'
-
-// The pipeline's error reaches the reader of its last stream.
-const inflate: Inflate = (format, bytes) =>
-  pipeline(bytes, (format === 'gzip' ? createGunzip : createInflateRaw)({ chunkSize: CHUNK_BYTES }), () => undefined)
 
 export async function readLogs(
   words: readonly string[],
