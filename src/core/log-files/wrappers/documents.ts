@@ -16,7 +16,7 @@ interface Container {
 
 const TOKEN = /[\s,:]*(?:([[\]{}])|("[^"\\]*(?:\\.[^"\\]*)*"|(?:-?\d[\d.eE+-]*|true|false|null)(?=[\s,\]}])))/y
 const UNFINISHED = /^[\s,:]*(?:"[^\n]*|[\w.+-]*)$/
-const LIMITS = { depth: 64, fields: 256, valueCharacters: 1_000_000, recordCharacters: 4_000_000 }
+const LIMITS = { depth: 64, fields: 256, bytes: 16_384, valueCharacters: 1_000_000, recordCharacters: 4_000_000 }
 const NAME_KEYS = ['field', 'key', 'name']
 
 const valueOf = ({ isArray, fields }: Container): unknown => (isArray ? Object.values(fields) : fields)
@@ -81,7 +81,9 @@ export class DocumentSplitter {
   }
 
   #add(parent: Container, value: unknown, hasTime: boolean): void {
-    if (parent.size < LIMITS.fields && this.#recordCharacters < LIMITS.recordCharacters)
+    // An array of numbers may be the bytes of a text.
+    const sizeMax = parent.isArray && typeof value === 'number' ? LIMITS.bytes : LIMITS.fields
+    if (parent.size < sizeMax && this.#recordCharacters < LIMITS.recordCharacters)
       parent.fields[parent.key ?? parent.size] = value
     parent.size += 1
     parent.key = null

@@ -12,6 +12,9 @@ export interface Framed {
   readonly stamp?: Stamp | null | undefined
   /** The name under which a program has logged to syslog. */
   readonly tag?: string | undefined
+  /** A container runtime has split the line, and the next frame of the same `stream` continues it. */
+  readonly isPartial?: boolean | undefined
+  readonly stream?: string | undefined
   /** Set if the line is not the engine's. */
   readonly program?: 'systemd' | 'kernel' | 'runtime' | undefined
 }
@@ -23,7 +26,7 @@ const SERVICE = /^(?:([a-z][\w.-]{0,99}) +\||\[pod\/([\w.-]{1,253})\/[\w-]+\])(?
 const EXITED = /^([\w.-]{1,100}) exited with code (\d+)/
 /** Engines print at most microseconds. Before the name of a stream, a time may have any precision. */
 const RUNTIME_TIME =
-  /^[\d-]{10}T[\d:]{8}(?:(?:\.\d{1,9})?(?:Z|[+-][\d:]+) std(?:out|err) [FP]|\.\d{7,9}(?:Z|[+-][\d:]+))(?: |$)/
+  /^[\d-]{10}T[\d:]{8}(?:(?:\.\d{1,9})?(?:Z|[+-][\d:]+) (std(?:out|err)) ([FP])|\.\d{7,9}(?:Z|[+-][\d:]+))(?: |$)/
 const JOURNAL =
   /^(\w{3} +\d+ [\d:.]+|[\d-]{10}T\S+|\w{3} [\d-]{10} [\d:]+ \S+|\d{10}\.\d+) (?:([a-z\d][\w.-]{0,99}) )?(?:([\w./@()-]+)\[\d+\]|(kernel)):(?: |$)/i
 /** Syslog numbers the lines of an entry, and escapes tabs. */
@@ -45,9 +48,11 @@ export const unframeStandard: Unframe = (line) => {
     return { text, member, stamp: stampOf(time), ...writerOf(name ?? kernel) }
   }
   const [prefix = '', service, pod] = SERVICE.exec(line) ?? []
-  const [time = ''] = RUNTIME_TIME.exec(line.slice(prefix.length)) ?? []
-  if (prefix || time)
-    return { text: line.slice(prefix.length + time.length), member: service ?? pod, stamp: stampOf(time) }
+  const [time = '', stream, part] = RUNTIME_TIME.exec(line.slice(prefix.length)) ?? []
+  if (prefix || time) {
+    const text = line.slice(prefix.length + time.length)
+    return { text, member: service ?? pod, stamp: stampOf(time), stream, isPartial: part === 'P' }
+  }
   const [, member, exitCode] = EXITED.exec(line) ?? []
   if (member === undefined) return null
   const text = JSON.stringify({ level: exitCode === '0' ? 'info' : 'error', msg: 'Container terminated', exitCode })

@@ -1,6 +1,7 @@
 /** Finds a program's lines inside whatever has collected them. The wrappers are learned from a sample of each file. */
 import { DocumentSplitter, isDocument } from './documents'
 import { beginsEntry, isWrapper, unframeStandard, type Framed, type Unframe } from './frames'
+import { LINE_CHARACTERS_MAX, PartJoiner } from './parts'
 import { learnPrefix } from './prefixes'
 import { learnPods, learnRecords } from './records'
 import { delimiterOf, TableSplitter } from './tables'
@@ -13,7 +14,6 @@ const HEAD_CHARACTERS = 32_000
 /** A title or a spreadsheet's hint may precede a table or a document. It has no time of day. */
 const TITLE = /^(?!.*\d:\d\d:\d\d).{0,200}[\r\n]/
 const TITLE_LINES_MAX = 5
-const LINE_CHARACTERS_MAX = 128_000
 const LAYERS_MAX = 4
 /** A paste may mix a log with a journal. Later in a file, such a frame may be a client's text. */
 const OPENING_LINES = 50
@@ -42,10 +42,11 @@ function learn(sample: readonly string[]): Unframe[] {
     const layer = learnRecords(lines) ?? learnStandard(lines, layers.length === 0) ?? learnPrefix(lines)
     if (layer === null) break
     layers.push(layer)
-    lines = lines.flatMap((line) => {
-      const { text = line, program } = layer(line) ?? {}
-      return program ? [] : withoutColours(text).split('\n').filter(Boolean)
-    })
+    const inner: Framed[] = []
+    const joiner = new PartJoiner((line) => inner.push(line))
+    for (const text of lines) joiner.add(layer(text) ?? { text })
+    joiner.end()
+    lines = inner.flatMap(({ text, program }) => (program ? [] : withoutColours(text).split('\n').filter(Boolean)))
   }
   return [...layers, learnPods(lines) ?? []].flat()
 }
@@ -74,7 +75,7 @@ export class Unwrapper {
   #lineCount = 0
   #section: string | undefined
   #sample: { lines: string[]; characters: number; count: number } | null = { lines: [], characters: 0, count: 0 }
-  #layers: readonly Unframe[] = []
+  #layers: readonly { readonly unframe: Unframe; readonly joiner: PartJoiner }[] = []
   /** A record has had several lines, so their order within an entry is right even if the entries are reversed. */
   hasWholeEntries = false
 
@@ -91,7 +92,12 @@ export class Unwrapper {
   end(): void {
     if (this.#head !== null) this.#begin(this.#head)
     this.#split('\n')
+    this.#endSection()
+  }
+
+  #endSection(): void {
     this.#settle(true)
+    for (const { joiner } of this.#layers) joiner.end()
   }
 
   #begin(text: string): void {
@@ -120,7 +126,7 @@ export class Unwrapper {
     if (this.#lineCount < OPENING_LINES && REMARK.test(line)) return
     const section = this.#lineCount++ === 0 || this.#section ? SECTION.exec(line)?.[1] : undefined
     if (section) {
-      this.#settle(true)
+      this.#endSection()
       this.#section = section
       this.#sample = { lines: [], characters: 0, count: 0 }
     } else if (this.#sample === null) this.#unwrap(line)
@@ -134,7 +140,10 @@ export class Unwrapper {
   #settle(isLast: boolean): void {
     if (this.#sample === null) return
     const { lines, count } = this.#sample
-    this.#layers = learn(lines)
+    this.#layers = learn(lines).map((unframe, depth) => ({
+      unframe,
+      joiner: new PartJoiner((line) => this.#peelLines(line, depth + 1)),
+    }))
     const isLog = this.#layers.length > 0 || lines.filter(beginsEntry).length >= SAMPLE.entryShareMin * lines.length
     const later = isLast || isLog || count >= SAMPLE.countMax ? null : lines.splice(Math.ceil(lines.length / 2))
     this.#sample = later && { lines: later, characters: later.join('').length, count: count + 1 }
@@ -150,13 +159,16 @@ export class Unwrapper {
   #peel(outer: Framed, depth: number): void {
     const layer = outer.program ? undefined : this.#layers[depth]
     if (layer === undefined) return this.#emit(outer)
-    const inner = layer(outer.text)
-    if (inner === null) return this.#peel(outer, depth + 1)
-    const framed = within(outer, inner)
+    const inner = layer.unframe(outer.text)
+    if (inner === null) this.#peel(outer, depth + 1)
+    else layer.joiner.add(within(outer, inner))
+  }
+
+  #peelLines(framed: Framed, depth: number): void {
     const [first = '', ...rest] = withoutColours(framed.text).split(/\r?\n/)
     this.hasWholeEntries ||= rest.length > 0
-    this.#peel({ ...framed, text: first }, depth + 1)
+    this.#peel({ ...framed, text: first }, depth)
     // The record's time is no sign that another entry begins.
-    for (const text of rest) if (text !== '') this.#peel({ ...framed, text, stamp: null }, depth + 1)
+    for (const text of rest) if (text !== '') this.#peel({ ...framed, text, stamp: null }, depth)
   }
 }

@@ -1,4 +1,5 @@
 /** Learns which field of a record in JSON or logfmt holds the program's line, and which tell its time and origin. */
+import { streamDecoder } from '../../base'
 import { stampOf, timeOf } from '../stamps'
 import { beginsDated, isWrapper, writerOf, type Unframe } from './frames'
 import { logfmtOf } from './logfmt'
@@ -20,14 +21,28 @@ export const TEXT_KEY = /(?:^|\.)[@_]?(?:log|line|message|msg|text(?:payload)?|c
 const LATER_TIME_KEY = /ingest|receive|observe/i
 const POD = /"(?:logging_pod|pod_name)":"([\w.-]{1,253})"/
 const DEPTH_MAX = 4
+/** Stands for UTF-8. */
+const NO_HEAD = new Uint8Array()
+/** As collectors, and Docker in the journal, mark a part of a line that is not its last. */
+const PARTIAL_MARKS = Object.entries({ logtag: 'P', _p: 'P', CONTAINER_PARTIAL_MESSAGE: 'true' })
+/** In Docker's own files, only the last part ends with a line break. */
+const DOCKER_KEY = /^(?:log|stream|time|attrs\..*)$/
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null
+const endsLine = (value: unknown): boolean => typeof value === 'string' && value.endsWith('\n')
 const isOwn = (record: Fields): boolean => OWN_KEYS.some((key) => key in record)
+
+/** The journal gives a text with control characters or invalid UTF-8 as an array of bytes. */
+function withText(record: Fields): Fields {
+  const message = record['MESSAGE']
+  const isBytes = Array.isArray(message) && message.every((each) => typeof each === 'number')
+  return isBytes ? { ...record, MESSAGE: streamDecoder(NO_HEAD)(Uint8Array.from(message)) } : record
+}
 
 function recordOf(line: string): Fields | null {
   try {
     const record = line.startsWith('{') ? (JSON.parse(line) as Fields) : logfmtOf(line)
-    return record === null || isOwn(record) ? null : record
+    return record === null || isOwn(record) ? null : withText(record)
   } catch {
     return null
   }
@@ -88,6 +103,7 @@ export function learnRecords(lines: readonly string[]): Unframe | null {
   const tag = others.find(({ key }) => /SYSLOG_IDENTIFIER$/i.test(key))
   const names = others.map((each) => ({ ...each, values: each.values.filter(Boolean).map(String) }))
   const origin = originAmong(names.filter(({ values }) => 2 * values.length > records.length))
+  const isDocker = columns.every(({ key }) => DOCKER_KEY.test(key)) && texts.some(({ values }) => values.some(endsLine))
   return (line) => {
     const record = recordOf(line)
     if (record === null) return null
@@ -96,7 +112,17 @@ export function learnRecords(lines: readonly string[]): Unframe | null {
     if (text === undefined && !stamp) return null
     const found = originOf(origin && valueAt(record, origin))
     const isGuess = found.isGuess && !/host_?name$/i.test(origin?.key ?? '')
-    return { text: text?.trimEnd() ?? '', stamp, ...writerOf(tag && valueAt(record, tag)), ...found, isGuess }
+    const isPartial = isDocker ? !endsLine(text) : PARTIAL_MARKS.some(([key, mark]) => record[key] === mark)
+    const stream = record['stream'] ?? record['PRIORITY']
+    return {
+      text: (isPartial ? text : text?.trimEnd()) ?? '',
+      stamp,
+      ...writerOf(tag && valueAt(record, tag)),
+      ...found,
+      isGuess,
+      isPartial,
+      stream: typeof stream === 'string' ? stream : undefined,
+    }
   }
 }
 

@@ -32,8 +32,27 @@ const each = (format: (row: Row) => unknown, rows = ROWS): string =>
 const of = (pod: string): Row[] => ROWS.filter((row) => row.pod === pod)
 const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`
 const PODS = ['n1', 'n2']
+/** The second part ends with a space. */
+const partsOf = (line: string): string[] => [line.slice(0, 15), line.slice(15, 32), line.slice(32)]
+const inJournal = ({ pod, atMs, line }: Row) => ({
+  __REALTIME_TIMESTAMP: `${atMs}000`,
+  _HOSTNAME: pod,
+  MESSAGE: Array.from(`${'\x1b[0m'.repeat(70)}${line}`, (character) => character.charCodeAt(0)),
+})
 
 describe('wrappers', () => {
+  it('joins only the parts of one stream, and keeps a line whose end is missing', () => {
+    const [first, second, third] = ROWS.map(({ line }) => line) as [string, string, string]
+    const frames = [
+      `stderr P ${first.slice(0, 40)}`,
+      `stdout F ${second}`,
+      `stderr F ${first.slice(40)}`,
+      `stderr P ${third}`,
+    ]
+    const text = frames.map((frame) => `2026-03-10T09:00:00.123456789Z ${frame}`).join('\n')
+    expect(Object.values(linesOf(text))).toEqual([[second, first, third]])
+  })
+
   it('drops the mark of code with which a paste begins', () => {
     expect(Object.values(linesOf('`a.BrokenException: no\n\tat a.Main'))).toEqual([
       ['a.BrokenException: no', '\tat a.Main'],
@@ -41,6 +60,38 @@ describe('wrappers', () => {
   })
 
   it.each<[string, string]>([
+    ['the journal’s arrays of bytes', each(inJournal)],
+    ['arrays of bytes in a document', each((row) => JSON.stringify(inJournal(row), null, 2))],
+    [
+      'lines that a runtime has split, among other pods’ parts',
+      [0, 2, 4, 6]
+        .flatMap((first) =>
+          [0, 1, 2].map((at) =>
+            each(
+              ({ pod, iso, line }) => `[pod/${pod}/pg] ${iso} stderr ${at < 2 ? 'P' : 'F'} ${partsOf(line)[at]}`,
+              ROWS.slice(first, first + 2),
+            ),
+          ),
+        )
+        .join('\n'),
+    ],
+    [
+      'parts that a collector has marked',
+      each(({ pod, iso, line }) =>
+        partsOf(line)
+          .map((log, at) => JSON.stringify({ time: iso, stream: 'stderr', logtag: at < 2 ? 'P' : 'F', log, pod }))
+          .join('\n'),
+      ),
+    ],
+    [
+      'the parts in Docker’s files',
+      PODS.map((pod) => {
+        const records = of(pod).flatMap(({ iso, line }) =>
+          partsOf(`${line}\n`).map((log) => JSON.stringify({ log, stream: 'stderr', time: iso })),
+        )
+        return `==> ${pod}/json.log <==\n${records.join('\n')}\n`
+      }).join(''),
+    ],
     ['labelled JSON Lines', each(({ pod, line, iso }) => ({ labels: { app: 'pg', pod }, line, timestamp: iso }))],
     ['fields of unknown names', each(({ pod, line, atMs }) => ({ wann: atMs, wer: pod, was: line, level: 'info' }))],
     [
