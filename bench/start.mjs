@@ -109,7 +109,8 @@ await runStep(async () => {
     process.stdout.write(`${JSON.stringify(result, null, 2)}\n`)
     return
   }
-  const [electron, trial, screen] = [await prepareDesktop(), await openTrial(values.deb), await startDisplay()]
+  const electron = await prepareDesktop()
+  const [trial, screen] = [await openTrial(electron, values.deb), await startDisplay()]
   if (trial.whyNot !== null) console.error(`Measuring the unpacked files: ${trial.whyNot}.`)
   try {
     const stage = { trial, runs, env: { DISPLAY: screen.display }, emptyApp: copyElectron(electron, trial) }

@@ -1,5 +1,5 @@
 // npm run package [-- deb tar.gz rpm AppImage dmg nsis dir] [--fast] [--output DIR]: packages for this system, in
-// dist/. A .deb and a .tar.gz need no download. --fast saves the time of compression.
+// dist/. A .deb and a .tar.gz need no download but the official Electron. --fast saves the time of compression.
 import './setup/supported-node.mjs'
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
@@ -13,6 +13,8 @@ import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 
 const MEGABYTES_MAX = { '.deb': 100 }
+/** What the package's test and the benchmarks build. */
+const TRIAL_TARGETS = ['deb', 'dir']
 
 function readOptions({ usual, others }) {
   const known = [...usual, ...others]
@@ -23,11 +25,11 @@ function readOptions({ usual, others }) {
     })
     const unknown = positionals.find((target) => !known.includes(target))
     if (unknown !== undefined) throw new Error(`This system builds no ${unknown}.`)
-    return {
-      targets: positionals.length > 0 ? positionals : usual,
-      isFast: values.fast,
-      output: path.resolve(process.env.INIT_CWD ?? '', values.output),
-    }
+    const targets = positionals.length > 0 ? positionals : usual
+    const isTrial = process.env.QUORATE_TRIAL_PACKAGE === '1'
+    if (isTrial && !targets.every((target) => TRIAL_TARGETS.includes(target)))
+      throw new Error(`With QUORATE_TRIAL_PACKAGE, only ${TRIAL_TARGETS.join(' and ')} are built.`)
+    return { targets, isTrial, isFast: values.fast, output: path.resolve(process.env.INIT_CWD ?? '', values.output) }
   } catch (error) {
     throw new SetupFailure(error.message, `npm run package -- [${known.join(' ')}] [--fast] [--output DIR]`)
   }
@@ -94,10 +96,11 @@ await runStep(async () => {
   ])
   const options = readOptions(TARGETS[process.platform])
   if (options.targets.includes('deb')) await requireNeeds(NEEDS.deb, 'A .deb')
-  const electron = await prepareDesktop()
-  if (electron.origin === 'registry')
-    say.note(
-      `These packages get Electron ${electron.version} from the npm registry. Build a release where the current one can be downloaded.`,
+  const electron = await prepareDesktop('never')
+  if (electron.origin === 'registry' && !options.isTrial)
+    throw new SetupFailure(
+      "ELECTRON_OVERRIDE_DIST_PATH names the Electron from a third party's package, which no package for users may contain.",
+      'unset it, and build where Electron can be downloaded; or point it to an unpacked official Electron.',
     )
   await prepareBuild()
   process.umask(0o022)

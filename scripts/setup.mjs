@@ -9,7 +9,7 @@ await runStep(async () => {
   const { prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   await prepareTests()
   try {
-    const { version, origin, executable } = await prepareDesktop()
+    const { version, origin, executable } = await prepareDesktop('never')
     say.done(`Electron ${version} (${origin}) at ${executable}`)
   } catch (error) {
     warn(error)

@@ -9,7 +9,7 @@ import { inRoot } from './setup/places.mjs'
 await runStep(async () => {
   await ensureDependencies()
   const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
-  if (!canTestPackage(await prepareTests(), await prepareDesktop())) return
+  if (!canTestPackage(await prepareTests(), await prepareDesktop('tests'))) return
   await prepareBuild()
   process.exit(
     await runInForeground(

@@ -6,6 +6,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { familyOf, readOf } from '../../scripts/package/processes.mjs'
+import { trialEnvironment } from '../../scripts/package/trial.mjs'
 import { startDisplay } from '../../scripts/setup/display.mjs'
 import { isRoot } from '../../scripts/setup/launch.mjs'
 import { desktopEnvironment, prepareBuild, prepareDesktop } from '../../scripts/setup/steps.mjs'
@@ -92,10 +93,11 @@ async function compareRow(row, { folder, commands, env, runs }) {
 }
 
 /** Returns the executable. */
-function pack({ root, name }, folder) {
+function pack({ root, name }, folder, electron) {
   const output = path.join(folder, name)
   execFileSync(process.execPath, ['scripts/package.mjs', 'dir', '--output', output], {
     cwd: root,
+    env: trialEnvironment(electron),
     stdio: ['ignore', 2, 2],
   })
   // Otherwise the first flush of the app waits for the files that were just written.
@@ -109,7 +111,7 @@ export async function compareStarts(rows, runs, isPackaged) {
   await prepareBuild()
   const [screen, folder] = [await startDisplay(), mkdtempSync(path.join(os.tmpdir(), 'quorate-start-'))]
   try {
-    const commandOf = (build) => (isPackaged ? [pack(build, folder)] : [electron.executable, build.root])
+    const commandOf = (build) => (isPackaged ? [pack(build, folder, electron)] : [electron.executable, build.root])
     const commands = new Map([BASELINE, CURRENT].map((build) => [build, commandOf(build)]))
     const env = { ...process.env, ...desktopEnvironment(electron), DISPLAY: screen.display }
     const result = { electron: electron.version, isPackaged }

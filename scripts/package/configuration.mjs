@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs'
 import path from 'node:path'
 import { inRoot } from '../setup/places.mjs'
 import { setFuses } from './fuses.mjs'
+import { manifest } from './stage.mjs'
 
 /** By system: what is built if nothing is named, and what else can be where the tools are there. */
 export const TARGETS = {
@@ -26,13 +27,14 @@ async function afterPack({ appOutDir, packager }) {
 }
 
 /** @param staged the folder that stage.mjs has filled */
-export function configuration({ electron, staged, output, isFast }) {
+export function configuration({ electron, staged, output, isFast, isTrial }) {
   const installed = {
     afterInstall: linux('after-install'),
     afterRemove: linux('after-remove'),
     appArmorProfile: linux('apparmor-profile'),
   }
   const usr = `${path.join(staged, 'usr')}/=/usr`
+  const trialVersion = isTrial ? ['--version', `${manifest.version}~trial`] : []
   const icon = inRoot('resources', 'icons', '512x512.png')
   return {
     appId: 'app.quorate.console',
@@ -49,7 +51,8 @@ export function configuration({ electron, staged, output, isFast }) {
       executableName: 'quorate',
       icon: inRoot('resources', 'icons'),
       category: 'System;Monitor',
-      synopsis: 'console for replicated systems',
+      synopsis: isTrial ? 'trial build for tests, not for use' : 'console for replicated systems',
+      ...(isTrial && { artifactName: 'quorate-trial-not-for-use.${ext}' }),
       syncDesktopName: true,
       desktop: {
         entry: {
@@ -64,7 +67,7 @@ export function configuration({ electron, staged, output, isFast }) {
       ...installed,
       packageCategory: 'admin',
       compression: isFast ? 'gz' : 'xz',
-      fpm: [...(isFast ? ['--deb-compression-level', '0'] : []), usr],
+      fpm: [...(isFast ? ['--deb-compression-level', '0'] : []), ...trialVersion, usr],
       depends: ['libgtk-3-0t64 | libgtk-3-0', 'libnss3', 'libasound2t64 | libasound2', 'libgbm1'],
       recommends: ['libnotify4', 'libsecret-1-0', 'xdg-utils', 'openssh-client', 'dbus-bin | dbus'],
     },

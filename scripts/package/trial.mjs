@@ -60,8 +60,16 @@ function follow(file, args, options) {
   return { child, said, ended: once(child, 'close').then(([code, signal]) => ({ code: code ?? signal, ...said })) }
 }
 
-async function buildDeb(folder) {
-  const built = await run(process.execPath, [inRoot('scripts', 'package.mjs'), 'deb', '--fast', '--output', folder])
+/** Under it, package.mjs takes whichever Electron its caller runs on, and marks the package as a trial. */
+export const trialEnvironment = ({ dist }) => ({
+  ...process.env,
+  ELECTRON_OVERRIDE_DIST_PATH: dist,
+  QUORATE_TRIAL_PACKAGE: '1',
+})
+
+async function buildDeb(folder, electron) {
+  const args = [inRoot('scripts', 'package.mjs'), 'deb', '--fast', '--output', folder]
+  const built = await run(process.execPath, args, { env: trialEnvironment(electron) })
   if (built.code !== 0) throw new Error(`The package was not built:\n${built.text}`)
   return path.join(
     folder,
@@ -73,15 +81,16 @@ async function buildDeb(folder) {
  * Never touches a Quorate that is installed. Where this one cannot be, the files of the .deb are unpacked, and `whyNot`
  * tells why.
  *
+ * @param {{ dist: string }} electron
  * @param {string} [builtDeb] a package that was built before
  */
-export async function openTrial(builtDeb) {
+export async function openTrial(electron, builtDeb) {
   // Root's own temporary folder may be closed to others.
   const folder = mkdtempSync(path.join(isRoot() ? '/tmp' : os.tmpdir(), 'quorate-trial-'))
   const drop = () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
   process.once('exit', drop)
   chmodSync(folder, 0o755)
-  const deb = builtDeb ?? (await buildDeb(folder))
+  const deb = builtDeb ?? (await buildDeb(folder, electron))
   /** @type {Awaited<ReturnType<typeof install>>} */
   const { whyNot, remove } = await withLock('install', () => install(deb))
   const root = whyNot === null ? '/' : path.join(folder, 'root')

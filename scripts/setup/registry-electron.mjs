@@ -31,7 +31,12 @@ const DOWNLOAD_TIMEOUT_MS = 1_800_000
 
 export const isSupported = () => process.platform === 'linux' && process.arch === 'x64'
 /** Releases up to 0.5.0 cached an unverified copy under the name without the suffix. */
-export const registryCopy = () => path.join(cacheDirectory(), `electron-${VERSION}-linux-x64-verified`)
+const registryCopy = () => path.join(cacheDirectory(), `electron-${VERSION}-linux-x64-verified`)
+export const isCached = () => isSupported() && existsSync(path.join(registryCopy(), 'electron'))
+/** By its launcher, wherever the folder has been moved. */
+export const isRegistryCopy = (dist) => existsSync(path.join(dist, 'resources', 'app', 'launch.mjs'))
+
+export const WARNING = `The third-party package ${PACKAGE} has Electron ${VERSION}, which gets no security fixes. It would hold your clusters' passwords.`
 
 /** A tarball given by hand (QUORATE_ELECTRON_PACKAGE), else the one npm brings. */
 async function tarballIn(folder) {
@@ -115,7 +120,7 @@ async function layOut(tarball, work) {
 /** The folder of the registry copy, made on first use. */
 export async function ensureRegistryCopy() {
   const target = registryCopy()
-  if (existsSync(path.join(target, 'electron'))) return target
+  if (isCached()) return target
   mkdirSync(path.dirname(target), { recursive: true })
   const work = mkdtempSync(`${target}.tmp-`)
   try {

@@ -7,22 +7,26 @@ import { requireSandbox } from './sandbox.mjs'
 import { say } from './say.mjs'
 import { ensureSqlite } from './sqlite.mjs'
 
-/** Everything the desktop app needs to run on this machine: an Electron, its libraries, and SQLite for it. */
-export async function prepareDesktop({ needsSandbox = false } = {}) {
+/**
+ * Everything the desktop app needs to run on this machine: an Electron, its libraries, and SQLite for it.
+ *
+ * @param {import('./electron.mjs').Consent} consent
+ */
+export async function prepareDesktop(consent = 'ask', { needsSandbox = false } = {}) {
   await requireNeeds(NEEDS.window, 'The window')
-  const electron = await ensureElectron()
+  const electron = await ensureElectron(consent)
   if (needsSandbox) await requireSandbox(electron)
   const sqliteBinding = await ensureSqlite(electron.napi)
   return { ...electron, sqliteBinding }
 }
 
 /** For opening a window, which packaging does not. */
-export const prepareWindow = () => prepareDesktop({ needsSandbox: true })
+export const prepareWindow = (consent) => prepareDesktop(consent, { needsSandbox: true })
 
 /** Returns null where the window cannot open, after saying why. */
 export async function prepareWindowTests() {
   try {
-    return await prepareWindow()
+    return await prepareWindow('tests')
   } catch (error) {
     warn(error)
     say.note('SKIPPED: the tests of the real window, which cannot open here.')

@@ -12,7 +12,8 @@ const HELP = `npm start [-- options]
 Opens the Quorate window. Where it cannot open, as without a display or Chromium's sandbox, serves the same pages on
 loopback and prints the address.
 
-  --desktop             open the window or fail, even if no display was found
+  --desktop             open the window or fail, even if no display was found; if Electron cannot be
+                        downloaded, accept an old one from a third party's package
   --serve               serve on loopback even if there is a display
   --port N              port to serve on (default: a free one)
   --data DIR            keep data in DIR
@@ -55,7 +56,7 @@ const passedOn = (values) => [
 async function chooseElectron({ serve, desktop }) {
   if (serve) return null
   const { prepareWindow } = await import('../setup/steps.mjs')
-  if (desktop) return prepareWindow()
+  if (desktop) return prepareWindow('given')
   try {
     if (!hasDisplay())
       throw new SetupFailure('No display was found.', 'npm start -- --desktop tries the window anyway.')
@@ -64,7 +65,7 @@ async function chooseElectron({ serve, desktop }) {
         "Chromium's sandbox does not work for root.",
         'start Quorate as an ordinary user. npm start -- --desktop opens the window without the sandbox.',
       )
-    return await prepareWindow()
+    return await prepareWindow('ask')
   } catch (error) {
     if (!(error instanceof SetupFailure)) throw error
     say.note(`${error.message} Quorate is served for your browser instead, with the same pages.`)

@@ -8,6 +8,7 @@ import { readFuses } from '#scripts/package/fuses.mjs'
 import { familyOf, processes, readOf } from '#scripts/package/processes.mjs'
 import { isInstalled, openTrial } from '#scripts/package/trial.mjs'
 import { startDisplay } from '#scripts/setup/display.mjs'
+import { prepareDesktop } from '#scripts/setup/steps.mjs'
 import { ENGINES } from '#console/engines/driver-table'
 import { packageFor, readNode } from '#console/hosts/remote/node-package'
 import { present } from '#core/base'
@@ -18,7 +19,7 @@ import { mayHaveHosts, startHosts } from '../integration/support/ssh-hosts'
 import { expectDiagnoses, expectFailover } from './jobs'
 
 const PATIENCE = { timeout: 120_000, interval: 250 }
-const trial = await openTrial()
+const trial = await openTrial(await prepareDesktop('tests'))
 const screen = await startDisplay()
 afterAll(async () => {
   await trial.close()
@@ -29,6 +30,11 @@ const data = path.join(trial.home, '.config', 'Quorate')
 const switches = ['--ozone-platform=x11', ...(trial.hasSandbox ? [] : ['--no-sandbox'])]
 type Running = ReturnType<typeof trial.start>
 let window: Running
+
+it('cannot be taken for a package for users', () => {
+  expect(path.basename(trial.deb)).toContain('trial')
+  expect(execFileSync('dpkg-deb', ['--field', trial.deb, 'Version'], { encoding: 'utf8' })).toMatch(/~trial$/m)
+})
 
 const quorate = (...words: string[]) => trial.start(words).ended
 const printed = (running: Running, text: string) =>

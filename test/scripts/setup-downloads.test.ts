@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { inRoot } from '#scripts/setup/places.mjs'
 import { temporaryFolder } from '../integration/support/folders'
 
-const ENSURE_ELECTRON = `await (await import('./setup/electron.mjs')).ensureElectron()`
+const ENSURE_ELECTRON = `await (await import('./setup/electron.mjs')).ensureElectron('given')`
 
 function setUp(script: string, files: Record<string, string> = {}, variables: Record<string, string> = {}) {
   const root = temporaryFolder()

@@ -10,7 +10,7 @@ import { until } from '../../integration/support/until'
 import { LONG, writeSshConfig } from './support'
 
 test.skipIf(!canBoot())('Patroni is set up in the window from one host’s name, and repaired', LONG, async () => {
-  const electron = await prepareDesktop()
+  const electron = await prepareDesktop('tests')
   await prepareBuild()
   await using debian = await DebianSite.install(debianPatroni)
   const { bed, db } = debian.site
