@@ -1,5 +1,6 @@
 /** The words of a timeline, for the terminal, the window and the report. */
 import { t, type Text } from '#core/base'
+import { hasUnreadLogs, type LogFilesReport } from './log-files'
 import {
   EVENT_WEIGHTS,
   type EventKind,
@@ -95,13 +96,15 @@ export function eventText({ kind, parameters, count }: LoggedEvent, until: strin
 }
 
 /** What to say if there is no incident. It never denies what the timeline or the other errors show. */
-export function calmText({ timeline: { events }, otherErrors }: LogTimeline): Text {
-  const hasFatal = otherErrors.some(({ severity, cause }) => severity === 'fatal' || cause !== null)
+export function calmText(report: LogTimeline & Pick<LogFilesReport, 'skipped'>): Text {
+  const { events } = report.timeline
+  const hasFatal = report.otherErrors.some(({ severity, cause }) => severity === 'fatal' || cause !== null)
   if (
     hasFatal ||
     events.some(({ kind, parameters }) => EVENT_WEIGHTS[kind] === 'grave' || parameters.after === 'crash')
   )
     return t`These logs prove no outage, but they show the failures below`
+  if (hasUnreadLogs(report)) return t`A file is damaged or could not be read, so it is unknown whether anything failed`
   if (events.some(({ kind }) => ['promoted', 'switched', 'handover', 'demoted'].includes(kind)))
     return t`These logs show an election or a change of leader, but no failure that led to it`
   const leaders = new Set(events.flatMap(({ parameters: { leader } }) => leader ?? []))

@@ -161,7 +161,7 @@ describe('the timeline of log files', { timeout: 60_000 }, () => {
       { kind: 'handover' },
       { kind: expect.stringMatching(/switched|promoted/) },
     ])
-    expect(calmText(report)).not.toEqual(calmText(EMPTY))
+    expect(calmText(report)).not.toEqual(calmText({ ...EMPTY, skipped: [] }))
   })
 
   test('Patroni is without a leader only while no line names one', async () => {
