@@ -25,8 +25,8 @@ const DEPTH_MAX = 4
 const NO_HEAD = new Uint8Array()
 /** As collectors, and Docker in the journal, mark a part of a line that is not its last. */
 const PARTIAL_MARKS = Object.entries({ logtag: 'P', _p: 'P', CONTAINER_PARTIAL_MESSAGE: 'true' })
-/** In Docker's own files, only the last part ends with a line break. */
-const DOCKER_KEY = /^(?:log|stream|time|attrs\..*)$/
+/** With Docker’s driver `json-file`, only the last part ends with a line break. */
+const JSON_FILE_KEY = /^(?:log|stream|time|attrs\..*)$/
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null
 const endsLine = (value: unknown): boolean => typeof value === 'string' && value.endsWith('\n')
@@ -103,7 +103,8 @@ export function learnRecords(lines: readonly string[]): Unframe | null {
   const tag = others.find(({ key }) => /SYSLOG_IDENTIFIER$/i.test(key))
   const names = others.map((each) => ({ ...each, values: each.values.filter(Boolean).map(String) }))
   const origin = originAmong(names.filter(({ values }) => 2 * values.length > records.length))
-  const isDocker = columns.every(({ key }) => DOCKER_KEY.test(key)) && texts.some(({ values }) => values.some(endsLine))
+  const isJsonFile =
+    columns.every(({ key }) => JSON_FILE_KEY.test(key)) && texts.some(({ values }) => values.some(endsLine))
   return (line) => {
     const record = recordOf(line)
     if (record === null) return null
@@ -112,7 +113,7 @@ export function learnRecords(lines: readonly string[]): Unframe | null {
     if (text === undefined && !stamp) return null
     const found = originOf(origin && valueAt(record, origin))
     const isGuess = found.isGuess && !/host_?name$/i.test(origin?.key ?? '')
-    const isPartial = isDocker ? !endsLine(text) : PARTIAL_MARKS.some(([key, mark]) => record[key] === mark)
+    const isPartial = isJsonFile ? !endsLine(text) : PARTIAL_MARKS.some(([key, mark]) => record[key] === mark)
     const stream = record['stream'] ?? record['PRIORITY']
     return {
       text: (isPartial ? text : text?.trimEnd()) ?? '',
