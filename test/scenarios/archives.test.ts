@@ -6,7 +6,7 @@ import { packTar } from 'modern-tar'
 import { describe, expect, it } from 'vitest'
 import { inflateInBrowser, readLogs, type Inflate } from '#log-reader'
 import { LINES, PIPED } from '#log-reader/compressed.fixture'
-import { inflate as inflateInNode } from './inflate'
+import { inflate as inflateInNode } from '#main/cli/diagnose/inflate'
 
 const LOG = Buffer.from(LINES.join('\n'))
 const INFLATERS = [inflateInNode, inflateInBrowser]
