@@ -1,4 +1,5 @@
-/** Bounds the names and statements that clients have chosen, before they are kept. */
+/** Bounds the names and statements that clients have chosen, and redacts the names, before they are kept. */
+import { redactName } from '../base'
 import type { ClientName, Work } from '../observation'
 
 const CHARACTERS_MAX = { name: 64, statement: 300 } as const
@@ -9,8 +10,8 @@ export const boundedText = (text: string, charactersMax: number = CHARACTERS_MAX
   text.slice(0, charactersMax).replaceAll(/[\s\p{C}]+/gu, ' ')
 
 export const boundedName = ({ application, user }: ClientName): ClientName => ({
-  application: boundedText(application).replaceAll(NUMBERING, '#'),
-  user: boundedText(user),
+  application: boundedText(redactName(application)).replaceAll(NUMBERING, '#'),
+  user: boundedText(redactName(user)),
 })
 
 export const clientKey = ({ application, user }: ClientName): string => `${application}\n${user}`

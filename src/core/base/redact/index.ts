@@ -8,7 +8,7 @@
 export { redactCommand } from './command'
 export { isCustomSetting, isPlaceholder } from './custom-settings'
 export { isShapeOfDocument, redactDocument, shapeOfDocument } from './document'
-export { redactMessage } from './message'
+export { redactMessage, redactName } from './message'
 export { redactAttributes, redactFields } from './record'
 export { redactSecrets } from './secrets'
 export { redactParameter, redactSetting } from './setting'

@@ -6,6 +6,7 @@ import { anyOf, apply, oneOf, type Rule } from './rules'
 import { redactSecrets } from './secrets'
 import { redactSetting } from './setting'
 import { redactStatement, type Quoting } from './statement'
+import { truncate } from './truncate'
 
 /** Stands in for a statement while the prose before it is redacted. */
 const MARK = '\uFFFC'
@@ -95,9 +96,17 @@ const DATA: readonly Rule[] = [
   [/\b((?:key|value|range_end):)(?:"(?:[^"\\]|\\.)*"?|\\".*?(?:[^\\]\\"|$))/g, '$1?'],
 ]
 
+const VERB = oneOf(`
+  select insert update delete replace merge create alter drop rename truncate grant revoke set call do with values copy
+  load change start begin show explain prepare execute`)
+
 /** What precedes a statement, whatever that begins with. */
 const STATEMENT_LEAD = anyOf(
-  /\b(?:statement|query(?: text| \(0x\w+\))?|was running|SQL command|cron job \d+ starting): +['"]?/,
+  // After an article, the word is no label: a sentence about a statement may go on with the server's reason.
+  new RegExp(
+    String.raw`\b(?!(?<=\b(?:an?|the|this|that) )(?:statement|query): +(?!${VERB}\b)[a-z])` +
+      String.raw`(?:statement|query(?: text| \(0x\w+\))?|was running|SQL command|cron job \d+ starting): +['"]?`,
+  ),
   /(?<=^|ms +)(?:execute(?: fetch from)?|parse|bind) \S+: +['"]?/,
   /\b(?:SQL(?![ -]fun[ck]tion)[ 文-][^\s"»«]{0,12}|PL\/pgSQL (?:assignment|expression)) ?["»«]/,
   /^Process \d+: |\bQuery\t|\bquery id \d+ (?:[\d.]+ )?/,
@@ -170,3 +179,8 @@ export function redactMessage(text: string, quoting: Quoting = 'standard'): stri
   if (isCacheable && redacted === text) rememberHarmless(text)
   return redacted
 }
+
+const NAME_CHARACTERS_MAX = 200
+
+/** For a name that a client has chosen. Many give their command line, or the URL to which they connect. */
+export const redactName = (name: string): string => redactMessage(truncate(name, NAME_CHARACTERS_MAX))

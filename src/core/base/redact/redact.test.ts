@@ -16,13 +16,37 @@ test.each([
     `select "a1", t2.b from t where c = 'it''s' and d = $1 and e > 1.5e-3`,
     `select "a1", t2.b from t where c = ? and d = $1 and e > ?`,
   ],
-  [String.raw`select 'a\', E'b\'c', $x$d$$e$x$, $$f$$ -- it's`, 'select ?, ?, ?, ? /* ? */'],
+  [String.raw`select 'a\\', E'b''c', $x$d$$e$x$, $$f$$ -- it's`, 'select ?, ?, ?, ? /* ? */'],
+  [String.raw`update t set v='o\'brien sesame x\'y' where id = 1`, 'update t set v=? where id = ?'],
   [`insert into t values ('cut of`, 'insert into t values (?'],
   ['select /* a /* b */ c */ 1', 'select /* ? */'],
 ])('a statement loses its literals: %s', (given, redacted) => expect(redactStatement(given)).toBe(redacted))
 
 test('double quotes and backslashes depend on the dialect', () =>
-  expect(redactStatement("select `a 1`, \"b\", 'c\\'d', 0x4f", 'backslash')).toBe('select `a 1`, ?, ?, ?'))
+  expect(redactStatement('select `a 1`, "b", \'c\\\\\', 0x4f', 'backslash')).toBe('select `a 1`, ?, ?, ?'))
+
+test.each([
+  [String.raw`select 'o\'brien sesame', 1`, 'standard'],
+  [String.raw`select 'C:\', 'sesame'`, 'standard'],
+  [String.raw`select E'a\' sesame', 'b\', 'sesame'`, 'standard'],
+  [String.raw`select 'o\'brien sesame', "a\" sesame"`, 'backslash'],
+  [String.raw`select 'C:\', 'sesame'`, 'backslash'],
+  [String.raw`select "a\", 'b\' " sesame'`, 'backslash'],
+] as const)('whether a backslash escapes depends on the session, and neither reading leaks: %s', (given, quoting) => {
+  expect(redactStatement(given, quoting)).toMatch(/^select [?, ]+$/)
+  expect(redactMessage(`statement: ${given}`, quoting)).not.toContain('sesame')
+})
+
+test('the reason for which a server rejects a statement is not read as one', () => {
+  const reason = 'The MariaDB server is running with the --max-user-connections=0 option'
+  expect(redactMessage(`db1:3306 rejected a statement: ${reason}.`)).toContain(reason)
+  for (const text of [
+    `It ran this query: grant 'sesame'`,
+    `a statement: (select 'sesame')`,
+    `ERROR statement: SELEC 'sesame'`,
+  ])
+    expect(redactMessage(text)).not.toContain('sesame')
+})
 
 test.each([
   'test ! -f /mnt/archive/%f && cp %p /mnt/archive/%f',

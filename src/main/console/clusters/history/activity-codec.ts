@@ -1,4 +1,4 @@
-/** Activity as compressed JSON. What is read back is validated, and its statements are redacted again. */
+/** Activity as compressed JSON. What is read back is validated, and its statements and names are redacted again. */
 import * as v from 'valibot'
 import { HOLDUPS, type ActivityBucket } from '#core/activity'
 import { redactMessage } from '#core/base'
@@ -14,12 +14,11 @@ const SEALED_LEVEL = 6
 const text = v.pipe(v.string(), v.maxLength(1_000))
 const amount = v.pipe(v.number(), v.minValue(0), v.maxValue(Number.MAX_SAFE_INTEGER))
 const few = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.maxLength(256))
-const statement = v.exactOptional(
-  v.pipe(
-    text,
-    v.transform((each) => redactMessage(each)),
-  ),
+const redacted = v.pipe(
+  text,
+  v.transform((each) => redactMessage(each)),
 )
+const statement = v.exactOptional(redacted)
 const timed = v.exactOptional(v.object({ count: amount, totalMs: amount, standbyMs: v.exactOptional(amount) }))
 
 const workOf = (name: Text) => ({
@@ -58,19 +57,19 @@ export const bucketSchemaOf = (id: Text, name: Text) =>
     clients: few(clientOf(name)),
   })
 
-const bucketSchema = bucketSchemaOf(text, text)
+const bucketSchema = bucketSchemaOf(text, redacted)
 
 const digestSchema = v.object({
   buckets: v.array(v.object({ ...bucketSchema.entries, weight: amount })),
   slowdowns: v.array(
     v.object({
-      ...workOf(text),
+      ...workOf(redacted),
       holdup: v.picklist(HOLDUPS),
       nodeId: text,
       basis: v.picklist(['sampled', 'measured']),
       latencyMs: amount,
       usualMs: v.exactOptional(amount),
-      client: v.exactOptional(v.object({ application: text, user: text })),
+      client: v.exactOptional(v.object({ application: redacted, user: redacted })),
       standbyIds: v.exactOptional(few(text)),
       fromMs: amount,
       toMs: amount,

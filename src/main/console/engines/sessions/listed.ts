@@ -1,10 +1,8 @@
 /** A session as users see it: redacted, bounded, and with the verbs that it allows. */
 import { createHash } from 'node:crypto'
-import { redactMessage, t, truncate, type Translations } from '#core/base'
+import { redactName, t, type Translations } from '#core/base'
 import type { ListedSession, SessionVerb } from '#contract/sessions'
 import { STATEMENT_CHARACTERS_MAX, type EngineSessions, type RawSession, type SessionIdentity } from './driver'
-
-const NAME_CHARACTERS_MAX = 200
 
 export const refOf = ({ id, identity }: SessionIdentity): string =>
   `${id}@${createHash('sha256').update(identity).digest('hex').slice(0, 8)}`
@@ -28,8 +26,7 @@ export function whyRefused(verb: SessionVerb, session: RawSession): Translations
 const printable = (raw: string): string | null => raw.replace(/[\s\p{C}]+/gu, ' ').trim() || null
 
 /** For text that a client has chosen. */
-export const cleanName = (raw: string | null | undefined): string | null =>
-  raw ? printable(redactMessage(truncate(raw, NAME_CHARACTERS_MAX))) : null
+export const cleanName = (raw: string | null | undefined): string | null => (raw ? printable(redactName(raw)) : null)
 
 const age = (ms: number | null | undefined): number | null =>
   typeof ms === 'number' ? Math.max(0, Math.round(ms)) : null

@@ -1,5 +1,6 @@
 /** Builds queries that return one JSON text, in which 64-bit numbers are strings, and reads their columns. */
 import * as v from 'valibot'
+import { redactName } from '#core/base'
 
 /** Limit on the WAL senders, and on the slots, read from one server. */
 const ROWS_MAX = 256
@@ -14,6 +15,8 @@ export const name = v.pipe(
   v.string(),
   v.transform((raw) => raw.slice(0, 63)),
 )
+/** An `application_name`. */
+export const clientName = v.pipe(name, v.transform(redactName))
 export const number = v.pipe(v.number(), v.finite())
 export const int64 = v.pipe(
   v.string(),

@@ -13,7 +13,7 @@ import {
   type Locks,
 } from './lock-queues'
 import { cachedFor, queryJson } from './monitoring-connection'
-import { json, name, number } from './columns'
+import { clientName, json, name, number } from './columns'
 import type { Status } from './queries'
 import { RelationNames } from './relation-names'
 
@@ -26,7 +26,7 @@ const TOP_CLIENT_QUERY = json(`select count(*), count(*) filter (where state lik
   application_name as application, coalesce(host(client_addr), 'localhost') as host
   from pg_stat_activity where backend_type = 'client backend' group by 3, 4, 5 order by 1 desc limit 1`)
 const topClientSchema = v.pipe(
-  v.object({ count: number, idle: number, user: v.nullable(name), application: v.nullable(name), host: name }),
+  v.object({ count: number, idle: number, user: v.nullable(name), application: v.nullable(clientName), host: name }),
   v.transform(
     ({ count, idle, user, application, host }) =>
       `${user ?? ''}@${host}${application ? ` (${application})` : ''}: ${count}, ${idle} idle`,

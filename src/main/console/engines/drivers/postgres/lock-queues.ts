@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { listed, t, type Text } from '#core/base'
 import type { Blocker, WaitingWrites } from '#core/observation'
-import { json, ms, name, number, rows, rowsAsJson, text } from './columns'
+import { clientName, json, ms, name, number, rows, rowsAsJson, text } from './columns'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so it is called for this many waiters only. */
 const QUEUES_MAX = 32
@@ -36,7 +36,7 @@ export const LOCKS_QUERY = `set local jit = off; ${json(`with locks as materiali
 
 const holder = v.object({
   pid: number,
-  application: v.nullable(name),
+  application: v.nullable(clientName),
   user: v.nullable(name),
   state: v.nullable(name),
   sinceMs: v.nullable(number),

@@ -1,7 +1,22 @@
 /** The queries of every poll, and the schemas of their results. */
 import * as v from 'valibot'
 import { ACTIVITY, activitySchema } from './activity-query'
-import { hex, int64, json, lsn, ms, name, number, port, rowAsJson, rows, rowsAsJson, settingMs, text } from './columns'
+import {
+  clientName,
+  hex,
+  int64,
+  json,
+  lsn,
+  ms,
+  name,
+  number,
+  port,
+  rowAsJson,
+  rows,
+  rowsAsJson,
+  settingMs,
+  text,
+} from './columns'
 import { MANAGER, MANAGER_NAMES } from './managers'
 
 /** Works for every user, in every version that has JSON. */
@@ -225,7 +240,7 @@ const timeline = v.pipe(
 )
 
 const sender = v.object({
-  application: name,
+  application: clientName,
   address: v.nullable(name),
   sinceMs: number,
   state: name,
