@@ -19,8 +19,10 @@ const REWORDINGS = [
   [BOUND_PORTS, ''],
   [`case $listeners in '' | `, 'case $listeners in '],
 ] as const
+/** A script within `withholdingOnHost`. Older tapes have the whole values, which the driver redacts all the same. */
+const WITHHOLDING = /print_settings\(\) \(\n([^]*)\n\)\nlines=[^]*? && exit \$code/
 const asRecorded = (text: string): string =>
-  REWORDINGS.reduce((rest, [now, then]) => rest.replace(now, () => then), text)
+  REWORDINGS.reduce((rest, [now, then]) => rest.replace(now, () => then), text.replace(WITHHOLDING, '$1'))
 /** The script that compares the members' settings is newer than most tapes. */
 const COMPARISON = 'settings_in() {'
 const NOT_RECORDED = fail('unsupported', 'not recorded')

@@ -11,6 +11,8 @@ import {
   SHARED_SESSIONS,
   type StatusPart,
 } from '#console/engines/drivers/postgres/queries'
+import { RUNNING_VALUE, SAVED_VALUE } from '#console/engines/drivers/postgres/readiness/read'
+import { assignmentsWithheld, settingWithheld, statementWithheld } from '#console/engines/drivers/postgres/withheld'
 import type { Deck, Playback } from '../deck'
 import { Session } from './session'
 
@@ -24,8 +26,14 @@ const OPTIONAL_TEXTS = OPTIONAL_PARTS.map((part) => ({ within: `,\n${PARTS[part]
 /** Today's wording of a statement, and the one under which tapes have it. */
 const REWORDINGS: readonly (readonly [string, string])[] = [
   [SHARED_SESSIONS, ''],
+  // The replies have the same form. Those of older tapes have the whole values, which the driver redacts all the same.
+  ...['reset_val', RUNNING_VALUE].map((value) => [settingWithheld(value), value] as const),
+  [`${SAVED_VALUE} as setting`, 'setting'],
+  [assignmentsWithheld('setconfig[1:200]'), 'setconfig[1:200]'],
   [' confirmed_flush_lsn as confirmed,', ''],
   ...OPTIONAL_TEXTS.map(({ within }) => [within, ''] as const),
+  ...[1_000, 1_024].map((length) => [statementWithheld(length), `left(query, ${length})`] as const),
+  ['(password|secret|_key)', 'password'],
   [`wait_event_type <> 'Client' and `, ''],
   [
     `lower(left(query, 6) collate "C") in ('insert', 'update', 'delete')`,

@@ -1,5 +1,5 @@
 /** Any argument of a program may be a secret, so these lists name what is not. */
-import { oneOf } from './rules'
+import { anyOf, oneOf } from './rules'
 import { SECRET_WORD } from './secrets'
 
 const whole = (pattern: string): RegExp => new RegExp(`^${pattern}$`)
@@ -21,6 +21,7 @@ const SUBCOMMAND = whole(
   start stop restart reload status shutdown promote archive-push archive-get wal-push wal-fetch backup restore s3 cp
   copy upload download`),
 )
+const OPTION = /^(?:-[A-Za-z]|--[a-z][A-Za-z_-]*\d?)$/
 /** What follows these is a file or a name. */
 const PLAIN_OPTION = whole(oneOf('envdir -D --pgdata --datadir --defaults-file --config --stanza --host --port --role'))
 const SECRET_OPTION = new RegExp(`^-(?:[apuPUw]|-.*(?:${SECRET_WORD}|auth|user|key))$`, 'i')
@@ -35,6 +36,18 @@ const URL_ORIGIN = /^([a-z][a-z\d+]*:\/\/)(?:[^/@]*@)?([\w.-]+(?::\d+)?\/)[^@]*$
 /** A shell word, or the semicolon or line break that ends one. */
 const WORDS = /(?:'[^']*'?|"(?:[^"\\]|\\[^]?)*"?|\$\([^)]*\)?|`[^`]*`?|\\[^]?|;(?=\S)|[^\s;'"\\`])+|[;\n]/g
 
+/** For a server that drops the other words itself, before it sends a command. */
+export const COMMAND_WORDS = {
+  harmless: new RegExp(anyOf(SEPARATOR, PUNCTUATION, REFERENCE, SUBCOMMAND, OPTION, PLAIN_PROGRAM, WRAPPER, WRAPPED)),
+  separator: SEPARATOR,
+  programName: PROGRAM_NAME,
+  plain: PLAIN,
+  plainProgram: PLAIN_PROGRAM,
+  plainOption: PLAIN_OPTION,
+  secretOption: SECRET_OPTION,
+  urlOrigin: URL_ORIGIN,
+} as const
+
 const unquoted = (word: string): string => word.replace(/^(['"])(.*)\1$/, '$2')
 
 function redactValue(value: string, option: string): string {
@@ -46,7 +59,7 @@ function redactValue(value: string, option: string): string {
 
 function redactArgument(word: string, previous: string): string {
   if (SECRET_OPTION.test(previous) && !/^--[a-z-]+(?:=|$)/.test(word)) return '?'
-  if (SUBCOMMAND.test(word) || /^(?:-[A-Za-z]|--[a-z][A-Za-z_-]*\d?)$/.test(word)) return word
+  if (SUBCOMMAND.test(word) || OPTION.test(word)) return word
   const [, option, value = ''] = /^(--[a-z][\w.-]*|[A-Z][A-Z\d_]*(?==.*[^=]))=([^]*)/.exec(word) ?? []
   if (option !== undefined) return `${option}=${SECRET_OPTION.test(option) ? '?' : redactValue(value, option)}`
   // The value of a short option may follow it directly.

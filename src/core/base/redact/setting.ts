@@ -21,7 +21,7 @@ const STATEMENT = /(?:^|\.)(?:init_(?:connect|slave|replica)|statement|query|sql
 /** What engines show in place of a value. */
 const NO_VALUE = /^(?:|\(disabled\))$/
 /** The keywords of libpq. Any other may be a misspelt `password`. */
-const CONNINFO_KEYWORD = oneOf(String.raw`
+export const CONNINFO_KEYWORD = oneOf(String.raw`
   host hostaddr port dbname user passfile service options replication client_encoding channel_binding require_auth
   requirepeer krbsrvname target_session_attrs load_balance_hosts gss\w+ keepalives\w* \w+_(?:name|timeout|version)
   ssl(?:mode|negotiation|compression|cert|certmode|key|rootcert|crl|crldir|sni)`)

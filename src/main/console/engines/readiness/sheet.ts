@@ -15,6 +15,7 @@ import {
 } from '#core/base'
 import { isDenial } from '../connection/denial'
 import type { Listing } from './catalog'
+import { withoutChecksum } from './withheld'
 
 export interface Setting {
   /** Empty if it is not set. */
@@ -49,7 +50,7 @@ export const reasonOf = (error: unknown): Text =>
   mapText(errorText(error), (each) => oneLine(redactMessage(truncate(each, LIMITS.reason))))
 
 const shown = (name: string, raw: string): string =>
-  redactParameter(name, truncate(raw, LIMITS.value)).replace(/\p{Cc}/gu, ' ')
+  redactParameter(name, truncate(withoutChecksum(raw), LIMITS.value)).replace(/\p{Cc}/gu, ' ')
 
 export const digestOf = (raw: string): string => createHmac('sha256', KEY).update(raw).digest('base64')
 

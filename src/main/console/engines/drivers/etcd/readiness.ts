@@ -16,6 +16,7 @@ import {
   type Fix,
   type Member,
 } from '../../readiness'
+import { withholdingOnHost } from '../../readiness/withheld'
 import { noteAuthMetrics, readCatalog } from './catalog'
 import { MemberHttpEndpoints } from './http-endpoints'
 import type { EtcdControl } from './operations/control'
@@ -43,6 +44,9 @@ proc=$(dirname "$1")
 variables=$(as_reader "$proc/environ" sed -zn 's/^ETCD_/\n&/p' "$proc/environ" 2>&1) || { echo "$variables"; exit 1; }
 file=$({ echo "$variables"; tr '\0' ' ' <"$proc/cmdline"; } | sed -nE 's/.*(ETCD_CONFIG_FILE=|-config-file[ =])([^ ]+).*/\2/p')
 if [ -n "$file" ]; then echo "config-file: $file"; as_reader "$file" grep '^[a-z]' "$file"; else echo "$variables"; fi`
+
+/** Such as Bitnami's ETCD_ROOT_PASSWORD. etcd's own tokens and `*-auth` settings are no credentials. */
+const SECRET_SETTING = '[a-z0-9_-]*(pass|password|secret|_key)[=:] *'
 
 /** How etcd's own settings begin. It ignores other variables and keys, which images and their users define. */
 const OWN = named(`name data-dir wal-dir snapshot-* heartbeat-* election-* initial-* listen-* advertise-* max-* quota-*
@@ -222,7 +226,9 @@ export const READINESS: EngineReadiness<EtcdControl> = {
       quota || flags.size > 0
         ? ({ code: 'environment', title: t`Settings in the environment or configuration file` } as const)
         : ALL_SETTINGS
-    const output = await sheet.attempt({ ...SAVED_FILES, ...about }, () => onHost(ON_HOST))
+    const output = await sheet.attempt({ ...SAVED_FILES, ...about }, () =>
+      onHost(withholdingOnHost(ON_HOST, SECRET_SETTING)),
+    )
     const found = [...(output ?? '').matchAll(/^(?:ETCD_)?([\w-]+)[=:] *['"]?(.*?)['"]?(?: +#.*)?$/gm)].map(
       ([, name = '', value = '']) => [name.toLowerCase().replaceAll('_', '-'), value] as const,
     )

@@ -14,6 +14,7 @@ import { whyDenied } from './operations/accounts'
 import { ERRNO, quote, type SqlControl } from './operations/control'
 import { STATES } from './process-list'
 import { indexBy, ROW_WAITERS_MAX, withBlockers, type Row } from './session-locks'
+import { statementWithheld } from './withheld'
 
 export interface SessionDialect {
   readonly statusTable: string
@@ -115,7 +116,7 @@ async function read(dialect: SessionDialect, control: SqlControl, only?: string)
   const transactionOf = indexBy(transactions, 'id')
   const processes =
     await query(`SELECT ID AS id, USER AS user, HOST AS host, DB AS db, COMMAND AS command, TIME AS seconds,
-      STATE AS state, LEFT(INFO, ${STATEMENT_CHARACTERS_MAX}) AS statement, ${dialect.statementId} AS statementId
+      STATE AS state, ${statementWithheld('INFO', STATEMENT_CHARACTERS_MAX)} AS statement, ${dialect.statementId} AS statementId
     FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() AND ID = ${only ? threadIdOf(only) : 'ID'}`)
   const found = [
     ...(processes ?? []).map((process) => {

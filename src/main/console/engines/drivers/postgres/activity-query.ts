@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { redactStatement } from '#core/base'
 import { ACTIVITY_LIMITS, WAITS } from '#core/observation'
 import { name, number, rowAsJson, rows, rowsAsJson, text } from './columns'
+import { statementWithheld } from './withheld'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so few queues are followed, and not far. */
 const MAX = { details: 8, inserts: 4, queueDepth: 4, readers: 8, writes: 64 } as const
@@ -74,8 +75,9 @@ const CLIENTS = `select application_name as application, pg_get_userbyid(usesysi
     order by usesysid is null desc, writers desc, ${countOf('wait is not null')} desc, count(verb) desc, connections desc, 1, 2
     limit ${ACTIVITY_LIMITS.clients + 1}) busiest`
 
+const STATEMENT = statementWithheld(1_024)
 const HOLDER = `pid, coalesce(nullif(application_name, ''), nullif(backend_type, 'client backend'), '') as application,
-  coalesce(pg_get_userbyid(usesysid), '') as user, left(query, 1024) as statement, wait_event = 'SyncRep' as "awaitsStandby"`
+  coalesce(pg_get_userbyid(usesysid), '') as user, ${STATEMENT} as statement, wait_event = 'SyncRep' as "awaitsStandby"`
 
 /** Follows the blockers of `waiter` to one that waits for no lock itself. A prepared transaction has no session. */
 const HEAD = `with recursive chain(pid, depth) as (select waiter.pid, 0
@@ -89,7 +91,7 @@ const HEAD = `with recursive chain(pid, depth) as (select waiter.pid, 0
  * write of each client and wait stands for the others.
  */
 const WRITES = `select application_name as application, pg_get_userbyid(usesysid) as user, wait, age as "ageMs",
-    wait_event = 'relation' as "isTableLock", case when detailed then (select left(query, 1024) from pg_stat_get_activity(waiter.pid)) end as statement,
+    wait_event = 'relation' as "isTableLock", case when detailed then (select ${STATEMENT} from pg_stat_get_activity(waiter.pid)) end as statement,
     case when detailed and wait = 'lock' then ${rowAsJson(HEAD)} end as blocker
   from (select *, place = 1 and age >= ${ACTIVITY_LIMITS.slowWriteMs} and row_number() over (order by place, wait <> 'lock', age desc) <= ${MAX.details} as detailed
     from (select *, 1000 * date_part('epoch', now() - since) as age

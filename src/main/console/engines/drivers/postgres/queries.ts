@@ -40,9 +40,9 @@ export const clockSchema = number
 export const SIZE_QUERY = 'select to_json(sum(pg_database_size(oid))::text)::text from pg_database'
 export const sizeSchema = int64
 
-/** primary_conninfo without its passwords, in either format, so that they never leave the server. */
+/** primary_conninfo without its passwords and keys, in either format, so that they never leave the server. */
 export const CONNINFO = String.raw`regexp_replace(regexp_replace(current_setting('primary_conninfo'),
-  $$password\s*=\s*('(\\.|[^'\\])*'|(\\.|[^\s\\])*)$$, '', 'g'), '://.*@', '://')`
+  $$(password|secret|_key)\s*=\s*('(\\.|[^'\\])*'|(\\.|[^\s\\])*)$$, '', 'g'), '://.*@', '://')`
 
 /** Settings that affect writes, and that a database or a role may override. */
 const OVERRIDABLE = ['default_transaction_read_only', 'synchronous_commit'] as const

@@ -13,6 +13,7 @@ import { quoted } from './connection'
 import type { PostgresControl } from './operations/control'
 import { json, ms, number } from './columns'
 import { relationNamesQuery, relationNamesSchema } from './relation-names'
+import { statementWithheld } from './withheld'
 
 /** pg_blocking_pids() briefly takes all partitions of the lock table, so it is called once for each queue. */
 const MAX = { queues: 256, blockers: 64, statements: 1_000, databases: 3 } as const
@@ -203,7 +204,7 @@ export const SESSIONS: EngineSessions<PostgresControl> = {
     const read = (statement: string) =>
       control.read(sessionsQuery(id === undefined ? null : pidOf(id), statement), replySchema)
     // A statement is stored in the encoding of its own database, and may be invalid in this one.
-    const reply = await read(`left(query, ${STATEMENT_CHARACTERS_MAX})`).catch((error: Error) =>
+    const reply = await read(statementWithheld(STATEMENT_CHARACTERS_MAX)).catch((error: Error) =>
       /0x[\da-f]{2}\b/.test(error.message) ? read('null') : Promise.reject(error),
     )
     if (reply.backends.some(({ type }) => type === null))

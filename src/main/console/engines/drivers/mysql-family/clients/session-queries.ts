@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { ACTIVITY_LIMITS } from '#core/observation'
 import { FIELDS, rows } from '../responses'
+import { statementWithheld } from '../withheld'
 import type { Access } from './access'
 
 /** A table of sessions, with expressions over it. */
@@ -83,6 +84,7 @@ const CLIENT = { application: name, user: name }
 
 const STATEMENT_CHARACTERS_MAX = 1_000
 const excerptOf = ({ statement }: SessionList): string => `LEFT(${statement}, ${STATEMENT_CHARACTERS_MAX})`
+const sentOf = ({ statement }: SessionList): string => statementWithheld(statement, STATEMENT_CHARACTERS_MAX)
 const nameOf = ({ application, user }: SessionList): string => `${application} AS application, ${user} AS user`
 
 export const censusSchema = rows(v.object({ ...CLIENT, address: orEmpty, sessions: count }))
@@ -119,7 +121,7 @@ export function activeSql(list: SessionList): string {
   return `SELECT ${nameOf(list)}, ${state} AS state,
     IF(${isWrite}, 'write', IF(LOWER(LEFT(${statement}, 6)) = 'commit', 'commit', 'other')) AS kind,
     COUNT(*) AS sessions, MAX(${ageMs}) AS ageMs, MAX(${list.id}) AS id, MAX(${list.address}) AS address,
-    MAX(IF(${isWrite} AND ${ageMs} >= ${ACTIVITY_LIMITS.slowWriteMs}, ${excerptOf(list)}, NULL)) AS statement
+    MAX(IF(${isWrite} AND ${ageMs} >= ${ACTIVITY_LIMITS.slowWriteMs}, ${sentOf(list)}, NULL)) AS statement
   FROM ${list.table} WHERE ${list.command} IN ('Query', 'Execute', 'Bulk_execute') AND ${list.isClient}
     AND ${list.id} <> CONNECTION_ID() GROUP BY 1, 2, 3, 4, FLOOR(2 * LOG2(1 + ${ageMs})) ORDER BY 4 DESC, 6 DESC LIMIT 100`
 }
@@ -127,7 +129,7 @@ export function activeSql(list: SessionList): string {
 export const namesSchema = rows(v.object({ ...CLIENT, id: digits, statement: orEmpty }))
 
 export const namesSql = (list: SessionList, ids: readonly string[]): string =>
-  `SELECT ${nameOf(list)}, ${list.id} AS id, ${excerptOf(list)} AS statement FROM ${list.table}
+  `SELECT ${nameOf(list)}, ${list.id} AS id, ${sentOf(list)} AS statement FROM ${list.table}
   WHERE ${list.id} IN (${ids.join(', ')}) AND ${list.user} IS NOT NULL`
 
 export const appliersSchema = rows(v.object({ id: digits, state: orEmpty, statement: orEmpty, object: orEmpty }))
@@ -139,7 +141,7 @@ const WRITTEN_TABLE = `(SELECT MIN(CONCAT(OBJECT_SCHEMA, '.', OBJECT_NAME)) FROM
 /** Those that work on a transaction, the one that is furthest behind first. */
 export function appliersSql(list: SessionList, { engineId, tables }: Access): string {
   const hasTables = engineId === 'mysql' && tables.has('threads') && tables.has('tableLocks')
-  return `SELECT ${list.id} AS id, ${list.state} AS state, ${excerptOf(list)} AS statement,
+  return `SELECT ${list.id} AS id, ${list.state} AS state, ${sentOf(list)} AS statement,
     ${hasTables ? WRITTEN_TABLE : 'NULL'} AS object
   FROM ${list.table} WHERE ${list.isApplier} AND ${list.id} IS NOT NULL
     AND (${list.state} LIKE '%row%' OR ${list.state} LIKE 'Waiting for %lock'

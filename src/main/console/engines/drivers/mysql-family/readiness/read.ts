@@ -3,9 +3,11 @@ import * as v from 'valibot'
 import { t, TextError } from '#core/base'
 import type { ControlConfig } from '#console/engines/engine'
 import { MISSING_TO_TERMINATE, named, SAVED_FILES, type MemberSource, type Sheet } from '#console/engines/readiness'
+import { SECRET_NAME, withholdingOnHost } from '#console/engines/readiness/withheld'
 import { missingPrivileges } from '../operations/accounts'
 import { quote, type SqlControl } from '../operations/control'
 import { preambleFor, readOptions, type Option } from '../operations/start-options'
+import { isSecret, withheldValue } from '../withheld'
 import { optionOf } from './assign'
 import { RULES } from './checks'
 
@@ -21,6 +23,24 @@ const ONLY_GLOBAL =
 export const SEES_ALL_TABLES = /(ALL PRIVILEGES|SELECT|REFERENCES)[^\n]* ON \*\.\*/
 export const USER_SCHEMAS = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
 export const rowsSchema = v.array(v.record(v.string(), v.nullish(v.string(), '')))
+
+const IS_SECRET = isSecret('VARIABLE_NAME', 'VARIABLE_VALUE')
+const WITHHELD = withheldValue('VARIABLE_VALUE')
+export const VARIABLE_QUERIES = {
+  /** SHOW has the same form in all versions, but cannot replace a value. */
+  plain: `SHOW GLOBAL VARIABLES WHERE NOT ${isSecret('Variable_name', 'Value')}`,
+  secret: (schema: string) => `SELECT VARIABLE_NAME, ${WITHHELD} FROM ${schema}.global_variables WHERE ${IS_SECRET}`,
+  persisted: `SELECT VARIABLE_NAME, IF(${IS_SECRET}, ${WITHHELD}, VARIABLE_VALUE) FROM performance_schema.persisted_variables`,
+} as const
+/** In a file or on the command line. */
+const SECRET_OPTION = String.raw`([^\t]*\t|--)[a-z0-9_.-]*${SECRET_NAME}[ \t]*=[ \t]*`
+
+export const ACCOUNT_COLUMNS = 'SHOW COLUMNS FROM mysql.user'
+/** The other plugins salt their hashes, so those of one password can differ. */
+const PASSWORD = `IF(plugin = 'mysql_native_password', ${withheldValue('authentication_string')}, '') AS authentication_string`
+/** Those that hold no password's hash. The privileges differ between versions. */
+const ACCOUNT_COLUMN =
+  /^(User|Host|plugin|ssl_type|password_(expired|require_current)|account_locked|is_role|\w+_priv)$/i
 
 /** Quotes the result of CURRENT_USER(). */
 export const accountOf = (user: string): string =>
@@ -51,9 +71,11 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
   const byName = async (sql: string): Promise<Map<string, string[]>> =>
     new Map((await read(sql)).map(([name = '', ...rest]) => [name.toLowerCase(), rest]))
   const list = async (sql: string): Promise<string> => (await read(`${sql} ORDER BY 1 LIMIT 100`)).join(', ')
-  const running = await byName('SHOW GLOBAL VARIABLES')
+  const plain = await byName(VARIABLE_QUERIES.plain)
+  const canPersist = plain.has('persisted_globals_load')
+  const secret = await byName(VARIABLE_QUERIES.secret(canPersist ? 'performance_schema' : 'information_schema'))
+  const running = new Map([...plain, ...secret])
   const valueOf = (name: string): string => running.get(name)?.[0] ?? ''
-  const canPersist = running.has('persisted_globals_load')
   const account = accountOf((await read('SELECT CURRENT_USER()')).join())
   const grant = (what: string): string => `GRANT ${what} TO ${account};`
   const origins = await byName(
@@ -108,17 +130,15 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
   sheet.note('errant transactions', why?.reason === 'diverged' ? why.setting : '')
 
   await sheet.attempt({ code: 'users', title: t`Accounts`, grant: grant('SELECT ON mysql.user') }, async () => {
-    for (const row of v.parse(
-      rowsSchema,
-      await control.read('SELECT * FROM mysql.user ORDER BY User, Host LIMIT 1000'),
-    )) {
-      const { User: user, Host: host, plugin = '', authentication_string: hash = '' } = row
+    const columns = (await read(ACCOUNT_COLUMNS)).flatMap(([name = '']) => (ACCOUNT_COLUMN.test(name) ? name : []))
+    const accounts = `SELECT ${[...columns, PASSWORD].join(', ')} FROM mysql.user ORDER BY User, Host LIMIT 1000`
+    for (const row of v.parse(rowsSchema, await control.read(accounts))) {
+      const { User: user, Host: host, plugin = '', authentication_string: checksum = '' } = row
       if (host === valueOf('hostname').toLowerCase() || /^(mysql|mariadb)\.|^debian-sys-maint$/.test(user ?? ''))
         continue
       const flags = Object.keys(row).filter((key) => row[key] === 'Y')
       const visible = [plugin, row['ssl_type'], ...flags].filter(Boolean).join(' ') || 'role'
-      // The other plugins salt their hashes, so those of one password can differ.
-      sheet.set(`user.${user}@${host}`, visible + (plugin === 'mysql_native_password' ? hash : ''), {}, visible)
+      sheet.set(`user.${user}@${host}`, visible + checksum, {}, visible)
     }
     sheet.prefixes.push('user.')
   })
@@ -140,14 +160,14 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
   const table = 'performance_schema.persisted_variables'
   const persisted = canPersist
     ? await sheet.attempt({ ...SAVED_FILES, code: 'persisted', grant: grant(`SELECT ON ${table}`) }, () =>
-        byName(`SELECT * FROM ${table}`),
+        byName(VARIABLE_QUERIES.persisted),
       )
     : new Map<string, string[]>()
   if (persisted === undefined) return
   const options = await sheet.attempt(SAVED_FILES, async () => {
     await onHost('true')
     const run = async (script: string): Promise<string[]> =>
-      (await onHost(`${preambleFor(start)}\n${script}`)).split('\n').filter(Boolean)
+      (await onHost(withholdingOnHost(`${preambleFor(start)}\n${script}`, SECRET_OPTION))).split('\n').filter(Boolean)
     const series = valueOf('version').split('.', 2).join('.')
     const programs = canPersist ? ['mysqld'] : ['mysqld', 'mariadb', 'mariadbd', 'galera', 'client-server']
     const groups = ['server', ...programs.flatMap((each) => [each, `${each}-${series}`])]

@@ -8,6 +8,7 @@ import { digestOf, type Sheet } from '#console/engines/readiness'
 import { ACCESS, CATALOG_LIMITS, listingOf, type CatalogObject, type Listing } from '#console/engines/readiness/catalog'
 import { quoted } from '../connection'
 import type { PostgresControl } from '../operations/control'
+import { assignmentsWithheld } from '../withheld'
 
 const LIMIT = `limit ${CATALOG_LIMITS.objects + 1}`
 const ATTRIBUTES_MAX = 200
@@ -41,7 +42,7 @@ const SHARED = bounded(`select current_user as "user", current_database() as cur
     case when datallowconn then 'ALLOW_CONNECTIONS' end] || ${grants('datacl', 'd', 'datdba')}
     from pg_database order by oid`)} as databases,
   ${objects(`select concat_ws(' ', 'SET for', 'role ' || nullif(setrole, 0)::regrole,
-    (select 'database ' || datname from pg_database where oid = setdatabase)), setconfig[1:${ATTRIBUTES_MAX}]
+    (select 'database ' || datname from pg_database where oid = setdatabase)), ${assignmentsWithheld(`setconfig[1:${ATTRIBUTES_MAX}]`)}
     from pg_db_role_setting order by setdatabase, setrole`)} as settings,
   array(select json_build_array(datname, has_database_privilege(oid, 'connect')) from pg_database
     where datallowconn and not datistemplate and datconnlimit <> -2

@@ -9,10 +9,12 @@ import {
   type MemberSource,
   type Sheet,
 } from '#console/engines/readiness'
+import { withoutChecksum } from '#console/engines/readiness/withheld'
 import { quoted } from '../connection'
 import { PATRONI_OPTIONS } from '../managers'
 import { parseConninfo } from '../conninfo'
 import type { PostgresControl } from '../operations/control'
+import { settingWithheld } from '../withheld'
 
 const DATABASES_MAX = 8
 const text = v.nullish(v.string(), '')
@@ -31,16 +33,20 @@ const FACTS = rows(`select quote_ident(current_user) as "user", current_database
   ${slots(`slot_type = 'physical' and not active and restart_lsn is not null`)} as unused_slots,
   ${list('select application_name from pg_stat_replication')} as senders`)
 /** This session has its own values for some, and `reset_val` is what others get. */
-const SETTINGS = rows(`select name, reset_val as raw, boot_val as boot, unit, source, sourcefile, pending_restart,
-  context = 'postmaster' as fixed, case when source = 'session' or name ~ '^tcp_'
-    then concat(reset_val, case when reset_val <> '0' then unit end) else current_setting(name) end as value
+export const RUNNING_VALUE = `case when source = 'session' or name ~ '^tcp_'
+    then concat(reset_val, case when reset_val <> '0' then unit end) else current_setting(name) end`
+export const SAVED_VALUE = settingWithheld('setting', 'lower(name) not in (select lower(name) from pg_settings)')
+const SETTINGS =
+  rows(`select name, ${settingWithheld('reset_val')} as raw, boot_val as boot, unit, source, sourcefile, pending_restart,
+  context = 'postmaster' as fixed, ${settingWithheld(RUNNING_VALUE)} as value
   from pg_settings where name !~ '^transaction_(read_only|isolation|deferrable)$'`)
 const settingSchema = v.object({
   ...v.entriesFromList(['name', 'raw', 'boot', 'unit', 'source', 'sourcefile', 'value'], text),
   pending_restart: v.boolean(),
   fixed: v.boolean(),
 })
-const FILES = rows(`select lower(name) as name, setting, error, sourcefile, concat(sourcefile, ':', sourceline) as place
+const FILES =
+  rows(`select lower(name) as name, ${SAVED_VALUE} as setting, error, sourcefile, concat(sourcefile, ':', sourceline) as place
   from pg_file_settings order by seqno`)
 /** Without the options, which can hold the password of a directory. */
 const HBA = rows(`select line_number::text as line, error, concat_ws(' ', type, array_to_string(database, ','),
@@ -129,7 +135,8 @@ export async function readServer(
     const followsFile = !setting.fixed && ['default', 'configuration file'].includes(source) && errors?.length === 0
     const isPending = setting.pending_restart && !(keepsCommandLine && source === 'command line')
     if (isPending || (followsFile && saved !== null && !isRunning(saved, setting))) sheet.setSaved(name, saved ?? '?')
-    if (name === 'primary_conninfo') sheet.note('standby name', parseConninfo(value)['application_name'] ?? '')
+    if (name === 'primary_conninfo')
+      sheet.note('standby name', parseConninfo(withoutChecksum(value))['application_name'] ?? '')
   }
   // An application's settings are not in pg_settings.
   const known = new Set(settings.map(({ name }) => name.toLowerCase()))
