@@ -6,7 +6,7 @@ import { marked } from './marks'
 
 export interface AuditRecord {
   readonly caller: string
-  /** The name of a call, or `operations.ended` for the end of a run. */
+  /** The name of a call, or `operations.ended` for the end of a run, or `audit.redacted`. */
   readonly action: string
   readonly clusterId: string | null
   /** What was asked, without secrets. */
@@ -30,6 +30,11 @@ export interface AuditVerdict {
   readonly head: string | null
   /** The first fault; null if the log is intact. `cut`: it does not reach a head, or the kept head is unreadable. */
   readonly fault: { readonly kind: 'changed' | 'missing' | 'cut'; readonly line: number } | null
+  /**
+   * Only if secrets of an earlier release were removed, from these lines. `isAfterHead`: the noted head is older than
+   * that, and so vouches only for the entries after the last of them that it covers.
+   */
+  readonly redaction?: { readonly lines: readonly number[]; readonly isAfterHead: boolean } | undefined
 }
 
 export const auditContract = {

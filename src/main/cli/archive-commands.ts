@@ -1,7 +1,7 @@
 /** `quorate backup` and `quorate restore`. */
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
-import { createBackup, restoreBackup, type Restored } from '#console/archive'
+import { createBackup, redactCopy, restoreBackup, type Restored } from '#console/archive'
 import { checkSnapshot, snapshotHistory } from '#console/clusters/history/snapshot'
 import { readClusterFiles } from '#console/managed/cluster-file'
 import { nativeBinding } from '../installed'
@@ -43,12 +43,14 @@ const command = (name: string, description: string, dataDirectory: string): Comm
 export const backupCommand = (options: BackupCommandOptions, stop: () => AbortSignal, finish: Finish): Command =>
   command('backup', "back up the console's own data to a file, even while it is running", options.dataDirectory).action(
     async (to: string, { data }: { data: string }) => {
+      const signal = stop()
       const backup = await createBackup(data, to, {
         version: options.version,
         nowMs: Date.now(),
         copyHistory: (from, copy) => snapshotHistory(from, copy, nativeBinding()),
         checkDatabase,
-        signal: stop(),
+        redact: (folder) => redactCopy(folder, nativeBinding(), signal),
+        signal,
       })
       if (!backup.ok) return finish(failed(backup.error))
       const { file, bytes, createdAtMs, files } = backup.value
@@ -83,6 +85,8 @@ export const restoreCommand = (dataDirectory: string, finish: Finish): Command =
     'restore a backup while the console is stopped; the replaced files are retained',
     dataDirectory,
   ).action(async (from: string, { data }: { data: string }) => {
-    const restored = await restoreBackup(data, from, Date.now(), checkDatabase)
+    const restored = await restoreBackup(data, from, Date.now(), checkDatabase, (folder) =>
+      redactCopy(folder, nativeBinding()),
+    )
     finish(restored.ok ? await restoredOutcome(restored.value) : failed(restored.error))
   })

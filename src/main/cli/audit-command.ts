@@ -52,10 +52,20 @@ async function list({ call, scope, flags }: Context<{ readonly limit: string }>,
   }
 }
 
-function formatVerdict({ entries, head, fault }: AuditVerdict): string {
+function formatRedaction(redaction: AuditVerdict['redaction']): string {
+  if (redaction === undefined) return ''
+  const removed = `\nSecrets that an earlier release wrote were removed from these lines: ${redaction.lines.join(', ')}.`
+  return redaction.isAfterHead
+    ? `${removed} The specified head is older, and does not vouch for them or for the lines before them. Store the new head.`
+    : removed
+}
+
+function formatVerdict({ entries, head, fault, redaction }: AuditVerdict): string {
   const count = entries === 1 ? '1 entry' : `${String(entries)} entries`
   if (fault === null)
-    return head === null ? 'The audit log has no entries.' : `The audit log is intact: ${count}.\nHead: ${head}`
+    return head === null
+      ? 'The audit log has no entries.'
+      : `The audit log is intact: ${count}.${formatRedaction(redaction)}\nHead: ${head}`
   const line = String(fault.line)
   const what = {
     changed: `line ${line} was changed`,

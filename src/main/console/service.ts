@@ -9,6 +9,7 @@ import type { Config } from '#main/config'
 import { localCaller } from './access'
 import { AccessModule } from './access/module'
 import { AlertingModule } from './alerting/module'
+import { redactAtUpgrade } from './archive/redaction'
 import { callAs } from './call-as'
 import { clusterResource } from './cluster-spec'
 import { ClusterController } from './cluster-spec/controller'
@@ -282,12 +283,14 @@ export class ConsoleService {
   private readonly guard: Guard
   /** The handlers for the user that runs the console, which reach its sites too. */
   private readonly handlersWithSites: Handlers<ConsoleContract>
+  private readonly stopRedacting: () => Promise<void>
   private commandSocket: CommandSocket | null = null
   private stopping: Promise<void> | null = null
 
   constructor(options: ConsoleOptions, directory: DataDirectory) {
     const { log } = options
     this.options = options
+    this.stopRedacting = redactAtUpgrade(directory, options)
     this.modules = openModules(options, directory, {
       isStopping: () => this.stopping !== null,
       serve: (channel, caller) => this.serve(channel, caller, this.handlers),
@@ -386,6 +389,7 @@ export class ConsoleService {
   private async shutDown(): Promise<void> {
     this.reloader.close()
     for (const each of this.inOrder('stop')) await each.stop?.()
+    await this.stopRedacting()
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
     for (const each of this.inOrder('close')) each.close?.()

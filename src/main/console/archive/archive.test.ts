@@ -44,9 +44,10 @@ const filesIn = (folder: string): Record<string, string> =>
       .map((name) => [name, fs.readFileSync(path.resolve(root, folder, name), 'utf8')]),
   )
 const checkDatabase = (file: string) => (fs.readFileSync(file, 'utf8') === 'damaged' ? 'page 1' : null)
+const redact = () => Promise.resolve()
 const backUp = (to = 'b.tgz', copyHistory = fs.promises.copyFile) =>
-  createBackup(at('data'), at(to), { version: '1.0.0', nowMs: 5, copyHistory, checkDatabase })
-const restore = (into: string) => restoreBackup(at(into), at('b.tgz'), 9, checkDatabase)
+  createBackup(at('data'), at(to), { version: '1.0.0', nowMs: 5, copyHistory, checkDatabase, redact })
+const restore = (into: string) => restoreBackup(at(into), at('b.tgz'), 9, checkDatabase, redact)
 
 beforeEach(() => {
   root = fs.mkdtempSync(path.join(tmpdir(), 'quorate-backup-test-'))

@@ -8,7 +8,7 @@ import { InvalidArchive, readArchive, writeArchive } from './tar'
 import { DATABASES, MANIFEST_FILE, readManifest, stampFiles, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
 import { readBackup } from './restore'
-import { findDamage, type CheckDatabase } from './verify'
+import { findDamage, type CheckDatabase, type RedactCopy } from './verify'
 
 const PASSES_MAX = 200
 
@@ -18,6 +18,7 @@ export interface BackupOptions {
   /** Copies a database that may be in use. Throws on failure. */
   readonly copyHistory: (from: string, to: string) => Promise<void>
   readonly checkDatabase: CheckDatabase
+  readonly redact: RedactCopy
   readonly signal?: AbortSignal
 }
 
@@ -101,6 +102,7 @@ export async function createBackup(dataDirectory: string, to: string, options: B
     const files = [...copied, ...databases]
     const damage = findDamage(staging, files, options.checkDatabase)
     if (damage !== null) return damaged(damage)
+    await options.redact(staging)
     const manifest: Manifest = { format: format.value, version: options.version, createdAtMs: options.nowMs, files }
     fs.writeFileSync(path.join(staging, MANIFEST_FILE), JSON.stringify(manifest))
     await writeArchive(archive, staging, [MANIFEST_FILE, ...files], options.signal)

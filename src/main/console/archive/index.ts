@@ -1,2 +1,3 @@
 export { createBackup } from './create'
 export { restoreBackup, type Restored } from './restore'
+export { redactCopy } from './redaction'

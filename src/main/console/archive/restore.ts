@@ -9,7 +9,7 @@ import { acquireLock } from '../platform/data-directory/lock'
 import { InvalidArchive, readArchive, type ArchiveEntry } from './tar'
 import { DATABASES, isBackedUp, MANAGED, OPERATIONS, readManifest, TOP_FILES, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
-import { findDamage, type CheckDatabase } from './verify'
+import { findDamage, type CheckDatabase, type RedactCopy } from './verify'
 
 const STAGING = 'restore.new'
 const UNCHANGED = 'Nothing was changed.'
@@ -107,6 +107,7 @@ async function restoreLocked(
   file: string,
   nowMs: number,
   checkDatabase: CheckDatabase,
+  redact: RedactCopy,
 ): Promise<Result<Restored>> {
   const staging = path.join(directory, STAGING)
   const removeStaging = (): void => fs.rmSync(staging, { recursive: true, force: true })
@@ -132,6 +133,7 @@ async function restoreLocked(
         `In ${file}, ${damage}. ${UNCHANGED}`,
         'Restore another backup, or extract the other files with tar.',
       )
+    await redact(staging)
     for (const name of fs.readdirSync(staging, { recursive: true, encoding: 'utf8' }))
       inheritOwner(path.join(staging, name), directory)
     return ok({ ...manifest.value, directory, ...swapIn(directory, staging, nowMs) })
@@ -145,6 +147,7 @@ export async function restoreBackup(
   from: string,
   nowMs: number,
   checkDatabase: CheckDatabase,
+  redact: RedactCopy,
 ): Promise<Result<Restored>> {
   const [directory, file] = [path.resolve(dataDirectory), path.resolve(from)]
   try {
@@ -155,7 +158,7 @@ export async function restoreBackup(
     fs.mkdirSync(directory, { recursive: true, mode: 0o700 })
     const lock = await acquireLock(directory, 'quorate restore', () => nowMs)
     if (!lock.ok) return fail('in-use', `${lock.error.message} ${UNCHANGED}`, 'Stop it, then restore.')
-    return await restoreLocked(directory, file, nowMs, checkDatabase).finally(() => lock.value.release())
+    return await restoreLocked(directory, file, nowMs, checkDatabase, redact).finally(() => lock.value.release())
   } catch (error) {
     return diskFailure('Nothing was restored', error)
   }

@@ -7,6 +7,9 @@ import { DATABASES, TOP_FILES } from './contents'
 /** Describes the damage of a database, or returns null. Throws if it cannot be checked. */
 export type CheckDatabase = (file: string) => string | null
 
+/** Removes from the files in a folder the secrets that an earlier release stored. Throws on failure. */
+export type RedactCopy = (folder: string) => Promise<void>
+
 function checkJson(file: string): string | null {
   const text = decodeText(fs.readFileSync(file), file, { isLenient: true })
   try {

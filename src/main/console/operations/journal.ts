@@ -38,6 +38,19 @@ function encode(value: unknown): string {
 const decode = (line: string): unknown =>
   line.slice(0, 8) === checksum(line.slice(9)) ? fromJson(line.slice(9)) : undefined
 
+/** Changes the values of a journal or a basis that is not in use. `change` returns the same value to keep it. */
+export function rewriteValues(file: string, change: (value: unknown) => unknown): void {
+  const before = fs.readFileSync(file, 'utf8')
+  const lines = before.split('\n').map((line) => {
+    const value = decode(line)
+    const changed = value === undefined ? value : change(value)
+    return changed === value ? line : encode(changed).trimEnd()
+  })
+  const after = lines.join('\n')
+  const written = after === before ? null : replaceFile(file, after)
+  if (written?.ok === false) throw new Error(written.error.message)
+}
+
 /** Every method throws on a disk error. */
 export class Journal {
   readonly header: JournalHeader

@@ -1,10 +1,12 @@
+import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { AuditLog } from '.'
-import { headFile, logFile } from './chain'
+import { EMPTY, formatEntry, formatHead, headFile, isAfterRedaction, logFile } from './chain'
 import { listEntries, verifyLog } from './read'
+import { Unsealed } from './redaction'
 
 const cleanUps = []
 afterEach(() => {
@@ -109,4 +111,69 @@ test('reports a full disk without throwing, and writes the entries once there is
   rename.mockRestore()
   record('f')
   expect([failures.at(-1), await actions(), (await verify()).fault]).toEqual([null, 'fedcba', null])
+})
+
+/** Replaces the log with one of an earlier release, whose second and fourth entries quote a password. */
+function setUpOlder() {
+  const log = setUp()
+  const heads = [EMPTY]
+  const lines = [false, true, false, true, false].map((hasSecret, at) => {
+    const details = hasSecret ? { failure: `It ran mysql --password=sesame${at}` } : {}
+    const fields = { atMs: 1, caller: 'me', action: 'operations.ended', clusterId: null, clusterName: null }
+    const body = JSON.stringify({ sequence: at + 1, ...fields, details, outcome: 'failed' }).slice(0, -1)
+    heads.push({ sequence: at + 1, hash: hash('sha256', heads[at].hash + body) })
+    return `${body},"hash":"${heads[at + 1].hash}"}\n`
+  })
+  fs.writeFileSync(log.file, lines.join(''))
+  fs.writeFileSync(headFile(log.directory), formatHead(heads[5]))
+  expect(heads.slice(1).filter(({ hash }) => isAfterRedaction(hash))).toEqual([])
+  return { ...log, lines, saved: heads.slice(1).map(({ hash }) => hash) }
+}
+
+test('removes the secrets of an earlier release once, and every head that was saved stays valid', async () => {
+  const { file, open, verify, saved } = setUpOlder()
+  open()('d')
+  open()('e')
+  expect(fs.readFileSync(file, 'utf8')).not.toContain('sesame')
+  for (const [at, head] of saved.entries())
+    expect(await verify(head)).toMatchObject({
+      entries: 8,
+      fault: null,
+      redaction: { lines: [2, 4], isAfterHead: at > 0 },
+    })
+  expect(await verify((await verify()).head)).toMatchObject({ fault: null, redaction: { isAfterHead: false } })
+})
+
+test('finds a change of any byte in a redacted entry', async () => {
+  const { file, open, verify } = setUpOlder()
+  open()('d')
+  const intact = fs.readFileSync(file)
+  const missed = []
+  for (let index = intact.indexOf('{"sequence":4'); index < intact.indexOf('{"sequence":5'); index++) {
+    fs.writeFileSync(file, intact.with(index, intact[index] ^ 1))
+    if ((await verify()).fault === null) missed.push(index)
+  }
+  expect(missed).toEqual([])
+})
+
+test('does not vouch for an entry that was changed before its redaction', async () => {
+  const { file, lines, open, verify } = setUpOlder()
+  fs.writeFileSync(file, lines.with(3, lines[3].replace('"me"', '"you"')).join(''))
+  open()('d')
+  expect(fs.readFileSync(file, 'utf8')).not.toContain('sesame')
+  expect((await verify()).fault).toEqual({ kind: 'changed', line: 4 })
+})
+
+test.each([0, 1, 2])('a head of this release exposes a change of entry %i that poses as a redaction', async (at) => {
+  const { directory, file, lines, verify } = setUp()
+  const heads = [EMPTY, ...lines.map((line) => JSON.parse(line))]
+  const { hash: kept, nonce: _nonce, ...fields } = heads[at + 1]
+  const forged = JSON.stringify({ ...fields, action: 'operations.ended', redacted: true, hash: kept })
+  const unsealed = new Unsealed()
+  unsealed.take(heads[at], Buffer.from(forged))
+  const seal = formatEntry(heads[3], { atMs: 1, clusterName: null, ...unsealed.seal() })
+  fs.writeFileSync(file, lines.with(at, `${forged}\n`).join('') + seal.line)
+  fs.writeFileSync(headFile(directory), formatHead(seal.head))
+  expect((await verify()).fault).toBeNull()
+  expect((await verify(heads[3].hash)).fault).toEqual({ kind: 'changed', line: at + 1 })
 })

@@ -34,11 +34,22 @@ const hashOf = (previous: Head, body: string | Buffer): string =>
 const endingOf = (hash: string): string => `,"hash":"${hash}"}`
 const ENDING_BYTES = endingOf(EMPTY.hash).length
 
+/**
+ * Whether a hash is that of an entry with a nonce, which follows any redaction. A saved head is all that a forger
+ * cannot change, so it must tell by itself that no later redaction is genuine. One in 1,024 older hashes passes too.
+ */
+export const isAfterRedaction = (hash: string): boolean => hash < '004'
+export const hasNonce = (line: Buffer): boolean =>
+  /,"nonce":\d+$/.test(line.subarray(0, -ENDING_BYTES).toString('latin1'))
+
 export function formatEntry(previous: Head, fields: Omit<AuditEntry, keyof Head>): { line: string; head: Head } {
   const sequence = previous.sequence + 1
-  const body = JSON.stringify({ sequence, ...fields }).slice(0, -1)
-  const hash = hashOf(previous, body)
-  return { line: `${body}${endingOf(hash)}\n`, head: { sequence, hash } }
+  const start = `${JSON.stringify({ sequence, ...fields }).slice(0, -1)},"nonce":`
+  const started = createHash('sha256').update(previous.hash).update(start)
+  for (let nonce = 0; ; nonce += 1) {
+    const hash = started.copy().update(String(nonce)).digest('hex')
+    if (isAfterRedaction(hash)) return { line: `${start}${String(nonce)}${endingOf(hash)}\n`, head: { sequence, hash } }
+  }
 }
 
 /** Returns the head after `line`, or null unless it follows `previous`. Bytes are hashed, not their parsed meaning. */
@@ -48,6 +59,14 @@ export function follow(previous: Head, line: Buffer): Head | null {
   return isNext && line.toString('latin1', 0, 32).startsWith(`{"sequence":${String(previous.sequence + 1)},`)
     ? { sequence: previous.sequence + 1, hash }
     : null
+}
+
+/** The last part is what follows the last newline. */
+export function splitLines(bytes: Buffer): Buffer[] {
+  const parts: Buffer[] = []
+  let start = 0
+  for (let end; (end = bytes.indexOf(NEWLINE, start)) >= 0; start = end + 1) parts.push(bytes.subarray(start, end))
+  return [...parts, bytes.subarray(start)]
 }
 
 export function parseEntry(line: Buffer): AuditEntry | null {

@@ -11,6 +11,7 @@ import {
   follow,
   formatEntry,
   formatHead,
+  hasNonce,
   headFile,
   LINE_BYTES_MAX,
   logFile,
@@ -20,6 +21,7 @@ import {
   type Head,
 } from './chain'
 import { listEntries, verifyLog } from './read'
+import { redactLog } from './redaction'
 
 const PENDING_MAX = 1_000
 const RETRY_MS = 10_000
@@ -96,10 +98,36 @@ export class AuditLog {
     this.#isClosed = true
   }
 
+  /**
+   * Removes the secrets that an earlier release has written. It precedes every entry of this one, whose hash rules out
+   * a later redaction. Throws on a disk error, and then leaves the log as it was.
+   */
+  redactOlderEntries(): void {
+    const file = logFile(this.#directory)
+    const last = fs.existsSync(file) ? readTail(file).line : null
+    if (last === null || hasNonce(last) || redactLog(fs.readFileSync(file)) === null) return
+    // The repair may change the log.
+    const head = this.#recover()
+    const redacted = redactLog(fs.readFileSync(file))
+    if (redacted === null) return
+    const { caller, action, clusterId, details, outcome } = redacted.seal
+    const atMs = this.#ports.nowMs()
+    const seal = formatEntry(head, { atMs, caller, action, clusterId, clusterName: null, details, outcome })
+    try {
+      writeDurably(`${file}.new`, Buffer.concat([redacted.content, Buffer.from(seal.line)]))
+      fs.renameSync(`${file}.new`, file)
+    } finally {
+      fs.rmSync(`${file}.new`, { force: true })
+    }
+    flushDirectory(this.#directory)
+    this.#keep(seal.head)
+  }
+
   #flush(): void {
     if (this.#isClosed) return
     clearTimeout(this.#retry)
     try {
+      this.redactOlderEntries()
       let head = this.#recover()
       for (let fields; (fields = this.#pending[0]);) {
         const entry = formatEntry(head, fields)

@@ -4,17 +4,20 @@ import { open, type FileHandle } from 'node:fs/promises'
 import type { AuditEntry, AuditVerdict } from '#contract/audit'
 import { fail, ok, redactFields, t, type Result } from '#core/base'
 import { errorCode } from '../../platform/data-directory'
-import { EMPTY, follow, LINE_BYTES_MAX, logFile, NEWLINE, parseEntry, readHead, type Head } from './chain'
+import {
+  EMPTY,
+  follow,
+  isAfterRedaction,
+  LINE_BYTES_MAX,
+  logFile,
+  parseEntry,
+  readHead,
+  splitLines,
+  type Head,
+} from './chain'
+import { Unsealed } from './redaction'
 
 const CHUNK_BYTES = 256 * 1024
-
-/** The last part is what follows the last newline. */
-function split(bytes: Buffer): Buffer[] {
-  const parts: Buffer[] = []
-  let start = 0
-  for (let end; (end = bytes.indexOf(NEWLINE, start)) >= 0; start = end + 1) parts.push(bytes.subarray(start, end))
-  return [...parts, bytes.subarray(start)]
-}
 
 async function readChunk(log: FileHandle, start: number, length = CHUNK_BYTES): Promise<Buffer> {
   const { buffer, bytesRead } = await log.read(Buffer.allocUnsafe(length), 0, length, start)
@@ -25,7 +28,7 @@ async function readChunk(log: FileHandle, start: number, length = CHUNK_BYTES): 
 async function* oldestFirst(log: FileHandle | null): AsyncGenerator<Buffer[]> {
   let rest: Buffer = Buffer.alloc(0)
   for (let start = 0, chunk; log && (chunk = await readChunk(log, start)).length > 0; start += chunk.length) {
-    const lines = split(Buffer.concat([rest, chunk]))
+    const lines = splitLines(Buffer.concat([rest, chunk]))
     rest = lines.pop()?.subarray(0, LINE_BYTES_MAX) ?? rest
     yield lines
   }
@@ -35,7 +38,7 @@ async function* newestFirst(log: FileHandle | null): AsyncGenerator<Buffer[]> {
   let rest: Buffer = Buffer.alloc(0)
   for (let end = (await log?.stat())?.size ?? 0; log && end > 0; end -= CHUNK_BYTES) {
     const start = Math.max(0, end - CHUNK_BYTES)
-    const lines = split(Buffer.concat([await readChunk(log, start, end - start), rest]))
+    const lines = splitLines(Buffer.concat([await readChunk(log, start, end - start), rest]))
     if (start > 0) rest = lines.shift()?.subarray(0, LINE_BYTES_MAX) ?? rest
     yield lines.reverse()
   }
@@ -81,21 +84,36 @@ export const verifyLog = (directory: string, noted?: string): Promise<Result<Aud
     // A running console writes the log before the head, so the head is read before the log.
     const kept = readHead(directory)
     let head: Head = EMPTY
+    /** It stays behind `head` from a redacted entry to its seal. */
+    let intact = head
     let hasNoted = noted === undefined
-    const verdict = (kind?: NonNullable<AuditVerdict['fault']>['kind']): AuditVerdict => ({
-      entries: head.sequence,
-      head: head === EMPTY ? null : head.hash,
-      fault: kind === undefined ? null : { kind, line: head.sequence + 1 },
+    let unsealed = new Unsealed()
+    let redaction: AuditVerdict['redaction']
+    let isNotedUnsealed = false
+    const verdict = (kind?: NonNullable<AuditVerdict['fault']>['kind'], after = head): AuditVerdict => ({
+      entries: intact.sequence,
+      head: intact === EMPTY ? null : intact.hash,
+      fault: kind === undefined ? null : { kind, line: after.sequence + 1 },
+      ...(redaction && { redaction }),
     })
     for await (const lines of oldestFirst(log))
       for (const line of lines) {
-        const next = follow(head, line)
+        const next = follow(head, line) ?? unsealed.take(head, line)
         if (next === null) return verdict((parseEntry(line)?.sequence ?? 0) > head.sequence + 1 ? 'missing' : 'changed')
         if (typeof kept === 'object' && kept.sequence === next.sequence && kept.hash !== next.hash)
           return verdict('changed')
         head = next
-        hasNoted ||= head.hash === noted?.toLowerCase()
+        if (unsealed.isSealedBy(line)) {
+          redaction = { lines: [...(redaction?.lines ?? []), ...unsealed.lines], isAfterHead: isNotedUnsealed }
+          unsealed = new Unsealed()
+        }
+        if (unsealed.lines.length === 0) intact = head
+        if (head.hash !== noted?.toLowerCase()) continue
+        hasNoted = true
+        isNotedUnsealed ||= intact !== head
+        if (isNotedUnsealed && isAfterRedaction(head.hash)) return verdict('changed', intact)
       }
+    if (intact !== head) return verdict('changed', intact)
     const reachesKept =
       typeof kept === 'object'
         ? kept.sequence <= head.sequence && (kept.sequence > 0 || kept.hash === EMPTY.hash)

@@ -185,3 +185,32 @@ export function decodeRecords(clusterId: string, nodeId: string, records: readon
     ({ atMs, patch }) => replay.next(atMs, patch === '' ? null : (revive(JSON.parse(patch)) as Patch)) ?? [],
   )
 }
+
+/** A patch has the fields of an observation, and each new value in a list, as a keyframe has the whole. */
+function redactPatch(patch: unknown): unknown {
+  if (typeof patch !== 'object' || patch === null) return patch
+  if (!Array.isArray(patch)) return redactObservation(patch as NodeObservation)
+  const body = redactPatch(patch[0])
+  return body === patch[0] ? patch : [body]
+}
+
+/** Returns the segment as today's rules redact it, or null if that changes nothing. Throws if it is corrupt. */
+export function redactSegment(data: Uint8Array): Buffer | null {
+  const items = JSON.parse(inflateSync(data, { maxOutputLength: SEGMENT_BYTES_MAX }).toString()) as unknown[][]
+  const patches = items.map(([, patch]) => redactPatch(patch))
+  if (items.every(([, patch], at) => patch === patches[at])) return null
+  return deflateSync(JSON.stringify(items.map((item, at) => (item.length > 1 ? item.with(1, patches[at]) : item))))
+}
+
+/** The same for a head row. */
+export function redactHead(data: Uint8Array): Buffer | null {
+  // Only a row of several records has their times.
+  const records = decodeHead(0, data) ?? []
+  const redacted = records.map((record) => {
+    const patch: unknown = record.patch === '' ? null : JSON.parse(record.patch)
+    const shown = redactPatch(patch)
+    return shown === patch ? record : { ...record, patch: JSON.stringify(shown) }
+  })
+  if (redacted.every((record, at) => record === records[at])) return null
+  return verifyChecksum(data) ? addChecksum(Buffer.from(redacted[0]?.patch ?? '')) : encodeHead(redacted)
+}

@@ -8,15 +8,16 @@ import { checkNativeModule, classifyDiskError } from './database'
 /** A copy in several steps starts again at each write of the console, and might never end. */
 const ALL_PAGES = 0x7fff_ffff
 
-function open(file: string, nativeBinding: string | null): Database.Database {
+/** A connection of its own, beside any that a console has. Throws on failure. */
+export function openBeside(file: string, nativeBinding: string | null, readonly = true): Database.Database {
   const loaded = checkNativeModule(nativeBinding)
   if (!loaded.ok) throw new Error(loaded.error.message)
-  return new Database(file, { readonly: true, ...(nativeBinding !== null && { nativeBinding }) })
+  return new Database(file, { readonly, fileMustExist: true, ...(nativeBinding !== null && { nativeBinding }) })
 }
 
 /** Throws on failure. */
 export async function snapshotHistory(from: string, to: string, nativeBinding: string | null): Promise<void> {
-  const db = open(from, nativeBinding)
+  const db = openBeside(from, nativeBinding)
   try {
     await db.backup(to, { progress: () => ALL_PAGES })
   } finally {
@@ -26,7 +27,7 @@ export async function snapshotHistory(from: string, to: string, nativeBinding: s
 
 /** Describes the first damage in a copy that nothing else has open, or returns null. Throws if it cannot be read. */
 export function checkSnapshot(file: string, nativeBinding: string | null): string | null {
-  const db = open(file, nativeBinding)
+  const db = openBeside(file, nativeBinding)
   try {
     const verdict = String(db.pragma('integrity_check(1)', { simple: true }))
     return verdict === 'ok' ? null : verdict.slice(verdict.lastIndexOf('\n') + 1)

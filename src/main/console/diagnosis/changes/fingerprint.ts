@@ -75,7 +75,7 @@ function withoutCustomValue(kind: Section['kind'], name: string, value: string):
 }
 
 /** Release 0.6 stored the values of applications' settings. Changes `fingerprint` in place. */
-function hideCustomValues({ members, catalog, journal }: Fingerprint): void {
+export function hideCustomValues({ members, catalog, journal }: Fingerprint): void {
   for (const { kind, entries } of [catalog, ...members.map(({ sections }) => sections)].flatMap(Object.values<Section>))
     for (const entry of entries) entry[1] = withoutCustomValue(kind, ...entry)
   for (const change of journal)

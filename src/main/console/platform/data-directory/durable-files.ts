@@ -8,7 +8,7 @@ export const errorCode = (error: unknown): string => (error as NodeJS.ErrnoExcep
 export const isDiskFull = (error: unknown): boolean => ['ENOSPC', 'EDQUOT'].includes(errorCode(error))
 
 /** Writes and syncs a file with owner-only permissions. Throws on a disk error. */
-export function writeDurably(file: string, text: string, flags: 'w' | 'a' = 'w'): void {
+export function writeDurably(file: string, text: string | Uint8Array, flags: 'w' | 'a' = 'w'): void {
   const descriptor = fs.openSync(file, flags, 0o600)
   try {
     // Not writeSync: on a nearly full disk it writes only part of the text, without an error.

@@ -46,6 +46,13 @@ function verify(): void {
           ><CopyButton :text="verdict.head" :label="t('operations.verify.copy')"
         /></template>
       </Notice>
+      <Notice
+        v-if="verdict?.redaction && !verdict.fault"
+        :severity="verdict.redaction.isAfterHead ? 'warning' : 'info'"
+      >
+        {{ t('operations.verify.redacted', { lines: verdict.redaction.lines.join(', ') }) }}
+        <template v-if="verdict.redaction.isAfterHead" #detail>{{ t('operations.verify.olderHead') }}</template>
+      </Notice>
     </div>
   </Panel>
 </template>

@@ -5,6 +5,8 @@ export default {
     ok: 'Succeeded',
     fields: {
       critical: 'Protected',
+      entries: 'Entries',
+      digest: 'Digest',
       approval: 'Approval',
       verb: 'Operation',
       planId: 'Plan',
@@ -41,6 +43,7 @@ export default {
     },
     actions: {
       tokens: { create: 'Create token', revoke: 'Revoke token' },
+      audit: { redacted: 'Remove secrets from earlier entries' },
       approvals: { approve: 'Approve request' },
       canary: { start: 'Enable canary', stop: 'Disable canary' },
       clusters: {

@@ -5,6 +5,8 @@ export default {
     ok: '成功',
     fields: {
       critical: '受保护',
+      entries: '记录数',
+      digest: '摘要',
       approval: '审批',
       verb: '操作',
       planId: '计划',
@@ -41,6 +43,7 @@ export default {
     },
     actions: {
       tokens: { create: '创建令牌', revoke: '吊销令牌' },
+      audit: { redacted: '移除早先记录中的机密' },
       approvals: { approve: '批准请求' },
       canary: { start: '启用写入探测', stop: '停用写入探测' },
       clusters: { rename: '重命名集群', mark: '更改保护设置', group: '更改集群分组', order: '调整集群顺序' },

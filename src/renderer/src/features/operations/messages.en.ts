@@ -36,6 +36,9 @@ export default {
       entries: '{count} entry was checked. | {count} entries were checked.',
       noteHead: 'Store this head hash elsewhere, to verify against it later:',
       copy: 'Copy the head hash',
+      redacted: 'Secrets that an earlier release wrote were removed from these lines: {lines}.',
+      olderHead:
+        'Your head hash is older, and does not vouch for them or for the lines before them. Store the new one.',
       broken: 'The audit log has been altered.',
       faults: {
         changed: 'Line {line} does not match its hash. Compare the file with a backup.',

@@ -39,6 +39,8 @@ export default {
       entries: '已校验 {count} 条记录。',
       noteHead: '请将此链头哈希另行保存，供日后校验：',
       copy: '复制链头哈希',
+      redacted: '已从以下各行移除旧版本写入的机密：{lines}。',
+      olderHead: '所填的链头哈希早于此次移除，无法证明这些行及其之前的各行未被改动。请保存新的链头哈希。',
       broken: '审计日志已被改动。',
       faults: {
         changed: '第 {line} 行与其哈希不符。请将文件与备份比对。',
