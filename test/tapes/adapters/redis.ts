@@ -1,9 +1,18 @@
 import type { MemberConnection } from '#console/engines/connection/member-connection'
 import { ErrorReply, type RedisConnection } from '#console/engines/drivers/redis/connection'
+import { ALL_BUT_PASSWORDS } from '#console/engines/drivers/redis/readiness/passwords'
 import type { Deck, Playback } from '../deck'
 import { Session } from './session'
 
 const NEWER_THAN_TAPES = /^(client list.*|command info .*|info commandstats|hello 2 setname .*)$/
+
+/**
+ * Older tapes have all settings in one reply, which answers the first of today's requests for them. It also has the
+ * passwords, which no server sends any more.
+ */
+const [FIRST_SETTINGS, ...OTHER_SETTINGS] = ALL_BUT_PASSWORDS.map((glob) => `config get ${glob}`)
+const withoutPasswords = (pairs: readonly string[]): string[] =>
+  pairs.filter((_, at) => !/(pass|auth)$/.test(pairs[at - (at % 2)] ?? ''))
 
 function decodeReply(name: string, text: string, { retime }: Playback): unknown {
   const reply = JSON.parse(text.replace(/(?<=server_time_usec:)\d+/, (us) => `${retime(Number(us) / 1_000)}000`))
@@ -30,10 +39,12 @@ export async function redis(
     call: (...command) => {
       const [name] = command
       hasSubscribed ||= name === 'psubscribe'
+      const request = (name === 'auth' ? command.slice(0, -1) : command).join(' ')
       return session.request((wire) => wire.call(...command), {
-        request: (name === 'auth' ? command.slice(0, -1) : command).join(' '),
-        ifNeverSent: NEWER_THAN_TAPES.test(command.join(' ')) ? '' : undefined,
-        decode: (text, playback) => decodeReply(name, text, playback),
+        request: request === FIRST_SETTINGS ? 'config get *' : request,
+        ifNeverSent: NEWER_THAN_TAPES.test(request) ? '' : OTHER_SETTINGS.includes(request) ? [] : undefined,
+        decode: (text, playback) =>
+          request === FIRST_SETTINGS ? withoutPasswords(JSON.parse(text)) : decodeReply(name, text, playback),
         unavailable: () => {
           throw new ErrorReply(command, 'ERR unknown command')
         },

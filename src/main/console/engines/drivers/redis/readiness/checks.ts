@@ -1,6 +1,7 @@
 /** The readiness checks of Redis, Sentinel and Redis Cluster. */
 import { t } from '#core/base'
 import {
+  listOf,
   between,
   HARMS,
   isSet,
@@ -13,6 +14,7 @@ import {
   type ReadinessRules,
 } from '#console/engines/readiness'
 import { assign, COPYABLE, isDeliberate, quoted, RAISABLE, save } from './assign'
+import { ACCEPTED, needsLogin, SENT } from './passwords'
 
 const [EVICTION, REPLICATION, SENTINEL] = [
   '/docs/latest/develop/reference/eviction/',
@@ -25,8 +27,6 @@ const limitOf = (member: Member): number => member.number('maxmemory') || Infini
 const isSmaller = (it: Member): boolean => it.leader?.get('maxmemory') !== undefined && limitOf(it) < limitOf(it.leader)
 const sentinelsOf = ({ cluster }: Member): Member[] => cluster.filter((each) => each.get('sentinel.quorum'))
 const majorityOf = ({ group }: Member): number => Math.floor(group.length / 2) + 1
-const needsLogin = (it: Member): boolean =>
-  it.get('user.default') ? !/^on .*nopass/.test(it.get('user.default') ?? '') : Boolean(it.get('requirepass'))
 
 const raiseMaxmemory = (it: Member): Fix =>
   Math.max(it.leader?.number('maxmemory') ?? 0, it.number('used')) >= it.number('host memory')
@@ -113,7 +113,7 @@ const CHECKS: readonly Check[] = [
     code: 'no-masterauth',
     area: 'logins',
     of: ['masterauth'],
-    when: (it, value) => value === '' && it.group.some((each) => each !== it && needsLogin(each)),
+    when: (it, value) => value === '' && it.group.some((each) => each !== it && needsLogin(each.sheet)),
     harm: t`This member cannot follow a new primary that requires a password`,
     fix: SET_MASTERAUTH,
     source: REPLICATION,
@@ -124,10 +124,8 @@ const CHECKS: readonly Check[] = [
     area: 'logins',
     of: ['masterauth', 'requirepass'],
     when: (it, value) => {
-      const asked = it.group.flatMap(({ sheet }) => sheet.setting('requirepass')?.digest ?? [])
-      const hasSeveral = /#.*#/.test(it.get('user.default') ?? '')
-      const own = it.sheet.setting('masterauth')?.digest ?? ''
-      return value !== '' && !it.get('masteruser') && !hasSeveral && asked.length > 0 && !asked.includes(own)
+      const accepted = it.group.flatMap((each) => listOf(each.get(ACCEPTED)))
+      return value !== '' && !it.get('masteruser') && accepted.length > 0 && !accepted.includes(it.get(SENT) ?? '')
     },
     title: t`masterauth on {members} does not match any requirepass`,
     harm: t`The member’s next connection to a primary will be refused`,

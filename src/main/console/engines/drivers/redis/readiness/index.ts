@@ -3,12 +3,14 @@ import * as v from 'valibot'
 import { t, TextError } from '#core/base'
 import type { EngineReadiness } from '#console/engines/engine'
 import { ALL_SETTINGS, SAVED_FILES } from '#console/engines/readiness'
+import { withheld } from '#console/engines/readiness/withheld'
 import { numericField, parseFields, parsePairs, parseRecords, parseString } from '../fields'
 import { maxmemoryUsedBytes, modeOf, wouldEvict } from '../info'
 import { aclGrantCommand } from '../login'
 import type { RedisControl } from '../operations/control'
 import { CATALOGUE } from '../operations/set/catalogue'
 import { RULES } from './checks'
+import { ACCEPTED, ALL_BUT_PASSWORDS, needsLogin, unknownMasterauth } from './passwords'
 import { canonicalName, compareWithFile } from './saved'
 
 const OF_SENTINEL =
@@ -57,7 +59,11 @@ export const READINESS: EngineReadiness<RedisControl> = {
     const running = await sheet.attempt(
       { ...ALL_SETTINGS, grant: aclGrantCommand(access, '+config|get') },
       async () => {
-        const pairs = [...parsePairs(await control.read('config', 'get', '*'))]
+        const [first = '', ...others] = ALL_BUT_PASSWORDS
+        const read = (glob: string): Promise<unknown> => control.read('config', 'get', glob)
+        // A login that lacks the permission is denied only once.
+        const replies = [await read(first), ...(await Promise.all(others.map(read)))]
+        const pairs = replies.flatMap((each) => [...parsePairs(each)])
         return new Map(pairs.map(([name, value]) => [canonicalName(name), value]))
       },
     )
@@ -69,10 +75,20 @@ export const READINESS: EngineReadiness<RedisControl> = {
         const visible = words.map((word) => (word.startsWith('#') ? '#<HASH>' : word)).join(' ')
         // Redis 7.0 lists commands in the order of a hash table, which differs between processes.
         sheet.set(`user.${name}`, words.toSorted().join(' '), {}, visible)
+        const hashes = words.flatMap((word) => (word.startsWith('#') ? withheld(word.slice(1)) : []))
+        if (name === 'default') sheet.note(ACCEPTED, hashes.join(', '))
       }
       sheet.prefixes.push('user.')
     })
+    const link = info.get('master_link_status')
+    const isReplicating = link === 'up'
     if (file && running)
-      await sheet.attempt(SAVED_FILES, () => compareWithFile({ file, running, start, hasRun, onHost }, sheet))
+      await sheet.attempt(SAVED_FILES, () =>
+        compareWithFile({ file, running, start, isReplicating, hasRun, onHost }, sheet),
+      )
+    // A replica proves its password by replicating.
+    const isUnproved = link === undefined ? numericField(info, 'connected_slaves') > 0 : !isReplicating
+    if (running && isUnproved && needsLogin(sheet) && !sheet.settings.has('masterauth'))
+      sheet.gaps.push(unknownMasterauth())
   },
 }

@@ -2,6 +2,8 @@
 import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { named, type Sheet } from '#console/engines/readiness'
+import { withholdingOnHost } from '#console/engines/readiness/withheld'
+import { enterPasswords, SECRET_DIRECTIVE } from './passwords'
 
 const FILES_MAX = 8
 /** What the most important settings return to if no file has them. */
@@ -43,21 +45,26 @@ interface Server {
   readonly file: string
   readonly running: ReadonlyMap<string, string>
   readonly start: string
+  readonly isReplicating: boolean
   /** Whether a command has succeeded since the start. */
   readonly hasRun: (command: string) => boolean
   readonly onHost: (script: string) => Promise<string>
 }
 
-export async function compareWithFile({ file, running, start, hasRun, onHost }: Server, sheet: Sheet): Promise<void> {
+export async function compareWithFile(
+  { file, running, start, isReplicating, hasRun, onHost }: Server,
+  sheet: Sheet,
+): Promise<void> {
   const saved = new Map<string, string>()
   const places = new Map<string, string>()
-  const users = new Set(['default'])
+  const users = new Set<string>()
   const renamed: string[] = []
   let files = 0
   async function load(path: string): Promise<void> {
     if (++files > FILES_MAX || !path.startsWith('/')) throw new TextError(t`A file on the host cannot be read.`)
     const quoted = shellQuote(path)
-    const content = await onHost(`as_reader ${quoted} sed -n '/^[[:space:]]*[A-Za-z]/p' ${quoted}`)
+    const script = `as_reader ${quoted} sed -n '/^[[:space:]]*[A-Za-z]/p' ${quoted}`
+    const content = await onHost(withholdingOnHost(script, SECRET_DIRECTIVE))
     for (const line of content.split('\n')) {
       const [key = '', ...words] = (line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g) ?? []).map((word) =>
         /^["']/.test(word) ? word.slice(1, -1).replace(/\\(["\\])/g, '$1') : word,
@@ -77,6 +84,7 @@ export async function compareWithFile({ file, running, start, hasRun, onHost }: 
   if (aclFile) await load(aclFile.startsWith('/') ? aclFile : `${running.get('dir')}/${aclFile}`)
   for (const [name, path] of places)
     if (path !== file && !sheet.facts.has(`place.${name}`)) sheet.note(`place.${name}`, path)
+  enterPasswords({ saved, users, start, isReplicating, isChanged: hasRun('config|set') }, sheet)
   // Without such a command, a value that no file has comes from an argument.
   const assumed = hasRun('config|set') ? Object.entries(DEFAULTS) : []
   for (const [name, value] of new Map([...assumed, ...saved])) {
@@ -88,7 +96,8 @@ export async function compareWithFile({ file, running, start, hasRun, onHost }: 
   if (['replicaof', 'slaveof', 'failover'].some(hasRun) && source !== (running.get('replicaof') ?? source))
     sheet.setSaved('replicaof', source)
   for (const name of hasRun('acl|setuser') ? sheet.settings.keys() : [])
-    if (name.startsWith('user.') && !users.has(name.slice('user.'.length))) sheet.setSaved(name, '')
+    if (name.startsWith('user.') && name !== 'user.default' && !users.has(name.slice('user.'.length)))
+      sheet.setSaved(name, '')
   sheet.set('rename-command', renamed.sort().join(', '))
   sheet.facts.delete('unsaved commands')
 }
