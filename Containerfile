@@ -13,7 +13,7 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 quorate \
  && useradd --uid 10001 --gid quorate --home-dir /var/lib/quorate quorate \
- && install -d -m 700 -o quorate -g quorate /var/lib/quorate \
+ && install -d -m 700 -o quorate -g quorate /var/lib/quorate /var/lib/quorate-key \
  && install -d /etc/quorate /opt/quorate
 
 COPY quorate-*.tgz /tmp/
@@ -24,10 +24,11 @@ RUN set -- /tmp/quorate-*.tgz \
  && ln -s /opt/quorate/bin/quorate.mjs /usr/local/bin/quorate \
  && quorate --version
 
-# The data directory is /var/lib/quorate/Quorate, for the server and for commands beside it. Only /tmp is written too.
-ENV HOME=/var/lib/quorate XDG_CONFIG_HOME=/var/lib/quorate
+# The data directory is /var/lib/quorate/Quorate, for the server and for commands beside it. The key of its stored
+# passwords is in /var/lib/quorate-key, so that a copy of the data reveals none. Only /tmp is written too.
+ENV HOME=/var/lib/quorate XDG_CONFIG_HOME=/var/lib/quorate XDG_DATA_HOME=/var/lib
 USER 10001:10001
-VOLUME /var/lib/quorate
+VOLUME /var/lib/quorate /var/lib/quorate-key
 EXPOSE 8443
 
 # Behind a reverse proxy, the server speaks plain HTTP.

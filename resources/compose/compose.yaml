@@ -8,6 +8,7 @@ services:
     ports: ["127.0.0.1:8443:8443"]
     volumes:
       - data:/var/lib/quorate
+      - key:/var/lib/quorate-key
       # The whole folder, since a mount of one file misses the edits that replace it.
       - .:/etc/quorate:ro
     read_only: true
@@ -20,3 +21,5 @@ services:
 
 volumes:
   data:
+  # Encrypts the passwords in `data`. Keep its copy apart from theirs.
+  key:

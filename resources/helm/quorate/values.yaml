@@ -10,6 +10,7 @@ config:
 # An existing Secret. Each key is a file for `config`, as in passwordFile: /run/quorate/secrets/KEY
 secret: ""
 # Its key with 32 or more random characters, which encrypt the passwords that people enter in the window.
+# Default: a key that is generated once, in the Secret RELEASE-key.
 encryptionKey: ""
 
 # An existing Secret of type kubernetes.io/tls. Default: a self-signed certificate, valid for ten years.

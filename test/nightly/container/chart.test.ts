@@ -44,6 +44,11 @@ it.runIf(isInstalled())(
     const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations'
     expect((await get(webhooks)).items).toEqual([])
     const { data: generated } = await get(`${OPS}/secrets/quorate-generated`)
+    const keyOf = async () => (await get(`${OPS}/secrets/quorate-key`)).data['secret.key']
+    const key = await keyOf()
+    expect(
+      (await get('/apis/apps/v1/namespaces/ops/statefulsets/quorate')).spec.template.spec.containers,
+    ).toMatchObject([{ env: [{ name: 'QUORATE_SECRET_KEY_FILE', value: '/run/quorate/key/secret.key' }] }])
     await install(
       'image=quorate,secret=own,encryptionKey=key,namespaces={shop},drainGuard.enabled=true,drainGuard.failurePolicy=Fail',
     )
@@ -98,5 +103,7 @@ it.runIf(isInstalled())(
     expect((await get(`${OPS}/persistentvolumeclaims/quorate`)).metadata).toSatisfy(
       ({ name, deletionTimestamp }) => name && !deletionTimestamp,
     )
+    await install('image=quorate')
+    expect(await keyOf()).toBe(key)
   },
 )

@@ -10,11 +10,12 @@ import { minimalDebian } from '#test/bed/docker/debian-root'
 import { Servers } from '../../integration/engines/support/servers'
 
 const PATIENCE = { timeout: 60_000, interval: 500 }
-/** Runs in new namespaces. Its arguments: the image's root, the volume, the configuration, and the command. */
+/** Runs in new namespaces. Its arguments: the image's root, the data's volume, the configuration, and the command. */
 const RUNTIME = `set -e
 ip link set lo up
 mount --bind "$1" "$1"
 mount --bind "$2" "$1/var/lib/quorate"
+mount --bind "$2-key" "$1/var/lib/quorate-key"
 mount --bind -o ro "$3" "$1/etc/quorate"
 mount -t tmpfs tmpfs "$1/tmp"
 mount -t proc proc "$1/proc"
@@ -49,10 +50,11 @@ it.runIf(areRootTestsWanted())(
     const flags = '--isolation=chroot --pull-never --format=docker --build-arg=BASE=localhost/base --tag=quorate'
     await buildah('build', ...flags.split(' '), '--file', inRoot('Containerfile'), context)
     const image = JSON.parse(await buildah('inspect', '--type=image', 'localhost/quorate')).Docker.config
-    expect(Object.keys(image.Volumes)).toEqual(['/var/lib/quorate'])
+    expect(Object.keys(image.Volumes)).toEqual(['/var/lib/quorate', '/var/lib/quorate-key'])
     const files = await buildah('mount', await buildah('from', '--pull-never', 'localhost/quorate'))
 
     await run('cp', '-a', path.join(files, 'var/lib/quorate'), volume)
+    await run('cp', '-a', path.join(files, 'var/lib/quorate-key'), `${volume}-key`)
     cpSync(inRoot('resources/compose'), config, { recursive: true })
     await run(
       'openssl',
@@ -115,5 +117,6 @@ it.runIf(areRootTestsWanted())(
     ).toContain('"clusters"')
     expect(servers.logOf('quorate')).not.toContain('"level":"error"')
     expect(existsSync(path.join(volume, 'Quorate/history.db'))).toBe(true)
+    expect(existsSync(`${volume}-key/secret.key`)).toBe(true)
   },
 )

@@ -66,10 +66,14 @@ spec:
         - name: quorate
           image: {{ required "Set image to the one that you built from the Containerfile." .Values.image | quote }}
           args: [serve, --config, /etc/quorate/quorate.yaml]
-          {{- $env := .Values.env }}
+          {{- $keyFile := "/run/quorate/key/secret.key" }}
           {{- with .Values.encryptionKey }}
           {{- $_ := required "encryptionKey names a key of secret, which is not set." $.Values.secret }}
-          {{- $env = append $env (dict "name" "QUORATE_SECRET_KEY_FILE" "value" (print "/run/quorate/secrets/" .)) }}
+          {{- $keyFile = print "/run/quorate/secrets/" . }}
+          {{- end }}
+          {{- $env := append .Values.env (dict "name" "QUORATE_SECRET_KEY_FILE" "value" $keyFile) }}
+          {{- range .Values.env }}
+          {{- if eq .name "QUORATE_SECRET_KEY_FILE" }}{{ $env = $.Values.env }}{{ end }}
           {{- end }}
           env: {{ toJson $env }}
           ports: [{ name: https, containerPort: 8443 }]
@@ -87,6 +91,7 @@ spec:
             - { name: config, mountPath: /etc/quorate }
             - { name: tls, mountPath: /run/quorate/tls }
             - { name: generated, mountPath: /run/quorate/generated }
+            - { name: key, mountPath: /run/quorate/key }
             {{- if .Values.secret }}
             - { name: secrets, mountPath: /run/quorate/secrets }
             {{- end }}
@@ -96,6 +101,7 @@ spec:
         - { name: config, configMap: { name: {{ $name }} } }
         - { name: tls, secret: { secretName: {{ .Values.tlsSecret | default $generated | quote }} } }
         - { name: generated, secret: { secretName: {{ $generated }} } }
+        - { name: key, secret: { secretName: {{ print .Release.Name "-key" | quote }} } }
         {{- with .Values.secret }}
         - { name: secrets, secret: { secretName: {{ quote . }} } }
         {{- end }}
