@@ -85,10 +85,11 @@ export const addressOf = (site: SiteAddress): SiteAddress => v.parse(siteAddress
 
 function tokenKeyOf({ token, tokenVersion = '', secret }: SiteEntry) {
   const tokenFile = secret?.file ?? passwordFileOf(token)
-  if (tokenFile !== undefined) return { tokenFile }
+  const exported = tokenFile === undefined ? undefined : () => ({ tokenFile })
+  if (tokenFile !== undefined && token.kind !== 'sealed') return { tokenFile }
   if (secret?.variable !== undefined) return { tokenEnv: secret.variable }
   const read: KeptSecret['read'] = async (store) => secret?.value ?? unsealSecret(store, token)
-  return { token: new KeptSecret(tokenVersion, read, undefined, isUnsaved(token)) }
+  return { token: new KeptSecret(tokenVersion, read, exported, isUnsaved(token)) }
 }
 
 export const siteResource = defineResource<SiteSpec, SiteEntry>({

@@ -9,7 +9,7 @@ import { isUnsaved, passwordFileOf, sealSecret, secretVersion, unsealSecret, why
 export const sealedFields = {
   /** Null if it could not be sealed; empty if there is no secret. */
   sealed: v.nullable(v.string()),
-  /** The file to read a secret from that could not be sealed. */
+  /** The file that it came from, which is read again only if it could not be sealed. */
   file: v.exactOptional(v.string()),
   version: secretVersion,
 }
@@ -31,7 +31,7 @@ export function storedSecretOf(holder: SecretHolder): StoredSecret {
   if ('kind' in holder) return holder
   const { sealed, file } = holder
   if (sealed === null) return { kind: 'memory', ...(file !== undefined && { file }) }
-  return sealed === '' ? { kind: 'none' } : { kind: 'sealed', sealed }
+  return sealed === '' ? { kind: 'none' } : { kind: 'sealed', sealed, ...(file !== undefined && { file }) }
 }
 
 const newVersion = ({ kind }: StoredSecret) => kind === 'memory' && { version: randomBytes(6).toString('hex') }

@@ -10,7 +10,12 @@ export const secretVersion = v.exactOptional(v.string())
 
 export const storedSecretSchema = v.variant('kind', [
   v.object({ kind: v.literal('none') }),
-  v.object({ kind: v.literal('sealed'), sealed: v.pipe(v.string(), v.maxLength(1024 * 1024)) }),
+  /** `file` is where it came from, for an export to name. It is not read again. */
+  v.object({
+    kind: v.literal('sealed'),
+    sealed: v.pipe(v.string(), v.maxLength(1024 * 1024)),
+    file: v.exactOptional(v.string()),
+  }),
   /** It could not be sealed. The next console reads it from `file`, or lacks it. */
   v.object({ kind: v.literal('memory'), file: v.exactOptional(v.string()), version: secretVersion }),
 ])
@@ -32,12 +37,12 @@ async function readPasswordFile(file: string): Promise<string | null> {
 export async function sealSecret(store: SecretStore, secret: string | null, file?: string): Promise<StoredSecret> {
   if (secret === null) return { kind: 'none' }
   const sealed = await store.seal(secret)
-  if (sealed !== null) return { kind: 'sealed', sealed }
-  return file !== undefined && (await readPasswordFile(file)) === secret ? { kind: 'memory', file } : { kind: 'memory' }
+  const source = file !== undefined && (await readPasswordFile(file)) === secret && { file }
+  return sealed === null ? { kind: 'memory', ...source } : { kind: 'sealed', sealed, ...source }
 }
 
 export const passwordFileOf = (secret: StoredSecret | undefined): string | undefined =>
-  secret?.kind === 'memory' ? secret.file : undefined
+  secret?.kind === 'none' ? undefined : secret?.file
 
 /** True if the secret ends with this process. */
 export const isUnsaved = (secret: StoredSecret | undefined): boolean =>
