@@ -100,6 +100,7 @@ describe.skipIf(!installed('redis-server', 'redis-server'))('stored passwords', 
 
     expect(await run('unlock', '--passphrase-file', passphrase)).toMatchObject({ code: 0 })
     await expect.poll(observation).toMatchObject(WRITES)
+    await expect.poll(notices).toEqual([])
   })
 
   test('are listed as unsaved, and the start says why, if no key can be created', async () => {
@@ -118,12 +119,14 @@ describe.skipIf(!installed('redis-server', 'redis-server'))('stored passwords', 
     const endpoint = await startRedis(servers, 'r1', (port) => ['--port', port, ...user])
     const server = (await HaServer.startAll(1, { clusters: [] }))[0] as HaServer
     await server.cli('cluster', 'attach', `redis://${endpoint}`, 'cache')
+    const passwordFile = servers.file('password', PASSWORD)
     const clusterId = (await server.call('clusters.list', {}))[0]?.id ?? ''
     const polledAtMs = async () => {
       const [observation] = (await server.call('clusters.view', { clusterId })).moment.observations
       return observation?.reachability === 'ok' ? observation.atMs : 0
     }
-    await server.call('canary.start', { clusterId, auth: { user: 'canary', password: PASSWORD } })
+    await server.call('canary.start', { clusterId, auth: { user: 'canary', password: PASSWORD }, passwordFile })
+    expect((await server.call('config.export', {})).text).toContain(`passwordFile: ${passwordFile}`)
     await server.call('secrets.setPassphrase', { passphrase: 'open sesame' })
     await server.stop('SIGKILL').then(() => server.start())
     const firstAtMs = await server.until('a poll', async () => (await polledAtMs()) || false)

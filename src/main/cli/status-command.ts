@@ -47,6 +47,7 @@ export const requestStatus = (calls: Calls): Promise<Result<StatusReport>> =>
 
 type Status = StatusReport & {
   readonly faults: ReturnType<typeof publicFaults>
+  readonly isLocked?: boolean
   readonly ha?: HaStatus | undefined
   readonly fields?: readonly string[]
 }
@@ -73,7 +74,8 @@ async function requestWithWarnings(calls: Calls, detailed?: string): Promise<Res
   const notices = system.ok ? system.value.notices : []
   const faults = notices.length === 0 ? [] : (await import('../public-json/doctor')).publicFaults(notices)
   const fields = detailed === undefined ? [] : await requestFields(calls, report.value.clusters, detailed)
-  return ok({ ...report.value, faults, fields, ha: system.ok ? system.value.ha : undefined })
+  const isLocked = system.ok && system.value.passphrase === 'locked'
+  return ok({ ...report.value, faults, isLocked, fields, ha: system.ok ? system.value.ha : undefined })
 }
 
 /** Queries the running console. If there is none, a read-only console polls every cluster once. */
@@ -220,6 +222,7 @@ async function listClusters(listing: Listing, context: Context, name?: string): 
       clusters.length > 0 &&
       'No console is running: the clusters were polled once, and no alerts are raised.'
   const warnings = [
+    ...(report.isLocked ? ['The saved passwords are locked. Unlock them with `quorate unlock`.'] : []),
     ...faults.map(({ sentence }) => sentence),
     ...(warning === false ? [] : [warning]),
     ...(omitsDeclared ? [DECLARED_UNKNOWN] : []),

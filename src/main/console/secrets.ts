@@ -30,7 +30,7 @@ async function rewrite<Entry extends object>(
 
 /** Saves the passwords that are only in memory, and resumes all that was waiting for its own. */
 async function useOpenedStore(modules: Modules): Promise<Result<null, 'internal'>> {
-  const { platform, clusters, hosts, engines, sites } = modules
+  const { platform, clusters, hosts, engines, alerting, sites } = modules
   const [{ secrets }, { resources }] = [platform.options, platform]
   const reseal = async (login: StoredSettings['operator']) =>
     login && { ...login, password: await resealed(secrets, login.password) }
@@ -48,6 +48,7 @@ async function useOpenedStore(modules: Modules): Promise<Result<null, 'internal'
   await hosts.prompts.retrySaved()
   hosts.onWake()
   sites.sites.retry()
+  alerting.receivers.retry()
   await reportKeyFault(modules)
   const failed = results.find((each) => !each.ok)
   return failed ? fail('internal', textOf(failed.error, 'message'), textOf(failed.error, 'hint')) : ok(null)

@@ -4,6 +4,7 @@ import path from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { HostPrompt } from '#contract/hosts'
 import { MEMORY_ONLY_SECRET_STORE, type SecretStore } from '#contract/ports'
+import { LOCKED } from '#contract/secrets'
 import { openDocument, type OpenDocument } from '../platform/data-directory'
 import { openAllowedCommands } from './allowed-commands'
 import { openSavedSecrets } from './saved-secrets'
@@ -149,6 +150,23 @@ describe('what connections ask a person', () => {
     await vi.waitFor(() => expect(kept()).not.toContain('sealed'))
     desk = openDesk()
     expect(await desk.questions.secret(PASSWORD)).toBeNull()
+  })
+
+  it('is said to be locked, and answers its prompt at the unlock', async () => {
+    const about = JSON.stringify([PASSWORD.kind, PASSWORD.host, PASSWORD.text])
+    await openSavedSecrets(openStored, store, console).save(about, 'correct horse')
+    let isLocked = true
+    desk = openDesk({
+      seal: store.seal,
+      unseal: async (sealed) => (isLocked ? null : store.unseal(sealed)),
+      whyUnreadable: () => LOCKED.error,
+    })
+    open()
+    const asked = desk.questions.secret(PASSWORD)
+    await vi.waitFor(() => expect(seen).toMatchObject([{ isLocked: true }]))
+    isLocked = false
+    await desk.retrySaved()
+    expect([await asked, seen]).toEqual(['correct horse', []])
   })
 
   it('stays in memory where the system keeps no secrets, and where the server asks its own question', async () => {

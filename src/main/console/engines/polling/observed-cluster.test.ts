@@ -248,7 +248,7 @@ test('a password that was not kept is not said to be rejected', async () => {
   await cluster.observeAll()
   const { sentence, issues } = derive(cluster.moment(), 0)
   expect([sentence, ...issues.map((each) => each.sentence)].map((each) => renderMessage(each))).toEqual([
-    'Unknown. The password or key is locked or was not saved; unlock it or enter it again.',
+    'Unknown. The password or key is unavailable; restore it or enter it again.',
     'Quorate lacks the password or key for a:1.',
   ])
 })

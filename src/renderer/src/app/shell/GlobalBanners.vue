@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /**
- * Window-wide banners: lost console connection, locked passwords, history playback, the open cluster's lost site, unfinished runs, the
- * console's notices and uncaught errors. Only the first shows until the user asks for the others. They lie below the
- * page, which so never moves.
+ * Window-wide banners: lost console connection, locked passwords, history playback, the open cluster's lost site,
+ * unfinished runs, the console's notices and uncaught errors. Only the first shows until the user asks for the others.
+ * They lie below the page, which so never moves.
  */
 import { computed, defineAsyncComponent, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -69,6 +69,7 @@ const LockedPasswords = defineAsyncComponent(() => import('./LockedPasswords.vue
 const MissingPasswords = defineAsyncComponent(() => import('./MissingPasswords.vue'))
 const ErrorLogDialog = defineAsyncComponent(() => import('./ErrorLogDialog.vue'))
 const isLocked = computed(() => connection.state === 'connected' && system.status?.passphrase === 'locked')
+const keyFault = computed(() => system.status?.notices.find(({ id }) => id === 'secret-key'))
 const mayLackPasswords = computed(
   () =>
     connection.state === 'connected' &&
@@ -76,7 +77,7 @@ const mayLackPasswords = computed(
     access.canAll('admin') &&
     !isLocked.value &&
     (system.status?.passphrase === 'unlocked' ||
-      system.status?.notices.some(({ id }) => id === 'secret-key') ||
+      keyFault.value !== undefined ||
       clusters.own.some(({ isManaged, isDeclared }) => !isManaged && !isDeclared)),
 )
 const [route, sites] = [useRoute(), useSites()]
@@ -88,9 +89,13 @@ const unfinished = computed(() =>
     return run && needsDecision(run) ? [{ name: fullNameOf(cluster), run }] : []
   }),
 )
-/** An interrupted run has its own banner, with buttons. */
+/** An interrupted run and a missing key have their own banners, with buttons. */
 const { notices, forget } = useSteadyNotices(
-  () => system.status?.notices.filter(({ sentence }) => sentence.key !== 'notice.operation-interrupted') ?? [],
+  () =>
+    system.status?.notices.filter(
+      (each) =>
+        each.sentence.key !== 'notice.operation-interrupted' && !(each === keyFault.value && access.canAll('admin')),
+    ) ?? [],
 )
 const showsAll = ref(false)
 const uncaughtErrorText = computed(() => errorText(uncaughtError.value).split('\n')[0])
@@ -152,8 +157,8 @@ async function dismiss(id: string): Promise<void> {
       <SiteNotice v-if="site && site.state !== 'connected'" :site="site" />
       <UnfinishedRun v-for="{ name, run } of unfinished" :key="run.plan.id" :run="run" :cluster-name="name" />
       <template v-for="severity of SEVERITIES.toReversed()" :key="severity">
+        <MissingPasswords v-if="mayLackPasswords && severity === (keyFault?.severity ?? 'warning')" :cause="keyFault" />
         <template v-if="severity === 'warning'">
-          <MissingPasswords v-if="mayLackPasswords" />
           <Notice
             v-if="uncaughtError"
             band

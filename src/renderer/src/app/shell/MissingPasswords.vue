@@ -2,21 +2,23 @@
 /** The banner for passwords that were not saved, or cannot be decrypted. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { SystemNotice } from '#contract/system'
 import PasswordsDialog from '../../components/secrets/PasswordsDialog.vue'
 import { useMissingSecrets } from '../../components/secrets/useMissingSecrets'
-import { useClusters, useRanking, useSystem } from '../../composables'
+import { useClusters, useMessageFormatter, useRanking } from '../../composables'
 import { Button, Notice } from '../../ui'
 
+const props = defineProps<{ cause: SystemNotice | undefined }>()
 const { t } = useI18n()
 const clusters = useClusters()
 const ranking = useRanking()
-const system = useSystem()
+const formatMessage = useMessageFormatter()
 const missing = useMissingSecrets()
 const names = computed(() => missing.list.map(({ name }) => name).join(t('incidents.comma')))
 // A password may also be entered elsewhere, which changes the state of its cluster.
 watch(
   [
-    () => system.status?.notices.length,
+    () => props.cause?.id,
     () => clusters.own.length,
     () => missing.list.map(({ id }) => ranking.of(id)?.condition).join(),
   ],
@@ -31,8 +33,8 @@ async function open(): Promise<void> {
 </script>
 
 <template>
-  <Notice v-if="missing.list.length > 0" band severity="warning">
-    {{ t('passwords.missing', { names }) }}
+  <Notice v-if="cause || missing.list.length > 0" band :severity="cause?.severity ?? 'warning'">
+    {{ cause ? formatMessage(cause.sentence) : t('passwords.missing', { names }) }}
     <template #actions>
       <Button size="s" variant="primary" @press="open">{{ t('passwords.enter') }}</Button>
     </template>

@@ -32,9 +32,9 @@ const status = computed(() => system.status)
       <dd>{{ status.databaseBytes === null ? t('settings.noHistory') : format.bytes(status.databaseBytes) }}</dd>
       <dt>{{ t('settings.secretStore') }}</dt>
       <dd class="q-row">
-        <span v-if="status.keyFile && status.passphrase !== 'locked'">{{
-          t('settings.keyFile', { file: status.keyFile })
-        }}</span>
+        <span v-if="status.keyFile && status.passphrase !== 'locked'"
+          >{{ t('settings.keyFile') }} <code>{{ status.keyFile }}</code></span
+        >
         <span v-else>{{
           t(
             (status.passphrase ?? 'unset') === 'unset'

@@ -72,7 +72,7 @@ export default {
     data: 'Data directory',
     history: 'History',
     secretStore: 'Secrets',
-    keyFile: 'Encrypted with the key in {file}',
+    keyFile: 'Encrypted. Key file:',
     secretStores: { system: 'System secret store', 'memory-only': 'In memory only' },
     transport: 'Window',
     transports: { desktop: 'Desktop', loopback: 'Browser' },

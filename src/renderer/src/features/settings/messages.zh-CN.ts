@@ -72,7 +72,7 @@ export default {
     data: '数据目录',
     history: '历史',
     secretStore: '密钥',
-    keyFile: '已用 {file} 中的密钥加密',
+    keyFile: '已加密。密钥文件：',
     secretStores: { system: '本系统的密钥存储', 'memory-only': '仅保存在内存中' },
     transport: '窗口',
     transports: { desktop: '桌面', loopback: '浏览器' },

@@ -230,6 +230,11 @@ export class Receivers {
     return this.all.find(({ settings }) => settings.id === idOrName) ?? (named.length === 1 ? named[0] : undefined)
   }
 
+  /** Tries what has failed again at once. */
+  retry(): void {
+    for (const { outbox } of this.all) if (outbox.isDown) outbox.restart()
+  }
+
   private list(): Receiver[] {
     return this.all.map(({ settings, outbox }) => ({ ...show(settings, this.dispatcher.nameOf), ...outbox.state() }))
   }
