@@ -13,6 +13,7 @@ const output = process.env['QUORATE_E2E_OUTPUT'] ?? path.join(import.meta.dirnam
  */
 const IN_WINDOW =
   /\/(desktop|everyday|guide|hosts|life|navigation|night|open-recording|passwords|functions|security|sandbox|sandbox-protocols|sites|stack|theory-link)\.spec\.ts$/
+const IN_BOTH = /\/restart\.spec\.ts$/
 
 export default defineConfig<Options>({
   tsconfig: './tsconfig.base.json',
@@ -28,7 +29,7 @@ export default defineConfig<Options>({
   // A trace films every story, and costs as much as the story. Ask for one with `--trace on`.
   use: { actionTimeout: 15_000, navigationTimeout: 30_000, screenshot: 'only-on-failure' },
   projects: [
-    { name: 'desktop', testMatch: IN_WINDOW, workers: 1, use: { transport: 'desktop' } },
+    { name: 'desktop', testMatch: [IN_WINDOW, IN_BOTH], workers: 1, use: { transport: 'desktop' } },
     { name: 'browser', testIgnore: IN_WINDOW, workers: 1, use: { transport: 'loopback' } },
   ],
 })

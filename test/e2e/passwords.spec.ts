@@ -1,5 +1,6 @@
-/** The password of a real Redis outlasts a changed address, and restarts without a secret store. */
-import { rmSync, writeFileSync } from 'node:fs'
+/** The password of a real Redis outlasts a changed address and restarts, and is asked for if its key is lost. */
+import { writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import path from 'node:path'
 import { RedisSentinel } from '../integration/engines/support/redis-sentinel'
 import {
@@ -13,8 +14,11 @@ import { expect, test } from './support'
 import { command } from './support/command'
 import { chooseLanguage, goTo, inBothThemes, openCluster, operate, sentence } from './support/story'
 
+const keyFile = (): string => path.join(process.env['XDG_DATA_HOME'] ?? '', 'quorate-key', 'secret.key')
+const loseKey = (): Promise<void> => rm(keyFile())
+
 test(
-  'a password is kept, asked for after a restart, and read from a file',
+  'a password is kept, asked for after the loss of its key, and read from a file',
   { tag: '@variant' },
   async ({ quorate }) => {
     test.skip(!redisInstalled())
@@ -29,7 +33,6 @@ test(
         .getByLabel('Paste connection details')
         .fill(`redis://${MONITOR.user}:${MONITOR.password}@${redis.sentinels[0]}`)
       await page.getByLabel('Name', { exact: true }).fill('cache')
-      await expect(page.getByLabel('Password file')).toBeVisible()
       await press('Attach')
       await goTo(page, 'Settings')
       await press('Edit connection')
@@ -38,10 +41,11 @@ test(
       await inBothThemes(page, 'connection')
       await press('Keep them and save')
       await expect(page.getByRole('region', { name: 'Monitoring' })).toContainText(
-        `${redis.sentinels[2]} · ${MONITOR.user} · password held`,
+        `${redis.sentinels[2]} · ${MONITOR.user} · password stored`,
       )
 
-      page = await quorate.restart()
+      page = await quorate.restart(loseKey)
+      await expect(page.getByText(keyFile())).toBeVisible()
       await press('Enter passwords')
       await page.getByLabel('cache: Password').fill(MONITOR.password)
       await inBothThemes(page, 'passwords')
@@ -93,9 +97,8 @@ test(
       await command(quorate, 'cluster', 'operator', 'cache', ...login)
       await command(quorate, 'cluster', 'canary', 'cache', 'on', ...login)
       await command(quorate, 'cluster', 'mode', 'cache', 'operate')
-      rmSync(file)
 
-      let page = await quorate.restart()
+      let page = await quorate.restart(loseKey)
       const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
       await press('Enter passwords')
       await expect(page.getByLabel(/^cache: .*Password/)).toHaveCount(3)
@@ -109,9 +112,12 @@ test(
       await inBothThemes(page, 'passwords-in-plan')
       await press('Test and save')
       await expect(page.getByRole('dialog', { name: 'Enter passwords' })).toBeHidden()
-      await expect(page.getByText('was not stored')).toHaveCount(0)
+      await expect(page.getByText('is unavailable')).toHaveCount(0)
       await page.keyboard.press('Escape')
 
+      await page.getByRole('link', { name: 'Settings' }).first().click()
+      await page.getByText(keyFile(), { exact: true }).scrollIntoViewIfNeeded()
+      await inBothThemes(page, 'key-file')
       await press('Set a passphrase')
       for (const label of ['Passphrase', 'Repeat the passphrase'])
         await page.getByLabel(label, { exact: true }).fill('open sesame')
@@ -119,6 +125,11 @@ test(
       await expect(page.getByRole('dialog')).toBeHidden()
       await chooseLanguage(page, 'zh-CN')
       page = await quorate.restart()
+      // The prompt opens by itself. Once it is closed, its banner stays in front of those of the symptoms.
+      await expect(page.getByRole('dialog', { name: '解锁' })).toBeVisible()
+      await page.keyboard.press('Escape')
+      await expect(page.locator('.bands .band').first()).toContainText('解锁')
+      await inBothThemes(page, 'locked')
       await press('解锁')
       await page.getByLabel('口令', { exact: true }).fill('open barley')
       await press('解锁')
