@@ -7,7 +7,7 @@ import type { MessagePortMain, UtilityProcess } from 'electron'
 import type { FromHost, HostToAgent } from '#contract/host'
 import { t } from '#core/base'
 import type { ErrorLog } from './error-log'
-import { forkProgram } from './fork'
+import { endProgram, forkProgram } from './fork'
 
 const AGENTS_MAX = 256
 
@@ -17,6 +17,7 @@ export class Agents {
   readonly #running = new Map<number, UtilityProcess>()
   readonly #folder: string
   readonly #log: ErrorLog
+  #ended: Promise<unknown> = Promise.resolve()
 
   constructor(folder: string, log: ErrorLog) {
     this.#folder = folder
@@ -45,8 +46,9 @@ export class Agents {
   }
 
   /** Called when the console service exits, because it held the other ends of the agents' ports. */
-  killAll(): void {
-    for (const child of this.#running.values()) child.kill()
+  async killAll(): Promise<void> {
+    this.#ended = Promise.all([this.#ended, ...[...this.#running.values()].map(endProgram)])
     this.#running.clear()
+    await this.#ended
   }
 }

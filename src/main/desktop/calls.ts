@@ -1,8 +1,9 @@
 /** The desktop calls available to a page: files that the user selects, and start at login. */
+import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { BrowserWindow, app, dialog } from 'electron'
-import type { WebContents } from 'electron'
+import type { OpenDialogOptions, WebContents } from 'electron'
 import { fail, ok, t, textOf } from '#core/base'
 import { readBytes, readTextFile } from '../text-file'
 import type { ErrorLog } from './error-log'
@@ -17,11 +18,36 @@ function windowOf(sender: WebContents): BrowserWindow {
   return window
 }
 
+/** Linux's dialogs do not show hidden folders, such as the one with the SSH keys. */
+function keysFolder(): string {
+  const folder = path.join(app.getPath('home'), '.ssh')
+  return existsSync(folder) ? folder : app.getPath('home')
+}
+
+/** Returns a dialog that opens where its last file was chosen. By itself, Electron always begins in Downloads. */
+function fileChooser(firstFolder: () => string) {
+  let lastFolder: string | undefined
+  return async (sender: WebContents, options: OpenDialogOptions = {}): Promise<string | undefined> => {
+    const defaultPath = lastFolder ?? firstFolder()
+    const { filePaths } = await dialog.showOpenDialog(windowOf(sender), {
+      properties: ['openFile'],
+      defaultPath,
+      ...options,
+    })
+    const [file] = filePaths
+    if (file !== undefined) lastFolder = path.dirname(file)
+    return file
+  }
+}
+
 /** Returns a bare file name, without directories or characters that a file system or a user could misread. */
 export const safeFileName = (name: string): string =>
   name.replace(/[^\p{L}\p{N} ._-]/gu, '-').replace(/^[.\s]+/, '') || 'quorate'
 
 export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) => void): DesktopHandlers {
+  const choosePath = fileChooser(keysFolder)
+  const chooseRecording = fileChooser(() => app.getPath('downloads'))
+  const chooseText = fileChooser(() => app.getPath('home'))
   return {
     'desktop.startAtLogin': ({ isOn }) => {
       if (isOn !== undefined) setStartsAtLogin(isOn)
@@ -29,10 +55,10 @@ export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) =>
     },
     'desktop.readLog': async () => ok(log.readLatest()),
     'desktop.choosePath': async ({ title, mode }, sender) => {
-      const window = windowOf(sender)
-      if (mode === 'save') return ok((await dialog.showSaveDialog(window, { title })).filePath || null)
-      const { filePaths } = await dialog.showOpenDialog(window, { title, properties: ['openFile', 'showHiddenFiles'] })
-      return ok(filePaths[0] ?? null)
+      if (mode === 'open')
+        return ok((await choosePath(sender, { title, properties: ['openFile', 'showHiddenFiles'] })) ?? null)
+      const { filePath } = await dialog.showSaveDialog(windowOf(sender), { title, defaultPath: app.getPath('home') })
+      return ok(filePath || null)
     },
     'desktop.saveFile': async ({ suggestedName, content }, sender) => {
       const defaultPath = path.join(app.getPath('downloads'), safeFileName(suggestedName))
@@ -56,7 +82,7 @@ export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) =>
     'desktop.openRecording': async (_input, sender) => {
       // Its schemas would delay the start.
       const { RECORDING_LIMITS, RECORDING_TOO_LARGE } = await import('#contract/recordings')
-      const [file] = (await dialog.showOpenDialog(windowOf(sender), { properties: ['openFile'] })).filePaths
+      const file = await chooseRecording(sender)
       if (file === undefined) return ok(null)
       const name = path.basename(file)
       const read = await readBytes(file, { bytesMax: RECORDING_LIMITS.fileBytesMax, name, isRegular: true })
@@ -64,9 +90,8 @@ export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) =>
       return read.error.code === 'too-large' ? RECORDING_TOO_LARGE : fail('read-failed', textOf(read.error, 'message'))
     },
     'desktop.openTextFile': async ({ title }, sender) => {
-      const { canceled, filePaths } = await dialog.showOpenDialog(windowOf(sender), { title, properties: ['openFile'] })
-      const file = filePaths[0]
-      if (canceled || file === undefined) return ok(null)
+      const file = await chooseText(sender, { title })
+      if (file === undefined) return ok(null)
       const name = path.basename(file)
       const text = await readTextFile(file, { bytesMax: TEXT_FILE_BYTES_MAX, name, isRegular: true })
       if (text.ok) return ok({ name, text: text.value })

@@ -9,7 +9,7 @@ import { DESKTOP_CHANNELS } from '#contract/desktop-api'
 import { english, textOf, type Text } from '#core/base'
 import { Agents } from './agents'
 import type { ErrorLog } from './error-log'
-import { forkProgram } from './fork'
+import { endProgram, forkProgram } from './fork'
 import { RestartLimit } from './restart-limit'
 import { seal, unseal } from './secrets'
 
@@ -135,7 +135,7 @@ export class ConsoleProcess {
   }
 
   #handleExit(exitCode: number, agents: Agents): void {
-    agents.killAll()
+    void agents.killAll()
     this.#child = null
     this.#onStopped?.()
     if (this.#stopping) return
@@ -190,8 +190,7 @@ export class ConsoleProcess {
         }
         this.#post(child, { kind: 'stop' })
       })
-      child.kill()
     }
-    this.#agents.killAll()
+    await Promise.all([child && endProgram(child), this.#agents.killAll()])
   }
 }
