@@ -55,13 +55,35 @@ const PRIME4 = 0x85ebca77c2b2ae63n
 const PRIME5 = 0x27d4eb2f165667c5n
 const STRIPE_BYTES = 32
 
-/** V8 computes in machine words where each result is cut to 64 bits. */
 const u64 = (value: bigint): bigint => BigInt.asUintN(64, value)
 const rotated = (value: bigint, bits: bigint): bigint => u64(value << bits) | (u64(value) >> (64n - bits))
 
-function round(lane: bigint, input: bigint): bigint {
-  const sum = u64(lane + u64(input * PRIME2))
-  return u64((u64(sum << 31n) | u64(sum >> 33n)) * PRIME1)
+const round = (lane: bigint, input: bigint): bigint => u64(rotated(lane + input * PRIME2, 31n) * PRIME1)
+
+/** The upper half of the product of two unsigned numbers of 32 bits. The second is given in parts of 16 bits. */
+function carryOf(value: number, upper: number, lower: number): number {
+  const middle = (Math.imul(value >>> 16, lower) + (Math.imul(value & 0xffff, lower) >>> 16)) | 0
+  const other = (Math.imul(value & 0xffff, upper) + (middle & 0xffff)) | 0
+  return (Math.imul(value >>> 16, upper) + (middle >>> 16) + (other >>> 16)) | 0
+}
+
+/** Does `round` with each of the words for the lanes in turn. All are in halves, since `bigint` is far slower. */
+function consume(lanes: Int32Array, words: Int32Array): void {
+  for (let at = 0; at < words.length; at += 2) {
+    const lane = at & 7
+    const word = words[at] ?? 0
+    const product = Math.imul(word, 0x27d4eb4f)
+    const low = (product + (lanes[lane] ?? 0)) | 0
+    const above =
+      carryOf(word, 0x27d4, 0xeb4f) + Math.imul(word, 0xc2b2ae3d) + Math.imul(words[at + 1] ?? 0, 0x27d4eb4f)
+    const high = (above + (lanes[lane + 1] ?? 0) + Number(low >>> 0 < product >>> 0)) | 0
+    const turned = (low << 31) | (high >>> 1)
+    lanes[lane] = Math.imul(turned, 0x85ebca87)
+    lanes[lane + 1] =
+      carryOf(turned, 0x85eb, 0xca87) +
+      Math.imul(turned, 0x9e3779b1) +
+      Math.imul((high << 31) | (low >>> 1), 0x85ebca87)
+  }
 }
 
 function merged(lanes: BigUint64Array): bigint {
@@ -77,8 +99,8 @@ export function xxh64(): Checksum {
   let length = 0
   function update(bytes: Uint8Array): void {
     const input = concatenated([tail, bytes])
-    const words = new BigUint64Array(input.buffer, 0, 4 * Math.floor(input.length / STRIPE_BYTES))
-    for (let at = 0; at < words.length; at++) lanes[at & 3] = round(lanes[at & 3] ?? 0n, words[at] ?? 0n)
+    const words = new Int32Array(input.buffer, 0, 8 * Math.floor(input.length / STRIPE_BYTES))
+    consume(new Int32Array(lanes.buffer), words)
     tail = input.slice(words.byteLength)
     length += bytes.length
   }

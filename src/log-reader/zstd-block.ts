@@ -14,8 +14,8 @@ const times = (count: number, value: number): number[] => Array<number>(count).f
 /** One of the three numbers of a sequence. A code stands for a baseline, to which some further bits are added. */
 function fieldOf(first: number, extraBits: readonly number[], accuracyLogMax: number, predefined: FseTable) {
   let next = first
-  const baselines = extraBits.map((bits) => (next += 2 ** bits) - 2 ** bits)
-  return { baselines, extraBits, accuracyLogMax, predefined }
+  const baselines = Uint32Array.from(extraBits, (bits) => (next += 2 ** bits) - 2 ** bits)
+  return { baselines, extraBits: Uint8Array.from(extraBits), accuracyLogMax, predefined }
 }
 type Field = ReturnType<typeof fieldOf>
 
@@ -83,7 +83,7 @@ export class History {
 export class BlockDecoder {
   readonly #history: History
   readonly #tables = new Map<Field, FseTable>()
-  readonly #offsets = [1, 4, 8]
+  readonly #offsets = Uint32Array.of(1, 4, 8)
   #huffman: HuffmanTable | undefined
   /** What is left of the block. */
   #input: Uint8Array = new Uint8Array()
