@@ -83,6 +83,7 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('a cluster as a resource'
       [{ address: `etcd://${primary}`, keepSecrets: true, sameCluster: true }, 'different-clusters'],
       [{ address: null, keepSecrets: true }, 'invalid-input'],
       [{ password: 'no' }, 'auth-failed'],
+      [{ operator: { password: 'no' } }, 'auth-failed'],
       [{ members: { nobody: { zone: 'west' } } }, 'invalid-input'],
     ] as const)
       expect(await change({ ...patch, name: 'other', mode: 'operate' }), JSON.stringify(patch)).toBe(code)
@@ -90,7 +91,7 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('a cluster as a resource'
     const list = path.join(data, 'clusters.json')
     renameSync(list, `${list}.aside`)
     mkdirSync(list)
-    expect(await change({ name: 'other', canary: false, operator: { password: 'no' } })).toBe('internal')
+    expect(await change({ name: 'other', canary: false, operator: null })).toBe('internal')
     rmdirSync(list)
     renameSync(`${list}.aside`, list)
     expect(await change(added.spec)).toEqual(added)
@@ -102,7 +103,7 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('a cluster as a resource'
     })
     await expect.poll(() => quorate('cluster canary sessions')).toContain('confirmed')
     const { revision } = await admin('GET', added.id)
-    await change({ operator: { password: 'sesame-2' } })
+    await change({ replication: { user: 'copier', password: 'sesame-2' } })
     expect(await change({ group: 'web', revision })).toBe('stale')
 
     // The passwords were only in memory.

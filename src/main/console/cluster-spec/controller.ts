@@ -2,7 +2,7 @@
 import type { ClusterInfo } from '#contract/clusters'
 import type { PasswordFiles, Target } from '#contract/engines'
 import { isRunning } from '#contract/plans'
-import { bySurface, fail, joined, ok, t, type Result } from '#core/base'
+import { bySurface, fail, joined, ok, t, type Result, type Translations } from '#core/base'
 import { overridesOf, ruleResource } from '../alerting/health/rule-resource'
 import { engineOf, nameTaken } from '../engines'
 import type { Modules } from '../modules'
@@ -23,6 +23,8 @@ import { specOf, type ClusterEntry } from './spec'
 interface Request extends ChangeContext {
   readonly spec: ClusterSpec
   readonly previous: ClusterEntry | undefined
+  /** Collects what the user should know of a change that succeeds. */
+  readonly notes: Translations[]
 }
 
 /** What a running operation connects with. */
@@ -61,7 +63,7 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     previous: ClusterEntry | undefined,
     context: ChangeContext,
   ): Promise<Result<Saved<ClusterEntry>>> => {
-    const request = { ...context, spec, previous }
+    const request = { ...context, spec, previous, notes: [] }
     const refusal = whyRefused(spec, previous, context) ?? this.#whyNotNow(request)
     if (refusal !== null) return refusal
     const target = CONNECTION_KEYS.some((key) => key in context.changes) ? spec.target : null
@@ -70,7 +72,10 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     if (saved?.ok === false) return saved
     const info = saved && this.#modules.clusters.registry.get(saved.value.id)
     if (!info) return fail('not-found', t`${spec.name} was detached in the meantime.`)
-    const notes = renameNotes(this.#modules.platform.config, previous?.name ?? info.name, info.name)
+    const notes = [
+      ...request.notes,
+      ...renameNotes(this.#modules.platform.config, previous?.name ?? info.name, info.name),
+    ]
     return ok({ entry: this.#entryOf(info), ...(notes.length > 0 && { notes }) })
   }
 
@@ -102,7 +107,7 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
       engines.refusal(prepared.value) ??
       (await (change.needsMembers
         ? engines.connector.withTrial(attachment, ({ engine, observed, record }) =>
-            change.prepare({ engine, observed, target: record.target }),
+            change.prepare({ engine, observed, target: attachment.target ?? record.target }),
           )
         : change.prepare())) ??
       this.#whyNotNow(request)

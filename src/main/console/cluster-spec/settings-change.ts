@@ -2,7 +2,7 @@
 import type { ClusterInfo } from '#contract/clusters'
 import { invalidFields } from '#contract/failure'
 import type { NewLogin } from '#contract/operation-settings'
-import { fail, ok, t, textOf, type Result } from '#core/base'
+import { fail, ok, t, textOf, type Result, type Translations } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { isMapping } from '#main/config/keys'
 import { ruleEntries, ruleResource } from '../alerting/health/rule-resource'
@@ -16,6 +16,7 @@ import { canaryCollection } from '../engines/canary'
 import { dependencyCollection } from '../engines/dependencies'
 import { membersNamed, placementCollection } from '../clusters/placement'
 import { prometheusCollection } from '../engines/prometheus'
+import { testLogin, unverified } from './login-test'
 import type { ClusterSpec } from './schema'
 import { memberIds, type AttachedSettings } from './spec'
 
@@ -24,6 +25,8 @@ export interface SettingsRequest extends ChangeContext {
   /** Only the keys in `changes` count. */
   readonly spec: ClusterSpec
   readonly before: AttachedSettings | undefined
+  /** Gets a note for each login that could not be verified. */
+  readonly notes: Translations[]
 }
 
 /** The file that a secret is read from, unless `changes` replaces the secret under one of these names. */
@@ -44,14 +47,16 @@ export class SettingsChange {
 
   /** True if `prepare` looks at the members. */
   get needsMembers(): boolean {
-    const { members, canary } = this.#request.spec
-    return members.length > 0 || canary !== null
+    const { members, canary, operator, replication } = this.#request.spec
+    return members.length > 0 || [canary, operator, replication].some((each) => each !== null)
   }
 
   /** Returns why the change cannot be made, or null. `trial` is the connection that it switches to. */
   async prepare(trial?: AttachedCluster): Promise<Result<never> | null> {
     const { changes, cluster } = this.#request
     const members = (trial ?? this.#modules.engines.engines.attached(cluster.id))?.observed.expected ?? []
+    const rejection = await this.#testLogins(trial)
+    if (rejection !== null) return rejection
     if ('dependsOn' in changes) this.#prepareDependency()
     if ('rules' in changes || 'ruleSet' in changes) this.#prepareRules()
     if ('prometheus' in changes) await this.#preparePrometheus()
@@ -84,6 +89,29 @@ export class SettingsChange {
     const { changes, spec, cluster } = this.#request
     if ('manager' in changes && spec.manager === 'auto') this.#modules.operations.settings.managers.redetect(cluster.id)
     return ok(null)
+  }
+
+  async #testLogins(trial: AttachedCluster | undefined): Promise<Result<never> | null> {
+    const [{ cluster, spec, changes }, { engines, prometheus }] = [this.#request, this.#modules.engines]
+    const attached = trial ? undefined : engines.attachment(cluster.id)
+    const tested = attached
+      ? {
+          engine: attached.engine,
+          target: { ...(attached.target ?? attached.record.target), endpoints: attached.endpoints },
+        }
+      : trial
+    for (const role of (['operator', 'replication'] as const).filter((each) => each in changes)) {
+      const login = spec[role]
+      const result = login && tested && (await testLogin(engines.connector, tested, role, login))
+      if (result?.ok === false) return result
+      if (result?.value) this.#request.notes.push(result.value)
+    }
+    if (!attached || !('prometheus' in changes) || !spec.prometheus?.secret) return null
+    const { source, secret } = spec.prometheus
+    const checked = await prometheus.handlers['prometheus.check']({ clusterId: cluster.id, source, secret })
+    if (!checked.ok && checked.error.code === 'prometheus-refused') return checked
+    if (!checked.ok) this.#request.notes.push(unverified('Prometheus', checked.error))
+    return null
   }
 
   #prepareDependency(): void {

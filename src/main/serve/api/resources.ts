@@ -10,7 +10,12 @@ import { described, route, type Route } from './route'
 const SAVED = {
   resource: RESPONSES.Resource,
   issued: v.exactOptional(described(v.string(), 'A new token. It is shown only now.')),
-  notes: v.exactOptional(described(v.array(v.string()), 'The limits by name that lose or gain a renamed cluster.')),
+  notes: v.exactOptional(
+    described(
+      v.array(v.string()),
+      'What else to know: a login that could not be verified, or limits that a rename affects.',
+    ),
+  ),
 }
 
 const revision = v.exactOptional(
