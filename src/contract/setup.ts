@@ -71,6 +71,8 @@ export interface Setup {
   readonly findings: readonly SetupFinding[]
   /** The names of the clusters that ticking operations applies to. */
   readonly operated: readonly string[]
+  /** The logins whose passwords this setup has reset. */
+  readonly resetLogins: readonly string[]
   readonly notes: readonly Translations[]
   /** What failed. The rest of the setup works without it. */
   readonly problems: readonly Failure[]
@@ -82,6 +84,10 @@ export interface GrantsPlan {
    */
   readonly script: string
   readonly logins: readonly { readonly role: LoginRole; readonly user: string; readonly password: string }[]
+  /** Those of `logins` that get a new password if an earlier setup has created them. */
+  readonly resets: readonly string[]
+  /** What the wish `root` would enable, or does. Null if it adds nothing. */
+  readonly rootEnables: Translations | null
   /** The database part, without passwords. */
   readonly steps: readonly { readonly title: Translations; readonly command: string }[]
   /** The usual name of an administrator. Null if Quorate has nothing that it can run. */
@@ -109,6 +115,10 @@ const wishesSchema = v.object({
   canary: tick,
   activity: v.exactOptional(tick),
   userstat: v.exactOptional(tick),
+  /** For operations, also the grants and the lines of sudoers that amount to root. */
+  root: v.exactOptional(tick),
+  /** Also resets logins that this console has no record of, if they have nothing but the setup's grants. */
+  resetLogins: v.exactOptional(tick),
   /** The names of the new logins begin with it. */
   prefix: marked(v.pipe(v.string(), v.regex(LOGIN_PREFIX)), 'audited'),
   /** They replace generated passwords. */

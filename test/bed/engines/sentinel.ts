@@ -2,7 +2,7 @@
 import { connect } from 'node:tls'
 import { Redis } from 'ioredis'
 import { sentinelSettings, serveRedis, type RedisProgram } from '../../recipes/redis'
-import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
+import { grantsOf, redisOperatorGrants } from '../../integration/engines/support/grants'
 import { redisInstalled } from '../../integration/engines/support/redis-servers'
 import { chosenPrograms } from '../../integration/engines/support/versions'
 import { localhostCertificate } from '../../integration/support/certificate'
@@ -12,7 +12,7 @@ import { DATA } from '../host'
 
 const PORT = 6379
 export const SENTINEL_PORT = 26379
-const [SERVER_OPERATOR = '', SENTINEL_OPERATOR = ''] = operatorGrantsOf('redis', PASSWORD)
+const [SERVER_OPERATOR = '', SENTINEL_OPERATOR = ''] = redisOperatorGrants(PASSWORD)
 
 const usersOf = (monitor: RegExp, operator: string): string[] =>
   [...grantsOf('redis', monitor, PASSWORD), operator].map((line) => line.replace('ACL SETUSER', 'user'))

@@ -1,5 +1,5 @@
 /** Clusters of Debian's packages, with their own units, users, paths and defaults. */
-import { grantsOf, operatorGrantsOf } from '../../integration/engines/support/grants'
+import { grantsOf, operatorGrantsOf, redisOperatorGrants } from '../../integration/engines/support/grants'
 import { serveEtcd } from '../../recipes/etcd'
 import { servePatroni } from '../../recipes/patroni'
 import { fileText, type Place } from '../../recipes/place'
@@ -148,7 +148,7 @@ export const debianMariadb = mariadbWith('mariadb.service')
 export const debianMariadbWithSocket = mariadbWith('mariadb.socket mariadb.service')
 
 function redisAccess(monitor: RegExp, at: number): string[] {
-  const grants = [...grantsOf('redis', monitor, PASSWORD), operatorGrantsOf('redis', PASSWORD)[at] ?? '']
+  const grants = [...grantsOf('redis', monitor, PASSWORD), redisOperatorGrants(PASSWORD)[at] ?? '']
   return [`requirepass ${PASSWORD}`, ...grants.map((line) => line.replace('ACL SETUSER', 'user'))]
 }
 

@@ -4,6 +4,9 @@ import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
+import { NO_TARGET } from '#contract/setup'
+import { startConsole, value } from '../support/console'
+import { temporaryFolder } from '../support/folders'
 import { quorate } from '../support/quorate'
 import { startRedis } from './support/lone-redis'
 import { OperatedConsole } from './support/operations'
@@ -18,6 +21,7 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
   const users = operated.file(`user default on >${ADMIN_PASSWORD} ~* &* +@all\nuser quorate-canary on >theirs +get\n`)
   const endpoint = await startRedis(servers, 'r1', (port) => ['--port', port, '--aclfile', users])
   const common = ['--ssh-config', operated.file(''), '--skip-hosts', '--yes', '--data', operated.dataDirectory]
+  common.push('--password-dir', temporaryFolder())
   const setUp = (...flags: string[]) =>
     quorate(['cluster', 'setup', `redis://${endpoint}`, 'cache', ...flags, ...common], '').ended
   const asAdmin = (password: string) => ['--admin-password-file', operated.file(password)]
@@ -35,7 +39,7 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
   expect(rulesOf('quorate-canary')).not.toContain('+set')
   expect(rulesOf('quorate-operator')).toBeUndefined()
 
-  // The generated password outlasts a console that has no secret store.
+  // The generated password outlasts the console.
   await operated.restart()
   const rest = ['--operations', '--canary', '--login-prefix', 'second']
   const script = operated.file((await setUp(...rest, '--script')).stdout)
@@ -79,5 +83,50 @@ test.skipIf(!installed('redis-server', 'redis-server'))(
     expect(execFileSync('redis-cli', ['-u', `redis://${endpoint}`, 'acl', 'users'], { env }).toString()).toBe(
       'default\n',
     )
+  },
+)
+
+test.skipIf(!installed('redis-server', 'redis-server'))(
+  'an administrator resets the lost logins of a setup, and no others',
+  async () => {
+    const servers = new Servers('setup')
+    onTestFinished(() => servers.close())
+    const users = servers.file(
+      'users.acl',
+      `user default on >${ADMIN_PASSWORD} ~* &* +@all\nuser own on >theirs +info +ping\n`,
+    )
+    const endpoint = await startRedis(servers, 'r1', (port) => ['--port', port, '--aclfile', users])
+    const rulesOf = (user: string) => new RegExp(`^user ${user} .*`, 'm').exec(readFileSync(users, 'utf8'))?.[0]
+    const admin = { user: 'default', password: ADMIN_PASSWORD }
+    const target = { engine: 'redis', endpoints: [endpoint], tls: null, auth: null }
+    const wishes = { operations: false, canary: false, prefix: 'quorate' }
+    const data = temporaryFolder()
+
+    const first = await startConsole(data)
+    const { setupId } = value(await first.client.call('setup.start', { target }))
+    const { clusters } = value(await first.client.call('setup.logIn', { setupId, wishes, admin }))
+    const clusterId = clusters[0]?.id ?? ''
+    value(await first.client.call('setup.readHosts', { setupId, hosts: [] }))
+    value(
+      await first.client.call('setup.apply', { setupId, wishes: { ...wishes, operations: true, canary: true }, admin }),
+    )
+    expect(rulesOf('quorate-operator')).not.toMatch(/config\|[gs]et/)
+    const mistyped = { kind: 'cluster', name: clusterId, spec: { operator: { password: 'mistyped' } } }
+    expect(await first.client.call('resources.change', mistyped)).toMatchObject({ error: { code: 'auth-failed' } })
+    await first.service.stop()
+
+    const { client } = await startConsole(data)
+    const again = { setupId: value(await client.call('setup.start', { clusterId, target: NO_TARGET })).setupId }
+    const own = rulesOf('own')
+    const refused = value(await client.call('setup.logIn', { ...again, wishes: { ...wishes, prefix: 'own' }, admin }))
+    expect([refused.stage, rulesOf('own')]).toEqual(['login', own])
+    expect(value(await client.call('setup.plan', { ...again, wishes }))).toMatchObject({ resets: ['quorate'] })
+    value(await client.call('setup.logIn', { ...again, wishes, admin }))
+    value(await client.call('setup.readHosts', { ...again, hosts: [] }))
+    expect(
+      value(await client.call('setup.apply', { ...again, wishes: { ...wishes, root: true }, admin })),
+    ).toMatchObject({ problems: [], resetLogins: ['quorate', 'quorate-canary', 'quorate-operator'] })
+    expect(value(await client.call('secrets.missing', {}))).toEqual([])
+    expect(rulesOf('quorate-operator')).toContain('+config|set')
   },
 )

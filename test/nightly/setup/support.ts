@@ -7,7 +7,7 @@ import { built } from '../../integration/support/built'
 import { until } from '../../integration/support/until'
 
 export const LONG = { timeout: 600_000 }
-export const EVERYTHING = ['--yes', '--accept-new', '--operations', '--canary']
+export const EVERYTHING = ['--yes', '--accept-new', '--operations', '--grant-root', '--canary']
 
 interface Printed {
   readonly checklist?: readonly { readonly id: string; readonly state: string }[]

@@ -1,6 +1,6 @@
 /** The setup's logins on single servers: by version, by the administrator's rights, and through the printed script. */
 import { execFile } from 'node:child_process'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { inspect } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
@@ -9,10 +9,12 @@ import { startRedis } from '../../integration/engines/support/lone-redis'
 import { hasMariadb, MariadbCluster } from '../../integration/engines/support/mariadb'
 import { hasMongodb, ReplicaSet, ROOT } from '../../integration/engines/support/mongodb'
 import { hasMysql } from '../../integration/engines/support/mysql'
-import { OperatedConsole } from '../../integration/engines/support/operations'
 import { BINARIES } from '../../integration/engines/support/postgres'
 import { installed, PATIENCE_MS, Servers } from '../../integration/engines/support/servers'
 import { programsOf } from '../../integration/engines/support/versions'
+import { startConsole } from '../../integration/support/console'
+import { etcdInstalled, EtcdTestCluster } from '../../integration/support/etcd-cluster'
+import { temporaryFolder } from '../../integration/support/folders'
 import { freePorts } from '../../integration/support/ports'
 import { quorate } from '../../integration/support/quorate'
 import { until } from '../../integration/support/until'
@@ -22,6 +24,7 @@ import { LONG } from '../setup/support'
 
 const ADMIN_PASSWORD = 'admin-sesame'
 const ALL = ['--operations', '--canary']
+const ROOT_TOO = [...ALL, '--grant-root']
 
 function serversOf(name: string, user?: string): Servers {
   const servers = new Servers(name, user)
@@ -30,26 +33,36 @@ function serversOf(name: string, user?: string): Servers {
 }
 
 async function userOf(address: string) {
-  const operated = await OperatedConsole.start({})
-  const folder = path.join(operated.dataDirectory, 'kept')
-  const common = ['--ssh-config', operated.file(''), '--skip-hosts', '--yes', '--password-dir', folder]
+  const data = temporaryFolder()
+  let running = await startConsole(data)
+  const folder = path.join(data, 'kept')
+  function file(content: string): string {
+    const name = path.join(temporaryFolder(), 'file')
+    writeFileSync(name, content, { mode: 0o600 })
+    return name
+  }
+  const common = ['--ssh-config', file(''), '--skip-hosts', '--yes', '--password-dir', folder]
   const run = (...flags: string[]) =>
-    quorate(['cluster', 'setup', address, 'db', ...flags, ...common, '--data', operated.dataDirectory], '').ended
+    quorate(['cluster', 'setup', address, 'db', ...flags, ...common, '--data', data], '').ended
   const passwords = () => readdirSync(folder).map((name) => readFileSync(path.join(folder, name), 'utf8').trim())
   return {
-    as: (user: string, password = ADMIN_PASSWORD) => [
-      '--admin-user',
-      user,
-      '--admin-password-file',
-      operated.file(password),
-    ],
+    as: (user: string, password = ADMIN_PASSWORD) => ['--admin-user', user, '--admin-password-file', file(password)],
+    /** Restarts the console without any of its passwords. */
+    async lockOut() {
+      await running.service.stop()
+      rmSync(folder, { recursive: true })
+      running = await startConsole(data)
+    },
+    cli: (...argv: string[]) => quorate([...argv, '--data', data], '').ended,
+    file,
     inClear: (text: string) => passwords().filter((each) => text.includes(each)),
     async setUp(...flags: string[]) {
       const { code, stdout } = await run(...flags, '--json')
-      const { checklist, problems } = JSON.parse(stdout) as Record<string, Record<string, string>[]>
+      const { checklist, problems, resetLogins } = JSON.parse(stdout) as Record<string, Record<string, string>[]>
       const items = Object.fromEntries((checklist ?? []).map(({ id, state, text }) => [id, `${state}: ${text}`]))
       return {
         code,
+        resetLogins,
         ...items,
         problems: problems?.map((each) => each['code']),
         messages: problems?.map((each) => each['message']).join(),
@@ -60,7 +73,7 @@ async function userOf(address: string) {
       const script = (await run(...flags, '--script')).stdout
       return new Promise<{ script: string; code: unknown; stderr: string }>((resolve) => {
         const options = { env: { ...process.env, ...env } }
-        execFile('sh', [operated.file(script), 'database', ...argv], options, (error, _stdout, stderr) =>
+        execFile('sh', [file(script), 'database', ...argv], options, (error, _stdout, stderr) =>
           resolve({ script, code: error?.code ?? 0, stderr }),
         )
       })
@@ -86,7 +99,7 @@ async function startPostgres(programs: string) {
   const user = await userOf(`postgres://127.0.0.1:${port}`)
   const runScript = (admin: string, ...flags: string[]) =>
     user.runScript(flags, ['-h', '127.0.0.1', '-p', port, '-U', admin], { PGPASSWORD: ADMIN_PASSWORD })
-  return { ...user, sql, runScript, log: () => servers.logOf('p1') }
+  return { ...user, address: `postgres://127.0.0.1:${port}`, sql, runScript, log: () => servers.logOf('p1') }
 }
 
 const POSTGRES_14 = currentPrograms('postgresql', '14.1')
@@ -160,6 +173,80 @@ test.skipIf(!installed('postgresql', path.join(BINARIES, 'postgres')))(
     expect(await setUp(...as('dba'))).toMatchObject({ code: 0, members: expect.stringMatching(/^done/) })
   },
 )
+
+test.skipIf(!installed('postgresql', path.join(BINARIES, 'postgres')))(
+  'PostgreSQL, after a lockout',
+  LONG,
+  async () => {
+    const { setUp, as, sql, runScript, lockOut, cli, file, address } = await startPostgres(BINARIES)
+    const readsFiles = "select has_function_privilege('quorate_operator', 'pg_read_binary_file(text)', 'execute')"
+    const done = { code: 0, operations: expect.stringMatching(/^done/), canary: expect.stringMatching(/^done/) }
+    expect(await setUp(...ALL, ...as('postgres'))).toMatchObject({ ...done, resetLogins: [] })
+    expect(await sql(readsFiles)).toBe('f')
+    expect(await setUp(...ROOT_TOO, ...as('postgres'))).toMatchObject({ ...done, resetLogins: [] })
+    expect(await sql(readsFiles)).toBe('t')
+    const mistyped = await cli('cluster', 'set', 'db', `operator.passwordFile=${file('mistyped')}`, '--json')
+    expect(JSON.parse(mistyped.stdout)).toMatchObject({ error: { code: 'auth-failed' } })
+
+    const all = ['quorate', 'quorate_canary', 'quorate_operator']
+    await lockOut()
+    expect(await setUp(...as('postgres'))).toMatchObject({ ...done, resetLogins: all })
+    await lockOut()
+    expect(await runScript('postgres', ...ALL)).toMatchObject({ code: 0 })
+    expect(await setUp(...ALL)).toMatchObject(done)
+
+    // Another console has to be asked, and leaves a login that has other rights.
+    const other = await userOf(address)
+    expect(await other.setUp(...ALL, ...as('postgres'))).toMatchObject({ code: 5, resetLogins: [] })
+    await sql('create table orders (id int); grant select on orders to quorate_canary')
+    expect(await other.setUp(...ALL, '--reset-logins', ...as('postgres'))).toMatchObject({
+      problems: ['auth-failed'],
+      resetLogins: ['quorate', 'quorate_operator'],
+    })
+  },
+)
+
+test.skipIf(!hasMariadb())('MariaDB switches over without SUPER, also after a lockout', LONG, async () => {
+  const cluster = await MariadbCluster.start(() => ['--report-host=127.0.0.1'])
+  onTestFinished(() => cluster.close())
+  await cluster.sql(
+    1,
+    `DROP USER quorate; GRANT ALL ON *.* TO boss IDENTIFIED BY '${ADMIN_PASSWORD}' WITH GRANT OPTION`,
+  )
+  for (const n of [2, 3]) await cluster.catchUp(n, 1)
+  const { setUp, as, cli, lockOut } = await userOf(`mariadb://${[1, 2, 3].map((n) => cluster.endpoint(n)).join()}`)
+  async function switchTo(n: number): Promise<void> {
+    let output = ''
+    const plan = async () => {
+      const { code, stdout } = await cli(
+        'plan',
+        'db',
+        'switchover',
+        '--to',
+        cluster.endpoint(n),
+        '--waive',
+        'exempt-accounts-unused',
+        '--json',
+      )
+      output = stdout
+      return code === 0 && (JSON.parse(stdout) as { plan: { id: string } }).plan
+    }
+    const { id } = await until('a plan', PATIENCE_MS, plan, () => output)
+    expect(await cli('apply', id, '--yes')).toMatchObject({ code: 0 })
+  }
+  expect(await setUp('--operations', ...as('boss'))).toMatchObject({ code: 0 })
+  await switchTo(2)
+
+  await lockOut()
+  expect(await setUp(...as('boss'))).toMatchObject({ code: 0, resetLogins: { length: 3 } })
+  // The former primary replicates with the password from before the reset.
+  await cluster.sql(1, 'STOP SLAVE; START SLAVE')
+  await cluster.sql(2, 'CREATE DATABASE afterwards')
+  await cluster.catchUp(1, 2)
+  await switchTo(3)
+  await cluster.sql(3, 'DROP DATABASE afterwards')
+  await cluster.catchUp(2, 3)
+})
 
 test.skipIf(!hasMariadb())('a replica’s own login gets nothing, and replication goes on', LONG, async () => {
   const cluster = await MariadbCluster.start(() => ['--report-host=127.0.0.1'])
@@ -241,6 +328,16 @@ for (const engine of ['mariadb', 'mysql'] as const) {
     const logged = logs.map((name) => readFileSync(path.join(dataDir, name), 'latin1')).join()
     expect(logged).toContain('quorate_replication')
     expect(user.inClear(logged + servers.logOf('m1') + hosted.script + whole.script)).toEqual([])
+
+    const amountsToRoot = /SUPER|SYSTEM_VARIABLES_ADMIN|plugin/
+    expect(await sql('SHOW GRANTS FOR quorate_operator')).not.toMatch(amountsToRoot)
+    await user.lockOut()
+    const back = { code: 0, problems: [], operations: expect.stringMatching(/^done/), resetLogins: { length: 4 } }
+    expect(await user.setUp('--grant-root', ...user.as('root'))).toMatchObject(back)
+    expect(await sql('SHOW GRANTS FOR quorate_operator')).toMatch(amountsToRoot)
+    await user.lockOut()
+    expect(await runScript('root')).toMatchObject({ code: 0, stderr: expect.stringContaining('new password') })
+    expect(await user.setUp()).toMatchObject({ members: expect.stringMatching(/^done/) })
   })
 }
 
@@ -272,13 +369,38 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a Redis operator gets i
   }
 })
 
+test.skipIf(!etcdInstalled())('etcd’s script resets lost logins, and grants root only on request', LONG, async () => {
+  const etcd = await EtcdTestCluster.start({ members: 1 })
+  onTestFinished(() => etcd.close())
+  const client = [`--endpoints=${etcd.endpoints.join()}`, `--user=root:${ADMIN_PASSWORD}`]
+  const servers = serversOf('grants')
+  const etcdctl = (command: string, options = client) => servers.run(['etcdctl', ...options, ...command.split(' ')])
+  for (const command of [
+    `user add root:${ADMIN_PASSWORD}`,
+    'role add root',
+    'user grant-role root root',
+    'auth enable',
+  ])
+    await etcdctl(command, client.slice(0, 1))
+  const { setUp, runScript, lockOut } = await userOf(`etcd://${etcd.endpoints.join()}`)
+  const done = { code: 0, operations: expect.stringMatching(/^done/), canary: expect.stringMatching(/^done/) }
+  expect(await runScript(ALL, client, {})).toMatchObject({ code: 0 })
+  expect(await setUp(...ALL)).toMatchObject(done)
+  expect(await etcdctl('user get quorate-operator')).not.toContain('root')
+  expect(await runScript(ROOT_TOO, client, {})).toMatchObject({ code: 0 })
+  expect(await etcdctl('user get quorate-operator')).toContain('root')
+  await lockOut()
+  expect(await runScript(ALL, client, {})).toMatchObject({ code: 0 })
+  expect(await setUp(...ALL)).toMatchObject(done)
+})
+
 test.skipIf(!hasMongodb())('MongoDB grants nothing to a user with another password', LONG, async () => {
   const set = await ReplicaSet.start({ members: [{}] })
   const [name = ''] = set.names
   await set.ask(name, { dropUser: 'quorate' })
   await set.ask(name, { dropUser: 'quorate_canary' })
   await set.ask(name, { createUser: 'quorate_operator', pwd: 'theirs', roles: [] })
-  const { setUp, as, inClear } = await userOf(`mongodb://${name}`)
+  const { setUp, as, inClear, lockOut } = await userOf(`mongodb://${name}`)
   const admin = as(ROOT.user, ROOT.password)
   expect(await setUp(...ALL, ...admin)).toMatchObject({ code: 1, problems: ['auth-failed'] })
   expect(await set.ask(name, { usersInfo: 'quorate_operator' })).toMatchObject({ users: [{ roles: [] }] })
@@ -290,4 +412,6 @@ test.skipIf(!hasMongodb())('MongoDB grants nothing to a user with another passwo
   expect(await setUp(...ALL, ...admin)).toMatchObject({ operations: expect.stringMatching(/^done/) })
   const oplog = await set.ask(name, { find: 'oplog.rs', filter: { ns: 'admin.system.users' } }, 'local')
   expect(inClear(inspect(oplog, { depth: null }) + set.servers.logOf(name))).toEqual([])
+  await lockOut()
+  expect(await setUp(...admin)).toMatchObject({ code: 0, resetLogins: { length: 3 } })
 })

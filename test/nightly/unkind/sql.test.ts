@@ -65,7 +65,7 @@ describe.concurrent('an unkind cluster', () => {
       states: { members: 'done', logs: 'done', commands: 'missing', operations: 'partial', canary: 'done' },
       texts: {
         members: expect.stringContaining('checking the configuration files'),
-        operations: expect.stringMatching(/failing over, managing replication slots and rewinding members\./),
+        operations: expect.stringMatching(/failing over and managing replication slots\..*rewinding members/),
       },
     })
     await untilHealthy(site)

@@ -27,6 +27,10 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
     .argument('<target>', 'an SSH host, an address, compose://PROJECT, k8s://CONTEXT, or an attached cluster')
     .argument('[name]', 'name of a new cluster')
     .option('--operations', 'also allow operations, and set up a separate login for them')
+    .option(
+      '--grant-root',
+      'with operations, also grant what amounts to root; repairs on hosts need it, and on some engines settings or switchovers',
+    )
     .option('--canary', 'also turn on the canary, with its own login')
     .option('--activity', 'also grant what shows who writes and who waits, if the engine needs it')
     .option('--userstat', 'also turn on the setting userstat on every member that has it, until it restarts')
@@ -38,6 +42,7 @@ export const setupCommand = (environment: NodeJS.ProcessEnv): Command =>
       "create the logins as this administrator; default: the engine's standard administrator",
     )
     .option('--admin-password-file <file>', "file containing the administrator's password, which is not stored")
+    .option('--reset-logins', "also reset the passwords of logins that another console's setup created")
     .option('--login-prefix <name>', 'prefix for the names of new logins', parsePrefix, DEFAULT_LOGIN_PREFIX)
     .option(
       '--password-dir <directory>',

@@ -64,11 +64,25 @@ export const formatFindings = ({ findings }: Setup): string =>
 export const formatSteps = (steps: GrantsPlan['steps']): string =>
   steps.map(({ title, command }, at) => `${at + 1}. ${english(title)}:\n${command.replace(/^/gm, '   ')}`).join('\n')
 
-export const publicSetup = ({ clusters, checklist, hosts, problems }: Setup, isComplete: boolean): object => ({
+export const formatResets = ({ resets }: GrantsPlan): string | false =>
+  resets.length > 0 &&
+  `This resets the password of ${resets.join(', ')}. Any other console that uses such a login will be locked out.`
+
+export const formatRoot = ({ rootEnables }: GrantsPlan, isWished: boolean): string | false =>
+  rootEnables !== null &&
+  (isWished
+    ? `This grants what amounts to root, for ${english(rootEnables)}.`
+    : `Nothing that amounts to root is granted. --grant-root would allow ${english(rootEnables)}.`)
+
+export const publicSetup = (
+  { clusters, checklist, hosts, resetLogins, problems }: Setup,
+  isComplete: boolean,
+): object => ({
   complete: isComplete,
   clusters: clusters.map(publicIdentity),
   checklist: checklist.map(({ id, state, text }) => ({ id, state, text: english(text) })),
   hostsToApprove: hosts.map(({ host }) => host),
+  resetLogins,
   problems: problems.map(({ code, message, hint = null }) => ({ code, message, hint })),
 })
 

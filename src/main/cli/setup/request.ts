@@ -16,6 +16,8 @@ import { kubeconfigOf, withNamedContext } from '../tunnels'
 
 export interface SetupFlags extends TargetFlags {
   readonly operations?: true
+  readonly grantRoot?: true
+  readonly resetLogins?: true
   readonly canary?: true
   readonly activity?: true
   readonly userstat?: true

@@ -15,6 +15,8 @@ import {
   formatChecklist,
   formatFindings,
   formatHosts,
+  formatResets,
+  formatRoot,
   formatProblems,
   formatSteps,
   paragraphs,
@@ -48,6 +50,8 @@ class SetupRun {
       activity,
       userstat,
       loginPrefix,
+      grantRoot,
+      resetLogins,
     } = context.flags
     this.#context = context
     this.#target = target
@@ -58,6 +62,8 @@ class SetupRun {
       canary,
       ...(activity && { activity }),
       ...(userstat && { userstat }),
+      ...(grantRoot && { root: grantRoot }),
+      ...(resetLogins && { resetLogins }),
       prefix: loginPrefix,
     }
   }
@@ -83,7 +89,8 @@ class SetupRun {
       const wishes = { ...this.#wishes, operations: false, canary: false }
       const plan = await call('setup.plan', { setupId, wishes })
       const admin = await this.#administrator(plan, adminPassword)
-      if (admin && !(await this.#approves(formatSteps(plan.steps), `Create the monitoring login as ${admin.user}?`)))
+      const steps = paragraphs(formatSteps(plan.steps), formatResets(plan))
+      if (admin && !(await this.#approves(steps, `Set up the monitoring login as ${admin.user}?`)))
         return this.#result(setup)
       setup = await call(
         'setup.logIn',
@@ -117,6 +124,8 @@ class SetupRun {
     const changes = paragraphs(
       formatFindings(setup),
       runsAs !== undefined && `As ${runsAs}:\n${formatSteps(plan.steps)}`,
+      runsAs !== undefined && formatResets(plan),
+      this.#wishes.root === true && formatRoot(plan, true),
       turnsOn('operations') && `Operations will be allowed on ${operated.join(' and ')}.`,
       turnsOn('canary') && 'The canary will write every 5 seconds.',
     )
@@ -178,7 +187,7 @@ class SetupRun {
     if (containerAdministrator !== undefined && (adminUser ?? fromFile) === undefined) return null
     const user = adminUser ?? administrator
     const password =
-      fromFile ?? (await this.#prompt(`Password for ${user}, to create logins (not stored; Enter skips): `, false))
+      fromFile ?? (await this.#prompt(`Password for ${user}, to set up logins (not stored; Enter skips): `, false))
     this.#admin = password === '' && (adminUser ?? fromFile) === undefined ? null : { user, password }
     return this.#admin
   }
@@ -196,7 +205,9 @@ class SetupRun {
   async #script(setup: Setup): Promise<Outcome> {
     const { call, warn } = this.#context
     const plan = (wishes: SetupWishes) => call('setup.plan', { setupId: setup.setupId, wishes })
-    const { script } = await plan(await this.#kept(setup, await plan(this.#wishes)))
+    const planned = await plan(await this.#kept(setup, await plan(this.#wishes)))
+    const { script } = planned
+    for (const text of [formatResets(planned), formatRoot(planned, this.#wishes.root === true)]) if (text) warn(text)
     for (const { message } of setup.problems) warn(message)
     warn(
       script === ''

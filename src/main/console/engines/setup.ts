@@ -14,6 +14,8 @@ export interface Grant {
   readonly statements: readonly string[]
   /** Set if it is optional: the only thing that is lost without it. It completes "the grants for …". */
   readonly buys?: Translations
+  /** Its holder can take over the server, so the setup gives it only on request. */
+  readonly isRoot?: true
   /** Set if the server's version cannot grant it: what to do instead. */
   readonly instead?: Translations
   /** What the driver's `holds` looks for, if it cannot tell that from the statements. */
@@ -47,13 +49,30 @@ export interface LoginGrants {
   readonly login: Login
   /** Quorate logs in with it already, so it only lacks grants. */
   readonly isInUse: boolean
+  /**
+   * Set if an existing login may get the password: this console's setup has created it, or the user has asked for
+   * that. A script resets only the former, since it does not check an account.
+   */
+  readonly reset?: 'created-here' | 'requested'
   readonly grants: readonly Grant[]
+}
+
+/** An existing login, compared with the grants that the setup has for it. */
+export interface Account {
+  readonly hasSetupGrants: boolean
+  readonly hasOtherRights: boolean
+  /** Where replicas may have another account of the same name. */
+  readonly passwordHash?: string
 }
 
 /** The server gets a password's hash where it can take one. */
 export interface GrantConnection {
   /** Creates the login without any right. `unneeded`: none of its grants is for this kind of member. */
   create(wanted: LoginGrants): Promise<'created' | 'exists' | 'unneeded'>
+  /** Null if the login does not exist. Changes nothing. */
+  account(wanted: LoginGrants): Promise<Account | null>
+  /** Sets the password of an existing login, without ending a replication that uses it. */
+  reset(wanted: LoginGrants): Promise<unknown>
   /** Only for a login that `create` has just created. */
   drop(user: string): Promise<unknown>
   run(grant: Grant, user: string): Promise<void>
@@ -84,7 +103,7 @@ export interface SetupWith<Access> {
   readonly options?: readonly SetupOption[]
   /**
    * Lines of a shell script. "$@" holds the client's options. It cannot test a login, so it grants only to those that
-   * it creates or that are in use. If a required grant fails, it keeps no new login, sets `status` to 1, and goes on.
+   * it creates, resets or finds in use. If a required grant fails, it keeps no new login, sets `status` to 1, and goes on.
    */
   readonly script: (wanted: readonly LoginGrants[], options: Target['options']) => readonly string[]
   /** Omitted if only the script can create the logins. */
@@ -146,6 +165,8 @@ export const withInput = (command: string, lines: readonly string[], otherwise?:
 
 export const warn = (message: string): string => `echo ${shellQuote(message)} >&2`
 export const existsMessage = (user: string): string => `${user} exists, so it was left as it is.`
+export const resetMessage = (user: string): string =>
+  `${user} has a new password. Whatever else uses it needs that too.`
 export const skippedMessage = (buys: Translations): string => `Skipped the optional grants for ${english(buys)}`
 
 export const requiredOf = (grants: readonly Grant[]): Grant[] => grants.filter(({ buys }) => buys === undefined)
@@ -155,6 +176,8 @@ export const FEATURES = {
   primary: t`switching or failing over`,
   sessions: t`ending sessions`,
   copies: t`copying members`,
+  checks: t`checking settings in plans`,
+  candidate: t`telling the failover manager which replica to promote`,
 } as const
 
 export const statementsOf = (grants: readonly Grant[]): string[] => grants.flatMap(({ statements }) => statements)

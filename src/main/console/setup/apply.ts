@@ -9,7 +9,7 @@ import { runGrants, runOffer, testLogin } from './grants'
 import { saveFindings } from './host-access'
 import { wantedOffers } from './options'
 import { permissionCommands } from './permissions'
-import { isCanaryOn, operates, wantedGrants, type Wanted } from './plan'
+import { isCanaryOn, markTried, operates, wantedGrants, type Wanted } from './plan'
 import { clustersOf, failuresOf, type Step } from './session'
 
 /** A store that was attached before may serve other clusters, so its mode stays as it is. */
@@ -51,7 +51,7 @@ async function setUpLogins(
   // Saving the monitoring login replaces `cluster`, so that comes last.
   for (const each of wanted.logins.toReversed()) {
     const { role, login, isInUse } = each
-    if (isInUse) step.session.grantedRoles.add(role)
+    if (isInUse) markTried(step, each)
     if (isInUse || ran.value.has(role)) continue
     const tested = await testLogin(cluster, wanted.setup, each, Boolean(admin))
     const file = wishes.passwords?.[role]?.passwordFile
@@ -61,10 +61,12 @@ async function setUpLogins(
 }
 
 /** Detection reports the permissions that it misses itself, but not those that only repairs need. */
-function unpreparedHosts({ session: { readings } }: Step): Failure[] {
+function unpreparedHosts({ session: { readings, grantsRoot } }: Step): Failure[] {
   const hosts = readings.flatMap(({ host, permissions, problems }) => {
     const isReported = problems.some(({ code }) => code === 'no-permission')
-    return isReported || permissions === null || permissionCommands(permissions, true).length === 0 ? [] : host
+    return isReported || permissions === null || permissionCommands(permissions, true, grantsRoot).length === 0
+      ? []
+      : host
   })
   const message = t`On ${listed([...new Set(hosts)])}, repairs lack a permission, or the directory in which they save lost writes.`
   const hint = t`Run the host section of the grants script as root, then check again.`
@@ -98,5 +100,6 @@ export async function apply(
   if (wishes.canary && !isMissing(wanted, 'canary') && !isCanaryOn(step, clusterId))
     failures.push(...failuresOf(await call('canary.start', { clusterId, auth: null })))
   step.session.watchesOnly = !operates(step, wishes)
+  step.session.grantsRoot = wishes.root === true
   return [...failures, ...(wishes.operations ? unpreparedHosts(step) : [])]
 }

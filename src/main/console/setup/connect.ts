@@ -6,7 +6,7 @@ import { retry } from '../platform/time/wait'
 import { attach, attachedAt, freeName, withAllMembers } from './attach'
 import { KEPT_PASSWORD, RUN_THE_SCRIPT, runGrants } from './grants'
 import type { Credentials } from './member-access'
-import { wantedGrants, type Wanted } from './plan'
+import { needsLogin, wantedGrants, type Wanted } from './plan'
 import { REPLICATION_WAIT } from './recipients'
 import { bestWay, type Trial } from './routes'
 import { failuresOf, type Candidate, type Step } from './session'
@@ -40,9 +40,6 @@ async function use(step: Step, chosen: Candidate, trial: Trial, secrets: Secrets
   if (attached.ok) session.clusterId = attached.value
   return attached
 }
-
-export const needsLogin = ({ session, engines }: Step): boolean =>
-  !engines.engines.attachment(session.clusterId ?? '')?.target
 
 /** Tries the logins of the request. Fails only if another login would not help. */
 export async function connectAsGiven(step: Step, chosen: Candidate): Promise<Result<unknown>> {

@@ -3,17 +3,18 @@ import { declaredError } from '#contract/declared'
 import type { InputOf } from '#contract/define'
 import { addressOf } from '#contract/engines'
 import type { Setup, setupContract } from '#contract/setup'
-import { fail, listed, ok, t, type Failure, type Result, type Translations } from '#core/base'
+import { fail, joined, listed, ok, t, type Failure, type Result, type Translations } from '#core/base'
 import { splitAddress } from '../hosts/detection/probe'
 import { apply as applyWishes, operatedClusters, saveDatabaseLogin } from './apply'
 import { checklistOf } from './checklist'
-import { connectAs, connectAsGiven, connectWithNewLogin, needsLogin } from './connect'
+import { connectAs, connectAsGiven, connectWithNewLogin } from './connect'
 import { connectInContainers, containerAdministrator } from './containers'
+import { createdLogins } from './created-logins'
 import { findCandidates } from './find'
 import { approveHosts, findingsOf, hostProblems, hostsToApprove, readApprovedHosts } from './host-access'
-import { checkLogins, withChecks } from './login-checks'
-import { forWatching } from './permissions'
-import { planOf } from './plan'
+import { checkLogins, GRANT_ROOT, withChecks } from './login-checks'
+import { withinWishes } from './permissions'
+import { needsLogin, planOf } from './plan'
 import { bestWay } from './routes'
 import { clustersOf, failuresOf, type Candidate, type Step } from './session'
 import { linkStore } from './store'
@@ -25,7 +26,7 @@ const OUT_OF_TURN = fail('invalid-input', t`This is not the current setup step.`
 const attachmentOf = ({ engines, session }: Step) => engines.engines.attachment(session.clusterId ?? '')
 
 function notesOf(step: Step): Translations[] {
-  const { chosen, readings } = step.session
+  const { chosen, readings, isApplied, watchesOnly, grantsRoot } = step.session
   const cluster = attachmentOf(step)
   if (cluster === undefined || chosen === null) return []
   const { via } = cluster.record.target
@@ -34,7 +35,11 @@ function notesOf(step: Step): Translations[] {
     .flatMap((ways) => ways.at(-1)?.endpoints ?? [])
     .filter((endpoint) => !ports.includes(splitAddress(endpoint).port))
     .map((endpoint) => addressOf(chosen.engine, endpoint, false))
+  const lacksOwner = readings.some(({ permissions }) => permissions?.asOwner.length)
   return [
+    ...(isApplied && !watchesOnly && !grantsRoot && lacksOwner
+      ? [joined(t`Repairs run any command as the server’s user, which amounts to root.`, GRANT_ROOT)]
+      : []),
     ...(via !== undefined && readings.some(({ host }) => host === via) && readings.some(({ host }) => host !== via)
       ? [t`All members are reached through ${via}. If that host fails, Quorate can no longer monitor the cluster.`]
       : []),
@@ -52,13 +57,18 @@ function stageOf(step: Step): Setup['stage'] {
 
 function problemsOnHosts(step: Step): Failure[] {
   const { session } = step
-  const readings = session.watchesOnly ? session.readings.map(forWatching) : session.readings
+  const isLimited = session.watchesOnly || (session.isApplied && !session.grantsRoot)
+  const readings = session.readings.map((each) => (isLimited ? withinWishes(each, !session.watchesOnly) : each))
   return hostProblems({ ...step, session: { ...session, readings } })
 }
 
 async function describe(step: Step): Promise<Result<Setup>> {
   const { id, candidates, chosen, clusterId, asked, problems, appliedOptions, skippedGrants, unsavedLogin } =
     step.session
+  const resetLogins = [...step.session.resetLogins]
+  const resets = resetLogins.map(
+    (user) => t`The password of ${user} was reset. Any other console that uses it needs the new one.`,
+  )
   const items = await checklistOf(step, clusterId ?? '', appliedOptions)
   return ok({
     setupId: id,
@@ -71,7 +81,8 @@ async function describe(step: Step): Promise<Result<Setup>> {
     hosts: asked,
     findings: findingsOf(step),
     operated: operatedClusters(step).map(({ name }) => name),
-    notes: [...notesOf(step), ...skippedGrants.values()],
+    resetLogins,
+    notes: [...resets, ...notesOf(step), ...skippedGrants.values()],
     problems: [...Object.values(problems).flat(), ...problemsOnHosts(step)],
   })
 }
@@ -110,7 +121,14 @@ export async function choose(step: Step, { choice }: Pick<Input<'setup.choose'>,
   if (!connected.ok) return connected
   const cluster = clusters.registry.get(session.clusterId ?? '')
   if (cluster?.isDeclared) return declaredError(t`The cluster ${cluster.name}`, platform.options.config?.file ?? '')
+  // Its logins would otherwise pass for lost, and be reset.
+  if (
+    attachmentOf(step)?.secretsHeld === 'locked' ||
+    (cluster && step.operations.settings.settings(cluster.id).isLocked)
+  )
+    return fail('locked', t`The saved passwords are locked.`, t`Unlock them, and repeat the setup.`)
   session.chosen = chosen
+  session.createdLogins = await createdLogins(step)
   await addDatabaseLogin(step)
   return explore(step)
 }

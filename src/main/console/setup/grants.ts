@@ -8,7 +8,7 @@ import type { Grant, LoginGrants } from '../engines/setup'
 import { retry } from '../platform/time/wait'
 import { lackedBy, onMember, reasonOf, recipientsOf, type Credentials } from './member-access'
 import type { Offer } from './options'
-import { administratorOf, type Wanted } from './plan'
+import { administratorOf, markTried, type Wanted } from './plan'
 import {
   lookForLogin,
   recipientsFor,
@@ -17,6 +17,7 @@ import {
   requireOwnLogin,
   type Administrator,
 } from './recipients'
+import { resetLogin } from './reset'
 import { setupOf, type Step } from './session'
 
 export const RUN_THE_SCRIPT = bySurface(
@@ -25,8 +26,8 @@ export const RUN_THE_SCRIPT = bySurface(
 )
 
 export const KEPT_PASSWORD = bySurface(
-  t`One of the logins already existed, and its password was not changed. Save the existing password in that login’s file under --password-dir, or choose other names with --login-prefix.`,
-  t`One of the logins already existed, and its password was not changed. Enter that login’s credentials yourself, or choose another prefix for the login names.`,
+  t`One of the logins already existed, and its password was not changed. If a setup created it, add --reset-logins. Otherwise save its password in that login’s file under --password-dir, or choose other names with --login-prefix.`,
+  t`One of the logins already existed, and its password was not changed. If a setup created it, select “Reset the logins of an earlier setup”. Otherwise enter its credentials yourself, or choose another prefix for the login names.`,
 )
 
 const FIX_AND_REPEAT = t`Fix the cause, and repeat the setup.`
@@ -99,6 +100,9 @@ async function setUpLogin(
   wanted: LoginGrants,
   members: readonly NodeObservation[],
 ): Promise<Result<unknown>> {
+  const wasReset = await resetLogin(run, wanted, members, run.replicas)
+  if (!wasReset.ok) return wasReset
+  if (wasReset.value) run.step.session.resetLogins.add(wanted.login.user)
   const { lacking, having } = await lookForLogin(run, wanted, run.replicas)
   const isOwn = await requireOwnLogin(run, wanted, having)
   if (!isOwn.ok) return isOwn
@@ -161,7 +165,7 @@ export async function runGrants(
   for (const each of wanted.logins) {
     const run = { step, cluster, admin, connect, replicas, createdOn: [], unverified: [] }
     const done = await setUpLogin(run, each, members.value)
-    if (done.ok) step.session.grantedRoles.add(each.role)
+    if (done.ok) markTried(step, each)
     else {
       await dropNewLogin(run, each.login.user)
       failures.set(each.role, done.error)

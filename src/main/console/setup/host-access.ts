@@ -165,7 +165,8 @@ export function hostProblems({ session: { readings } }: Step): Failure[] {
     t`Run the host section of the grants script as root, then check again.`,
   ).error
   const found = readings.flatMap(({ host, problems, permissions }) => {
-    const isScripted = permissions !== null && permissions.sudoers.length + permissions.groups.length > 0
+    const isScripted =
+      permissions !== null && [permissions.asOwner, permissions.sudoers, permissions.groups].flat().length > 0
     return problems.map((problem) => ({
       host,
       problem: isScripted && problem.code === scripted.code ? scripted : problem,

@@ -2,10 +2,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import { MASK } from '#contract/attaching'
 import { DEFAULT_LOGIN_PREFIX, LOGIN_ROLES, type ChecklistItem, type LoginRole } from '#contract/setup'
-import { joined, listed, t, type Translations } from '#core/base'
+import { bySurface, joined, listed, t, type Translations } from '#core/base'
 import type { Attachment } from '../engines/attach/attachment'
+import { canaryCollection } from '../engines/canary'
 import type { EngineSetup } from '../engines/engine'
 import { loginsOf, type Grant, type GrantConnection } from '../engines/setup'
+import { isLocked, readSecret } from '../platform/stored-secret/held'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { lackedBy, onMember, reasonOf, recipientsOf, type Credentials } from './member-access'
 import { setupOf, type Needs } from './session'
@@ -14,11 +16,18 @@ import { setupOf, type Needs } from './session'
 const FRESH_MS = 60_000
 const CHECKLIST_WAIT_MS = 5_000
 
+export const GRANT_ROOT = bySurface(
+  t`To allow that, repeat the setup with --grant-root.`,
+  t`To allow that, select “Grant what amounts to root” in the setup.`,
+)
+
 export interface LoginCheck {
   readonly role: LoginRole
   readonly login: Credentials
   /** Null if it has logged in. */
   readonly whyUnverified: Translations | null
+  /** A member responds, but has not let it in. */
+  readonly isRejected?: true
   readonly lacked: readonly Grant[]
 }
 
@@ -47,8 +56,10 @@ async function check(
   const isPolled = role === 'monitoring' && !cluster.engine.takesDbAuth
   const open = setup.administrator?.connect ?? (await cluster.engine.driver()).openCanary
   if (open === undefined || grants.length === 0 || (isPolled && grants.every(({ buys }) => !buys))) return []
-  const unverified = (whyUnverified: Translations): LoginCheck[] =>
-    isPolled || (role === 'operator' && setup.hasApiOperator) ? [] : [{ role, login, whyUnverified, lacked: [] }]
+  const unverified = (whyUnverified: Translations, isRejected?: true): LoginCheck[] =>
+    isPolled || (role === 'operator' && setup.hasApiOperator)
+      ? []
+      : [{ role, login, whyUnverified, ...(isRejected && { isRejected }), lacked: [] }]
   const responding = cluster.observed.moment().observations.filter(({ reachability }) => reachability === 'ok')
   if (responding.length === 0) return unverified(t`${login.user} is not verified, because no member responds.`)
   const leader = recipientsOf(cluster, false)
@@ -63,7 +74,7 @@ async function check(
       (connection) => lackedBy(connection, grants),
     )
     if (!asked.ok)
-      return unverified(t`${login.user} could not log in to ${member.name}: ${reasonOf(asked.error, [login])}`)
+      return unverified(t`${login.user} could not log in to ${member.name}: ${reasonOf(asked.error, [login])}`, true)
     lacked.push(...(asked.value ?? []))
   }
   return [{ role, login, whyUnverified: null, lacked: [...new Set(lacked)] }]
@@ -93,17 +104,35 @@ export async function checkLogins(
   return checks
 }
 
+/** True if the canary's password is lost or rejected. Its writes may not have been tried yet, or fail for other reasons. */
+export async function isCanaryLockedOut({ platform }: Needs, cluster: Attachment): Promise<boolean> {
+  const stored = platform.resources.of(canaryCollection).get(cluster.info.id)
+  if (!stored?.user) return false
+  const password = await readSecret(platform.options.secrets, stored)
+  if (password === null) return !isLocked(platform.options.secrets, stored)
+  const [leader, { openCanary }] = [recipientsOf(cluster, false), await cluster.engine.driver()]
+  if (!leader.ok || leader.value[0] === undefined || openCanary === undefined) return false
+  return !(await onMember(cluster, leader.value[0], { user: stored.user, password }, openCanary, () => undefined)).ok
+}
+
 function shortcomingsOf({ login: { user }, whyUnverified, lacked }: LoginCheck): Translations[] {
   if (whyUnverified !== null) return [whyUnverified]
-  const features = lacked.flatMap(({ buys }) => buys ?? [])
+  const features = lacked.flatMap(({ buys, isRoot }) => (isRoot ? [] : (buys ?? [])))
+  const ofRoot = lacked.flatMap(({ buys, isRoot }) => (isRoot ? (buys ?? []) : []))
   return [
-    ...(features.length < lacked.length ? [t`${user} lacks grants that it requires.`] : []),
+    ...(lacked.some(({ buys }) => !buys) ? [t`${user} lacks grants that it requires.`] : []),
     ...(features.length > 0 ? [t`${user} lacks the grants for ${listed(features)}.`] : []),
     ...lacked.flatMap(({ instead }) => instead ?? []),
+    ...(ofRoot.length > 0
+      ? [t`${user} lacks the grants for ${listed(ofRoot)}, which amount to root.`, GRANT_ROOT]
+      : []),
   ]
 }
 
-/** Members are monitored without the optional grants, whereas operations without them are only partly possible. */
+/**
+ * Members are monitored without the optional grants, whereas operations without them are only partly possible. What
+ * amounts to root is not expected.
+ */
 export function withChecks(
   items: readonly ChecklistItem[],
   checks: readonly LoginCheck[],
@@ -115,10 +144,9 @@ export function withChecks(
     const unsaved = item.id === monitoringItem && unsavedLogin !== null ? [unsavedLogin] : []
     const shortcomings = [...own.flatMap(shortcomingsOf), ...unsaved]
     if (shortcomings.length === 0) return item
+    const isExpected = ({ buys, isRoot }: Grant): boolean => (item.id === 'operations' ? !isRoot : !buys)
     const isImpaired =
-      item.id === 'operations' ||
-      unsaved.length > 0 ||
-      own.some(({ whyUnverified, lacked }) => whyUnverified !== null || lacked.some(({ buys }) => !buys))
+      unsaved.length > 0 || own.some(({ whyUnverified, lacked }) => whyUnverified !== null || lacked.some(isExpected))
     return { ...item, ...(isImpaired && { state: 'partial' }), text: joined(item.text, ...shortcomings) }
   })
 }

@@ -82,11 +82,14 @@ export class SetupModule implements Module {
       readings: [],
       problems: { login: [], members: [], store: [], apply: [] },
       appliedOptions: new Set(),
-      grantedRoles: new Set(),
+      triedGrants: new Set(),
+      createdLogins: new Set(),
+      resetLogins: new Set(),
       skippedGrants: new Map(),
       unsavedLogin: null,
       usesContainerPasswords: request.containers?.usePasswords === true,
       watchesOnly: false,
+      grantsRoot: false,
       isApplied: false,
     })
     for (const oldest of [...this.#sessions.keys()].slice(0, -SESSIONS_MAX)) this.#sessions.delete(oldest)

@@ -81,12 +81,9 @@ export async function missingPermissions(
   return {
     login,
     readingCommands: [...[...(lacks('names') ? line(owner, readers) : []), ...rootReaders].map(allow), ...sharing],
-    sudoers: [
-      // For a server that runs as root, this line would grant everything.
-      ...(lacks('owner') && owner !== 'root' ? line(owner, [['ALL']]) : []),
-      ...rootReaders,
-      ...(control === null ? [] : line('root', commands)),
-    ],
+    // For a server that runs as root, this line would grant the whole host.
+    asOwner: lacks('owner') && owner !== 'root' ? line(owner, [['ALL']]) : [],
+    sudoers: [...rootReaders, ...(control === null ? [] : line('root', commands))],
     groups: lacks('journal') ? [JOURNAL_GROUP] : [],
     directoryCommand: lacks('directory')
       ? createDirectory(shellQuote(directory), owner)
@@ -153,21 +150,20 @@ share() {
 }`
 
 /** Returns shell commands for root, each of which can be repeated. Pure. */
-export function permissionCommands(permissions: Permissions, operates: boolean): string[] {
-  const { login, sudoers, groups, directoryCommand, readingCommands } = permissions
-  const explained = (line: string): string =>
-    line.endsWith(': ALL') ? `${allow(line)} # for repairs: any command as that user, who owns all data` : allow(line)
+export function permissionCommands(permissions: Permissions, operates: boolean, grantsRoot = false): string[] {
+  const { login, asOwner, sudoers, groups, directoryCommand, readingCommands } = permissions
+  const forRepairs = asOwner.map((line) => `${allow(line)} # for repairs: any command as that user, who owns all data`)
   return [
-    ...(operates ? sudoers.map(explained) : readingCommands),
+    ...new Set([...(operates && grantsRoot ? forRepairs : readingCommands), ...(operates ? sudoers.map(allow) : [])]),
     ...groups.map((group) => `usermod -aG ${group} ${login} # applies once Quorate has been restarted`),
     ...(operates && directoryCommand !== null ? [directoryCommand] : []),
   ]
 }
 
-/** Leaves out the problems that only operations would have. Pure. */
-export function forWatching(reading: Reading): Reading {
+/** Leaves out the problems that only more than the user has wished for would solve. Pure. */
+export function withinWishes(reading: Reading, operates: boolean): Reading {
   const { permissions, problems } = reading
-  return permissions === null || permissionCommands(permissions, false).length > 0
+  return permissions === null || permissionCommands(permissions, operates).length > 0
     ? reading
     : { ...reading, problems: problems.filter(({ code }) => code !== 'no-permission') }
 }

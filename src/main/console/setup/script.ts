@@ -42,7 +42,7 @@ export function grantsScript({ database, isPerMember, options, hosts }: ScriptPa
   if (parts.length === 0) return ''
   return [
     '#!/bin/sh',
-    '# Grants for Quorate. Safe to repeat: a login that exists is left as it is, unless Quorate uses it.',
+    '# Grants for Quorate. Safe to repeat: a login that exists is left as it is, unless Quorate uses or created it.',
     ...parts.map(({ usage }) => `#   ${usage}`),
     'set -ef',
     'status=0',

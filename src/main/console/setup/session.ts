@@ -4,7 +4,7 @@ import type { AttachedProject } from '#contract/containers'
 import type { CallName, InputOf, OutputOf } from '#contract/define'
 import type { Target } from '#contract/engines'
 import type { ServiceProposal } from '#contract/hosts'
-import type { LoginRole, SetupChoice, SetupHost, SetupOptionId, SetupRequest } from '#contract/setup'
+import type { SetupChoice, SetupHost, SetupOptionId, SetupRequest } from '#contract/setup'
 import type { Failure, Result, Translations } from '#core/base'
 import type { CallContext } from '#wire/handlers'
 import type { ClustersModule } from '../clusters/module'
@@ -52,7 +52,9 @@ export interface Candidate extends SetupChoice {
 /** What root must change on a host. */
 export interface Permissions {
   readonly login: string
-  /** All lines that are missing, also those for operations. */
+  /** The missing line that lets repairs run any command as the server's user. It amounts to root. */
+  readonly asOwner: readonly string[]
+  /** The other lines that operations lack. */
   readonly sudoers: readonly string[]
   readonly groups: readonly string[]
   /** Creates the directory in which repairs save lost writes, if its owner may be unable to. */
@@ -86,8 +88,11 @@ export interface Session {
   /** Of the latest attempt at each. */
   readonly problems: Record<'login' | 'members' | 'store' | 'apply', readonly Failure[]>
   readonly appliedOptions: Set<SetupOptionId>
-  /** Their optional grants have been tried, and are not planned again. */
-  readonly grantedRoles: Set<LoginRole>
+  /** The statements of the grants that have been tried, and are not planned again. */
+  readonly triedGrants: Set<string>
+  /** The logins that earlier setups on this console have created for the cluster. */
+  createdLogins: ReadonlySet<string>
+  readonly resetLogins: Set<string>
   /** Why optional grants failed, by their statements. */
   readonly skippedGrants: Map<string, Translations>
   /** Why the new monitoring login will not outlast a restart of its server. */
@@ -96,6 +101,8 @@ export interface Session {
   usesContainerPasswords: boolean
   /** The latest plan that was applied left operations off. */
   watchesOnly: boolean
+  /** That plan included what amounts to root. */
+  grantsRoot: boolean
   isApplied: boolean
 }
 

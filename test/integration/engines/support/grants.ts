@@ -24,3 +24,10 @@ export const grantsOf = (engine: string, pattern: RegExp, password: string): str
 /** Returns all statements of the login for changes. */
 export const operatorGrantsOf = (engine: string, password: string): string[] =>
   linesOf(sectionsOf(engine).changes, STATEMENT, password)
+
+/** Returns the Redis login for changes on a server, a sentinel and a Cluster node, with the rights that amount to root. */
+export function redisOperatorGrants(password: string): string[] {
+  const lines = operatorGrantsOf('redis', password)
+  const config = lines.find((line) => line.includes('+config|set'))?.replace(/^[^+]*/, '')
+  return lines.slice(0, 3).map((line) => (line.includes('+sentinel') ? line : `${line} ${config}`))
+}

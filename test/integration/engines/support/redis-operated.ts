@@ -1,7 +1,7 @@
 /** Redis in its three setups, each with a console that may operate it and a store for the writer. */
 import { onTestFinished } from 'vitest'
 import { present } from '#core/base'
-import { operatorGrantsOf } from './grants'
+import { redisOperatorGrants } from './grants'
 import { OperatedConsole } from './operations'
 import { RedisCluster } from './redis-cluster'
 import { RedisSentinel } from './redis-sentinel'
@@ -9,7 +9,7 @@ import { ADMIN_PASSWORD, freeNames, RedisServers, targetAt } from './redis-serve
 import { ask, redisStore } from './redis-store'
 
 export const OPERATOR = { user: 'quorate-operator', password: 'operator-sesame' }
-const [SERVER_GRANT = '', SENTINEL_GRANT = '', CLUSTER_GRANT = ''] = operatorGrantsOf('redis', OPERATOR.password)
+const [SERVER_GRANT = '', SENTINEL_GRANT = '', CLUSTER_GRANT = ''] = redisOperatorGrants(OPERATOR.password)
 
 async function grant(redis: RedisServers, names: readonly string[], line: string): Promise<void> {
   await redis.untilAll(names, /^OK/, ...line.split(' '))

@@ -5,10 +5,11 @@ import { useI18n } from 'vue-i18n'
 import { CHANGE_TIMEOUT_MS, type Spec } from '#contract/resources'
 import type { MissingSecrets } from '#contract/secrets'
 import { ok, type Failure } from '#core/base'
-import { useConsole, useFailureFormatter } from '../../composables'
+import { useConsole, useFailureFormatter, useToasts, useTranslation } from '../../composables'
 import { FailureNotice, Field, TextInput } from '../../ui'
 import BrowseButton from '../editing/BrowseButton.vue'
 import FormDialog from '../editing/FormDialog.vue'
+import SetupButton from '../setup/SetupButton.vue'
 import { useMissingSecrets } from './useMissingSecrets'
 
 const emit = defineEmits<{ done: []; close: [] }>()
@@ -16,6 +17,7 @@ const i18n = useI18n()
 const { t } = i18n
 const client = useConsole()
 const describe = useFailureFormatter()
+const [toasts, translate] = [useToasts(), useTranslation()]
 const missing = useMissingSecrets()
 /** By resource and key. */
 const typed = reactive(new Map<string, string>())
@@ -55,6 +57,7 @@ async function save() {
         { kind: item.kind, name: item.id, spec },
         { timeoutMs: CHANGE_TIMEOUT_MS },
       )
+      if (saved.ok) for (const note of saved.value.notes ?? []) toasts.show(item.name, translate(note), 'warning')
       if (!saved.ok && !failures.has(item.id)) failures.set(item.id, saved.error)
     }
   await missing.load()
@@ -95,6 +98,12 @@ async function save() {
       <template v-for="[id, failure] of failures" :key="id"
         ><FailureNotice v-if="id === item.id" :words="describe(failure)"
       /></template>
+      <div v-if="item.kind === 'cluster'" class="q-row">
+        <span class="q-grow q-muted">{{ t('passwords.generated') }}</span>
+        <SetupButton :cluster-id="item.id" @press="emit('close')">{{
+          t('passwords.repeatSetup', { name: item.name })
+        }}</SetupButton>
+      </div>
     </template>
   </FormDialog>
 </template>

@@ -2,6 +2,8 @@ export default {
   passwords: {
     missing: 'Passwords for {names} are unavailable.',
     enter: 'Enter passwords',
+    generated: 'An administrator can reset the passwords that the setup generated.',
+    repeatSetup: 'Repeat the setup of {name}…',
     locked:
       'Saved passwords are locked. Clusters and receivers that need a password will not work until you unlock the passwords.',
     unlock: 'Unlock',

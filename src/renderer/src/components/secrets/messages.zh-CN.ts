@@ -5,6 +5,8 @@ export default {
   passwords: {
     missing: '以下各项的密码不可用：{names}。',
     enter: '输入密码',
+    generated: '配置流程生成的密码可由管理员重置。',
+    repeatSetup: '重新配置 {name}…',
     locked: '已保存的密码处于锁定状态。解锁之前，需要密码的集群和接收器无法工作。',
     unlock: '解锁',
     passphrase: '口令',

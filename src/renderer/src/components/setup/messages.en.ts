@@ -54,7 +54,7 @@ export default {
     },
     grants: {
       title: 'Grants',
-      logins: 'These logins will be created with generated passwords: {names}.',
+      logins: 'These logins will get generated passwords: {names}.',
       either: 'Enter an administrator’s login to let Quorate create the logins, or run the script yourself.',
       fromContainers: 'If you enter none, Quorate creates them as {user}, with the containers’ password.',
       hosts: 'The SSH user lacks permissions on {hosts}. Run the script there as root.',
@@ -66,8 +66,14 @@ export default {
       copy: 'Copy the script',
       prefix: 'Prefix for new logins',
       prefixRule: 'Use up to 20 lower-case letters, digits and underscores, starting with a letter.',
-      noStore:
-        'There is no secret store, so the generated passwords will be lost when Quorate restarts. Keep a copy of the script.',
+      resets:
+        'This resets the password of {names}, if a setup created that login. Any other console that uses it will be locked out.',
+      resetLogins: 'Reset the logins of an earlier setup',
+    },
+    root: {
+      title: 'Rights that amount to root',
+      tick: 'Grant what amounts to root',
+      text: 'Needed for {features}. Whoever obtains Quorate’s login for changes, or its SSH access, can then take over the database. Without these rights, a plan that needs one prints its statement.',
     },
     offers: {
       canary: 'Quorate can create the canary’s login and grants.',

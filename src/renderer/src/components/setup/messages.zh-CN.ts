@@ -51,7 +51,7 @@ export default {
     },
     grants: {
       title: '授权',
-      logins: '新账号（密码自动生成）：{names}。',
+      logins: '以下账号将使用自动生成的密码：{names}。',
       either: '输入管理员账号由 Quorate 创建，或自行运行脚本。',
       fromContainers: '如果不输入，Quorate 会使用容器中的密码，以 {user} 的身份创建。',
       hosts: 'SSH 用户在 {hosts} 上缺少权限。请在这些主机上以 root 运行脚本。',
@@ -63,7 +63,13 @@ export default {
       copy: '复制脚本',
       prefix: '新账号的名称前缀',
       prefixRule: '最多 20 个小写字母、数字或下划线，以字母开头。',
-      noStore: '没有密钥存储时，重启会丢失生成的密码。请保留一份脚本。',
+      resets: '如果 {names} 由配置流程创建，其密码将被重置。使用该账号的其他控制台将无法登录。',
+      resetLogins: '重置先前配置所创建的账号',
+    },
+    root: {
+      title: '相当于 root 的权限',
+      tick: '授予相当于 root 的权限',
+      text: '用于{features}。此后，取得 Quorate 操作账号或其 SSH 访问权限的人即可接管数据库。不授予时，需要这些权限的计划会给出相应语句。',
     },
     offers: {
       canary: 'Quorate 可以为金丝雀创建账号并授权。',

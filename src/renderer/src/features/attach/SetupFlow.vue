@@ -167,11 +167,18 @@ watch([setup, failure], () => heading.value?.focus(), { flush: 'post' })
         </div>
       </Panel>
       <SetupFindings v-else-if="setup.findings.length > 0" :findings="setup.findings" />
+      <Panel v-if="isRead && plan?.rootEnables" :heading="t('setup.root.title')">
+        <div class="q-stack tight">
+          <Checkbox v-model="wishes.root" :disabled="busy" :label="t('setup.root.tick')" />
+          <p class="q-muted">{{ t('setup.root.text', { features: translate(plan.rootEnables) }) }}</p>
+        </div>
+      </Panel>
       <SetupGrants
         v-if="plan?.script && stage !== 'hosts' && !usesExisting"
         v-model:user="admin.user"
         v-model:password="admin.password"
         v-model:prefix="wishes.prefix"
+        v-model:resets-logins="wishes.resetLogins"
         :plan="plan"
       />
     </template>

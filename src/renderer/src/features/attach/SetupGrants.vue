@@ -4,17 +4,16 @@ import { useI18n } from 'vue-i18n'
 import { LOGIN_PREFIX, type GrantsPlan } from '#contract/setup'
 import { listed } from '#core/base'
 import CommandText from '../../components/operations/CommandText.vue'
-import PassphraseButton from '../../components/secrets/PassphraseButton.vue'
-import { useSystem, useTranslation } from '../../composables'
-import { CopyButton, Field, Notice, Panel, TextInput } from '../../ui'
+import { useTranslation } from '../../composables'
+import { Checkbox, CopyButton, Field, Notice, Panel, TextInput } from '../../ui'
 
 defineProps<{ plan: GrantsPlan }>()
 const user = defineModel<string>('user', { required: true })
 const password = defineModel<string>('password', { required: true })
 const prefix = defineModel<string>('prefix', { required: true })
+const resetsLogins = defineModel<boolean>('resetsLogins', { required: true })
 const { t } = useI18n()
 const translate = useTranslation()
-const system = useSystem()
 </script>
 
 <template>
@@ -25,6 +24,9 @@ const system = useSystem()
         {{ t('setup.grants.logins', { names: translate(listed(plan.logins.map((each) => each.user))) }) }}
         {{ plan.administrator ? t('setup.grants.either') : '' }}
       </p>
+      <Notice v-if="plan.resets.length > 0" severity="warning">{{
+        t('setup.grants.resets', { names: translate(listed(plan.resets)) })
+      }}</Notice>
       <p v-if="plan.hosts.length > 0">{{ t('setup.grants.hosts', { hosts: translate(listed(plan.hosts)) }) }}</p>
       <template v-if="plan.administrator">
         <p v-if="plan.containerAdministrator">
@@ -38,6 +40,11 @@ const system = useSystem()
             ><TextInput v-model="password" type="password" :maxlength="4096"
           /></Field>
         </div>
+        <Checkbox
+          v-if="resetsLogins || plan.logins.length > plan.resets.length"
+          v-model="resetsLogins"
+          :label="t('setup.grants.resetLogins')"
+        />
         <ol class="q-stack tight" :aria-label="t('setup.grants.plan')">
           <li v-for="({ title, command }, at) of plan.steps" :key="at">
             <details>
@@ -57,9 +64,6 @@ const system = useSystem()
         /></Field>
         <CommandText :command="plan.script" />
       </details>
-      <Notice v-if="plan.logins.length > 0 && system.status?.secretStore === 'memory-only'"
-        >{{ t('setup.grants.noStore') }}<template #actions><PassphraseButton /></template
-      ></Notice>
     </div>
   </Panel>
 </template>

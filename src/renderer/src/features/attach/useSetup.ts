@@ -22,6 +22,8 @@ export function useSetup(request: SetupRequest, ticked: string | undefined) {
     canary: ticked === 'canary',
     activity: ticked === 'activity',
     userstat: ticked === 'userstat',
+    root: false,
+    resetLogins: false,
     prefix: DEFAULT_LOGIN_PREFIX,
   })
   const admin = reactive({ user: '', password: '' })

@@ -1,6 +1,7 @@
 /** The users that Quorate needs once authentication is enabled. */
+import { t } from '#core/base'
 import type { EngineSetup } from '../../engine'
-import { existsMessage, statementsOf, warn, type LoginGrants } from '../../setup'
+import { existsMessage, resetMessage, statementsOf, warn, type LoginGrants } from '../../setup'
 import { CANARY_KEY } from './constants'
 
 const ETCDCTL = 'etcdctl "$@"'
@@ -14,10 +15,13 @@ function forExistingUser(statement: string): string[] {
 }
 
 /** etcdctl cannot send a hash. */
-function scriptOf({ login: { user, password }, grants }: LoginGrants): string[] {
+function scriptOf({ login: { user, password }, isInUse, reset, grants }: LoginGrants): string[] {
   const granting = ['true', ...statementsOf(grants).flatMap(forExistingUser)].join(' &&\n    ')
+  if (isInUse) return [`${granting} || status=1`]
+  const resetting = `echo ${password} | ${ETCDCTL} user passwd ${user} --interactive=false && ${warn(resetMessage(user))}`
+  const ifExists = reset === 'created-here' ? `${resetting} && ${granting} || status=1` : warn(existsMessage(user))
   return [
-    `if ${ETCDCTL} user get ${user} >/dev/null 2>&1; then ${warn(existsMessage(user))}`,
+    `if ${ETCDCTL} user get ${user} >/dev/null 2>&1; then ${ifExists}`,
     `elif echo ${password} | ${ETCDCTL} user add ${user} --interactive=false; then`,
     `  ${granting} || { status=1; ${ETCDCTL} user delete ${user} || :; }`,
     'else status=1; fi',
@@ -38,13 +42,15 @@ export const SETUP: EngineSetup = {
         `etcdctl user grant-role ${canary.user} ${canary.user}`,
       ],
     },
+    { role: 'operator', statements: [`etcdctl user add ${operator.user}:${operator.password}`] },
     {
       role: 'operator',
-      statements: [
-        `etcdctl user add ${operator.user}:${operator.password}`,
-        `etcdctl user grant-role ${operator.user} root`,
-      ],
+      continuesBlock: true,
+      buys: t`any operation`,
+      isRoot: true,
+      statements: [`etcdctl user grant-role ${operator.user} root`],
     },
   ],
+  operationsNote: t`With authentication, every operation needs the role root, which the setup grants only on request.`,
   script: (wanted) => wanted.flatMap(scriptOf),
 }

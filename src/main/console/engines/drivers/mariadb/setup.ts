@@ -60,7 +60,17 @@ function grants(logins: SetupLogins): Grant[] {
       buys: FEATURES.copies,
       statements: grantTo(operator, 'SELECT, SHOW VIEW, TRIGGER, EVENT ON *.*'),
     },
-    { role: 'operator', buys: t`changing settings`, statements: grantTo(operator, 'SUPER, BINLOG ADMIN ON *.*') },
+    {
+      role: 'operator',
+      buys: t`changing the binary log’s settings`,
+      statements: grantTo(operator, 'BINLOG ADMIN ON *.*'),
+    },
+    {
+      role: 'operator',
+      buys: t`changing most settings and moving scheduled events`,
+      isRoot: true,
+      statements: grantTo(operator, 'SUPER ON *.*'),
+    },
     replicationGrant(logins),
   ]
 }

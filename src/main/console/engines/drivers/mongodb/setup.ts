@@ -8,6 +8,7 @@ import type { EngineSetup } from '../../engine'
 import {
   existsMessage,
   orClose,
+  resetMessage,
   statementsOf,
   withInput,
   type Grant,
@@ -75,6 +76,9 @@ const argumentSchema = v.union([
   v.object({ role: v.string(), privileges: v.array(v.unknown()) }),
   v.object({ user: v.string(), roles: v.array(v.string()) }),
 ])
+const usersSchema = v.object({
+  users: v.array(v.object({ roles: v.array(v.object({ role: v.string(), db: v.string() })) })),
+})
 const statusSchema = v.object({
   authInfo: v.object({ authenticatedUserPrivileges: v.array(v.object({ actions: v.array(v.string()) })) }),
 })
@@ -109,12 +113,16 @@ function run(database, command) {
   try { db.getSiblingDB(database).runCommand(command); return true }
   catch (error) { if (![${ROLE_EXISTS}, ${USER_EXISTS}].includes(error.code)) throw error; return false }
 }
-function setUp(source, creation, commands) {
+function setUp(source, creation, mayReset, commands) {
   let isNew = false
   try {
     isNew = creation !== null && run(source, creation)
-    if (creation !== null && !isNew) print(\`${existsMessage('${creation.createUser}')}\`)
-    else for (const [database, command] of commands) run(database, command)
+    if (creation !== null && !isNew) {
+      if (!mayReset) return print(\`${existsMessage('${creation.createUser}')}\`)
+      run(source, { updateUser: creation.createUser, pwd: creation.pwd })
+      print(\`${resetMessage('${creation.createUser}')}\`)
+    }
+    for (const [database, command] of commands) run(database, command)
   } catch (error) {
     print(error.message)
     status = 1
@@ -122,8 +130,13 @@ function setUp(source, creation, commands) {
   }
 }`
 
-function callOf({ login, isInUse, grants: own }: LoginGrants, source: string): string {
-  const parameters = [source, isInUse ? null : creationOf(login), commandsOf(own, login.user, source)]
+function callOf({ login, isInUse, reset, grants: own }: LoginGrants, source: string): string {
+  const parameters = [
+    source,
+    isInUse ? null : creationOf(login),
+    reset === 'created-here',
+    commandsOf(own, login.user, source),
+  ]
   return `setUp(${JSON.stringify(parameters).slice(1, -1)})`
 }
 
@@ -155,6 +168,13 @@ export const SETUP: EngineSetup = {
       }
       return {
         create: async ({ login }) => ((await createsAnew([source, creationOf(login)])) ? 'created' : 'exists'),
+        async account({ login, grants: own }) {
+          const [found] = v.parse(usersSchema, await client.command({ usersInfo: login.user }, source)).users
+          const names = argumentsOf(own).flatMap((each) => ('role' in each ? each.role : []))
+          const areOwn = found?.roles.map(({ role, db }) => db === 'admin' && names.includes(role))
+          return areOwn ? { hasSetupGrants: areOwn.includes(true), hasOtherRights: areOwn.includes(false) } : null
+        },
+        reset: ({ login }) => client.command({ updateUser: login.user, pwd: login.password }, source),
         drop: (user) => client.command({ dropUser: user }, source),
         async run(grant, user) {
           for (const command of commandsOf([grant], user, source)) await createsAnew(command)

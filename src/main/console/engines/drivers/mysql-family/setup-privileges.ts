@@ -1,4 +1,5 @@
 /** Compares GRANT statements with what SHOW GRANTS prints. Pure. */
+import type { Account } from '../../setup'
 
 interface Privilege {
   readonly name: string
@@ -27,4 +28,15 @@ const covers = (held: Privilege, { name, columns, object }: Privilege): boolean 
 export function areHeld(statements: readonly string[], shown: readonly string[]): boolean {
   const held = shown.flatMap(privilegesIn)
   return statements.flatMap(privilegesIn).every((wanted) => held.some((each) => covers(each, wanted)))
+}
+
+/** `shown` are the rows of SHOW GRANTS for an account. One without an object gives it a role. */
+export function compareGrants(statements: readonly string[], shown: readonly string[]): Account {
+  const own = statements.flatMap(privilegesIn)
+  const held = shown.flatMap(privilegesIn).filter(({ name }) => name !== 'USAGE')
+  const isOwn = (privilege: Privilege): boolean => own.some((each) => covers(each, privilege))
+  return {
+    hasSetupGrants: held.some(isOwn),
+    hasOtherRights: !held.every(isOwn) || shown.some((row) => !row.includes(' ON ') || row.includes('GRANT OPTION')),
+  }
 }

@@ -10,6 +10,7 @@ import {
   existsMessage,
   orClose,
   requiredOf,
+  resetMessage,
   skippedMessage,
   statementsOf,
   warn,
@@ -22,7 +23,7 @@ import {
 import { Client } from './connection'
 import type { Dialect } from './dialect'
 import { NATIVE_PLUGIN, withNativeHash, withSha2Hash } from './setup-hashes'
-import { areHeld } from './setup-privileges'
+import { areHeld, compareGrants } from './setup-privileges'
 import { CANARY_TABLE } from './spec'
 
 /** The notes of MariaDB and MySQL after CREATE USER IF NOT EXISTS. Without that clause, a replica could stop. */
@@ -33,7 +34,8 @@ const DEFAULT_PLUGIN = "SHOW GLOBAL VARIABLES LIKE '%authentication_p%'"
 /** In another mode, MariaDB creates an account without a password for a grant to one that does not exist. */
 const NO_IMPLICIT_ACCOUNT = "SET SESSION sql_mode = 'NO_AUTO_CREATE_USER';"
 
-const countAccounts = (user: string): string => `SELECT COUNT(*) FROM mysql.user WHERE user = '${user}' AND host = '%'`
+const fromAccount = (user: string): string => `FROM mysql.user WHERE user = '${user}' AND host = '%'`
+const countAccounts = (user: string): string => `SELECT COUNT(*) ${fromAccount(user)}`
 
 const rowsSchema = v.array(v.record(v.string(), v.nullable(v.string())))
 
@@ -87,7 +89,7 @@ const replicaLookup = (program: string, isMysql: boolean): string[] => [
 ]
 
 /** These statements cannot be rolled back, so an account that was just created is dropped if a required one fails. */
-function scriptOf({ login, isInUse, grants }: LoginGrants, client: string, isMysql: boolean): string[] {
+function scriptOf({ role, login, isInUse, reset, grants }: LoginGrants, client: string, isMysql: boolean): string[] {
   const run = (own: readonly Grant[], otherwise: string): string[] =>
     forExistingUser(own).length === 0
       ? []
@@ -102,10 +104,23 @@ function scriptOf({ login, isInUse, grants }: LoginGrants, client: string, isMys
     return grants.every(({ isSetting }) => isSetting) ? lines : [unlessOnReplicas(0, refusal), ':', ...lines, 'fi']
   }
   const assign = (identified: string): string => `identified=${shellQuote(identified)}`
-  return [
-    unlessOnReplicas(1, `echo "${existsMessage(user)} It is on" $found >&2`),
+  const identification = [
     assign(withNativeHash(password)),
     ...(isMysql ? [`case $plugins in *${NATIVE_PLUGIN}*) ;; *) ${assign(withSha2Hash(password))} ;; esac`] : []),
+  ]
+  // Replicas may still log in with the replication login's present password.
+  if (reset === 'created-here' && role !== 'replication')
+    return [
+      ...identification,
+      `change="CREATE USER IF NOT EXISTS ${user} IDENTIFIED $identified; ALTER USER ${user} IDENTIFIED $identified;"`,
+      `if printf '%s\\n' "$change" | ${client}; then ${warn(resetMessage(user))}`,
+      ...run(requiredOf(grants), 'status=1'),
+      ...optional,
+      'else status=1; fi',
+    ]
+  return [
+    unlessOnReplicas(1, `echo "${existsMessage(user)} It is on" $found >&2`),
+    ...identification,
     `creation="${WITH_NOTES} CREATE USER IF NOT EXISTS ${user} IDENTIFIED $identified; SHOW WARNINGS;"`,
     `if ! reply=$(printf '%s\\n' "$creation" | ${client} 2>&1); then echo "$reply" >&2; status=1`,
     `elif printf '%s\\n' "$reply" | grep -qwE '${USER_EXISTS.join('|')}'; then ${warn(existsMessage(user))}`,
@@ -165,10 +180,32 @@ export const setupOf = (
       const isMysql = dialect.spec.id === 'mysql'
       const read = async (query: string): Promise<string[]> =>
         v.parse(rowsSchema, await client.query(query)).flatMap((row) => Object.values(row).map(String))
+      async function identifiedBy(password: string): Promise<string> {
+        const isNative = !isMysql || (await read(DEFAULT_PLUGIN)).join().includes(NATIVE_PLUGIN)
+        return isNative ? withNativeHash(password) : withSha2Hash(password)
+      }
+      /** Returns the clause that keeps the passwords with which replicas may log in. */
+      async function retaining(user: string): Promise<string> {
+        if (!isMysql) {
+          const hashes = (await read(`SHOW CREATE USER ${user}`)).join().match(/\*[\dA-F]{40}/g) ?? []
+          return hashes.map((each) => ` OR ${NATIVE_PLUGIN} AS '${each}'`).join('')
+        }
+        const [hasTwo] = await read(`SELECT user_attributes LIKE '%additional_password%' ${fromAccount(user)}`)
+        if (hasTwo === '1') throw new TextError(t`It has two passwords already, and replicas may use both.`)
+        return ' RETAIN CURRENT PASSWORD'
+      }
       return {
+        async account({ login: { user }, grants: own }) {
+          const [passwordHash] = await read(`SELECT HEX(authentication_string) ${fromAccount(user)}`)
+          if (passwordHash === undefined) return null
+          return { ...compareGrants(statementsOf(own), await read(`SHOW GRANTS FOR ${user}`)), passwordHash }
+        },
+        async reset({ role, login: { user, password } }) {
+          const kept = role === 'replication' ? await retaining(user) : ''
+          await client.query(`ALTER USER IF EXISTS ${user} IDENTIFIED ${await identifiedBy(password)}${kept}`)
+        },
         async create({ login: { user, password } }) {
-          const isNative = !isMysql || (await read(DEFAULT_PLUGIN)).join().includes(NATIVE_PLUGIN)
-          const identified = isNative ? withNativeHash(password) : withSha2Hash(password)
+          const identified = await identifiedBy(password)
           await client.query(WITH_NOTES)
           await client.query(`CREATE USER IF NOT EXISTS ${user} IDENTIFIED ${identified}`)
           return (await read('SHOW WARNINGS')).some((each) => USER_EXISTS.includes(each)) ? 'exists' : 'created'

@@ -57,7 +57,7 @@ function grants(logins: SetupLogins): Grant[] {
       ),
     },
     { role: 'operator', statements: [createUser(operator)] },
-    forOperator(FEATURES.primary, 'SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN, RELOAD ON *.*'),
+    forOperator(FEATURES.primary, 'REPLICATION_SLAVE_ADMIN, RELOAD ON *.*'),
     forOperator(FEATURES.sessions, 'PROCESS, CONNECTION_ADMIN ON *.*'),
     forOperator(
       t`operating Group Replication`,
@@ -65,7 +65,12 @@ function grants(logins: SetupLogins): Grant[] {
       reading('replication_connection_status'),
     ),
     forOperator(FEATURES.copies, 'BACKUP_ADMIN, SHOW VIEW ON *.*'),
-    forOperator(t`loading the clone plugin`, 'INSERT ON mysql.plugin'),
+    {
+      role: 'operator',
+      buys: t`changing settings, copying members, and every change of role outside Group Replication`,
+      isRoot: true,
+      statements: grantTo(operator, 'SYSTEM_VARIABLES_ADMIN ON *.*', 'INSERT ON mysql.plugin'),
+    },
     canaryGrant(logins),
     replicationGrant(logins),
   ]

@@ -2,7 +2,7 @@
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto'
 import pg from 'pg'
 import type { Login } from '#contract/engines'
-import { t } from '#core/base'
+import { t, TextError } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { MemberConnection } from '../../connection/member-connection'
 import type { ConnectionConfig, EngineSetup } from '../../engine'
@@ -11,6 +11,7 @@ import {
   FEATURES,
   orClose,
   requiredOf,
+  resetMessage,
   skippedMessage,
   statementsOf,
   withInput,
@@ -104,6 +105,7 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }, major =
     role: 'operator',
     continuesBlock: true,
     buys: t`rewinding members`,
+    isRoot: true,
     ...held(
       operator,
       execute(
@@ -144,13 +146,31 @@ function scramVerifier(password: string): string {
 const findRole = (user: string): string => `SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = '${user}'`
 const createRole = ({ user, password }: Login): string =>
   `CREATE ROLE ${user} LOGIN PASSWORD '${scramVerifier(password)}';`
+const resetRole = ({ user, password }: Login): string => `ALTER ROLE ${user} PASSWORD '${scramVerifier(password)}';`
+
+/** Finds a role's rights of the kind that the statements give, or its other rights. */
+function findRights({ login: { user }, grants: own }: LoginGrants, isOwn: boolean): string {
+  const isNamed = (name: string): string =>
+    `strpos(${pg.escapeLiteral(statementsOf(own).join(' '))}, ' ' || ${name}) > 0`
+  // Only the objects of this database, and those of the whole server, have a name here.
+  const object = `(SELECT regexp_replace(identity, '^pg_catalog[.]|[(].*', '', 'g')
+    FROM pg_catalog.pg_identify_object(classid, objid, 0)
+    WHERE dbid IN (0, (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())))`
+  return `SELECT 1 FROM (
+    SELECT ${isNamed('roleid::regrole')} FROM pg_catalog.pg_auth_members WHERE member = '${user}'::regrole
+    UNION ALL SELECT false FROM pg_catalog.pg_roles
+      WHERE rolname = '${user}' AND (rolsuper OR rolcreaterole OR rolcreatedb OR rolbypassrls)
+    UNION ALL SELECT deptype = 'a' AND ${isNamed(object)} FROM pg_catalog.pg_shdepend WHERE refobjid = '${user}'::regrole
+  ) AS rights (is_own) WHERE coalesce(is_own, false) = ${isOwn}`
+}
 
 /** One transaction, with a subtransaction for each optional grant. EXECUTE defers a syntax error to that. */
-function blockOf({ login, isInUse, grants: own }: LoginGrants): string[] {
-  const creation = [
-    `IF EXISTS (${findRole(login.user)}) THEN RAISE NOTICE '${existsMessage(login.user)}'; RETURN; END IF;`,
-    createRole(login),
-  ]
+function blockOf({ login, isInUse, reset, grants: own }: LoginGrants): string[] {
+  const ifExists =
+    reset === 'created-here'
+      ? `${resetRole(login)} RAISE NOTICE '${resetMessage(login.user)}';`
+      : `RAISE NOTICE '${existsMessage(login.user)}'; RETURN;`
+  const creation = [`IF EXISTS (${findRole(login.user)}) THEN ${ifExists}`, `ELSE ${createRole(login)} END IF;`]
   const optional = own.flatMap(({ buys, statements }) =>
     buys === undefined
       ? []
@@ -177,6 +197,19 @@ export async function connect(
       if ((await connection.query(findRole(login.user)))?.length) return 'exists'
       await connection.query(createRole(login))
       return 'created'
+    },
+    async account(wanted) {
+      if (!(await connection.query(findRole(wanted.login.user)))?.length) return null
+      const has = async (isOwn: boolean): Promise<boolean> =>
+        Boolean((await connection.query(findRights(wanted, isOwn)))?.length)
+      return { hasSetupGrants: await has(true), hasOtherRights: await has(false) }
+    },
+    async reset({ login }) {
+      const standbys = await connection.query(
+        `SELECT 1 FROM pg_catalog.pg_stat_replication WHERE usename = '${login.user}'`,
+      )
+      if (standbys?.length) throw new TextError(t`A standby replicates with this login, and could not reconnect.`)
+      await connection.query(resetRole(login))
     },
     drop: (user) => connection.query(`DROP ROLE ${user}`),
     async run({ statements }) {

@@ -1,10 +1,10 @@
 /** The ACL users that Quorate uses. Each server and sentinel keeps its own. */
 import { hash } from 'node:crypto'
 import type { Login } from '#contract/engines'
-import { t, TextError } from '#core/base'
+import { listed, t, TextError } from '#core/base'
 import { MemberConnection } from '../../connection/member-connection'
 import type { EngineSetup } from '../../engine'
-import { existsMessage, orClose, type Grant, type LoginGrants } from '../../setup'
+import { existsMessage, FEATURES, orClose, resetMessage, type Grant, type LoginGrants } from '../../setup'
 import { errorReplyOf, type RedisConnection } from './connection'
 import { CANARY, DEFAULT_USER } from './constants'
 import { logIn } from './login'
@@ -26,9 +26,9 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
     role: 'operator',
     kinds: MODES,
     statements: [
-      '+client|pause +client|unpause +client|kill +replicaof +failover +config|set +config|rewrite +config|get +acl|dryrun +bgsave',
+      '+client|pause +client|unpause +client|kill +replicaof +failover +config|rewrite +acl|dryrun +bgsave',
       '+sentinel|failover +client|kill',
-      '+cluster|failover +client|kill +config|get',
+      '+cluster|failover +client|kill',
     ].map((rules) => setUser(operator, rules)),
   },
   {
@@ -39,9 +39,11 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
   },
   {
     role: 'operator',
-    kinds: ['cluster'],
-    buys: t`changing settings`,
-    statements: [`ACL SETUSER ${operator.user} +config|set`],
+    kinds: ['data'],
+    buys: listed([t`changing settings`, FEATURES.checks, FEATURES.candidate]),
+    // Both reach requirepass, which is the password of the default user.
+    isRoot: true,
+    statements: [`ACL SETUSER ${operator.user} +config|get +config|set`],
   },
 ]
 
@@ -66,7 +68,7 @@ const NO_ACL_FILE = 'not configured'
 /** Nothing may come to rely on a login that a restart removes. Without the monitoring login, nothing works at all. */
 const mustOutlastRestart = ({ role }: LoginGrants): boolean => role !== 'monitoring'
 
-/** A user that has the password's hash is Quorate's. Any other gets nothing. */
+/** A user that has the password's hash is Quorate's, and so is one that may be reset. Any other gets nothing. */
 const FUNCTIONS = String.raw`cli=$(command -v redis-cli || command -v valkey-cli)
 send() { printf '%s\n' "$command" | "$cli" --raw "$@"; }
 must() {
@@ -84,20 +86,16 @@ grant() {
     '') command="ACL SETUSER $user on #$hash"; must "$@" ;;
     *"$hash"*) ;;
     ERR* | NOPERM*) echo "$found" >&2; exit 1 ;;
-    *) echo "${existsMessage('$user')}" >&2; return ;;
+    *)
+      $may_reset || { echo "${existsMessage('$user')}" >&2; return; }
+      command="ACL SETUSER $user resetpass #$hash"; must "$@"; echo "${resetMessage('$user')}" >&2 ;;
   esac
   for rule in $rules; do command="ACL SETUSER $user $rule"; must "$@"; done
   save "$@" || echo "$user will be lost when the server restarts: it cannot save its users." >&2
 }`
 
 /** ACL DRYRUN checks the number of arguments. */
-const ARGUMENTS: Readonly<Record<string, number>> = {
-  '+client|pause': 1,
-  '+client|kill': 1,
-  '+replicaof': 2,
-  '+config|set': 2,
-  '+config|get': 1,
-}
+const ARGUMENTS: Readonly<Record<string, number>> = { '+client|pause': 1, '+client|kill': 1, '+replicaof': 2 }
 
 /** Null if only a part is known to be allowed: sentinels, clusters and version 6 get no ACL DRYRUN. */
 async function areAllowed(
@@ -106,6 +104,9 @@ async function areAllowed(
   rules: readonly string[],
 ): Promise<boolean | null> {
   if (rules.length === 0) return true
+  // It is granted together with CONFIG SET, which cannot be tried.
+  if (rules.includes('+config|get'))
+    return (await errorReplyOf(connection.call('config', 'get', 'port')))?.code !== 'NOPERM'
   for (const rule of rules.includes('+acl|dryrun') ? rules : []) {
     const command = [...rule.slice(1).split('|'), ...Array<string>(ARGUMENTS[rule] ?? 0).fill('0')]
     const verdict = connection.call('acl', 'dryrun', user, ...command)
@@ -130,7 +131,7 @@ const script: EngineSetup['script'] = (wanted) => [
     ...wanted.flatMap((each) => {
       const { user, password } = each.login
       const rules = allRulesFor(mode, each).join(' ')
-      const variables = `user=${user} hash=${hash('sha256', password)} may_be_lost=${!mustOutlastRestart(each)}`
+      const variables = `user=${user} hash=${hash('sha256', password)} may_be_lost=${!mustOutlastRestart(each)} may_reset=${each.reset === 'created-here'}`
       return rules === '' ? [] : `  ${variables} rules='${rules}'; grant "$@"`
     }),
     '  ;;',
@@ -173,6 +174,35 @@ export const SETUP: EngineSetup = {
           if ((await connection.call('acl', 'getuser', user)) !== null) return 'exists'
           await connection.call('acl', 'setuser', user, 'on', `#${hash('sha256', password)}`)
           return 'created'
+        },
+        async account(wanted) {
+          const [reply, own] = [
+            await connection.call('acl', 'getuser', wanted.login.user),
+            allRulesFor(await readMode(), wanted),
+          ]
+          if (reply === null || own.length === 0) return null
+          const fields = [reply].flat()
+          const wordsOf = (name: string): string[] =>
+            [fields[fields.map(String).indexOf(name) + 1] ?? []].flat().map(String).join(' ').split(' ')
+          const commands = wordsOf('commands').filter((each) => each.startsWith('+'))
+          // Version 6 leaves out the ~.
+          const keys = wordsOf('keys').flatMap((each) => (each === '' ? [] : each.replace(/^~?/, '~')))
+          return {
+            hasSetupGrants: commands.some((each) => own.includes(each)),
+            hasOtherRights: [...commands, ...keys].some((each) => !own.includes(each)),
+          }
+        },
+        async reset(wanted) {
+          await connection.call(
+            'acl',
+            'setuser',
+            wanted.login.user,
+            'resetpass',
+            `#${hash('sha256', wanted.login.password)}`,
+          )
+          await save().catch((error: unknown) => {
+            if (mustOutlastRestart(wanted)) throw error
+          })
         },
         drop: (user) => connection.call('acl', 'deluser', user),
         async run(grant, user) {
