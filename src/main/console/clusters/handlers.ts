@@ -3,13 +3,12 @@ import type { ClusterInfo, clustersContract } from '#contract/clusters'
 import { fail, ok, t } from '#core/base'
 import type { Handlers } from '#wire/handlers'
 import type { Topic } from '#wire/topic'
-import type { Config } from '#main/config'
-import { renameNotes } from './named-limits'
+import { renameNotes, type ConfigFile } from './named-limits'
 import type { StatusSources } from './status'
 
 export interface ClusterHandlersOptions extends Pick<StatusSources, 'registry' | 'live'> {
   readonly lists: Topic<readonly ClusterInfo[]>
-  readonly config: () => Config | undefined
+  readonly config: () => ConfigFile | undefined
 }
 
 export function clusterHandlers(

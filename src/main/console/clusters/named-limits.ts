@@ -1,7 +1,10 @@
 /** What the configuration file limits to clusters by their names. Such a limit does not follow a rename. Pure. */
 import { hasFields } from '#contract/marks'
 import { isSameName, listed, t, type Translations } from '#core/base'
-import type { Config } from '#main/config'
+
+export interface ConfigFile {
+  readonly written: Readonly<Record<string, unknown>>
+}
 
 /** The keys under which any section names clusters. */
 const LIMIT_KEYS = ['cluster', 'clusters', 'except']
@@ -20,7 +23,7 @@ function placesOf(name: string, value: unknown, path: readonly string[]): string
 }
 
 /** Says which limits of the file lose a renamed cluster, and which gain it. */
-export function renameNotes(config: Pick<Config, 'written'> | undefined, from: string, to: string): Translations[] {
+export function renameNotes(config: ConfigFile | undefined, from: string, to: string): Translations[] {
   const { clusters: _declared, ...written } = config?.written ?? {}
   const [old, now] = [placesOf(from, written, []), placesOf(to, written, [])]
   const [losing, gaining] = [old.filter((each) => !now.includes(each)), now.filter((each) => !old.includes(each))]

@@ -1,6 +1,6 @@
 /**
  * Ties the limits of stored tokens to clusters, whatever those are called later. A cluster's id differs between the
- * servers that share a token. So the token holds names, and each server records once which of its clusters a name meant.
+ * servers that share a token. So the token holds names, and each server records which cluster a name meant.
  */
 import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
