@@ -16,8 +16,9 @@ async function watchCache(dataHome = temporaryFolder()) {
   onTestFinished(() => servers.close())
   const env: NodeJS.ProcessEnv = { TOKEN, XDG_DATA_HOME: dataHome }
   const config = { users: [{ name: 'admin', role: 'admin', tokenEnv: 'TOKEN' }], clusters: [] }
+  const secondUser = ['--user', 'b', 'on', `>${PASSWORD}`]
   const [endpoint, started] = await Promise.all([
-    startRedis(servers, 'r1', (port) => ['--port', port, '--requirepass', PASSWORD]),
+    startRedis(servers, 'r1', (port) => ['--port', port, '--requirepass', PASSWORD, ...secondUser]),
     HaServer.startAll(1, config, env),
   ])
   const server = started[0] as HaServer

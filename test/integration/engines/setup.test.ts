@@ -21,7 +21,6 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
   const users = operated.file(`user default on >${ADMIN_PASSWORD} ~* &* +@all\nuser quorate-canary on >theirs +get\n`)
   const endpoint = await startRedis(servers, 'r1', (port) => ['--port', port, '--aclfile', users])
   const common = ['--ssh-config', operated.file(''), '--skip-hosts', '--yes', '--data', operated.dataDirectory]
-  common.push('--password-dir', temporaryFolder())
   const setUp = (...flags: string[]) =>
     quorate(['cluster', 'setup', `redis://${endpoint}`, 'cache', ...flags, ...common], '').ended
   const asAdmin = (password: string) => ['--admin-password-file', operated.file(password)]
@@ -56,7 +55,9 @@ test.skipIf(!installed('redis-server', 'redis-server'))('a setup is completed in
   expect(parse(complete.stdout).clusters).toMatchObject([
     { user: 'quorate', mode: 'operate', operator: { user: 'second-operator' }, canary: { user: 'second-canary' } },
   ])
-  expect(await quorate(['config', 'check', operated.file(complete.stdout)], '').ended).toMatchObject({ code: 0 })
+  const env = Object.fromEntries((complete.stdout.match(/QUORATE_\w+/g) ?? []).map((name) => [name, 'password']))
+  const checked = await quorate(['config', 'check', operated.file(complete.stdout)], '', false, env).ended
+  expect(checked.code, checked.stderr).toBe(0)
   const audit = await operated.succeed('audit')
   expect(audit.stdout).toContain('setup.apply')
   expect(audit.stdout + readFileSync(path.join(operated.dataDirectory, 'clusters.json'), 'utf8')).not.toContain(

@@ -103,7 +103,8 @@ export interface SetupWith<Access> {
   readonly options?: readonly SetupOption[]
   /**
    * Lines of a shell script. "$@" holds the client's options. It cannot test a login, so it grants only to those that
-   * it creates, resets or finds in use. If a required grant fails, it keeps no new login, sets `status` to 1, and goes on.
+   * it creates, resets or finds in use. If a required grant fails, it keeps no new login, sets `status` to 1, and
+   * goes on.
    */
   readonly script: (wanted: readonly LoginGrants[], options: Target['options']) => readonly string[]
   /** Omitted if only the script can create the logins. */

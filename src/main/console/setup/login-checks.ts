@@ -104,7 +104,7 @@ export async function checkLogins(
   return checks
 }
 
-/** True if the canary's password is lost or rejected. Its writes may not have been tried yet, or fail for other reasons. */
+/** True if the canary's password is lost or rejected. Its writes may be untried, or fail for other reasons. */
 export async function isCanaryLockedOut({ platform }: Needs, cluster: Attachment): Promise<boolean> {
   const stored = platform.resources.of(canaryCollection).get(cluster.info.id)
   if (!stored?.user) return false
