@@ -1,6 +1,6 @@
 import type { Sample } from './sample'
 
 export const sample: Sample = ({ name, endpoint, secret }) => ({
-  spec: { name, address: `etcd://${endpoint}`, operator: { user: 'root', password: secret } },
+  spec: { name, address: `etcd://${endpoint}`, replication: { user: 'copier', password: secret } },
   change: { group: 'production', mode: 'operate' },
 })
