@@ -106,7 +106,6 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('a cluster as a resource'
     await change({ replication: { user: 'copier', password: 'sesame-2' } })
     expect(await change({ group: 'web', revision })).toBe('stale')
 
-    // The passwords were only in memory.
     await restart()
     expect(await change({ group: 'web' })).toMatchObject({ spec: { group: 'web' } })
     const file = servers.file('password', 'sesame\n')

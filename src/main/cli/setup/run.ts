@@ -192,11 +192,11 @@ class SetupRun {
     return this.#admin
   }
 
-  /** Nobody has seen a generated password, so without a secret store it must outlast the console in a file. */
+  /** Nobody has seen a generated password, so it needs a file if it cannot be stored, or `--yaml` must name one. */
   async #kept({ engine }: Setup, { logins }: GrantsPlan): Promise<SetupWishes> {
     const { flags, call } = this.#context
     const hasStore = (await call('system.status', {})).secretStore !== 'memory-only'
-    if (logins.length === 0 || (hasStore && flags.passwordDir === undefined)) return this.#wishes
+    if (logins.length === 0 || (hasStore && flags.passwordDir === undefined && !flags.yaml)) return this.#wishes
     const folder = `${engine}-${this.#target.replace(/[^\w.-]+/g, '_').slice(0, 100)}`
     this.#passwordDirectory = flags.passwordDir ?? path.join(flags.data, 'passwords', folder)
     return { ...this.#wishes, passwords: await keepPasswords(this.#passwordDirectory, logins) }
