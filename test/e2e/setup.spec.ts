@@ -28,7 +28,6 @@ test('an administrator resets the logins whose passwords are lost', { tag: '@var
       rm(path.join(process.env['XDG_DATA_HOME'] ?? '', 'quorate-key', 'secret.key')),
     )
     const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click()
-    await press('More notices')
     await press('Enter passwords')
     await page.getByLabel(/^cache: .+ · Password/).fill('mistyped')
     await press('Test and save')
