@@ -42,7 +42,7 @@ export interface AlertState {
   readonly acknowledged: { readonly atMs: number; readonly note: string; readonly by?: string } | null
   /** It reports something that has happened, so only an acknowledgement resolves it. It can outlast its incident. */
   readonly needsAcknowledgement?: true
-  /** It will need an acknowledgement once its issue has passed. */
+  /** Stored by earlier releases: it will need an acknowledgement once its issue has passed. */
   readonly losesData?: true
   /** Null if no active silence matches it. */
   readonly silencedUntilMs: number | null

@@ -179,6 +179,8 @@ export interface Incident {
   readonly impact?: LocalizedMessage
   /** Writes had stopped, and the console has lost the means to see whether they still are. */
   readonly isOutOfSight?: true
+  /** When its fault ended, while only a loss that nobody has acknowledged keeps it open. */
+  readonly recoveredAtMs?: number
   /** Its failed members are back, but have not caught up. */
   readonly isRecovering?: true
   /** The message keys of its rule. The judgement says more. */
@@ -255,7 +257,16 @@ const incidentId = marked(v.pipe(v.string(), v.maxLength(256)), 'text')
 const clusterOfIncidentId = (id: string): string => id.replace(/(-[^-]+){2}$/, '')
 const clusterOfAlertId = (id: string): string => id.slice(0, id.indexOf('/'))
 
-const CLOSING_MESSAGES = ['incident.unseen', 'incident.cut-short', 'incident.detached']
+const ABANDONING_MESSAGES = ['incident.detached', 'proof.rule-disabled']
+const CLOSING_MESSAGES = ['incident.unseen', 'incident.cut-short', ...ABANDONING_MESSAGES]
+
+/** True if the incident has ended without a recovery that anybody saw. */
+export const isNoLongerObserved = ({ untilMs, what }: Incident): boolean =>
+  untilMs !== null && what.some(({ key }) => ABANDONING_MESSAGES.includes(key))
+
+/** Returns the incident with the end of its fault, which its evidence does not outlast. */
+export const untilRecovery = (incident: Incident): Incident =>
+  incident.recoveredAtMs === undefined ? incident : { ...incident, untilMs: incident.recoveredAtMs }
 
 /** A card has the store's messages, then those of each dependent in order, then closing ones. */
 function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: Sees): Incident['what'] {

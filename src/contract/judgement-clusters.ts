@@ -1,6 +1,6 @@
 /** The judgement of an incident that spans clusters, and the part of it that a caller may see. */
 import type { Sees } from './define'
-import { mapClaims, type Judgement, type NextStep, type Proofs, type WriteImpact } from './judgement'
+import { mapClaims, type JudgedLoss, type Judgement, type NextStep, type Proofs, type WriteImpact } from './judgement'
 import { judgementMessage } from './judgement-messages'
 
 const WRITE_STATES: readonly WriteImpact['state'][] = ['stopped', 'unknown', 'resumed', 'unaffected']
@@ -27,7 +27,9 @@ export function combineJudgements(own: Judgement, others: readonly Judgement[], 
   const explained = all.find(({ cause }) => cause !== null) ?? own
   const stopped = worstWrites(all, isStore ? own : null) ?? own
   const losing = all.filter(({ lostWrites }) => lostWrites !== null)
-  const lost = losing.find(({ lostWrites }) => lostWrites?.verdict === 'lost') ?? losing[0] ?? own
+  const withVerdict = (verdict: JudgedLoss['verdict']) =>
+    losing.find(({ lostWrites }) => lostWrites?.verdict === verdict)
+  const lost = withVerdict('lost') ?? withVerdict('unknown') ?? losing[0] ?? own
   const broken = all.filter(({ toRepair }) => toRepair.length > 0)
   // Nothing is left to repair only if that is proven for each cluster.
   const isClear = all.every(({ proofs }) => proofs?.toRepair.length !== 0)

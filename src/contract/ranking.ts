@@ -1,5 +1,5 @@
 /** Ranks clusters by urgency, for the overview and for `quorate status`. Pure. */
-import type { AttentionLevel } from '#core/observe'
+import type { AttentionLevel, LocalizedMessage } from '#core/observe'
 import { WRITES_SLOW } from '#core/observe/slow-writes'
 import { compareConditions, conditionOf, type Condition, type Status } from '#core/observe/condition'
 import { SECTIONS, type ClusterInfo, type Section } from './clusters'
@@ -25,6 +25,20 @@ export interface OpenRecords<Open = Pick<Incident, 'isSilenced' | 'isOutOfSight'
   readonly incidents: readonly Open[]
 }
 
+/** Returns what to say of a loss that nobody has acknowledged; undefined if there is none. */
+export function unacknowledgedLossIn(alerts: readonly AlertState[]): LocalizedMessage | undefined {
+  const alert = alerts.find(awaitsAcknowledgement)
+  return alert?.cause === 'cause.failover-loss'
+    ? { key: 'incident.loss.unacknowledged', parameters: {} }
+    : alert?.sentence
+}
+
+export function withLoss<Own extends Status>(status: Own, loss: LocalizedMessage | undefined): Own {
+  if (loss === undefined) return status
+  const sentence = { ...status.sentence, rest: [...(status.sentence.rest ?? []), loss] }
+  return { ...status, need: status.need === 'well' ? 'watch' : status.need, sentence }
+}
+
 /** Adds the alerts that no member's report shows to a status. A cluster with an open incident is not healthy. */
 export function withOpenRecords(status: Status, { alerts, incidents }: OpenRecords): Status {
   if (status.writes === 'accepted' && incidents.some(({ isOutOfSight }) => isOutOfSight)) {
@@ -36,10 +50,7 @@ export function withOpenRecords(status: Status, { alerts, incidents }: OpenRecor
     const rest = [...(status.sentence.rest ?? []), unconfirmed.sentence]
     return { ...status, need: 'needs-you', sentence: { ...status.sentence, rest } }
   }
-  if (alerts.some(awaitsAcknowledgement)) {
-    const rest = [...(status.sentence.rest ?? []), { key: 'incident.loss.unacknowledged', parameters: {} }]
-    return { ...status, need: status.need === 'well' ? 'watch' : status.need, sentence: { ...status.sentence, rest } }
-  }
+  if (alerts.some(awaitsAcknowledgement)) return withLoss(status, unacknowledgedLossIn(alerts))
   if (status.need !== 'well' || status.state !== 'quorate') return status
   const hostAlert = alerts.find(({ code }) => code.startsWith('host-'))
   if (hostAlert === undefined) return incidents.length > 0 ? { ...status, need: 'watch' } : status

@@ -3,7 +3,8 @@ import type { Translations } from '../base'
 import type { ClusterMoment, NodeObservation } from '../observation'
 import { claimOfFiles, claimOfReport, claimsIn } from './claims'
 import type { Files } from './files'
-import { withPolls, withRecord, type MemberRecord, type Members } from './members'
+import { recordOf, withPolls, withRecord, type MemberRecord, type Members } from './members'
+import { baselineOf, withRestarts, type Restart } from './restarts'
 import { withTenures } from './tenure'
 import { withClaim, type Claim, type Term } from './terms'
 
@@ -22,14 +23,20 @@ export interface LeadershipHistory {
   readonly terms: readonly Term[]
   readonly members: Members
   readonly refusals: readonly RefusedPlan[]
+  /** Of leaders, oldest first. */
+  readonly restarts: readonly Restart[]
 }
 
-export const EMPTY_HISTORY: LeadershipHistory = { terms: [], members: {}, refusals: [] }
+export const EMPTY_HISTORY: LeadershipHistory = { terms: [], members: {}, refusals: [], restarts: [] }
 
 export type Evidence =
   | { readonly kind: 'poll'; readonly moment: ClusterMoment }
   /** The last response of a member, as an earlier console has recorded it. */
   | { readonly kind: 'recorded'; readonly report: NodeObservation }
+  /** The same, but only to compare the member's next response with. */
+  | { readonly kind: 'baseline'; readonly report: NodeObservation }
+  /** Incidents have all restarts so far. */
+  | { readonly kind: 'restarts-recorded' }
   /** Responses that the members' hosts have recorded while the console was away, oldest first. */
   | { readonly kind: 'backfilled'; readonly reports: readonly NodeObservation[] }
   /** From a log, an engine's own history or an operation. */
@@ -44,12 +51,13 @@ const fatesOf = (members: Members): string =>
   JSON.stringify(Object.entries(members).map(([id, { fate, lastReport }]) => [id, fate, lastReport?.groups[0]?.role]))
 
 function withPoll(history: LeadershipHistory, moment: ClusterMoment): LeadershipHistory {
-  const members = withPolls(history.members, moment)
+  const { members, restarts } = withRestarts(history, withPolls(history.members, moment), moment)
   const terms = claimsIn(moment, history).reduce(withClaim, history.terms)
   const isSame = history.refusals.length === 0 || fatesOf(members) === fatesOf(history.members)
   return {
     terms: withTenures({ moment, terms, members: history.members }),
     members,
+    restarts,
     refusals: isSame ? history.refusals : [],
   }
 }
@@ -81,6 +89,14 @@ export function withEvidence(history: LeadershipHistory, evidence: Evidence): Le
       const { report } = evidence
       return withMember(history, report.nodeId, { lastReport: report, fate: 'unobserved' }, claimOfReport(report))
     }
+    case 'baseline': {
+      const { report } = evidence
+      const baseline = baselineOf({ lastReport: report })
+      const isKnown = baselineOf(recordOf(members, report.nodeId)) !== undefined
+      return baseline && !isKnown ? withMember(history, report.nodeId, { baseline }, null) : history
+    }
+    case 'restarts-recorded':
+      return { ...history, restarts: history.restarts.map((each) => ({ ...each, isRecorded: true })) }
     case 'files': {
       const { memberId, files } = evidence
       return withMember(history, memberId, { files }, claimOfFiles(history, memberId, files))
@@ -90,7 +106,7 @@ export function withEvidence(history: LeadershipHistory, evidence: Evidence): Le
       return { ...history, refusals: evidence.refusal ? [...others, evidence.refusal] : others }
     }
     case 'declared-lost':
-      return { terms, members: withRecord(members, evidence.memberId, { isDeclaredLost: true }), refusals: [] }
+      return { ...history, members: withRecord(members, evidence.memberId, { isDeclaredLost: true }), refusals: [] }
     case 'gap':
       return {
         ...history,

@@ -13,12 +13,11 @@ import { epochIn, namedByWatchers } from './claims'
 import type { Amount, Files, Shortfall } from './files'
 import type { LeadershipHistory } from './history'
 import { dataGroupOf, recordOf, reportsPosition } from './members'
-import { termsOf, UNNAMED_GROUP, type Term } from './terms'
+import { IDLE_BYTES_MAX } from './positions'
+import { termsOf, UNNAMED_GROUP, wasReplaced, type Term } from './terms'
 
 /** An idle Redis primary advances its log by this much with each heartbeat. No write is as short. */
 const HEARTBEAT_BYTES = 14
-/** Heartbeats or a shutdown checkpoint can add this much log after the last write. */
-export const IDLE_BYTES_MAX = 1_024
 /** A standby may have received this much of a record that its primary never finished. */
 const PARTIAL_RECORD_BYTES_MAX = 1_024 ** 2
 
@@ -153,12 +152,6 @@ function isLater(own: Holding, other: Holding, group: Group): boolean | undefine
   if (surplusOver(other, own, group) !== undefined) return false
   const order = own.epoch && other.epoch && compareEpochs(own.epoch, other.epoch)
   return order === null ? undefined : order > 0
-}
-
-/** True if the member led a term, and a later one has begun. A log line alone proves no such thing. */
-export function wasReplaced(memberId: string, { terms }: Pick<Group, 'terms'>): boolean {
-  const proven = terms.filter(({ sources }) => sources.some((each) => each !== 'log'))
-  return proven.some(({ leaderId }) => leaderId === memberId) && proven.at(-1)?.leaderId !== memberId
 }
 
 /** True if `other` holds a term that `own` has never seen. */

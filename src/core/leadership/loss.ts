@@ -1,7 +1,7 @@
 /** Determines what a failover lost, by comparing what is known of the former term with the fork point of the next. */
 import type { Position } from '../observation'
 import { lostAmount } from '../observe/furthest'
-import { IDLE_BYTES_MAX } from './holdings'
+import { IDLE_BYTES_MAX, withinStreamsOf } from './positions'
 import { formerTermOf, type Tenure, type Term } from './terms'
 
 export interface Failover {
@@ -51,12 +51,6 @@ function comparableFork(term: Term, end: Position, forkedAt: Position): Position
   if (forkedAt.lineage !== (term.forkedAt?.lineage ?? term.promotion?.fromLineage)) return forkedAt
   const fork = { ...forkedAt, lineage: end.lineage }
   return (lostAmount(fork, end) ?? 0n) > IDLE_BYTES_MAX ? fork : forkedAt
-}
-
-/** A standby's errant transactions are not the primary's. */
-function withinStreamsOf(end: Position, { streams, ...copy }: Position): Position {
-  const counts = Object.entries(streams?.counts ?? {}).filter(([id]) => end.streams?.counts[id] !== undefined)
-  return { ...copy, ...(streams && { streams: { ...streams, counts: Object.fromEntries(counts) } }) }
 }
 
 /** Returns the standby that has the most beyond the fork point, if that is more than the primary was `seen` to have. */

@@ -5,13 +5,25 @@ import type { Files } from './files'
 /** A member that fails this long after its last response may have had another role in between. */
 const UNOBSERVED_MS = 60_000
 
+type Fate = 'responding' | 'ended' | 'silent' | 'unobserved'
+
+/** A member's last report while it led or followed a leader. What it holds after a restart is compared with that. */
+export interface Baseline {
+  readonly report: NodeObservation
+  readonly fate: Fate
+  /** When it was first seen to lead again. */
+  readonly returnedAtMs?: number
+}
+
 export interface MemberRecord {
   readonly lastReport?: NodeObservation
   /**
    * What followed that report. `ended`: the next poll found the process gone, so the report is its last state.
    * `silent`: it may have run on. `unobserved`: the console was not looking. Only `ended` can prove a step safe.
    */
-  readonly fate?: 'responding' | 'ended' | 'silent' | 'unobserved'
+  readonly fate?: Fate
+  /** Omitted if `lastReport` is that. */
+  readonly baseline?: Baseline
   /** The latest reading. It is dropped once the member reports a position again. */
   readonly files?: Files
   /** An operator has declared that it will not return. That holds until it responds. */

@@ -12,11 +12,11 @@ import {
   isSuperseded,
   shortfallOf,
   surplusOver,
-  wasReplaced,
   type Group,
   type Holding,
 } from './holdings'
 import { reportsPosition } from './members'
+import { wasReplaced } from './terms'
 
 /** The members that hold writes which the would-be primary lacks, the furthest first. */
 interface Loss {

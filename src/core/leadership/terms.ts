@@ -210,3 +210,9 @@ export const withClaim = (terms: readonly Term[], claim: Claim): readonly Term[]
   ...terms.filter((each) => !isOf(each, claim.groupId)),
   ...withClaimInGroup(termsOf(terms, claim.groupId), claim),
 ]
+
+/** True if the member led a term, and a later one has begun. A log line alone proves no such thing. */
+export function wasReplaced(memberId: string, { terms }: { readonly terms: readonly Term[] }): boolean {
+  const proven = terms.filter(({ sources }) => sources.some((each) => each !== 'log'))
+  return proven.some(({ leaderId }) => leaderId === memberId) && proven.at(-1)?.leaderId !== memberId
+}

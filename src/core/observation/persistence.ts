@@ -12,4 +12,10 @@ export interface Persistence {
   /** The size of the log's files. */
   readonly logBytes?: number
   readonly keys: number
+  /** Changes with each start. It and the following are omitted while the server loads its data. */
+  readonly runId?: string
+  /** The keys that do not expire. */
+  readonly lastingKeys?: number
+  /** Those of the snapshot that it last loaded, also if they had expired. A log may begin with a snapshot. */
+  readonly loadedKeys?: number
 }

@@ -113,7 +113,6 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         ...(definition.isEffect && { isEffect: true }),
         ...(definition.isStated && { isStated: true }),
         ...(definition.isVague && { isVague: true }),
-        ...(definition.losesData && { losesData: true }),
         ...(definition.concernsSpace && { concernsSpace: true }),
         ...((stopsWrites || isHeld) && { stopsWrites: true }),
         ...((definition.stops === 'some' || stops === 'some') && { stopsSomeWrites: true }),

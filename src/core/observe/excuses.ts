@@ -54,7 +54,7 @@ const isOfHost = ({ code }: HealthIssue): boolean => sharedRule(code)?.detectOnH
 /** True for a fault such as a crash, a full disk, lost data or a second primary. */
 function hasOwnCause(issue: HealthIssue): boolean {
   const { isNeverSuppressed, isStanding, family } = sharedRule(issue.code) ?? {}
-  const isMarked = isNeverSuppressed ?? isStanding ?? issue.losesData ?? issue.concernsSpace
+  const isMarked = isNeverSuppressed ?? isStanding ?? issue.concernsSpace
   return isMarked ?? (OWN_CAUSES.includes(family) || RIVALRY.includes(issue.code) || isOfHost(issue))
 }
 
@@ -112,7 +112,7 @@ const COVERS: Readonly<Record<Excuse['effect'], (issue: HealthIssue, scope: Scop
     return !isOutage(issue) && !hasOwnCause(issue)
   },
   joining(issue, scope) {
-    if (isOutage(issue) || issue.losesData || issue.concernsSpace || isOfHost(issue)) return false
+    if (isOutage(issue) || issue.concernsSpace || isOfHost(issue)) return false
     if (scope.engineRules?.[issue.code]?.namesConsumer) return isMissed(issue, scope)
     // Its server may not run before it has the copy.
     const isExpected = ABSENCE.includes(issue.code) || !hasOwnCause(issue)

@@ -234,7 +234,6 @@ export interface HealthIssue {
   readonly isEffect?: true
   /** See `EngineLimit`. */
   readonly concernsSpace?: true
-  readonly losesData?: true
   readonly isStated?: true
   readonly isVague?: true
   /** In a multi-group cluster: how many groups have this issue, and the worst of them. */
@@ -274,8 +273,6 @@ export interface EngineLimit {
   readonly isStated?: true
   /** It says that a member is unwell, and not how, so it takes the place of no finding of progress. */
   readonly isVague?: true
-  /** It proves that data is gone, so its alert stays until it is acknowledged. */
-  readonly losesData?: true
   /** While the rule is violated, the cluster rejects all writes or some, although its groups have leaders. */
   readonly stops?: 'all' | 'some'
   /** Its advice is to promote a member or make one writable, so a cluster with a manager gets other advice. */

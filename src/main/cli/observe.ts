@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { resourceAddressOf, targetAddressOf, type Target } from '#contract/engines'
 import { deriveView } from '#contract/groups'
+import { unacknowledgedLossIn, withLoss } from '#contract/ranking'
 import { ok, present, type Failure, type Result } from '#core/base'
 import type { ClusterMoment } from '#core/observation'
 import {
@@ -42,6 +43,7 @@ import { findCluster } from './find-cluster'
 
 /** One sample cannot tell an idle cluster from a busy one. The second follows after this long. */
 const IDLE_SAMPLE_MS = 250
+const ALERTS_MAX = 1_000
 
 /** False if a member hangs, since each round would wait for it. */
 const looksIdle = ({ observations }: ClusterMoment): boolean =>
@@ -196,6 +198,9 @@ export async function observeNamed(
   return report(options, async () => {
     const view = await retry(readView, (each) => awaitsCheck && isChecking(each), UNTIL_WRITES_ARE_CHECKED)
     if (!view.ok) return view
+    const alerts = await attempt('health.list', { clusterId: found.id, resolvedSinceMs: null, limit: ALERTS_MAX })
+    if (!alerts.ok) return alerts
+    const loss = unacknowledgedLossIn(alerts.value)
     const { moment, derivation, thresholds } = view.value
     return ok({
       cluster: {
@@ -207,11 +212,15 @@ export async function observeNamed(
         isManaged: found.isManaged,
       },
       moment,
-      derivation: {
-        ...withStaleness(derivation, nowMs(), thresholds),
-        ...(awaitsCheck &&
-          isChecking(view) && { writes: 'unknown', sentence: besideEvidence(derivation.sentence, 'evidence.early') }),
-      },
+      derivation: withLoss(
+        {
+          ...withStaleness(derivation, nowMs(), thresholds),
+          ...(awaitsCheck &&
+            isChecking(view) && { writes: 'unknown', sentence: besideEvidence(derivation.sentence, 'evidence.early') }),
+        },
+        loss,
+      ),
+      hasLoss: loss !== undefined,
       failure: null,
       incidents,
     })
@@ -239,11 +248,12 @@ export function exitCodeOfMoment(
 
 function observationOutcome(observed: Result<Observed>, options: ObserveOptions): Outcome {
   if (!observed.ok) return failed(observed.error)
-  const { cluster, moment, derivation, failure, incidents } = observed.value
+  const { cluster, moment, derivation, failure, incidents, hasLoss } = observed.value
   const text = options.json
     ? observationJson(cluster, moment, derivation)
     : observationTable(cluster, moment, derivation, incidents)
-  if (failure === null) return printed(text, exitCodeOfMoment(moment, derivation))
+  const exitCode = exitCodeOfMoment(moment, derivation)
+  if (failure === null) return printed(text, hasLoss && exitCode === EXIT.ok ? EXIT.atRisk : exitCode)
   // For a single endpoint the error alone is enough. With several, the table shows the reason for each.
   const { document: _error, ...withoutDocument } = failed(failure)
   return options.json || moment.observations.length > 1 ? { ...withoutDocument, stdout: `${text}\n` } : failed(failure)

@@ -18,6 +18,8 @@ export interface Observed {
   readonly failure: Failure | null
   /** Paragraphs about its open incidents, if a console monitors it. */
   readonly incidents?: readonly string[]
+  /** It has lost writes, or may have, and nobody has acknowledged that. */
+  readonly hasLoss?: boolean
 }
 
 /** Runs one round of observations. */

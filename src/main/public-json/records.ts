@@ -140,6 +140,7 @@ export const publicIncident = (
     escalationIds: _ids,
     noticedAtMs: _noticed,
     isOutOfSight: _isOutOfSight,
+    recoveredAtMs: _recoveredAtMs,
     laggingIds: _laggingIds,
     ...incident
   }: Incident,

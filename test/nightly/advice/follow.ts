@@ -1,7 +1,7 @@
 /** Brings a fault about, and follows its incident's steps until none is left. The cluster must then be whole. */
 import { rmSync } from 'node:fs'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { Incident } from '#contract/incidents'
+import { untilRecovery, type Incident } from '#contract/incidents'
 import type { Judgement } from '#contract/judgement'
 import { present } from '#core/base'
 import { canRun, MEMBERS, PATIENCE_MS, type Database, type Engine, type Host, type Site } from '../../bed'
@@ -36,7 +36,9 @@ export interface Row {
 
 /** A new console reconstructs the failovers of earlier rows from what the engine remembers. */
 const incidentsOf = async (site: Site): Promise<Incident[]> =>
-  (await allIncidentsOf(site)).filter(({ reconstructed, untilMs }) => !reconstructed || untilMs === null)
+  (await allIncidentsOf(site))
+    .map(untilRecovery)
+    .filter(({ reconstructed, untilMs }) => !reconstructed || untilMs === null)
 
 /** Stops the follower, changes something, and starts it. */
 export const restartAfter =

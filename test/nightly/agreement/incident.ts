@@ -1,6 +1,6 @@
 /** What the incident of a row must be, from its real write and its alerts. */
 import { expect, vi } from 'vitest'
-import type { Incident } from '#contract/incidents'
+import { untilRecovery, type Incident } from '#contract/incidents'
 import type { Severity } from '#core/observe'
 import { describeIncidents, REPAIR_STEPS } from '../../bed/causes/verdict'
 import type { Watched } from '../../integration/engines/support/watched'
@@ -36,6 +36,7 @@ export const allowedFor = ({ isRefused, alerts, severity, step }: Truth) => ({
 function expectOne(truth: Truth, incidents: readonly Incident[], check: typeof expect.soft): void {
   const { severities, steps } = allowedFor(truth)
   const found = incidents
+    .map(untilRecovery)
     .filter(({ untilMs }) => !truth.followsRestart || untilMs === null)
     .map(({ judgement }) => [judgement.severity, judgement.nextStep?.code])
   check(found).toEqual([[expect.toBeOneOf(severities), expect.toBeOneOf(steps)]])

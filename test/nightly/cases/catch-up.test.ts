@@ -205,7 +205,7 @@ test.runIf(canRun(redis)).concurrent('a primary that restarted empty has lost it
     expect
       .soft(await caughtUp(site, `wiped.${alertCount}`))
       .toMatchObject([{ judgement: { lostWrites: { verdict: 'lost' } } }])
-    expect.soft((await quorate.alerts()).filter(({ code }) => code === 'data-lost')).toHaveLength(alertCount)
+    expect.soft((await quorate.alerts()).filter(({ code }) => code === 'redis.went-back')).toHaveLength(alertCount)
     await quorate.host.stop('quorate')
     rmSync(quorate.dataDirectory, { recursive: true })
   }

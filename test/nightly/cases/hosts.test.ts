@@ -1,5 +1,6 @@
 /** Host access as an ordinary SSH user: detection, volumes, and the failure of a host that several clusters share. */
 import { describe, test } from 'vitest'
+import { untilRecovery } from '#contract/incidents'
 import type { Service } from '#contract/operation-settings'
 import {
   canRun,
@@ -135,9 +136,9 @@ describe.skipIf(!canRun(postgres, patroni, etcd, sentinel, mariadb, mongodb)).co
     }
     await quorate.succeed('alerts', 'receivers', 'add', '--kind', 'slack', '--url', 'http://127.0.0.1:9000/')
     const incidents = async () =>
-      (await quorate.call('incidents.list', { clusterId: null, fromMs: 0, toMs: null, limit: 50 })).filter(
-        ({ untilMs }) => untilMs === null,
-      )
+      (await quorate.call('incidents.list', { clusterId: null, fromMs: 0, toMs: null, limit: 50 }))
+        .map(untilRecovery)
+        .filter(({ untilMs }) => untilMs === null)
     const shown = async () => JSON.stringify((await incidents()).map(({ what }) => what))
     const untilJoined = (key: RegExp) =>
       until(

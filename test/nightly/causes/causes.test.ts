@@ -9,7 +9,7 @@ import { brotliCompressSync } from 'node:zlib'
 import Sqlite from 'better-sqlite3'
 import { test, type ExpectStatic } from 'vitest'
 import { diagnosisMessages, rootCauseOf } from '#contract/diagnosis'
-import type { Incident } from '#contract/incidents'
+import { untilRecovery, type Incident } from '#contract/incidents'
 import { IncidentStore } from '#console/clusters/history/incident-store'
 import type { Capture } from '#console/diagnosis/causes/capture'
 import { HISTORY_FILE } from '#console/platform/data-directory'
@@ -64,7 +64,7 @@ async function play(site: Site, name: string, { causes, steps, host, begin }: Fa
       await delay(500)
       incidents = await site.quorate.call('incidents.list', { clusterId: null, fromMs, toMs: null, limit: 20 })
       // An earlier incident stays listed until its lost writes are acknowledged.
-      incidents = incidents.filter(({ untilMs }) => (untilMs ?? Infinity) >= fromMs)
+      incidents = incidents.map(untilRecovery).filter(({ untilMs }) => (untilMs ?? Infinity) >= fromMs)
       for (const incident of incidents) {
         const root = rootCauseOf(incident.diagnosis)
         if (root === undefined || judged.has(formatInEnglish(root.sentence))) continue

@@ -72,7 +72,9 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     await redis.run(['find', '.', '-name', 'dump.rdb', '-delete'])
     await restartAll()
     await watched.untilFiring('redis.went-back')
-    await watched.untilSaid(/The cluster was wiped or restored.* keys=2 → replid=\w+ keys=0/)
+    const latest = async () => (await watched.incidentsSince(Date.now()))[0]
+    await watched.untilSeen('the recovery', async () => (await latest())?.recoveredAtMs !== undefined)
+    expect(await latest()).toMatchObject({ untilMs: null, judgement: { lostWrites: { verdict: 'lost' } } })
   })
 
   test('a replica is cut off, min-replicas-to-write stops writes, and nothing replaces a dead primary', async () => {

@@ -2,7 +2,7 @@
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect } from 'vitest'
-import type { Incident } from '#contract/incidents'
+import { untilRecovery, type Incident } from '#contract/incidents'
 import { Bed, PATIENCE_MS, type BedConsole } from '../../bed'
 import { isHealthy } from '../../bed/causes/prepare'
 import { describeIncidents } from '../../bed/causes/verdict'
@@ -24,7 +24,7 @@ const incidentsOf = (quorate: BedConsole): Promise<readonly Incident[]> =>
 /** Runs the advised operations, and returns what is left to do. */
 async function repair(stack: Stack): Promise<string[]> {
   const left = []
-  for (const { untilMs, judgement } of await incidentsOf(stack.quorate))
+  for (const { untilMs, judgement } of (await incidentsOf(stack.quorate)).map(untilRecovery))
     if (untilMs === null) left.push((judgement.nextStep && (await operate(stack, judgement.nextStep))) ?? 'It is open.')
   return left
 }

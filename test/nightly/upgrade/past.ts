@@ -1,4 +1,5 @@
 /** Faults from before the upgrade. They stand in the members' logs and in the history, and must stay in the past. */
+import { untilRecovery } from '#contract/incidents'
 import { MEMBERS, PATIENCE_MS, type BedConsole, type Site } from '../../bed'
 import { loseWrites } from '../../bed/rejoin'
 import { until } from '../../integration/support/until'
@@ -12,7 +13,7 @@ export const incidentsOn = async (server: BedConsole) =>
 async function untilIncident({ consoles }: Site, state: 'open' | 'ended'): Promise<void> {
   for (const server of consoles)
     await until(`an ${state} incident`, PATIENCE_MS, async () => {
-      const isOpen = (await incidentsOn(server)).some(({ untilMs }) => untilMs === null)
+      const isOpen = (await incidentsOn(server)).map(untilRecovery).some(({ untilMs }) => untilMs === null)
       return isOpen === (state === 'open')
     })
 }

@@ -32,7 +32,7 @@ test('an acknowledgement of several alerts is one entry, which outlasts them and
   expect(report.value.html).toMatch(/kim: &\S+;b&\S+;disk/)
 })
 
-test('a loss that is acknowledged after its incident has ended is kept in that incident', () => {
+test('a loss that is acknowledged after its fault has ended is kept in that incident', () => {
   const cluster = new Standbys()
     .pass(2, { groups: { n1: { positions: { written: bytes(9_000) } } }, written: bytes(9_000) })
     .pass(11, { down: { n1: 'refused' }, primary: null })
@@ -40,7 +40,7 @@ test('a loss that is acknowledged after its incident has ended is kept in that i
     .pass(300, { down: {} })
   cluster.restart(1_000)
   expect(cluster.evaluator.health.open()).toMatchObject([{ needsAcknowledgement: true }])
-  expect(latest(cluster).untilMs).not.toBeNull()
+  expect(latest(cluster)).toMatchObject({ untilMs: null, recoveredAtMs: expect.any(Number) })
   acknowledge(cluster, 'owners told').restart(1_000)
   expect(latest(cluster).acknowledgements).toMatchObject([{ note: 'owners told' }])
 })

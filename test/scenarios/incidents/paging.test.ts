@@ -76,15 +76,6 @@ test('the silence of a member does not cover another', () => {
   expect(pagesOf(cluster.pass(5, { down: { n2: 'refused', n3: 'refused' } }))).toEqual(['warning'])
 })
 
-test('data that is gone stays until it is acknowledged', () => {
-  const cluster = new Standbys('redis').pass(20, { says: { n1: { readings: [{ rule: 'redis.went-back' }] } } })
-  expect(pagesOf(cluster.pass(90, { says: {} }))).toEqual(['critical'])
-  expect(cluster.incidents()).toMatchObject([
-    { judgement: { severity: 'critical', nextStep: { code: 'acknowledge' } } },
-  ])
-  expect(pagesOf(acknowledged(cluster).pass(60))).toEqual([])
-})
-
 test('the step follows a failover from the rejoin to the acknowledgement', async () => {
   const cluster = new Standbys().pass(1, { written: bytes(3_048) })
   const { incidents } = cluster.evaluator
@@ -105,15 +96,6 @@ test('the step follows a failover from the rejoin to the acknowledgement', async
   expect(acknowledged(cluster).pass(1).incidents()).toMatchObject([
     { judgement: { nextStep: null, actions: [{ verb: 'rejoin', by: 'kim', state: 'done' }] } },
   ])
-})
-
-test('a second loss pages, although the first is not acknowledged', () => {
-  const loss = { says: { n1: { readings: [{ rule: 'redis.went-back' }] } } } as const
-  const cluster = new Standbys('redis').pass(20, loss).pass(90, { says: {} })
-  const ids = (): string[] => cluster.evaluator.health.open().map(({ id }) => id)
-  const first = ids()
-  expect(pagesOf(cluster.pass(5, loss))).toEqual(['critical'])
-  expect(ids()).not.toEqual(first)
 })
 
 test('a start by hand beside a primary warns of a second one', () => {

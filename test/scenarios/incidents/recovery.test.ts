@@ -21,7 +21,7 @@ const lossEvents = ({ recorder }: Standbys) =>
   )
 
 describe('lost writes', () => {
-  test('raise one alert, which outlasts the incident and a restart until it is acknowledged', () => {
+  test('raise one alert, which keeps the incident open across a restart until it is acknowledged', () => {
     const cluster = failOver(writing())
     expect(titles(cluster)).toEqual(['Failover from n1 to n3: Writes were lost, 11 s down'])
     expect(losses(cluster)).toMatchObject([
@@ -34,7 +34,7 @@ describe('lost writes', () => {
     cluster.pass(90, { groups: {} }).restart(1_000)
     const [alertId = ''] = losses(cluster.pass(10)).map(({ id }) => id)
     expect(losses(cluster)).toMatchObject([{ advice: 'advice.loss-rejoined' }])
-    expect(cluster.incidents().map(({ untilMs, alertIds }) => [untilMs !== null, alertIds.includes(alertId)])).toEqual([
+    expect(cluster.incidents().map(({ untilMs, alertIds }) => [untilMs === null, alertIds.includes(alertId)])).toEqual([
       [true, true],
     ])
     cluster.evaluator.health.handlers['health.acknowledge']({ alertId, note: '' })

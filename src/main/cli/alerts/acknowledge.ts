@@ -44,7 +44,7 @@ export const acknowledgeCommand = (): Command =>
     .addHelpText(
       'after',
       `
-This also resolves the alert of a failover that lost writes, which stays open after its incident has ended.
+This also settles lost writes, whose alert and incident stay open until then.
 
 Examples:
   $ quorate incidents acknowledge ID --note "replacing the disk"

@@ -1,6 +1,6 @@
 /** An incident as text. Its judgement decides what is said. */
 import type { Evidence } from '#contract/diagnosis'
-import { changeCaveats, changeTime, reportedParts, type Incident } from '#contract/incidents'
+import { changeCaveats, changeTime, isNoLongerObserved, reportedParts, type Incident } from '#contract/incidents'
 import type { NextStep } from '#contract/judgement'
 import { allowingCommand, commandOf } from '#contract/judgement-command'
 import { deedsOf, formatLasted, incidentFields, titleSentence } from '#contract/judgement-fields'
@@ -41,6 +41,7 @@ function headerLines(incident: Incident, nameOf: NameOf, isStored: boolean): str
     bySeverity(judgement.severity),
     [incident, ...dependents].map(({ clusterId }) => nameOf(clusterId)).join(', '),
     ...(isUndated(incident.sinceMs) ? [] : [period, durationOf(incident)]),
+    ...(isNoLongerObserved(incident) ? ['no longer observed'] : []),
     ...(incident.reconstructed ? ['reconstructed'] : []),
     ...(judgement.occurrences > 1 ? [`${judgement.occurrences} times`] : []),
     ...(isStored ? [shownIdOf(incident)] : []),

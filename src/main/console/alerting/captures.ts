@@ -1,5 +1,5 @@
 /** Has `diagnosis` capture the evidence of each incident, and stores the diagnosis that results. */
-import { affectedClusterIds } from '#contract/incidents'
+import { affectedClusterIds, untilRecovery } from '#contract/incidents'
 import type { IncidentPorts } from '../diagnosis/causes'
 import { isMisdirected } from '../diagnosis/causes/symptoms'
 import type { DiagnosisModule } from '../diagnosis/module'
@@ -15,6 +15,7 @@ function earlierIncidentsIn(incidents: Incidents): IncidentPorts['earlierOf'] {
       answers.get(key) ??
       incidents
         .list({ clusterId, fromMs, toMs, limit: 20 })
+        .map(untilRecovery)
         .flatMap(({ sinceMs, untilMs }) => (untilMs !== null && untilMs < toMs ? { sinceMs, untilMs } : []))
     answers.set(key, periods)
     queueMicrotask(() => answers.delete(key))
@@ -36,7 +37,8 @@ export function captureEvidence(
     earlierOf: earlierIncidentsIn(incidents),
     publish: (incidentId, diagnosis) => incidents.setDiagnosis(incidentId, diagnosis),
   }
-  return incidents.watch((incident) => {
+  return incidents.watch((card) => {
+    const incident = untilRecovery(card)
     causes.onIncident(incident, ports)
     changes.onIncident(incident, (comparison) => incidents.setComparison(incident.id, comparison))
   })

@@ -6,6 +6,8 @@ import type { Incident } from '#contract/incidents'
 import { isOperationInProgress } from '#contract/managed-change'
 import { isRunning, type Run } from '#contract/plans'
 import { diff } from '#core/base'
+import { unrecordedRestarts } from '#core/leadership'
+import type { EngineRuleCode } from '#core/observation'
 import {
   hostIssuesOf,
   isConfirmedByMember,
@@ -313,9 +315,20 @@ export class Evaluator {
     // Findings can page, but are no incident, which would change the cluster's state.
     const findings = (this.health.rule(clusterId, 'not-ready')?.enabled && this.ports.findings?.(clusterId)) || []
     this.limitMaintenanceSilences([...issues, ...findings], moment)
-    this.health.observe({ ...withHosts, issues: [...issues, ...findings] }, startingMemberIds(lab), isImpaired, quietMs)
+    const changed = this.health.observe(
+      { ...withHosts, issues: [...issues, ...findings] },
+      startingMemberIds(lab),
+      isImpaired,
+      quietMs,
+    )
+    // The members of a managed cluster report themselves what they have lost.
+    const restarts = lab === null ? unrecordedRestarts(this.ports.leadership.of(clusterId)) : []
+    if (restarts.length > 0) this.ports.leadership.add(clusterId, { kind: 'restarts-recorded' })
     this.incidents.observe({
       moment,
+      restarts,
+      rollsBack: this.engineRule(clusterId, 'rollback') !== undefined,
+      abandoned: changed.filter(({ isNoLongerObserved }) => isNoLongerObserved),
       derivation: withHosts,
       events,
       alerts: this.health.open(clusterId).filter(({ code }) => code !== 'not-ready'),
@@ -403,6 +416,12 @@ export class Evaluator {
     return (rule?.enabled && rule.limit && this.ports.foreseen?.(clusterId, rule.limit.value)) || []
   }
 
+  /** Returns the code of the engine's rule of that name; undefined if it has none. */
+  private engineRule(clusterId: string, name: string): EngineRuleCode | undefined {
+    const code = `${this.ports.describe(clusterId)?.kind ?? ''}.${name}` as const
+    return this.health.rule(clusterId, code) ? code : undefined
+  }
+
   private firingKeys(clusterId: string): ReadonlySet<string> {
     return new Set(this.health.open(clusterId).flatMap(({ phase, issueKey }) => (phase === 'firing' ? [issueKey] : [])))
   }
@@ -482,8 +501,9 @@ export class Evaluator {
       isSilenced: (clusterId, nodeId) => health.isSilenced(clusterId, nodeId, null),
       notifies: (clusterId, code) => health.rule(clusterId, code)?.notify === true,
       losses: {
-        report: (issue, nodeId) => {
-          const { clusterId, severity, sentence } = issue
+        report: (issue, { finding: { formerPrimaryId: nodeId }, isWipe }) => {
+          const { clusterId, code, severity, sentence } = issue
+          if (code !== 'data-lost') return health.raise(issue)
           this.ports.recorder.event({
             atMs: this.ports.nowMs(),
             clusterId,
@@ -492,7 +512,8 @@ export class Evaluator {
             severity,
             sentence,
           })
-          return health.raise(issue)
+          const ownRule = isWipe && this.engineRule(clusterId, 'went-back')
+          return health.raise(ownRule ? { ...issue, code: ownRule } : issue)
         },
         amend: (alertId, issue) => health.amend(alertId, issue),
       },

@@ -2,7 +2,7 @@
 import type { LogFilesRequest } from '#contract/log-files'
 import { controlledServices } from '#contract/operation-settings'
 import { CONSOLE_ALERTS_ID, type AlertState } from '#contract/health'
-import type { incidentsContract } from '#contract/incidents'
+import { untilRecovery, type incidentsContract } from '#contract/incidents'
 import type { lostWritesContract } from '#contract/lost-writes'
 import { isRunning } from '#contract/plans'
 import { fail, ok, t } from '#core/base'
@@ -138,7 +138,7 @@ export class AlertingModule implements Module {
   handlers() {
     const { engines, engineMetrics } = this.#modules.engines
     const { options, startedAtMs } = this.#modules.platform
-    const { registry, live, recorder, describe, thresholds } = this.#modules.clusters
+    const { registry, live, leadership, recorder, describe, thresholds } = this.#modules.clusters
     const isLive = !runsForCommand(options.mode)
     const applicableRules: Health['handlers']['health.rules'] = (scope) => {
       const [rules, { clusterId }] = [this.health.handlers['health.rules'](scope), scope]
@@ -196,7 +196,9 @@ export class AlertingModule implements Module {
         engineMetrics,
       }),
       'clusters.status': async () =>
-        ok(await reportStatus({ registry, live, alerting: this, nowMs: options.nowMs, startedAtMs, isLive })),
+        ok(
+          await reportStatus({ registry, live, leadership, alerting: this, nowMs: options.nowMs, startedAtMs, isLive }),
+        ),
       'health.rules': applicableRules,
       'incidents.catchUp': catchUp,
       'incidents.suspicion': suspicion,
@@ -310,7 +312,7 @@ export class AlertingModule implements Module {
       summaryOf: (clusterId) => this.evaluator.summaryOf(clusterId),
       incident: (id) => {
         const found = this.incidents.find(id)
-        return found.ok ? found.value : null
+        return found.ok ? untilRecovery(found.value) : null
       },
       hasPolledSince: (atMs) =>
         this.evaluator.hasPolledSince(atMs, this.#modules.clusters.registry.list()) &&
@@ -322,7 +324,8 @@ export class AlertingModule implements Module {
           : notices.raise(faultIdOf(id), severity, 'notice.receiver-fails', { name, reason }, false),
     })
     if (isReadOnly(mode)) return receivers
-    this.incidents.watch((incident) => receivers.onIncident(incident))
+    // A loss has a page of its own, so that of its incident ends with the fault.
+    this.incidents.watch((incident) => receivers.onIncident(untilRecovery(incident)))
     this.health.onChange(() => receivers.sync(this.health.open()))
     receivers.sync(this.health.open())
     return receivers

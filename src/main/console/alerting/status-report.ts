@@ -1,25 +1,31 @@
 /** The status of all clusters, ranked as in the overview. Summaries are rendered here, so the CLI loads no catalog. */
 import type { ClusterInfo, ClusterStatus, ClusterView, StatusReport } from '#contract/clusters'
+import { awaitsAcknowledgement } from '#contract/health'
 import { affectedClusterIds, INCIDENTS_LISTED_MAX, type Incident } from '#contract/incidents'
 import {
   isClusterSilenced,
   isOnlySlow,
   rankOf,
   sectionOf,
+  withLoss,
   withOpenRecords,
   worstFirst,
   type OpenRecords,
   type Status,
 } from '#contract/ranking'
+import { unrecordedRestarts } from '#core/leadership'
 import { besideEvidence, isCheckingWrites, soleLeaderOf } from '#core/observe'
+import type { Leadership } from '../clusters/leadership'
 import { derivedStatus, waitForFirstPolls, type StatusSources } from '../clusters/status'
 import { formatFor, formatInEnglish } from '../engines/messages'
 import { mapInSlices } from '../platform/time/slices'
 import type { Health } from './health'
 import type { Incidents } from './incidents'
+import { lossOfRestart } from './incidents/restarts'
 
 interface ReportSources extends StatusSources {
   readonly alerting: { readonly health: Health; readonly incidents: Incidents }
+  readonly leadership: Pick<Leadership, 'of'>
   /** False in a console that runs for one command. Its alerts and incidents are left over from an earlier run. */
   readonly isLive: boolean
 }
@@ -34,7 +40,9 @@ export function createStatusJudge({ alerting, isLive }: Pick<ReportSources, 'ale
     view: ClusterView,
   ): { readonly status: Status; readonly open: OpenRecords<Incident> } => {
     const open = {
-      alerts: isLive ? alerting.health.open(cluster.id).filter(({ phase }) => phase === 'firing') : [],
+      alerts: alerting.health
+        .open(cluster.id)
+        .filter((each) => (isLive ? each.phase === 'firing' : awaitsAcknowledgement(each))),
       incidents: incidents.filter((each) => each.untilMs === null && affectedClusterIds(each).includes(cluster.id)),
     }
     return { status: withOpenRecords(derivedStatus(cluster, view, atMs), open), open }
@@ -48,8 +56,13 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
   const activeSilences = alerting.health.silences.active()
   const judge = createStatusJudge(sources, atMs)
   const ranked = await mapInSlices(registry.list(), (cluster) => {
+    if (!isLive) live.flush(cluster.id)
     const view = live.recentView(cluster.id)
-    const { status, open } = judge(cluster, view)
+    const { status: recorded, open } = judge(cluster, view)
+    // A console that only reads raises no alert for the loss that it finds.
+    const [restart] = cluster.isManaged ? [] : unrecordedRestarts(sources.leadership.of(cluster.id))
+    const name = view.moment.expected.find(({ id }) => id === restart?.memberId)?.name
+    const status = withLoss(recorded, restart && lossOfRestart(restart, name ?? restart.memberId).sentence)
     const isSilenced = status.need !== 'well' && isClusterSilenced(cluster.id, activeSilences, open)
     const isCurrent = status.state !== 'stopped' && status.state !== 'behind'
     const canLose = isCurrent ? view.derivation.margin.canLose : null

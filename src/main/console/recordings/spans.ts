@@ -30,7 +30,7 @@ const REPAIR_WITHIN_MS = 10 * min
 /** Returns disjoint spans in order, within `extent`. */
 export function spansOf(incident: Incident, runs: readonly Run[], extent: Span, detail: Detail): Span[] {
   const { beforeMs, afterMs, beginningMs, eventsMax } = detail
-  const [sinceMs, untilMs] = [incident.sinceMs, incident.untilMs ?? extent.toMs]
+  const [sinceMs, untilMs] = [incident.sinceMs, incident.untilMs ?? incident.recoveredAtMs ?? extent.toMs]
   const wholeUntilMs = Math.min(untilMs, sinceMs + beginningMs)
   const operated = runs
     .filter(({ startedAtMs }) => startedAtMs >= sinceMs && startedAtMs <= untilMs + REPAIR_WITHIN_MS)

@@ -3,6 +3,7 @@ import { expect, vi } from 'vitest'
 import type { ActivityReport } from '#contract/activity'
 import type { Target } from '#contract/engines'
 import type { ClusterView } from '#contract/clusters'
+import { untilRecovery } from '#contract/incidents'
 import { formatInEnglish } from '#console/engines/messages'
 import { startConsole, value } from '../../support/console'
 import { until } from '../../support/until'
@@ -98,12 +99,13 @@ export async function watch(target: Target) {
         async ({ derivation }) =>
           derivation.state === 'quorate' && (await alerts()).every(({ phase }) => phase === 'resolved'),
       ),
-    /** Until all members take part and no incident is open. */
+    /** Until all members take part and no incident is open, other than for its loss. */
     untilRecovered: () =>
       untilSeen(
         'the end of every incident',
         async ({ derivation }) =>
-          derivation.state === 'quorate' && (await incidentsSince(0)).every(({ untilMs }) => untilMs !== null),
+          derivation.state === 'quorate' &&
+          (await incidentsSince(0)).map(untilRecovery).every(({ untilMs }) => untilMs !== null),
       ),
     /** The codes of the alerts that have fired since then, each once and sorted. */
     firedSince: async (sinceMs: number) =>

@@ -5,7 +5,7 @@ import type { Episode } from '../../diagnosis/past/episodes'
 import type { Onset } from '../../diagnosis/past/onset'
 import { isUnobserved } from '../incidents/correlation'
 import { hasLostWrites } from '../incidents/failovers'
-import type { IncidentRecord } from '../incidents/incident-record'
+import type { IncidentRecord, RecordedLoss } from '../incidents/incident-record'
 import { INCIDENT_LIMITS as LIMITS } from '../incidents/limits'
 import { addFailovers, pastOf, recordOfEpisode } from '../incidents/reconstruction'
 import { isStanding } from '../incidents/symptoms'
@@ -47,6 +47,9 @@ function continues(record: IncidentRecord, episode: Episode, gap: Gap): boolean 
   const isOver = episode.untilMs !== null
   if (!isPolled(record) || (untilMs ?? Infinity) < gap.toMs - LIMITS.aftermathMs) return false
   if (sinceMs > gap.toMs + (lasts(episode) ? CONFIRMED_MS : LIMITS.togetherMs)) return false
+  const hasRestarted = ({ isWipe, isReconstructed, finding }: RecordedLoss): boolean =>
+    isWipe === true && !isReconstructed && nodeIds.includes(finding.newPrimaryId)
+  if (sinceMs >= gap.fromMs && record.losses?.some(hasRestarted)) return true
   if (failover !== undefined && failover.to === episode.failovers.at(-1)?.to.name) return true
   const isNamed = head.nodeIds.some((id) => nodeIds.includes(id))
   const states = facts?.members.flatMap(({ nodeId, state }) => (nodeIds.includes(nodeId) && state) || []) ?? []

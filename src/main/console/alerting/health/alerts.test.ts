@@ -183,6 +183,6 @@ test('a partial stop turns critical', () => {
 })
 
 test('lost data waits for its acknowledgement, also if its sign passes during a restart', () => {
-  const restored = restoreTracker(afterHalfAMinute([{ ...issue(), losesData: true }]))
+  const restored = restoreTracker(afterHalfAMinute([issue()]).map((each) => ({ ...each, losesData: true })))
   expect(afterHalfAMinute([], restored)).toMatchObject([{ phase: 'firing', needsAcknowledgement: true }])
 })

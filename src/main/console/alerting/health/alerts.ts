@@ -103,7 +103,6 @@ export function createPendingAlert(issue: HealthIssue, atMs: number): AlertState
     advice: issue.advice,
     acknowledged: null,
     silencedUntilMs: null,
-    ...(issue.losesData && { losesData: true }),
   }
 }
 
@@ -189,9 +188,6 @@ function stepAlert(
   const rule = step.rules.get(tracked.alert.code)
   if (step.paused) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
   if (rule?.enabled !== true) return { ...tracked, alert: abandon(tracked.alert, step.atMs) }
-  // A further loss gets an alert of its own in the next step.
-  if (tracked.alert.needsAcknowledgement && issue?.losesData)
-    return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
   if (tracked.alert.needsAcknowledgement)
     return tracked.alert.acknowledged === null ? tracked : stepAbsent(tracked, rule, step.atMs, countedMs)
   if (issue !== undefined)

@@ -193,9 +193,14 @@ export class Health {
 
   /**
    * Evaluates the current state of a cluster. Call it for each new derivation, and each second if there is none.
-   * `starting` lists the members whose process the console is starting.
+   * `starting` lists the members whose process the console is starting. Returns the alerts that have changed.
    */
-  observe(derivation: ClusterDerivation, starting: readonly string[] = [], isImpaired = false, quietMs = 0): void {
+  observe(
+    derivation: ClusterDerivation,
+    starting: readonly string[] = [],
+    isImpaired = false,
+    quietMs = 0,
+  ): readonly AlertState[] {
     const { clusterId, issues, state, topology } = derivation
     const atMs = derivation.atMs
     this.members.set(clusterId, topology.nodes)
@@ -242,7 +247,7 @@ export class Health {
     })
     this.trackers.set(clusterId, tracker)
     this.acknowledgements?.prune(clusterId, tracker.open, changed, atMs)
-    if (changed.length === 0) return
+    if (changed.length === 0) return changed
     for (const alert of changed)
       if (alert.acknowledged === null && before.open.get(alert.issueKey)?.alert.acknowledged)
         this.acknowledgements?.withdraw(alert)
@@ -271,6 +276,7 @@ export class Health {
     }
     this.applyAcknowledgements()
     this.publishChange()
+    return changed
   }
 
   /**

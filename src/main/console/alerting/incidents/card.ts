@@ -1,5 +1,6 @@
 /** Builds the card of an incident from its record. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentChange, type IncidentCost } from '#contract/incidents'
+import { judgementMessage } from '#contract/judgement-messages'
 import { withoutManagerName, type LocalizedMessage } from '#core/observe'
 import { TIMING } from '../../diagnosis/causes/capture'
 import { adviceOnLoss, hasLostWrites } from './failovers'
@@ -79,7 +80,7 @@ function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[]
         )
       : null,
     ...describeRefusal(record),
-    ...losses.flatMap(describeLoss),
+    ...losses.flatMap(describeLoss).filter(({ key }) => key !== record.head.sentence.key),
   ]
 }
 
@@ -205,7 +206,7 @@ function changesOf(record: IncidentRecord): Pick<Incident, 'changedFirst' | 'omi
 
 /**
  * A record is mutated in place, so the card gets copies of its mutable fields. The incident stays open as long as any
- * of its dependents does.
+ * of its dependents does, and until its loss is acknowledged.
  */
 export function toIncidentCard(record: IncidentRecord): Incident {
   const { id, clusterId, head, faultIds, cost, times, partOf, manager, past, isStartUnknown } = record
@@ -233,9 +234,11 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     ...describeDependents(record),
     unseenMs > 0 ? incidentMessage('incident.unseen', { forMs: unseenMs }) : null,
     record.isCutShort && record.untilMs !== null ? incidentMessage('incident.cut-short') : null,
+    record.abandonedKeys?.length ? judgementMessage('proof.rule-disabled') : null,
     record.isDetached ? incidentMessage('incident.detached') : null,
   ]
   const untilMs = Math.max(...all.map((each) => each.untilMs ?? Infinity))
+  const staysOpen = all.some((each) => each.staysOpen)
   const parts = [
     ...record.parts,
     ...(past?.takeovers ?? []).map((each) => ({ ...each, kind: 'election' as const })),
@@ -248,7 +251,8 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     ...(record.untilMs === null && record.isOutOfSight && { isOutOfSight: true }),
     ...(isStartUnknown && { isStartUnknown }),
     ...(past && { reconstructed: past.gap }),
-    untilMs: untilMs === Infinity ? null : untilMs,
+    untilMs: untilMs === Infinity || staysOpen ? null : untilMs,
+    ...(untilMs < Infinity && staysOpen && { recoveredAtMs: untilMs }),
     judgement,
     ...(others.length > 0 && {
       clusterJudgements: all.map((each, at) => ({ clusterId: each.clusterId, judgement: dependents[at - 1] ?? own })),

@@ -137,8 +137,13 @@ const lostInFiles = ({ onHost }: RecordedLoss): number => (onHost?.unit === 'tra
 
 export const hasLostWrites = (loss: RecordedLoss): boolean => wasLossPolled(loss) || lostInFiles(loss) > 0
 
-export function adviceOnLoss({ formerPrimary, onHost, isWipe, holderId }: RecordedLoss): string {
-  if (isWipe) return 'advice.loss-wiped'
+/** A forced cluster has lost whatever only its former voters hold, and no poll can rule that out. */
+export const needsSettling = (loss: RecordedLoss): boolean => hasLostWrites(loss) || loss.isForced === true
+
+export function adviceOnLoss(loss: RecordedLoss): string {
+  const { formerPrimary, onHost, isWipe, isForced, isReconstructed, holderId } = loss
+  if (isForced) return 'advice.loss-forced'
+  if (isWipe) return isReconstructed ? 'advice.loss-wiped' : 'advice.loss-went-back'
   if (onHost?.state === 'saved' || onHost?.state === 'on-disk') return `advice.loss-${onHost.state}`
   if (holderId !== undefined) return 'advice.loss-on-standby'
   return formerPrimary === undefined ? 'advice.save-former-primary' : `advice.loss-${formerPrimary}`
@@ -153,12 +158,12 @@ function countedMessage(loss: RecordedLoss): HealthIssue['sentence'] {
 /** It is about the cluster, so a silence of the failed member does not cover it. All servers derive the same key. */
 export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue => ({
   key: `data-lost:${loss.finding.groupId}:${loss.finding.formerPrimaryId}>${loss.finding.newPrimaryId}`,
-  code: 'data-lost',
+  code: hasLostWrites(loss) ? 'data-lost' : 'other-cluster',
   severity: 'critical',
   clusterId,
   by: [loss.finding.newPrimaryId],
   sentence: lostInFiles(loss) > 0 ? countedMessage(loss) : loss.sentence,
-  cause: loss.isWipe ? 'cause.unobserved' : 'cause.failover-loss',
+  cause: loss.isWipe ? (loss.isReconstructed ? 'cause.unobserved' : 'cause.data-lost') : 'cause.failover-loss',
   advice: adviceOnLoss(loss),
 })
 

@@ -78,8 +78,10 @@ const loss = v.object({
   isReconstructed: flag,
   /** The standby whose log proves the loss, if the failover was not observed. */
   holderId: v.exactOptional(v.string()),
-  /** There was no failover: the primary came back empty, and its replicas copied that. */
+  /** There was no failover: the leader came back from a restart with less than it had. */
   isWipe: flag,
+  /** It also came back without a majority of its voters. */
+  isForced: flag,
   /** Set once the loss is reported; null if the rule was disabled. */
   alertId: v.exactOptional(v.nullable(v.string())),
 })
@@ -194,6 +196,8 @@ const baseRecordSchema = v.object({
   isCutShort: v.boolean(),
   /** It ended because the user detached the cluster. */
   isDetached: flag,
+  /** The symptoms whose rules were disabled before they were seen to end. */
+  abandonedKeys: v.exactOptional(texts),
   parts: v.array(
     v.object({
       atMs: number,
@@ -221,6 +225,8 @@ const baseRecordSchema = v.object({
   paging: v.exactOptional(pagingSchema),
   /** One of its alerts reports lost data, and nobody has acknowledged that. */
   awaitsAcknowledgement: v.exactOptional(v.boolean()),
+  /** Until then its card stays open, also after `untilMs`. Earlier releases closed it. */
+  staysOpen: flag,
   needsYou: v.boolean(),
   isSilenced: v.boolean(),
   isNotified: v.boolean(),

@@ -8,9 +8,15 @@
 import type { IncidentPartKind } from '#contract/incidents'
 import type { LoadSample } from '#contract/load'
 import { isOperationInProgress } from '#contract/managed-change'
-import { claimOfLockHolder, failoversIn, type Failover } from '#core/leadership'
+import { claimOfLockHolder, failoversIn, type Failover, type Restart } from '#core/leadership'
 import { managerOf } from '#core/observation'
-import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '#core/observe'
+import {
+  formatGroupNames,
+  leaderOf,
+  WRITABLE_GROUPS_SUFFIX,
+  type ClusterEvent,
+  type LocalizedMessage,
+} from '#core/observe'
 import { alertRuleAdvising } from '../../engines/rule-records'
 import {
   disruptsQuorum,
@@ -40,6 +46,7 @@ import { mergeIncidents } from './merging'
 import { Precursors } from './precursors'
 import { completeFailover } from './reconstruction'
 import { hasMemberDown, RecoveryTracker } from './recovery'
+import { lossOfRestart } from './restarts'
 import {
   issueOfLoss,
   knownLoss,
@@ -167,6 +174,9 @@ export class IncidentTracker {
     this.incidents = this.incidents.flatMap(({ record }) =>
       record.untilMs === null || atMs - record.untilMs < keptForMs(record, isPlanned) ? [{ record, symptoms: [] }] : [],
     )
+    for (const { issueKey } of snapshot.abandoned ?? [])
+      for (const { record } of this.open())
+        if (record.keys.includes(issueKey)) addUnique((record.abandonedKeys ??= []), issueKey)
     if (isStopped(snapshot)) this.leaderTerms.reset()
     else {
       const symptoms = collectSymptoms(snapshot)
@@ -183,6 +193,7 @@ export class IncidentTracker {
       for (const event of snapshot.events)
         if (!snapshot.isHandingOver || event.kind !== 'leader-elected') this.attachEvent(event, snapshot)
     }
+    for (const restart of snapshot.restarts ?? []) this.recordRestart(restart, snapshot)
     for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)
     mergeIncidents(this.incidents, atMs)
     this.precursors.step(this.open(), snapshot)
@@ -266,6 +277,7 @@ export class IncidentTracker {
     if (record.untilMs !== null) delete record.paging
     record.untilMs = null
     const isNew = addUnique(record.keys, symptom.key)
+    if (record.abandonedKeys) record.abandonedKeys = record.abandonedKeys.filter((key) => key !== symptom.key)
     if (isNew && symptom.cause === record.head.cause) record.struckAtMs = Math.max(record.struckAtMs, sinceMs)
     if (faultId !== undefined && addUnique(record.faultIds, faultId))
       addPart(record, { atMs: sinceMs, kind: 'fault', sentence })
@@ -414,14 +426,39 @@ export class IncidentTracker {
     const isProven = former?.tenure?.showsCommits === true && wasLossPolled(loss)
     if (!former?.leaderId || next.isPlanned || !isNews || !isProven) return undefined
     if (atMs - loss.atMs < LIMITS.forkExpectedMs) return undefined
-    const { key, code, cause, advice } = issueOfLoss(this.clusterId, loss)
     const sentence = incidentMessage('incident.stepped-down.primary', { name: memberName(snapshot, former.leaderId) })
+    return this.openWithLoss(loss, former.leaderId, sentence, atMs)
+  }
+
+  /** It belongs to the failure of that member, unless no poll has seen one. */
+  private recordRestart(restart: Restart, snapshot: IncidentSnapshot): void {
+    const [{ memberId, abandoned = [] }, { atMs }] = [restart, snapshot.derivation]
+    const loss = lossOfRestart(restart, memberName(snapshot, memberId))
+    const isItsFailure = (each: TrackedIncident): boolean =>
+      (each.record.untilMs ?? Infinity) >= restart.atMs - LIMITS.aftermathMs &&
+      (each.record.head.cause === 'stepped-down' ||
+        (disruptsQuorum(each) && involvesMembers(each, [memberId, ...abandoned.map(({ id }) => id)])))
+    const { record } =
+      this.incidents.findLast(isItsFailure) ?? this.openWithLoss(loss, memberId, loss.sentence, atMs) ?? {}
+    if (record === undefined) return
+    record.isDraft = false
+    addUnique(record.keys, issueOfLoss(this.clusterId, loss).key)
+    mergeLoss(record, loss)
+  }
+
+  private openWithLoss(
+    loss: RecordedLoss,
+    memberId: string,
+    sentence: LocalizedMessage,
+    atMs: number,
+  ): TrackedIncident | undefined {
+    const { key, code, cause, advice } = issueOfLoss(this.clusterId, loss)
     const incident = this.openDraft(
       {
         key,
         family: 'other',
         cause: code,
-        nodeIds: [former.leaderId],
+        nodeIds: [memberId],
         sentence,
         likelyCause: cause,
         advice,

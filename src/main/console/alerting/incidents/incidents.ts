@@ -4,6 +4,7 @@ import type { InputOf } from '#contract/define'
 import {
   affectedClusterIds,
   INCIDENTS_LISTED_MAX,
+  isNoLongerObserved,
   NOTE_LIMITS,
   type Comparison,
   type Incident,
@@ -23,7 +24,7 @@ import { createTopic } from '#wire/topic'
 import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
 import { cachedCardOf, cardOf, type CachedCard } from './card-cache'
-import { hasLostWrites, issueOfLoss } from './failovers'
+import { issueOfLoss, needsSettling } from './failovers'
 import {
   addAcknowledgement,
   addPart,
@@ -31,6 +32,7 @@ import {
   incidentRecordSchema,
   isOutage,
   type IncidentRecord,
+  type RecordedLoss,
 } from './incident-record'
 import { ClusterContexts } from './judge/contexts'
 import { actionOf, gatherFacts } from './judge/gather'
@@ -61,8 +63,8 @@ export interface IncidentPorts {
   /** Whether the rule with this code has notifications enabled. */
   readonly notifies: (clusterId: string, code: string) => boolean
   readonly losses?: {
-    /** Called once for each failover that lost writes. Returns its alert, or null if the rule is disabled. */
-    report(issue: HealthIssue, formerPrimaryId: string | null): AlertState | null
+    /** Called once for each loss. Returns its alert, or null if the rule is disabled. */
+    report(issue: HealthIssue, loss: RecordedLoss): AlertState | null
     amend(alertId: string, issue: HealthIssue): void
   }
   /** Called when an incident needs attention, and when such an incident ends. */
@@ -77,6 +79,9 @@ export const NO_INCIDENT = fail(
     t`Old incidents are deleted when the history’s retention period ends.`,
   ),
 )
+
+/** Differs from any list of alerts, so that the next one is compared with the records. */
+const UNCHECKED = '?'
 
 /** Skips corrupt rows. */
 const parseRecords = (rows: readonly unknown[] = []): IncidentRecord[] =>
@@ -139,8 +144,11 @@ export class Incidents {
   /** Restores the incidents that were open when the console last ran. */
   constructor(ports: IncidentPorts) {
     this.ports = ports
-    const open = parseRecords(ports.store?.open())
-    for (const id of new Set(open.map(({ clusterId }) => clusterId)))
+    const stored = parseRecords(ports.store?.open())
+    const open = stored.filter(({ untilMs }) => untilMs === null)
+    this.ended = stored.filter((record) => !open.includes(record))
+    for (const { clusterId } of this.ended) this.unacknowledged.set(clusterId, UNCHECKED)
+    for (const id of new Set(stored.map(({ clusterId }) => clusterId)))
       this.trackers.set(
         id,
         new IncidentTracker(
@@ -149,7 +157,7 @@ export class Incidents {
           ports.seenUntilMs(id),
         ),
       )
-    for (const record of open) this.lastPublished.set(record, '')
+    for (const record of stored) this.lastPublished.set(record, '')
     for (const action of open.flatMap(({ actions = [] }) => actions))
       if (action.state === 'running' || action.state === 'rolling-back') action.state = 'interrupted'
     for (const record of open) {
@@ -175,7 +183,9 @@ export class Incidents {
 
   /** Sends the listener each open incident, then each change. Returns the unsubscribe function. */
   watch(listener: (incident: Incident) => void): () => void {
-    for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each))) listener(cardOf(record))
+    const open = [...this.open(), ...this.ended.filter(({ staysOpen }) => staysOpen)]
+    for (const record of new Set(open.map((each) => this.parents.get(each) ?? this.recordOf(each.partOf) ?? each)))
+      listener(cardOf(record))
     this.listeners.add(listener)
     return () => {
       this.listeners.delete(listener)
@@ -445,7 +455,10 @@ export class Incidents {
       const awaits = record.alertIds.some((id) => ids.includes(id))
       if (record.clusterId !== clusterId || awaits === (record.awaitsAcknowledgement ?? false)) continue
       record.awaitsAcknowledgement = awaits
+      const hasEnded = record.staysOpen && !awaits && record.untilMs !== null
+      if (!awaits) delete record.staysOpen
       this.saveAmended(record)
+      if (hasEnded) this.saveAndPublish(this.recordOf(record.partOf) ?? record)
     }
   }
 
@@ -464,22 +477,34 @@ export class Incidents {
   }
 
   private reportLosses(record: IncidentRecord, atMs?: number): void {
-    for (const loss of record.losses?.filter(hasLostWrites) ?? []) {
+    for (const loss of record.losses?.filter(needsSettling) ?? []) {
       const issue = issueOfLoss(record.clusterId, loss)
       if (loss.alertId) this.ports.losses?.amend(loss.alertId, issue)
       if (loss.alertId !== undefined) continue
-      const alert = this.ports.losses?.report(issue, loss.finding.formerPrimaryId)
+      const alert = this.ports.losses?.report(issue, loss)
       loss.alertId = alert?.id ?? null
       record.needsYou = true
       if (!alert) continue
-      record.awaitsAcknowledgement = true
-      this.unacknowledged.set(record.clusterId, alert.id)
+      this.keepOpen(record, alert)
       addUnique(record.alertIds, alert.id)
       addPart(record, { atMs: atMs ?? alert.sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
       const incident = { ...cardOf(record), untilMs: null }
       if (isFiringUnsilenced(alert) && this.ports.notifies(record.clusterId, alert.code))
         this.ports.notify(incident, notificationMessages(incident))
     }
+  }
+
+  /** The alert replaces any earlier one of its issue, and so stands for the loss of that too. */
+  private keepOpen(record: IncidentRecord, { id, clusterId, issueKey }: AlertState): void {
+    const isSameIssue = (loss: RecordedLoss): boolean => issueOfLoss(clusterId, loss).key === issueKey
+    for (const earlier of new Set(this.recordsInMemory()))
+      if (earlier.staysOpen && earlier.clusterId === clusterId && earlier.losses?.some(isSameIssue)) {
+        addUnique(earlier.alertIds, id)
+        this.saveAmended(earlier)
+      }
+    Object.assign(record, { awaitsAcknowledgement: true, staysOpen: true })
+    this.unacknowledged.set(clusterId, UNCHECKED)
+    if (record.untilMs !== null && !this.ended.includes(record)) this.ended.push(record)
   }
 
   private open(): IncidentRecord[] {
@@ -619,9 +644,11 @@ export class Incidents {
     if (state !== this.lastSaved.get(record)) this.ports.store?.save(record)
     this.lastSaved.set(record, state)
     if (record.untilMs !== null)
-      this.ended = [...this.ended.filter((each) => each !== record).slice(1 - INCIDENT_LIMITS.rememberedMax), record]
+      this.ended = [...this.ended.filter((each) => each !== record), record].filter(
+        (each, at, all) => each.staysOpen ?? at >= all.length - INCIDENT_LIMITS.rememberedMax,
+      )
     for (const listener of this.listeners) listener(incident)
-    if (!shouldNotify && (!isOver || incident.isSilenced)) return
+    if (!shouldNotify && (!isOver || incident.isSilenced || isNoLongerObserved(incident))) return
     const account = accountFor(cardOf(this.parents.get(record) ?? record), record.clusterId)
     const { judgement } = account
     this.ports.notify(incident, notificationMessages({ ...incident, judgement }, this.summaries.get(record.clusterId)))

@@ -61,6 +61,7 @@ function merge(part: TrackedIncident, whole: TrackedIncident, atMs: number): voi
   for (const kind of INCIDENT_PART_KINDS) into.counts[kind] += from.counts[kind]
   into.parts = [...from.parts, ...into.parts].sort((one, other) => one.atMs - other.atMs).slice(-LIMITS.partsMax)
   into.needsYou ||= from.needsYou
+  if (from.abandonedKeys) into.abandonedKeys = [...from.abandonedKeys, ...(into.abandonedKeys ?? [])]
   if (from.awaitsAcknowledgement) into.awaitsAcknowledgement = true
   const actions = new Map([...(from.actions ?? []), ...(into.actions ?? [])].map((each) => [each.runId, each]))
   if (actions.size > 0) into.actions = [...actions.values()].sort((one, other) => one.atMs - other.atMs)

@@ -3,7 +3,7 @@ import type { AlertState } from '#contract/health'
 import type { IncidentChange } from '#contract/incidents'
 import type { ActiveFault, ManagedClusterState } from '#contract/managed'
 import { textOf } from '#core/base'
-import type { Claim, Term } from '#core/leadership'
+import type { Claim, Restart, Term } from '#core/leadership'
 import { FINDING_CODES, type ClusterMoment } from '#core/observation'
 import {
   sharedRule,
@@ -22,6 +22,12 @@ export interface IncidentSnapshot {
   readonly derivation: ClusterDerivation
   /** The cluster's history, which already has this moment. */
   readonly leadership: { terms(): readonly Term[]; add(claim: Claim): void }
+  /** The restarts that have lost data, or may have. Each is in one snapshot only. */
+  readonly restarts?: readonly Restart[]
+  /** Its engine's elections may discard acknowledged writes. */
+  readonly rollsBack?: boolean
+  /** The alerts that have just ended because their rules were disabled. */
+  readonly abandoned?: readonly AlertState[]
   readonly events: readonly ClusterEvent[]
   /** Pending and firing. */
   readonly alerts: readonly AlertState[]

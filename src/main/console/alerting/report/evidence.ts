@@ -1,7 +1,7 @@
 /** Reads the history of one cluster around an incident. */
 import type { EngineMetric } from '#contract/engines'
 import type { SeriesPoints } from '#contract/history'
-import type { Incident } from '#contract/incidents'
+import { untilRecovery, type Incident } from '#contract/incidents'
 import type { Translations } from '#core/base'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import {
@@ -57,7 +57,8 @@ export interface Chart {
 }
 
 /** Returns the time range of the incident, with padding before and after. */
-export function spanOf({ sinceMs, untilMs }: Incident, nowMs: number): Span {
+export function spanOf(incident: Incident, nowMs: number): Span {
+  const { sinceMs, untilMs } = untilRecovery(incident)
   const marginMs = Math.max(MARGIN_MS_MIN, ((untilMs ?? nowMs) - sinceMs) / 4)
   return {
     fromMs: Math.round(sinceMs - marginMs),

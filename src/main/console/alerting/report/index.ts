@@ -13,7 +13,14 @@ import {
 import { causeSentence } from '#contract/judgement'
 import { entryText } from '#contract/logs'
 import { causeQuotation, deedsOf, fieldRows, formatLasted } from '#contract/judgement-fields'
-import { changeCaveats, changeTime, reportedParts, type Incident, type ReportLanguage } from '#contract/incidents'
+import {
+  changeCaveats,
+  changeTime,
+  reportedParts,
+  untilRecovery,
+  type Incident,
+  type ReportLanguage,
+} from '#contract/incidents'
 import { inLanguage, textOf } from '#core/base'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '#core/observe'
 import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
@@ -62,7 +69,7 @@ function sectionOf(cluster: RecordedCluster, { incident, language, formatMessage
     formatMessages: (sentence: LocalizedMessage) => formatMessages([sentence]),
     span,
     members: all.filter((node) => drawn.has(node)),
-    incident: { fromMs: incident.sinceMs, toMs: incident.untilMs ?? span.toMs },
+    incident: { fromMs: incident.sinceMs, toMs: untilRecovery(incident).untilMs ?? span.toMs },
   }
   return { cluster, samples, canvas }
 }
@@ -208,7 +215,7 @@ export function renderIncidentReport(input: ReportInput): string {
 <body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1>${renderFacts(input)}<p class="summary">${formatMessages(incident.what)}</p>${renderDiagnosis(input)}${renderActivity(input)}${renderNotes(input)}
 <h2>${words.changedFirst}</h2>${renderChanges(input)}
 <h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
-<h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}
+<h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, untilRecovery(incident).untilMs !== null))}
 <h2>${words.charts}</h2><p class="note">${words.shaded}</p>${forEach((section) => renderCharts(section, language))}</main>
 <footer>${words.made} ${version} · ${words.zone} ${zoneAt(incident.sinceMs)}</footer></body></html>
 `.text

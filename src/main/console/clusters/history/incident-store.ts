@@ -7,7 +7,7 @@ import type { Sqlite } from './database'
 import { CAPTURES, readDocument, REVISIONS, saveDocument } from './documents'
 import { prepared } from './statements'
 
-export type StoredIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'>
+export type StoredIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'> & { readonly staysOpen?: true }
 export type IncidentQuery = InputOf<(typeof incidentsContract)['incidents.list']>
 
 /** Beyond this, a new revision replaces the latest one. */
@@ -60,7 +60,13 @@ export class IncidentStore {
     prepared(
       this.db,
       'INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)',
-    ).run(incident.id, incident.clusterId, incident.sinceMs, incident.untilMs, JSON.stringify(incident))
+    ).run(
+      incident.id,
+      incident.clusterId,
+      incident.sinceMs,
+      incident.staysOpen ? null : incident.untilMs,
+      JSON.stringify(incident),
+    )
   }
 
   /** Returns the evidence that was saved with an incident; undefined if it is missing or damaged. */

@@ -20,6 +20,7 @@ interface Entry {
   outline: string
   /** The members whose last report has been looked up in the recorded observations. */
   readonly recalledIds: Set<string>
+  hasBaselines?: true
 }
 
 export class Leadership {
@@ -47,6 +48,7 @@ export class Leadership {
 
   observe(moment: ClusterMoment): void {
     const { clusterId, observations } = moment
+    this.#recallBaselines(clusterId)
     const { history, recalledIds } = this.#entryOf(clusterId)
     for (const { nodeId, reachability } of observations) {
       if (reachability === 'ok' || reachability === 'stopped' || recalledIds.has(nodeId)) continue
@@ -78,6 +80,16 @@ export class Leadership {
     const entry = { history, outline: outlineOf(history), recalledIds: new Set<string>() }
     this.#entries.set(clusterId, entry)
     return entry
+  }
+
+  /** Takes what the members held from the last polls of an earlier console. Those stay stored, so it writes nothing. */
+  #recallBaselines(clusterId: string): void {
+    const entry = this.#entryOf(clusterId)
+    if (entry.hasBaselines) return
+    entry.hasBaselines = true
+    const moment = this.#ports.history?.moment(clusterId, Math.round(this.#ports.startedAtMs))
+    for (const report of moment?.ok ? moment.value.observations : [])
+      entry.history = withEvidence(entry.history, { kind: 'baseline', report })
   }
 
   /** Finds a member's last response to an earlier console, also to one of a release without this history. */

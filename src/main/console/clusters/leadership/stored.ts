@@ -1,6 +1,6 @@
 /** The stored form of a cluster's leadership history. */
 import * as v from 'valibot'
-import { EMPTY_HISTORY, type LeadershipHistory, type MemberRecord } from '#core/leadership'
+import { EMPTY_HISTORY, unrecordedRestarts, type LeadershipHistory, type MemberRecord } from '#core/leadership'
 
 /** A member may report thousands. */
 const GROUPS_MAX = 100
@@ -21,17 +21,30 @@ const storedSchema = v.object({
       tenure: v.optional(v.looseObject({ atMs: v.number(), copies: v.array(v.looseObject({})) })),
     }),
   ),
-  members: v.record(v.string(), v.looseObject({ lastReport: v.optional(reportSchema) })),
+  members: v.record(
+    v.string(),
+    v.looseObject({
+      lastReport: v.optional(reportSchema),
+      baseline: v.optional(v.looseObject({ report: reportSchema })),
+    }),
+  ),
   refusals: v.array(v.looseObject({ verb: v.string(), atMs: v.number(), reason: v.looseObject({ en: v.string() }) })),
+  restarts: v.optional(v.array(v.looseObject({ memberId: v.string(), atMs: v.number(), verdict: v.string() }))),
 })
 
 /** A damaged document counts as none, which leaves everything unknown. */
 export const parseHistory = (stored: unknown): LeadershipHistory =>
-  v.is(storedSchema, stored) ? (stored as unknown as LeadershipHistory) : EMPTY_HISTORY
+  v.is(storedSchema, stored) ? { ...EMPTY_HISTORY, ...(stored as unknown as LeadershipHistory) } : EMPTY_HISTORY
 
 /** The recorded observations have the last report of a member that responds. */
 const absentMembers = ({ members }: LeadershipHistory): [string, MemberRecord][] =>
   Object.entries(members).filter(([, { fate }]) => fate !== 'responding')
+
+/** The recorded observations no longer end with the baseline of a member that responds, but is not in service. */
+const returningMembers = ({ members }: LeadershipHistory): [string, MemberRecord][] =>
+  Object.entries(members).flatMap(([id, { fate, baseline }]) =>
+    fate === 'responding' && baseline ? [[id, { baseline: { report: baseline.report, fate: 'unobserved' } }]] : [],
+  )
 
 const shortened = ({ lastReport, ...record }: MemberRecord): MemberRecord => ({
   ...record,
@@ -44,7 +57,10 @@ export const withFewerGroups = (history: LeadershipHistory): LeadershipHistory =
 })
 
 export const storedFormOf = (history: LeadershipHistory): LeadershipHistory =>
-  withFewerGroups({ ...history, members: Object.fromEntries(absentMembers(history)) })
+  withFewerGroups({
+    ...history,
+    members: Object.fromEntries([...absentMembers(history), ...returningMembers(history)]),
+  })
 
 /** Changes with roles and reachability, but not with positions, so that a healthy poll writes nothing. */
 export const outlineOf = (history: LeadershipHistory): string =>
@@ -56,5 +72,8 @@ export const outlineOf = (history: LeadershipHistory): string =>
       tenure?.failure?.atMs,
     ]),
     ...absentMembers(history).flatMap(([id, { fate }]) => (fate ? [[id, fate]] : [])),
+    ...returningMembers(history).map(([id]) => id),
     history.refusals.length,
+    history.restarts.at(-1)?.atMs,
+    unrecordedRestarts(history).length,
   ].join()

@@ -46,10 +46,9 @@ import { connectMember } from '../connection/tunnel'
 import { destinationOf } from '../connection/transport'
 import { untrustedHostError, notRelayedError, connectionError, type ConnectionError } from '../connection/errors'
 import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
-import { hasSeceded, prevailingReports, showsWorkingCluster, type FirstReport } from './other-cluster'
+import { hasSeceded, mayHaveSeceded, prevailingReports, showsWorkingCluster, type FirstReport } from './other-cluster'
 import { locationFromTags } from './observation-builders'
 import { PollTimeout } from './poll-timeout'
-import { RegressionDetector } from './position-regression'
 import { QuickPolls } from './quick-polls'
 import { Reach } from './reach'
 
@@ -132,7 +131,6 @@ export class ObservedCluster {
   readonly #awaited = new WeakSet<Promise<void>>()
   /** By endpoint. */
   readonly #timeouts = new Map<string, PollTimeout>()
-  readonly #regressions: RegressionDetector
   #progress: ProgressTracker
   #joins: JoinWatch
   readonly #quick: QuickPolls
@@ -153,7 +151,6 @@ export class ObservedCluster {
   constructor(options: ObservedClusterOptions) {
     this.#options = options
     this.#progress = new ProgressTracker(() => this.#suspect())
-    this.#regressions = new RegressionDetector(options.engine.id)
     this.#quick = new QuickPolls({
       latest: this.#latest,
       poll: (nodeId) => this.#pollQuickly(nodeId),
@@ -279,17 +276,7 @@ export class ObservedCluster {
     const reported = await Promise.all(targets.map((target) => this.#observe(target)))
     reported.push(...(await Promise.all(this.#targetsWithStaleLists(known).map((target) => this.#observe(target)))))
     const byNode = new Map(reported.map((observation) => [observation.nodeId, observation]))
-    const observations = this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
-    const responding = observations.filter(({ reachability }) => reachability === 'ok')
-    this.#regressions.evaluate(
-      responding.map(({ nodeId: id, name, groups }) => ({
-        id,
-        name,
-        leads: groups.some(({ leaderId }) => leaderId === id),
-      })),
-      this.#options.nowMs(),
-    )
-    return observations
+    return this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
   }
 
   /** For a clock that was set: earlier samples would fake a stall, or hide one. */
@@ -712,7 +699,7 @@ export class ObservedCluster {
         ...(members.length === 0 && !untested && { isUnidentified: true }),
       }
     }
-    const { clusterId, memberId, report, allowedEndpoints, dataPosition, replaces = [], ...reported } = outcome.response
+    const { clusterId, memberId, report, allowedEndpoints, replaces = [], ...reported } = outcome.response
     const own = this.#membership.engineClusterId
     const isWorking = showsWorkingCluster(report)
     if (clusterId !== null && memberId !== null && reported.members !== null && !reported.namesSome)
@@ -722,10 +709,11 @@ export class ObservedCluster {
     if (hasOtherId && target.memberId === null && (this.#membership.isUnformed || this.#options.engine.forgetsMembers))
       this.#setMembership(withOutsider(this.#membership, target.endpoint))
     // Nothing of its report is passed on, so it adds to no quorum, and no route or plan can choose it.
-    if (hasOtherId || hasSeceded(target.nodeId, outcome.response, this.#latest)) {
+    const isOtherCluster = hasOtherId || hasSeceded(target.nodeId, outcome.response, this.#latest)
+    if (isOtherCluster || mayHaveSeceded(outcome.response, this.expected, this.#latest)) {
       const why = hasOtherId ? t`${clusterId}, not ${own}` : t`it is the leader of a separate group`
       const reason = t`${target.endpoint} belongs to another cluster (${why}). If that is intended, detach the cluster and attach it again.`
-      return { ...unreachableObservation(about, 'unknown', reason), isOtherCluster: true }
+      return { ...unreachableObservation(about, 'unknown', reason), ...(isOtherCluster && { isOtherCluster }) }
     }
     if (clusterId !== null) this.#noteFormation(isWorking)
     if (memberId === null) {
@@ -767,9 +755,7 @@ export class ObservedCluster {
       )
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
-    if (dataPosition !== undefined) this.#regressions.record(memberId, dataPosition, about.atMs)
-    const regression = this.#regressions.readingAt(about.atMs)
-    const added = [...(regression ? [regression] : []), ...this.#rejectedLogins(outcome.response)]
+    const added = this.#rejectedLogins(outcome.response)
     return {
       ...report,
       ...about,
@@ -857,7 +843,6 @@ export class ObservedCluster {
     const ids = new Set(this.expected.map((member) => member.id))
     for (const known of [this.#latest, this.#responseMetadata])
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
-    this.#regressions.retainOnly(ids)
     this.#progress.retainOnly(ids)
     this.#joins.retainOnly(ids)
     this.#quick.retainOnly(ids)

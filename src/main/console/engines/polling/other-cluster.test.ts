@@ -2,8 +2,9 @@ import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, GroupObservation } from '#core/observation'
 import { DEFAULT_THRESHOLDS, INITIAL_DERIVATION_STATE, resolveCluster } from '#core/observe'
 import type { EngineSpec, MemberResponse } from '../engine'
+import { newMembership } from './membership'
 import { buildLogObservation, buildObservation } from './observation-builders'
-import { replayCluster } from './replay.fixture'
+import { replayCluster, resumeCluster } from './replay.fixture'
 
 const TOY: EngineSpec = {
   id: 'toy',
@@ -72,6 +73,18 @@ test('the last member may be forced to go on alone', async () => {
   await look(HEALTHY)
   await look({})
   expect((await look({ 'c:1': server('c', 'c', ['c']) })).codes).not.toContain('other-cluster')
+})
+
+test('after a restart of the console, a stray member that responds first does not displace the stored ones', async () => {
+  const membership = {
+    ...newMembership(['c:1']),
+    engineClusterId: 'one',
+    members: ['c', 'a', 'b'].map((id) => ({ id, name: id, voter: true, addresses: [`${id}:1`] })),
+  }
+  const look = resumeCluster(TOY, membership)
+  const responses = { ...HEALTHY, 'c:1': server('c', 'c', ['c']) }
+  await look(responses)
+  expect(await look(responses)).toMatchObject(REPORTED)
 })
 
 describe('a cluster that has never formed', () => {

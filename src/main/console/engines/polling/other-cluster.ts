@@ -1,5 +1,5 @@
 /** Tells a member from a server at its address that has formed a cluster of its own. Pure. */
-import { knownOr, type NodeObservation } from '#core/observation'
+import { knownOr, type ExpectedMember, type NodeObservation } from '#core/observation'
 import type { MemberResponse } from '../engine'
 import { memberListKey, type MembershipReport } from './membership'
 
@@ -36,6 +36,19 @@ export function hasSeceded(
       [expectedId, other.nodeId].every((id) => votersOf(other).includes(id)),
   )
   return others.some((other) => latest.get(expectedId)?.isOtherCluster ?? 2 * others.length > votersOf(other).length)
+}
+
+/** True if the server has shed a majority of the stored voters, and `hasSeceded` still lacks the poll of one. */
+export function mayHaveSeceded(
+  { memberId, report }: Pick<MemberResponse, 'memberId' | 'report'>,
+  expected: readonly ExpectedMember[],
+  latest: ReadonlyMap<string, NodeObservation>,
+): boolean {
+  const [own, stored] = [votersOf(report), expected.filter(({ voter }) => voter)]
+  const gone = stored.filter(({ id }) => !own.includes(id))
+  const isKnown = stored.some(({ id }) => id === memberId) && own.includes(memberId ?? '')
+  const isElected = report.groups.length === 1 && (report.groups[0]?.rule ?? 'majority') === 'majority'
+  return isElected && isKnown && 2 * gone.length > stored.length && gone.some(({ id }) => !latest.has(id))
 }
 
 /**

@@ -6,7 +6,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { DEFAULT_THRESHOLDS, derive, renderMessage } from '#core/observe'
 import { messagesOfRules } from '#contract/engines'
 import type { MemberResponse, Driver, EngineSpec, MemberClient } from '../engine'
-import type { KnownMember } from './membership'
+import { newMembership, type KnownMember, type Membership } from './membership'
 import { ObservedCluster } from './observed-cluster'
 import { createSessionDriver } from './session'
 import { connectionRefusedError, DriverError } from '../connection/errors'
@@ -19,7 +19,11 @@ export type ResponsesByEndpoint = Readonly<
 >
 
 /** Returns a function that observes the cluster while its members give these responses. */
-export function replayCluster(expected: EngineSpec, ...endpoints: string[]) {
+export const replayCluster = (expected: EngineSpec, ...endpoints: string[]) =>
+  resumeCluster(expected, newMembership(endpoints))
+
+/** The same for a console that has stored the members. */
+export function resumeCluster(expected: EngineSpec, membership: Membership) {
   let answers: ResponsesByEndpoint = {}
   const driver = createSessionDriver(expected, ({ endpoint }) => ({
     read: async (known) => {
@@ -31,7 +35,8 @@ export function replayCluster(expected: EngineSpec, ...endpoints: string[]) {
   const cluster = new ObservedCluster({
     clusterId: 'c',
     engine: { ...expected, driver: async () => driver },
-    target: { endpoints, tls: null, auth: null },
+    target: { endpoints: [...membership.given], tls: null, auth: null },
+    membership,
     tls: null,
     tunnels: null,
     withheld: null,

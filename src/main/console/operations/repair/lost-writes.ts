@@ -47,7 +47,7 @@ export class LostWritesCounter {
   }
 
   onIncident(incident: Incident): void {
-    const [{ sinceMs }, isOver] = [incident, incident.untilMs !== null]
+    const [{ sinceMs }, isOver] = [incident, (incident.untilMs ?? incident.recoveredAtMs) !== undefined]
     for (const { clusterId, incidentId, lostWrites = [] } of [
       { ...incident, incidentId: incident.id },
       ...(incident.dependents ?? []),

@@ -156,7 +156,7 @@ export const incident = fields(
     isSilenced: flag,
   },
   {
-    noticedAtMs: time,
+    ...all(time, 'noticedAtMs', 'recoveredAtMs'),
     clusterJudgements: v.array(fields({ clusterId: id, judgement })),
     ...all(ids, 'escalationIds', 'laggingIds'),
     isRecovering: flag,

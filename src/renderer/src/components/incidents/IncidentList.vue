@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** One row for each incident, which leads to its page. Only the first row's next step is filled. */
 import { useI18n } from 'vue-i18n'
+import { isNoLongerObserved } from '#contract/incidents'
 import { useClusters, useTime } from '../../composables'
 import type { IncidentRow } from '../../composables/incidents/rows'
 import { useAcknowledgement } from '../../composables/incidents/useAcknowledgement'
@@ -23,6 +24,7 @@ const detailsOf = ({ incident }: IncidentRow): string =>
   [
     incident.clusterId !== (props.clusterId ?? incident.clusterId) && clusters.nameOf(incident.clusterId),
     incident.judgement.cause && incidentText.cause(incident),
+    isNoLongerObserved(incident) && t('incidents.alert.unobserved'),
     incident.reconstructed && t('incidents.reconstructed'),
     incident.notes?.length && t('fleet.notes', incident.notes.length),
   ]

@@ -1,12 +1,19 @@
 <script setup lang="ts">
 /** Icon for the status of an incident. `named` adds the word. */
 import { useI18n } from 'vue-i18n'
-import { BellOff, Check, Info, OctagonAlert, TriangleAlert } from 'lucide-vue-next'
+import { BellOff, Check, EyeOff, Info, OctagonAlert, TriangleAlert } from 'lucide-vue-next'
 import type { IncidentStatus } from '../../composables/incidents/model'
 
 withDefaults(defineProps<{ standing: IncidentStatus; sizePx?: number; named?: boolean }>(), { sizePx: 14 })
 const { t } = useI18n()
-const ICONS = { critical: OctagonAlert, warning: TriangleAlert, info: Info, silenced: BellOff, over: Check } as const
+const ICONS = {
+  critical: OctagonAlert,
+  warning: TriangleAlert,
+  info: Info,
+  silenced: BellOff,
+  over: Check,
+  unobserved: EyeOff,
+} as const
 </script>
 
 <template>

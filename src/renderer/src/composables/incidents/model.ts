@@ -1,5 +1,5 @@
 /** Limits for evaluating incidents at the time bar's moment. In this file `viewMs` is null while live. */
-import type { Incident, IncidentPart } from '#contract/incidents'
+import { isNoLongerObserved, type Incident, type IncidentPart } from '#contract/incidents'
 
 const LIMITS = {
   /** Events later than this after the start are no longer part of the initial failure. */
@@ -11,9 +11,10 @@ const LIMITS = {
 export const isOpenAt = ({ sinceMs, untilMs }: Incident, viewMs: number | null): boolean =>
   viewMs === null ? untilMs === null : sinceMs <= viewMs && viewMs <= (untilMs ?? Infinity)
 
-export type IncidentStatus = Incident['judgement']['severity'] | 'silenced' | 'over'
+export type IncidentStatus = Incident['judgement']['severity'] | 'silenced' | 'over' | 'unobserved'
+export const endingOf = (incident: Incident): IncidentStatus => (isNoLongerObserved(incident) ? 'unobserved' : 'over')
 export const incidentStatusAt = (incident: Incident, viewMs: number | null): IncidentStatus =>
-  !isOpenAt(incident, viewMs) ? 'over' : incident.isSilenced ? 'silenced' : incident.judgement.severity
+  !isOpenAt(incident, viewMs) ? endingOf(incident) : incident.isSilenced ? 'silenced' : incident.judgement.severity
 
 const MEMBER_UP_KEYS = ['event.node-up', 'event.node-answers']
 const LINK_UP_KEYS = ['event.link-up', 'event.link-made']

@@ -1,10 +1,10 @@
 /** Incidents as lists show them: each once, with its alerts and its state. `viewMs` is null while live. Pure. */
 import { alertMembersOf, awaitsAcknowledgement, type AlertState } from '#contract/health'
-import type { Acknowledgement, Incident } from '#contract/incidents'
+import { isNoLongerObserved, type Acknowledgement, type Incident } from '#contract/incidents'
 import { withJudgement } from '#contract/judgement-fallback'
 import { SEVERITIES } from '#contract/receivers'
 import { stepOfAlert, type AdvisingRule } from '../operations/advice'
-import { isOpenAt, type IncidentStatus } from './model'
+import { endingOf, isOpenAt, type IncidentStatus } from './model'
 
 /** In the order of a list. `open` has no alert to acknowledge. */
 export const INCIDENT_STATES = ['unacknowledged', 'open', 'acknowledged', 'silenced', 'resolved'] as const
@@ -62,7 +62,7 @@ export const acknowledgementsOf = ({ incident, alerts }: IncidentRow): readonly 
 
 /** It has ended, and left nothing to do. */
 export const isSettled = ({ incident }: IncidentRow): boolean =>
-  incident.untilMs !== null && incident.judgement.nextStep === null
+  incident.untilMs !== null && incident.judgement.nextStep === null && !isNoLongerObserved(incident)
 
 const severityRank = ({ state, incident }: IncidentRow): number =>
   state === 'resolved' ? 0 : -SEVERITIES.indexOf(incident.judgement.severity)
@@ -92,7 +92,7 @@ export function incidentRowsOf(
 }
 
 export const statusOf = ({ incident, state }: Pick<IncidentRow, 'incident' | 'state'>): IncidentStatus =>
-  state === 'resolved' ? 'over' : state === 'silenced' ? state : incident.judgement.severity
+  state === 'resolved' ? endingOf(incident) : state === 'silenced' ? state : incident.judgement.severity
 
 /** In the order of the page. `ended` awaits only its acknowledgement. */
 const SECTIONS = ['current', 'ended', 'earlier'] as const

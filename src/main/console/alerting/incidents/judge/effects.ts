@@ -48,7 +48,10 @@ function writesOf(record: BaseIncidentRecord, chain: readonly CauseLink[]): Writ
   if (isUnresolved || (isOpen && facts?.writes === 'unknown')) return { ...common, state: 'unknown' }
   if (stop === undefined && common.downtime === null && stoppedGroups === undefined)
     return { ...common, state: mayHaveMissedStop(record, chain) ? 'unknown' : 'unaffected' }
-  return { ...common, state: stop === undefined && (isDetached || isCutShort) ? 'unknown' : 'resumed' }
+  return {
+    ...common,
+    state: stop === undefined && (isDetached || isCutShort || record.abandonedKeys?.length) ? 'unknown' : 'resumed',
+  }
 }
 
 export function judgedLossOf(record: BaseIncidentRecord, loss: RecordedLoss): JudgedLoss {
@@ -64,7 +67,7 @@ export const UNCOUNTED = { count: null, unit: null, isLowerBound: false, state: 
 /** Adds up the failovers and shards that count in the same unit. */
 function lostWritesOf(record: BaseIncidentRecord): JudgedLoss | null {
   const { losses = [], facts } = record
-  if (losses.some(({ isWipe }) => isWipe)) return { verdict: 'lost', ...UNCOUNTED }
+  if (losses.some((each) => each.isWipe && hasLostWrites(each))) return { verdict: 'lost', ...UNCOUNTED }
   const lost = losses.filter(hasLostWrites).map((each) => judgedLossOf(record, each))
   const first = lost.find(({ unit }) => unit === 'transactions') ?? lost[0]
   if (first !== undefined)
@@ -74,9 +77,11 @@ function lostWritesOf(record: BaseIncidentRecord): JudgedLoss | null {
       isLowerBound: lost.some(({ unit, isLowerBound }) => isLowerBound || unit !== first.unit),
     }
   if (facts?.hasLostData === true || record.head.cause === 'data-lost') return { verdict: 'lost', ...UNCOUNTED }
-  const other = losses.find(({ finding }) => finding.verdict === 'unknown') ?? losses[0]
+  const isUnproven = facts?.unprovenIds?.some((id) => !losses.some(({ finding }) => finding.formerPrimaryId === id))
+  const other = losses.find(({ finding }) => finding.verdict === 'unknown') ?? (isUnproven ? undefined : losses[0])
   if (other !== undefined) return judgedLossOf(record, other)
-  return record.past?.mayLoseWrites || facts?.downEngine !== undefined ? { verdict: 'unknown', ...UNCOUNTED } : null
+  const isUnknown = isUnproven === true || record.past?.mayLoseWrites === true || facts?.downEngine !== undefined
+  return isUnknown ? { verdict: 'unknown', ...UNCOUNTED } : null
 }
 
 const blocksReplication = ({ kind, isPresent }: CauseLink): boolean =>
@@ -134,7 +139,8 @@ function claimRepairs(record: BaseIncidentRecord, chain: readonly CauseLink[]): 
   const proofs = repairs.flatMap(({ repair, link }) => proofsOfRepair(record, repair, link))
   // An incident that ends because nobody looks any more has not been repaired.
   const isWatched =
-    untilMs === null ? !facts?.members.some(({ isUnobserved }) => isUnobserved) : !isDetached && !isCutShort
+    !record.abandonedKeys?.length &&
+    (untilMs === null ? !facts?.members.some(({ isUnobserved }) => isUnobserved) : !isDetached && !isCutShort)
   // No poll has seen the end of a stop that only the logs show.
   const mayLast = keys.length === 0 && past?.writes === 'stopped'
   const isClear = !mayLast && !isFaultPresent(record, chain) && (untilMs !== null || !facts?.isFiring)

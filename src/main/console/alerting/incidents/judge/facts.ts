@@ -96,6 +96,8 @@ export const factsSchema = v.object({
   severity: v.picklist(SEVERITIES),
   /** A rule has found that data is gone. */
   hasLostData: v.boolean(),
+  /** The leaders that failed, restarted or were replaced, while nothing proves that their writes were kept. */
+  unprovenIds: v.exactOptional(v.array(v.string())),
   lags: v.exactOptional(v.array(lag)),
   /** The last lock queue. */
   lock: v.optional(lock),

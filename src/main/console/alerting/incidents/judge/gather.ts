@@ -17,6 +17,7 @@ import { stillRunningOf } from './effects'
 import type { Facts, MemberFact, SymptomFact } from './facts'
 import { lagsOf } from './lag'
 import { lostMajorityOf } from './lost-majority'
+import { unprovenIdsOf } from './unproven'
 import { blockingRun, positionsIn, refusalsIn, takeoverIn, withVerdicts } from './vetting'
 
 const LIMITS = { membersMax: 50, symptomsMax: 8 } as const
@@ -250,7 +251,7 @@ export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, 
     .slice(0, LIMITS.symptomsMax)
   const severities = incident.symptoms.flatMap(({ alert }) => (alert?.phase === 'firing' ? alert.severity : []))
   const provesLoss = ({ key, isConfirmed }: Symptom): boolean =>
-    isConfirmed && derivation.issues.some((each) => each.key === key && (each.losesData ?? each.code === 'data-lost'))
+    isConfirmed && derivation.issues.some((each) => each.key === key && each.code === 'data-lost')
   const castsDoubt = ({ code }: SymptomFact): boolean =>
     moment.observations.some(({ groups }) => groups.some(({ writesInDoubt }) => writesInDoubt === code))
   const { situation, isReadOnly, latestRun = null } = context
@@ -259,10 +260,13 @@ export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, 
   const lags = lagsOf(incident.symptoms, last?.lags ?? [], derivation.atMs).slice(0, LIMITS.membersMax)
   const isAiling = ({ nodeId, state, isUnobserved }: MemberFact): boolean =>
     state !== null || isUnobserved === true || symptoms.some(({ nodeIds }) => nodeIds.includes(nodeId))
+  const members = membersOf(incident, snapshot, context)
+  const involvedIds = members.map(({ nodeId }) => nodeId)
+  const unprovenIds = context.leadership
+    ? unprovenIdsOf(incident.record, involvedIds, snapshot, context.leadership)
+    : []
   return {
-    members: membersOf(incident, snapshot, context).map((each) =>
-      situation && isAiling(each) ? withVerdicts(each, situation) : each,
-    ),
+    members: members.map((each) => (situation && isAiling(each) ? withVerdicts(each, situation) : each)),
     takeover: situation ? takeoverIn(situation.cluster) : undefined,
     majority: situation ? lostMajorityOf(situation.cluster) : undefined,
     refusals: situation ? refusalsIn(situation.cluster) : undefined,
@@ -272,6 +276,7 @@ export function gatherFacts(incident: TrackedIncident, whole: IncidentSnapshot, 
     severity: SEVERITIES.findLast((each) => each === last?.severity || severities.includes(each)) ?? 'info',
     ...(severities.length > 0 && { isFiring: true }),
     hasLostData: last?.hasLostData === true || incident.symptoms.some(provesLoss),
+    ...(unprovenIds.length > 0 && { unprovenIds }),
     ...(lags.length > 0 && { lags }),
     lock: symptoms.find(({ lock }) => lock)?.lock ?? last?.lock,
     writes: derivation.writes,

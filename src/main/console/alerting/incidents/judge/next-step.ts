@@ -53,6 +53,15 @@ const awaitOperation: Choice = (found) => {
   return [step(record, 'await-operation', { kind: 'wait', runId: running.runId }, null, { by: personOf(running.by) })]
 }
 
+/** The voters that a forced cluster has left behind would form a second one. */
+const keepAbandonedDown: Choice = ({ record, toRepair, writes }) => {
+  if (!record.losses?.some(({ isForced }) => isForced) || writes.state === 'stopped') return []
+  const member = toRepair.find(({ state }) => state === 'down')
+  const [advice, settling] = [judgementMessage('advice.loss-forced'), lossStep(record)]
+  if (settling) return [{ ...settling, detail: advice }]
+  return [member && { ...step(record, 'keep-down', open('topology'), member), sentence: advice }]
+}
+
 const clearLabFault: Choice = ({ record, facts }) =>
   facts.symptoms.some(({ advice }) => advice === 'advice.undo') ? [step(record, 'clear-fault', open('lab'))] : []
 
@@ -242,6 +251,7 @@ const REMEDIES: readonly Choice[] = [
   awaitOperation,
   clearLabFault,
   protectData,
+  keepAbandonedDown,
   restoreStore,
   correctMismatch,
   askHosts,
@@ -313,6 +323,10 @@ function proposedStep(record: BaseIncidentRecord, effects: Effects, causes: read
     if (chosen) return withRetirement(chosen, found)
     if (effects.writes.state === 'stopped') return step(record, 'await-writes', { kind: 'wait' })
   }
+  if (record.abandonedKeys?.length)
+    return (
+      lossStep(record) ?? step(record, 'check-directly', open('topology'), memberOf(record, record.head.nodeIds[0]))
+    )
   const preventable = causes.findLast((each) => stepOfCause(each)?.isPreventive)
   return (
     lossStep(record) ??

@@ -287,7 +287,7 @@ function titlesOf(record: BaseIncidentRecord, effects: Effects): LocalizedMessag
   }
   const faults = wordingsOf(record, fault)
   const impact = !isStopped && lostWrites?.verdict === 'lost' ? lossPhrase(lostWrites) : stopPhrase(effects, duration)
-  if (impact === null || head.cause === 'data-lost') return faults
+  if (impact === null || (head.cause === 'data-lost' && record.past?.kind !== 'restart')) return faults
   // These rules would only repeat the impact.
   if (fault.cause.startsWith('writes-'))
     return namingsOf(record, fault.nodeIds).map((names) => message('title.on', { text: textOf(impact), names }))

@@ -215,27 +215,6 @@ test('a clock that is an hour off, and a position that is none', () => {
   })
 })
 
-test('wiped servers are noticed; the promotion of a replica that lags and has an old log of its own is not taken for that', async () => {
-  const look = replayCluster(MARIADB, 'db1:3306', 'db2:3306')
-  const twice = async (answers: Parameters<typeof look>[0]) => {
-    await look(answers)
-    return (await look(answers)).told.filter((text) => text.includes('regressed'))
-  }
-  await twice({
-    'db1:3306': () => primary({ gtid_binlog_pos: '0-1-90' }),
-    'db2:3306': () => replica(2, {}, { gtid_binlog_pos: '0-2-3' }),
-  })
-  expect(await twice({ 'db2:3306': () => replica(2, null, { read_only: 'OFF', gtid_binlog_pos: '0-2-3' }) })).toEqual(
-    [],
-  )
-  expect(
-    await twice({
-      'db1:3306': () => primary({ gtid_binlog_pos: '0-1-2' }),
-      'db2:3306': () => replica(2, {}, { gtid_binlog_pos: '', gtid_slave_pos: '0-1-2' }),
-    }),
-  ).toEqual([expect.stringContaining('db1 regressed (GTID 0-1-90 → GTID 0-1-2)')])
-})
-
 test('a lone replica that gets nothing names its source, and says how to attach it', async () => {
   const { text } = await replayCluster(
     MARIADB,

@@ -5,7 +5,6 @@ import { MEMBERS_MAX } from '../../limits'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
-import type { DataPosition } from '../../polling/position-regression'
 import {
   resolveReportedEndpoint,
   serverDisplayName,
@@ -22,10 +21,8 @@ import {
   sourceIdOf,
 } from '../mysql-family/channels'
 import {
-  sequencesByDomain,
   latestPerDomain,
   parseGtids,
-  formatGtids,
   parseGtidsOrEmpty,
   gtidPosition,
   sequenceIn,
@@ -157,13 +154,6 @@ function semiSyncBlock({ server }: ReplicationStatus): Reading | null {
 function latestGtids({ gtid_binlog_pos, gtid_slave_pos }: ReplicationStatus['server']): Gtids {
   const [logged, applied] = [parseGtids(gtid_binlog_pos), parseGtids(gtid_slave_pos)]
   return isUnknown(logged) || isUnknown(applied) ? NOT_REPORTED : latestPerDomain([...logged, ...applied])
-}
-
-function positionCheckpointOf(server: ReplicationStatus['server']): { readonly dataPosition?: DataPosition } {
-  const held = latestGtids(server)
-  return isUnknown(held)
-    ? {}
-    : { dataPosition: { counts: sequencesByDomain(held), label: `GTID ${formatGtids(held) || "''"}` } }
 }
 
 /** A transaction gets its GTID before a replica has acknowledged it. Without a binary log, no counter fits. */
@@ -344,7 +334,6 @@ export function buildReplicationResponse(
   return {
     clusterId: 'replication',
     memberId: server.server_id,
-    ...positionCheckpointOf(server),
     ...membersOf(replicationStatus, own, context),
     progress: progressOf(
       server,

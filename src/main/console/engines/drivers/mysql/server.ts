@@ -5,7 +5,7 @@ import { splitEndpoint } from '../../connection/transport'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { resolveReportedEndpoint, serverDisplayName } from '../mysql-family/responses'
 import type { PollContext } from '../mysql-family/server'
-import { countOf, countsBySource, describeSet, labelOf, type GtidSet } from './gtid'
+import { countOf, describeSet, type GtidSet } from './gtid'
 import type { ServerStatus, Status } from './responses'
 
 /** The last report of a server, shared by the sessions of its cluster. */
@@ -58,16 +58,12 @@ export const commonExtras = ({ server, executed }: Status) => ({
 
 /** A server that is rebuilt gets a new UUID. It replaces the member that had its name and its address. */
 export function identityOf(
-  { server, executed }: Status,
+  { server }: Status,
   { known, endpoint }: PollContext,
-): Pick<MemberResponse, 'memberId' | 'replaces' | 'dataPosition'> {
+): Pick<MemberResponse, 'memberId' | 'replaces'> {
   const before = findMemberByAddress(
     known.filter(({ id, name }) => id !== server.server_uuid && name === nameOf(server)),
     endpoint,
   )
-  return {
-    memberId: server.server_uuid,
-    ...(before && { replaces: [before.id] }),
-    dataPosition: { counts: countsBySource(executed), label: `GTID ${labelOf(executed) || "''"}` },
-  }
+  return { memberId: server.server_uuid, ...(before && { replaces: [before.id] }) }
 }

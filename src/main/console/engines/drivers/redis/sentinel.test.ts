@@ -63,26 +63,6 @@ describe('plain replication', () => {
     })
   })
 
-  test.each([
-    ['a restart that loads the data', { db0: 'keys=90,expires=0,avg_ttl=0' }, []],
-    ['a failover, after which keys are deleted', { master_replid2: PRIMARY.get('master_replid') ?? '' }, []],
-    [
-      'servers that still load their data',
-      { loading: '1' },
-      ['redis.primary-loading', 'redis.loading', 'redis.loading'],
-    ],
-    ['wiped servers', { db0: 'keys=900,expires=899,avg_ttl=9' }, ['redis.went-back']],
-  ])('a new replication id: %s', async (_story, changes: Record<string, string>, codes) => {
-    const plays = new Map<string, MockMember>()
-    const look = attached(at(27_001), plays)
-    for (const told of [{ db0: 'keys=100,expires=0,avg_ttl=0' }, { master_replid: 'b'.repeat(40), ...changes }]) {
-      for (const [index, info] of [PRIMARY, REPLICA, OTHER_REPLICA].entries())
-        plays.set(at(27_001 + index), server(withFields(info, told)))
-      await look()
-    }
-    expect((await look()).codes).toEqual(codes)
-  })
-
   test('a primary that was dead before the first look is shown', async () => {
     const seen = await attached(
       at(27_002),

@@ -27,7 +27,7 @@ import {
 import { isMasterLinkUp, isPrimary, productOf, versionOf, type PollContext } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter, type PeerLiveness } from './liveness'
 import { replicasOf } from './replica-list'
-import { toMemberClaim, epochOf, replicationOf, buildServerObservation, positionCheckpointOf } from './server'
+import { toMemberClaim, epochOf, replicationOf, buildServerObservation } from './server'
 
 export const DATA_GROUP_ID = 'data'
 const SENTINEL_GROUP_ID = 'sentinels'
@@ -202,7 +202,6 @@ export function buildServerResponse(
     replaces: standInsAt(context),
     label: labelOf(info, isMonitored),
     ...(clusterName !== undefined && { clusterName }),
-    ...positionCheckpointOf(info),
     progress,
     allowedEndpoints: allowedAddresses,
     hints: [...allowedAddresses, ...hellos.map(({ primary }) => primary)],

@@ -8,6 +8,7 @@ import {
   type Measured,
   type ReportedMember,
   type PeerObservation,
+  type Persistence,
   type Position,
   type Reading,
 } from '#core/observation'
@@ -22,7 +23,6 @@ import {
   locationFromTags,
   startedAt,
 } from '../../polling/observation-builders'
-import type { DataPosition } from '../../polling/position-regression'
 import { aliasesOf } from './announced'
 import { parseAmount, parseCounter, ID, numericField, pickFields, requiredField, type Fields } from './fields'
 import {
@@ -140,15 +140,29 @@ function metricsOf({
   }
 }
 
+/** The size of a snapshot without keys stays below this. */
+const EMPTY_SNAPSHOT_BYTES_MAX = 128
+
+/** Redis counts the loaded keys from version 7, and not those of an AOF whose base file consists of commands. */
+function runOf(info: Fields): Pick<Persistence, 'runId' | 'lastingKeys' | 'loadedKeys'> {
+  const runId = info.get('run_id') ?? ''
+  if (isLoading(info) || !ID.test(runId)) return {}
+  const { all, expiring } = keyCounts(info)
+  const loadedKeys = numericField(info, 'rdb_last_load_keys_loaded') + numericField(info, 'rdb_last_load_keys_expired')
+  const isCounted =
+    loadedKeys > 0 || (loadedKeys === 0 && numericField(info, 'aof_base_size', 0) <= EMPTY_SNAPSHOT_BYTES_MAX)
+  return { runId, lastingKeys: Number(all - expiring), ...(isCounted && { loadedKeys }) }
+}
+
 /** A sentinel reports none. The AOF is incomplete during its first rewrite, and after a failed write. */
 function persistenceOf(info: Fields): Pick<MemberResponse['report'], 'persistence'> {
   if (!info.has('rdb_changes_since_last_save')) return {}
-  const keys = Number(keyCounts(info).all)
+  const contents = { keys: Number(keyCounts(info).all), ...runOf(info) }
   const isFirstRewrite = info.get('aof_rewrite_in_progress') === '1' && info.get('aof_base_size') === '0'
   if (info.get('aof_enabled') === '1' && info.get('aof_last_write_status') !== 'err' && !isFirstRewrite)
-    return { persistence: { kind: 'log', keys, logBytes: numericField(info, 'aof_current_size', 0) } }
+    return { persistence: { kind: 'log', ...contents, logBytes: numericField(info, 'aof_current_size', 0) } }
   const unsavedChanges = numericField(info, 'rdb_changes_since_last_save')
-  return { persistence: { kind: 'snapshot', keys, ...(unsavedChanges >= 0 && { unsavedChanges }) } }
+  return { persistence: { kind: 'snapshot', ...contents, ...(unsavedChanges >= 0 && { unsavedChanges }) } }
 }
 
 export function buildServerObservation(
@@ -243,24 +257,6 @@ function requiredAcksOf(
         .sort(),
       refusesBy: 'min-replicas-to-write',
       ...(isUnknown(replicasToWrite) && { isCountHidden: true }),
-    },
-  }
-}
-
-/**
- * A failover retains the previous replication ID as the secondary one. A restart may lose both and still load the data,
- * so a new ID counts as a regression only if more than half of the non-expiring keys are gone too.
- */
-export function positionCheckpointOf(info: Fields): { readonly dataPosition?: DataPosition } {
-  if (isLoading(info) || !info.has('master_replid')) return {}
-  const { all, expiring } = keyCounts(info)
-  const keys = all - expiring
-  const id = requiredField(info, 'master_replid', ID)
-  return {
-    dataPosition: {
-      counts: { [info.get('master_replid2') ?? id]: 0n, [id]: 0n, keys },
-      continuedBy: { [id]: 0n, keys: (keys + 1n) / 2n },
-      label: `replid=${id.slice(0, 8)} keys=${keys}`,
     },
   }
 }

@@ -173,27 +173,6 @@ test('no part of an answer passes for the whole', () => {
   expect(parseMntr('zk_watch_count\t12', ['watch_count']).size).toBe(0)
 })
 
-test('a wiped ensemble at the same addresses is noticed, and a restart is not taken for one', async () => {
-  const look = replayCluster(ZOOKEEPER, 'zk1:2181')
-  const twice = async (leader: string, followers: string) => {
-    const answers = {
-      'zk1:2181': server(1, 'follower', followers),
-      'zk2:2181': server(2, 'follower', followers),
-      'zk3:2181': server(3, 'leader', leader),
-    }
-    await look(answers)
-    return look(answers)
-  }
-  await twice('0x200000010', '0x200000010')
-  await look({})
-  expect((await twice('0x300000000', '0x200000010')).codes).toEqual([])
-  const { codes, text } = await twice('0x100000000', '0x0')
-  expect(codes).toEqual(['zookeeper.went-back'])
-  expect(text).toContain(
-    'The cluster was wiped or restored, or another cluster is responding at its addresses: server.3 regressed (zxid 0x300000000 → zxid 0x100000000)',
-  )
-})
-
 const withLeader = (options: Parameters<typeof server>[3]) =>
   replayCluster(ZOOKEEPER, 'zk1:2181')({ ...ensemble(), 'zk3:2181': server(3, 'leader', undefined, options) })
 const quota = (

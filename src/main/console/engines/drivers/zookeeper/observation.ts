@@ -228,22 +228,13 @@ export function buildMemberResponse(context: PollContext, result: PollResult): M
       ...(sample.backlogs.log > 0 && { unloggedTransactions: sample.backlogs.log }),
     },
   })
-  const zxid = (status.epoch << 32n) + status.counter
-  const dataPosition = { counts: { zxid }, label: `zxid 0x${zxid.toString(16)}` }
   // A server that was started without its ensemble is a separate cluster.
   if (configuration === null)
     return {
       clusterId: `standalone at ${context.endpoint}`,
       memberId,
       members: [{ id: memberId, name: memberId, voter: true, addresses: [context.endpoint] }],
-      dataPosition,
       report: observation,
     }
-  return {
-    clusterId: CLUSTER_ID,
-    memberId,
-    ...membersAndHints(context, configuration),
-    dataPosition,
-    report: observation,
-  }
+  return { clusterId: CLUSTER_ID, memberId, ...membersAndHints(context, configuration), report: observation }
 }

@@ -4,7 +4,7 @@ import { computed, ref, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { Bell, Check, Crown, EyeOff, FlaskConical, MessageSquare, Server, Unlink, Wrench } from 'lucide-vue-next'
-import { NOTE_LIMITS, type IncidentPart } from '#contract/incidents'
+import { isNoLongerObserved, NOTE_LIMITS, type IncidentPart } from '#contract/incidents'
 import { deedsOf } from '#contract/judgement-fields'
 import { CONSOLE } from '#core/observe'
 import FormDialog from '#renderer/components/editing/FormDialog.vue'
@@ -41,9 +41,9 @@ const incident = computed(() => props.row.incident)
 
 function alertNoteOf({ alertId, atMs }: IncidentPart): string {
   if (alertId === undefined || atMs > (time.viewMs ?? Infinity)) return ''
-  const { what, dependents } = incident.value
+  const { dependents } = incident.value
   const alert = props.row.alerts.find(({ id }) => id === alertId)
-  if (!alert && what.some(({ key }) => key === 'incident.detached')) return t('incidents.alert.unobserved')
+  if (!alert && isNoLongerObserved(incident.value)) return t('incidents.alert.unobserved')
   // Past alerts are known of one cluster only.
   if (!alert) return dependents && !time.isLive ? '' : t('incidents.alert.resolved')
   const members = moments.membersOf(alert.clusterId)

@@ -2,7 +2,7 @@
 /** Writes, traffic and lag from before an incident until after it. What was not recorded takes no space. */
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Incident } from '#contract/incidents'
+import { untilRecovery, type Incident } from '#contract/incidents'
 import MemberLegend from '#renderer/components/charts/MemberLegend.vue'
 import { useClusters, useTime } from '#renderer/composables'
 import { useMarks } from '#renderer/composables/charts/useMarks'
@@ -25,7 +25,7 @@ const zoomsAtOpening = time.zoomCount
 /** The charts frame the incident until the user chooses a range. */
 const around = useStable(() => {
   if (time.zoomCount > zoomsAtOpening) return time.range
-  const { sinceMs, untilMs } = props.incident
+  const { sinceMs, untilMs } = untilRecovery(props.incident)
   const endMs = untilMs ?? time.endMs
   const marginMs = Math.max(LIMITS.marginMsMin, (endMs - sinceMs) * LIMITS.marginShare)
   return {

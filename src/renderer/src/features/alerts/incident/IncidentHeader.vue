@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { personOf } from '#contract/approvals'
 import { ChevronRight } from 'lucide-vue-next'
 import type { Evidence } from '#contract/diagnosis'
-import { affectedClusterIds } from '#contract/incidents'
+import { affectedClusterIds, isNoLongerObserved } from '#contract/incidents'
 import { incidentFields } from '#contract/judgement-fields'
 import IncidentMark from '#renderer/components/incidents/IncidentMark.vue'
 import { useClusters, useFormat, useTime } from '#renderer/composables'
@@ -53,7 +53,10 @@ const life = computed(() => {
       : format.value.when(sinceMs),
     untilMs === null
       ? t('incidents.openFor', { span: format.value.duration(Math.max(1_000, time.knownUntilMs - sinceMs)) })
-      : t('incidents.overAt', { when: format.value.when(untilMs), span: incidentText.lasted(incident.value) }),
+      : t(isNoLongerObserved(incident.value) ? 'incidents.unobservedAt' : 'incidents.overAt', {
+          when: format.value.when(untilMs),
+          span: incidentText.lasted(incident.value),
+        }),
     judgement.occurrences > 1 && t('incidents.times', { n: judgement.occurrences }),
     stateText(),
     isSettled(props.row) && t('incidents.step.none'),
