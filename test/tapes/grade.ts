@@ -65,7 +65,9 @@ function* marksOfSummary({ atMs, summary }: Verdict, facts: Facts): Iterable<Mar
 function markOfSilence({ summary }: Verdict, { mode, truth, writer }: Facts): Mark {
   const hasFailedOver = (writer?.primaries?.length ?? 0) > 1
   if (mode === 'closed' && (truth.isCrash || hasFailedOver)) return UNREPORTED
-  const claimsHealth = mode !== 'closed' && summary?.state === 'quorate' && summary.writes === 'accepted'
+  // A restart that has kept the data is over before a late console attaches.
+  const hasMissed = mode === 'closed' || (mode === 'late' && truth.losesData === false)
+  const claimsHealth = !hasMissed && summary?.state === 'quorate' && summary.writes === 'accepted'
   return claimsHealth ? ['wrong', 'the cluster is called healthy'] : ['unknown', 'no incident']
 }
 

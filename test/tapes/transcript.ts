@@ -1,5 +1,5 @@
 /** What a console showed, with a line for each change. */
-import type { Incident } from '#contract/incidents'
+import { untilRecovery, type Incident } from '#contract/incidents'
 import type { JudgedLoss, NextAction, NextStep, WriteImpact } from '#contract/judgement'
 import { formatInEnglish } from '#console/engines/messages'
 import { failedLoginsIn, type Snapshot } from './console'
@@ -65,7 +65,11 @@ export class Transcript {
     for (const incident of incidents) {
       const { id, judgement } = incident
       const { severity, title, cause, writes, lostWrites, toRepair, nextStep } = judgement
-      show(id, 'incident', `${severity}, ${this.#spanOf(incident)}`)
+      show(
+        id,
+        'incident',
+        listed(severity, this.#spanOf(untilRecovery(incident)), incident.recoveredAtMs && 'open for its loss'),
+      )
       show(id, 'title', formatInEnglish(title), withoutQuantities)
       show(id, 'cause', cause ? `${cause.kind}: ${formatInEnglish(cause.sentence)}` : '', withoutQuantities)
       show(id, 'writes', listed(writes.state, writes.isPartial && 'partial', this.#spanOf(writes)))

@@ -91,6 +91,7 @@ const FROZEN_FORMER_PRIMARY: Situation = {
 
 /** The primary returns empty before the sentinels miss it, and its replicas copy that. */
 const WIPE: Situation = {
+  losesData: true,
   causes: ['killed'],
   isCrash: true,
   async begin({ db }, leader) {
