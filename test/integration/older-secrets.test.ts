@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { appendFileSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { inflateSync } from 'node:zlib'
 import Database from 'better-sqlite3'
 import { expect, onTestFinished, test } from 'vitest'
 import { toJson } from '#core/base'
@@ -10,6 +9,7 @@ import { bodyOf, decodeSegment, encodeHead, encodeSegment } from '#console/clust
 import { observed } from '#console/clusters/history/recorded.fixture'
 import { Journal } from '#console/operations/journal'
 import { setInterceptor } from '#console/platform/seam'
+import { storedIn } from '../bed/nemesis/repairs/leaks'
 import { connectDeck } from '../tapes/adapters'
 import { runHere } from './support/command-here'
 import { startConsole, value } from './support/console'
@@ -30,31 +30,11 @@ test('the password that 6c0e9b00 saved with an incident shows neither in its evi
 const SECRET = /planted.sesame/
 const QUOTE = 'It ran mysql --password=planted-sesame'
 
-function inflated(bytes: Buffer): string {
-  try {
-    return inflateSync(bytes).toString()
-  } catch {
-    return bytes.toString()
-  }
-}
-
 /** Returns the files whose bytes have the secret, and the tables that have it in a compressed value. */
 function placesOfSecret(directory: string): string[] {
   const copy = temporaryFolder()
   cpSync(directory, copy, { recursive: true, filter: (file) => !statSync(file).isSocket() })
-  const files = readdirSync(copy, { recursive: true, encoding: 'utf8' }).filter((name) => {
-    const file = path.join(copy, name)
-    return statSync(file).isFile() && SECRET.test(readFileSync(file, 'latin1'))
-  })
-  const db = new Database(path.join(copy, 'history.db'))
-  const tables = db.prepare(`SELECT name FROM sqlite_schema WHERE type = 'table'`).pluck().all().map(String)
-  const holding = tables.filter((table) =>
-    (db.prepare(`SELECT * FROM ${table}`).raw().all() as unknown[][])
-      .flat()
-      .some((cell) => SECRET.test(inflated(Buffer.isBuffer(cell) ? cell : Buffer.from(String(cell), 'base64')))),
-  )
-  db.close()
-  return [...files.map((name) => name.replace(/\/.*\./, '.')), ...holding].sort()
+  return storedIn(copy).flatMap(({ where, text }) => (SECRET.test(text) ? where.replace(/.*table |\/\w+/, '') : []))
 }
 
 /** Adds what releases before 0.7 wrote to the places where 6c0e9b00 has no secret. Returns the audit log's head. */

@@ -1,12 +1,17 @@
 /** What monitoring brings across the network, as a proxy in front of a real server records it. */
+import { spawnSync } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import pg from 'pg'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Target } from '#contract/engines'
 import { redactCommand } from '#core/base'
+import { SECRET_SETTING } from '#console/engines/drivers/etcd/readiness'
+import { SECRET_OPTION } from '#console/engines/drivers/mysql-family/readiness/read'
 import { settingWithheld } from '#console/engines/drivers/postgres/withheld'
-import { withoutChecksum } from '#console/engines/readiness/withheld'
+import { SECRET_DIRECTIVE } from '#console/engines/drivers/redis/readiness/passwords'
+import { withheld, withholdingOnHost, withoutChecksum } from '#console/engines/readiness/withheld'
 import { runHere } from '../support/command-here'
 import { value } from '../support/console'
 import { hasMariadb, MariadbCluster } from './support/mariadb'
@@ -157,7 +162,7 @@ test.skipIf(!hasMariadb())('MariaDB keeps its secrets', async () => {
   onTestFinished(() => cluster.close())
   for (const n of [2, 3]) await cluster.shutDown(n)
   await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_enabled = 0; GRANT PROCESS, SELECT ON *.* TO quorate')
-  const hash = await cluster.sql(1, `SELECT SUBSTR(PASSWORD('writes'), 2)`)
+  const stored = await cluster.sql(1, `SELECT SUBSTR(PASSWORD('writes'), 2)`)
   await cluster.hold(1, `SELECT SLEEP(60), PASSWORD('${SECRET}')`)
 
   const watched = await watchWire(cluster.target())
@@ -166,7 +171,7 @@ test.skipIf(!hasMariadb())('MariaDB keeps its secrets', async () => {
     'user.app@%': { value: 'mysql_native_password' },
   })
   expect(await watched.statements()).toContain('SELECT SLEEP(?), PASSWORD(?')
-  watched.expectNoSecret('innodb_adaptive_flushing', hash.trim())
+  watched.expectNoSecret('innodb_adaptive_flushing', stored.trim())
 })
 
 test.skipIf(!hasMysql())('MySQL keeps its secrets', async () => {
@@ -183,4 +188,15 @@ test.skipIf(!hasMysql())('MySQL keeps its secrets', async () => {
   })
   expect(await watched.statements()).not.toEqual([])
   watched.expectNoSecret('innodb_adaptive_flushing', String.raw`\$A\$0`)
+})
+
+test.each([
+  [SECRET_OPTION, ['/my.cnf\tpassword = ', '/my.cnf\twsrep_sst_auth=', '--report-password='], '/my.cnf\tsecure_auth=1'],
+  [SECRET_SETTING, ['ETCD_ROOT_PASSWORD=', 'discovery-password: '], 'ETCD_KEY_FILE=/a.key'],
+  [SECRET_DIRECTIVE, ['requirepass ', ' user app ', 'rename-command CONFIG '], 'masterauth ""'],
+])('a host keeps the secrets of its files: %#', (lead, names, harmless) => {
+  const input = [...names.map((name) => `${name}'${SECRET} 1'`), harmless].join('\n')
+  const run = spawnSync('sh', ['-c', withholdingOnHost('cat; exit 3', lead)], { input, encoding: 'utf8' })
+  const lines = [...names.map((name) => name + withheld(hash('sha256', `${SECRET} 1`))), harmless, '']
+  expect(run).toMatchObject({ status: 3, stdout: lines.join('\n') })
 })

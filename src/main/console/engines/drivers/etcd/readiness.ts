@@ -46,7 +46,7 @@ file=$({ echo "$variables"; tr '\0' ' ' <"$proc/cmdline"; } | sed -nE 's/.*(ETCD
 if [ -n "$file" ]; then echo "config-file: $file"; as_reader "$file" grep '^[a-z]' "$file"; else echo "$variables"; fi`
 
 /** Such as Bitnami's ETCD_ROOT_PASSWORD. etcd's own tokens and `*-auth` settings are no credentials. */
-const SECRET_SETTING = '[a-z0-9_-]*(pass|password|secret|_key)[=:] *'
+export const SECRET_SETTING = '[a-z0-9_-]*(pass|password|secret|_key)[=:] *'
 
 /** How etcd's own settings begin. It ignores other variables and keys, which images and their users define. */
 const OWN = named(`name data-dir wal-dir snapshot-* heartbeat-* election-* initial-* listen-* advertise-* max-* quota-*

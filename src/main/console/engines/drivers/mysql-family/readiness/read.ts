@@ -33,7 +33,7 @@ export const VARIABLE_QUERIES = {
   persisted: `SELECT VARIABLE_NAME, IF(${IS_SECRET}, ${WITHHELD}, VARIABLE_VALUE) FROM performance_schema.persisted_variables`,
 } as const
 /** In a file or on the command line. */
-const SECRET_OPTION = String.raw`([^\t]*\t|--)[a-z0-9_.-]*${SECRET_NAME}[ \t]*=[ \t]*`
+export const SECRET_OPTION = String.raw`([^\t]*\t|--)[a-z0-9_.-]*${SECRET_NAME}[ \t]*=[ \t]*`
 
 export const ACCOUNT_COLUMNS = 'SHOW COLUMNS FROM mysql.user'
 /** The other plugins salt their hashes, so those of one password can differ. */
