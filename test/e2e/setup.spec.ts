@@ -31,7 +31,7 @@ test('an administrator resets the logins whose passwords are lost', { tag: '@var
     await press('Enter passwords')
     await page.getByLabel(/^cache: .+ · Password/).fill('mistyped')
     await press('Test and save')
-    await expect(page.getByRole('dialog').getByRole('alert')).toContainText('quorate-operator')
+    await expect(page.getByRole('dialog').getByRole('status')).toContainText('quorate-operator')
     await inBothThemes(page, 'setup-lost')
     await press('Repeat the setup of cache…')
     await expect(page.getByText('This resets the password of quorate,')).toBeVisible()
