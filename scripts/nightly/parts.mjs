@@ -394,6 +394,7 @@ export const PARTS = {
       prometheus: [core('series'), drivers('etcd', 'patroni', 'rabbitmq')],
       recovery: drivers('mysql', 'redis'),
       'through-hosts': [HOSTS, ALL_DRIVERS],
+      tls: drivers('mariadb', 'mongodb', 'mysql', 'nats'),
     },
   }),
   elasticsearch: {

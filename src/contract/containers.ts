@@ -22,7 +22,7 @@ export interface AttachedProject {
     readonly cluster: ClusterInfo
     /** False if it was attached before. */
     readonly isNew: boolean
-    /** Its members are reached over TLS, without verifying their certificates. */
+    /** Its members are reached over TLS, but no known authority has verified their certificates. */
     readonly isUnverified: boolean
     /** The id of its coordination store. */
     readonly dependsOn: string | null

@@ -248,7 +248,7 @@ export const placeholderEndpoint = (
 
 /**
  * The options that keep a stated choice of plaintext, such as `sslmode=disable`, under the engine's TLS parameter in
- * lower case. A target with neither TLS nor one of these gets TLS if its server rejects plaintext.
+ * lower case. A target with neither TLS nor one of these gets TLS if its server offers it.
  */
 export const plaintextOptionsOf = (options: Readonly<Record<string, string>> = {}): Record<string, string> =>
   Object.fromEntries(
@@ -516,6 +516,11 @@ export const enginesContract = {
   ),
   /** Removes a member that its engine no longer lists. Rejected while any member still lists it. */
   'engines.forget': call<null>('admin')(v.object({ clusterId, nodeId }), ['still-a-member']),
+  /** Trusts the certificate that a member now shows, if it still has this fingerprint. The member then gets secrets. */
+  'engines.trust': call<null>('admin', { scope: 'console' })(
+    v.object({ clusterId, endpoint: marked(hostText, 'audited'), fingerprint: marked(hostText, 'audited') }),
+    [],
+  ),
   /**
    * History, incidents and rules are retained unless `deleteHistory` is set, which also works on an already detached
    * cluster.

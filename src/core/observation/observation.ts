@@ -6,6 +6,7 @@
  * measured is Unknown with a reason, never 0. 64-bit quantities are bigint.
  */
 import { localize, type Localized, type Text } from '../base'
+import type { TlsChange } from './tls'
 import type {
   CanaryResult,
   DependencyStatus,
@@ -545,6 +546,9 @@ export interface NodeObservation extends Localized<'reason'> {
   readonly reason?: string
   /** With 'auth-failed': the member was not polled, because its password or key is locked or unavailable. */
   readonly lacksSecret?: true | 'locked'
+  readonly tlsChange?: TlsChange
+  /** The console's users that the member accepts only without TLS, although it offers TLS. `*` is every user. */
+  readonly plaintextLogins?: readonly string[]
   /** A limit on the monitoring user alone turned the poll away. */
   readonly isOwnLimit?: true
   /** The server has replied that it belongs to no cluster yet. */

@@ -4,7 +4,7 @@
 
 /** By place: the message keys of the advice and notices that lead there. A key also covers those below it. */
 export const ADVICE_TARGETS = {
-  member: [],
+  member: ['advice.trust'],
   sessions: [],
   logs: ['advice.unjoined', 'advice.logged-failures'],
   'host-access': [],
@@ -17,6 +17,7 @@ export const ADVICE_TARGETS = {
     'advice.other-address',
     'advice.check-route',
     'advice.map-address',
+    'advice.restore-tls',
   ],
   'cluster-settings': ['advice.attach-source', 'advice.canary.failed', 'advice.unsupported'],
   health: [

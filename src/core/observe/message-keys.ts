@@ -120,6 +120,7 @@ export const MESSAGE_PARAMETERS = {
   'state.unknown.no-answer': [],
   'state.unknown.locked': [],
   'state.unknown.no-secret': [],
+  'state.unknown.untrusted': ['names', 'count'],
   'state.unknown.rejected': ['names', 'count'],
   'state.unknown.silent': ['forMs'],
   'state.unknown.last-seen': ['forMs', 'lastKey'],

@@ -135,6 +135,7 @@ export const MESSAGES = {
     t`Unknown. The saved passwords are locked; unlock them.`,
   ),
   'state.unknown.no-secret': t`Unknown. The password or key is unavailable; restore it or enter it again.`,
+  'state.unknown.untrusted': t`Unknown. Quorate does not log in to {names}, whose TLS has changed.`,
   'state.unknown.rejected': t`Unknown. {names} requires valid credentials. | Unknown. {names} require valid credentials.`,
   'state.unknown.silent': t`Unknown. No response for {forMs}.`,
   'state.unknown.last-seen': t`Unknown. No response for {forMs}; last seen {lastKey}.`,

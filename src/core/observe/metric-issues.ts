@@ -1,7 +1,8 @@
-/** Issues that the rules find in each member's last response, and frequent leader changes. */
+/** Issues that the rules find in each member's last response, frequent leader changes, and changes of TLS. */
 import type { NodeObservation } from '../observation'
 import type { GroupState } from './group-state'
 import { issueFinder } from './rule-issues'
+import { tlsIssues } from './tls-issues'
 import type { HealthIssue, Thresholds } from './types'
 
 const LIMITS = { leaderChangesWithinMs: 15 * 60_000, leaderChangesKeptMax: 1_000, plannedBeforeMs: 2_000 } as const
@@ -103,5 +104,5 @@ export function metricIssuesOf(groupState: GroupState, prior: MetricIssueState):
     if (response && answering) issues.push(...currentIssues({ response, latest, responses, nowMs }, about, thresholds))
     return issues
   })
-  return [...ofMembers, ...leaderChanges(groupState, known)]
+  return [...ofMembers, ...leaderChanges(groupState, known), ...tlsIssues(groupState)]
 }

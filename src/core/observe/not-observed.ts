@@ -1,5 +1,6 @@
 /** A single issue, with its cause, for all members that the console cannot observe. */
 import { isContainerAddress, textOf } from '../base'
+import { isUntrusted } from '../observation'
 import { membersMessage, CONSOLE } from './message-builders'
 import type { GroupState, MemberState } from './group-state'
 import type { DerivationState } from './derivation-state'
@@ -48,7 +49,7 @@ function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
 /** Members that were never reached are a gap in the setup. That is only a notice while the cluster's state is known. */
 function outOfReachIssues(groupState: GroupState, state?: ClusterState): HealthIssue[] {
   const { memberStates, unobserved, moment, quorum, isr, confirmedByLeader } = groupState
-  const members = memberStates.filter(({ id }) => unobserved.has(id))
+  const members = memberStates.filter(({ id, observation }) => unobserved.has(id) && !isUntrusted(observation))
   const addresses = memberStates.flatMap(({ observation }) => observation?.unreachedPeers ?? [])
   if (members.length + addresses.length === 0) return []
   const unconfirmed =
@@ -83,7 +84,7 @@ export function notObservedIssues({
   readonly state?: ClusterState
 }): HealthIssue[] {
   const unseen = groupState.memberStates.filter(
-    ({ id, observation }) => groupState.unobserved.has(id) && !observation?.isOutOfReach,
+    ({ id, observation }) => groupState.unobserved.has(id) && !observation?.isOutOfReach && !isUntrusted(observation),
   )
   const found = CAUSES.find(({ kind }) => unseen.some((member) => kindOf(member) === kind))
   if (found === undefined) return outOfReachIssues(groupState, state)

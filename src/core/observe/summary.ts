@@ -1,6 +1,14 @@
 /** The cluster summary: whether writes are accepted, who leads, and what is wrong. */
 import { textOf } from '../base'
-import { DOMAIN_LEVELS, FINDING_CODES, isUnknown, unreachableReasonOf, untestedIn, type Writes } from '../observation'
+import {
+  DOMAIN_LEVELS,
+  FINDING_CODES,
+  isUnknown,
+  unreachableReasonOf,
+  untestedIn,
+  type Writes,
+  isUntrusted,
+} from '../observation'
 import { accusationsOf } from './accusations'
 import {
   membershipFailureClause,
@@ -451,6 +459,8 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
   if (lacking) return message(lacking.lacksSecret === 'locked' ? 'state.unknown.locked' : 'state.unknown.no-secret')
   const unreached = groupState.voters.filter((each) => isOutOfReach(each, groupState.unobserved))
   if (unreached.length > 0) return message('state.unknown.out-of-reach')
+  const untrusted = groupState.voters.filter(({ observation }) => isUntrusted(observation))
+  if (untrusted.length > 0) return membersMessage('state.unknown.untrusted', untrusted)
   const rejecting = groupState.voters.filter(
     ({ stale, observation }) => !stale && observation?.reachability === 'auth-failed',
   )
@@ -481,6 +491,7 @@ const KEYS_NAMING_THE_CAUSE = [
   'state.unknown.locked',
   'state.unknown.no-secret',
   'state.unknown.rejected',
+  'state.unknown.untrusted',
   'state.unknown.unidentified',
   'state.unknown.all-unidentified',
   'state.unknown.unread',

@@ -63,9 +63,9 @@ export async function requiresPassword({ attempt }: Calls, target: Target): Prom
   )
 }
 
-export const UNVERIFIED_NOTICE = 'It is reached over TLS, without verifying its certificates.'
+export const UNVERIFIED_NOTICE = 'It is reached over TLS. No known authority has verified its certificates.'
 
-/** Warns of what does not prevent attaching: a failed database login, and TLS that only the server has asked for. */
+/** Warns of what does not prevent attaching: a failed database login, and TLS that no authority vouches for. */
 async function connectionWarnings({ attempt }: Context, target: Target): Promise<string> {
   const mayGetTls = target.tls === null && 'parameter' in (engineOf(target)?.tls ?? {})
   const tested = target.dbAuth || mayGetTls ? await attempt('engines.probe', { target }, TUNNEL_CALL_OPTIONS) : null

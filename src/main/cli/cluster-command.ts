@@ -67,6 +67,7 @@ const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
     'detach',
     'add-address',
     'forget',
+    'trust',
     'canary',
     'depends',
     'place',
@@ -90,7 +91,7 @@ const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
     'operator',
     'service',
   ],
-  'Learn:': ['fault', 'lie', 'trust'],
+  'Learn:': ['fault', 'lie'],
   hidden: ['replace'],
 }
 

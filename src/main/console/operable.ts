@@ -3,6 +3,7 @@ import { promotionTimes } from '#core/leadership'
 import { asTranslations, textOf, type Result, type Translations } from '#core/base'
 import { canFire } from './engines'
 import { refusedIfUntested } from './engines/untested-verbs'
+import { refusedIfUntrusted } from './engines/untrusted-verbs'
 import { withMaintenanceVerb } from './maintenance/verb'
 import type { Modules } from './modules'
 import { addVerb } from './operations/add'
@@ -73,5 +74,6 @@ export async function operableCluster(modules: Modules, clusterId: string): Prom
     return view
   }
   const settings = await modules.readiness.checker.settingsReader(clusterId)
-  return { ...cluster, observe, ...(settings && { settings }) }
+  const verbs: OperableCluster['verbs'] = async () => (await cluster.verbs()).map(refusedIfUntrusted)
+  return { ...cluster, verbs, observe, ...(settings && { settings }) }
 }

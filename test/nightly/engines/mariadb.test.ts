@@ -156,14 +156,14 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       }),
     ).toBe('')
     await cluster.sql(1, 'SET GLOBAL require_secure_transport = 1')
-    const plain = await secure(null)
+    const unstated = await secure(null)
     const { stdout } = await observe(
       cluster,
       `${cluster.endpoint(1)}?ssl-mode=VERIFY_IDENTITY&ssl-ca=${files.ca}`,
       '--json',
     )
     await cluster.sql(1, 'SET GLOBAL require_secure_transport = 0')
-    expect(plain).toMatch(/TLS.*\?sslMode=verify-full/)
+    expect(unstated).toBe('')
     expect(stdout).toContain('Writes go on.')
   })
 

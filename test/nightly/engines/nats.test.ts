@@ -147,8 +147,10 @@ describe.skipIf(!hasNats())('NATS', () => {
       await at(plain),
       await at(http),
     ]).toEqual(['', '', '', ''])
+    expect(await at(secure, { auth: MONITOR })).toBe('')
+    expect(await at(https, { auth: MONITOR })).toContain('expects TLS')
     for (const port of [secure, https]) {
-      expect(await at(port, { auth: MONITOR })).toContain('expects TLS')
+      expect(await at(port, { auth: MONITOR, options: { tls: 'false' } })).toContain('expects TLS')
       expect(await at(port, { tls: { ...tls, ca: null }, auth: MONITOR })).toContain('The certificate of')
     }
     for (const port of [plain, http]) expect(await at(port, { tls })).toContain('does not use TLS')

@@ -11,7 +11,7 @@ import { restartAll, sameNames, setHostCommands } from '../../integration/engine
 import { underWriter } from '../../integration/engines/support/operations-writer'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { expectOneIncident, watch, type Watched } from '../../integration/engines/support/watched'
-import { value } from '../../integration/support/console'
+import { startConsole, value } from '../../integration/support/console'
 import { until } from '../../integration/support/until'
 
 const OWN_VALUES = `SELECT @@server_uuid AS id, VERSION() AS version, @@global.gtid_executed AS executed,
@@ -111,17 +111,17 @@ describe.skipIf(!hasMysql())('MySQL', { timeout: 3 * PATIENCE_MS }, () => {
     }
   })
 
-  test('a server that requires TLS gets it, but no password that plaintext would not have got', async () => {
+  test('a server that requires TLS gets it, but no password that the address reserves for an RSA key', async () => {
     const mysql = await MysqlCluster.start()
     const [primary] = mysql.names
-    const { client } = await watch(mysql.target())
+    const { client } = await startConsole()
     const stepsWith = async (options: Target['options'] = {}) =>
       value(await client.call('engines.probe', { target: { ...mysql.target(), endpoints: [primary], options } })).steps
     await mysql.sql(primary, 'SET GLOBAL require_secure_transport = ON')
     const steps = await stepsWith({ 'public-key': 'any' })
     expect([steps.some(isUnverifiedStep), steps.at(-1)?.ok]).toEqual([true, true])
     expect((await stepsWith(mysql.target().options)).at(-1)?.code).toBe('tls-failed')
-    expect((await stepsWith()).at(-1)?.code).toBe('auth-failed')
+    expect((await stepsWith()).at(-1)?.ok).toBe(true)
     expect((await stepsWith({ 'public-key': 'any', sslmode: 'disabled' })).at(-1)?.code).toBe('tls-failed')
   })
 
@@ -132,8 +132,10 @@ describe.skipIf(!hasMysql())('MySQL', { timeout: 3 * PATIENCE_MS }, () => {
     const lastStep = async (changes: Partial<Target>) =>
       value(await client.call('engines.probe', { target: { ...mysql.target(), ...changes } })).steps.at(-1)
     // The server has cached the login by now.
-    expect(await lastStep({ options: {} })).toMatchObject({ text: expect.stringMatching(/after each restart/) })
-    expect(await lastStep({ options: { 'public-key': '0'.repeat(32) } })).toMatchObject({
+    expect(await lastStep({ options: { sslmode: 'disabled' } })).toMatchObject({
+      text: expect.stringMatching(/after each restart/),
+    })
+    expect(await lastStep({ options: { 'public-key': '0'.repeat(32), sslmode: 'disabled' } })).toMatchObject({
       text: expect.stringContaining(`not listed (${mysql.target().options?.['public-key']})`),
     })
     expect(await lastStep({ auth: { ...OPERATOR, password: 'wrong' } })).toMatchObject({ code: 'auth-failed' })

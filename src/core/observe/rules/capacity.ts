@@ -1,5 +1,5 @@
 /** A member's disk, space, certificate and clock, and what is forecast for them. */
-import { t, UNIT_MS } from '../../base'
+import { bySurface, t, UNIT_MS } from '../../base'
 import { knownOr, memberMetricOf, NO_SPACE } from '../../observation'
 import { STEPS } from '../steps'
 import { CAUSE_NOT_SHOWN, percentages, type SharedRule } from './rule'
@@ -187,6 +187,32 @@ export const CAPACITY_RULES = [
       'issue.certificate-expiry.over': t`The certificate for {name} expired {spanMs} ago.`,
       'cause.not-renewed': CAUSE_NOT_SHOWN,
       'advice.renew-certificate': t`Renew the certificate, one member at a time.`,
+    },
+  },
+  {
+    code: 'tls-changed',
+    pendingForMs: 2_000,
+    resolveAfterMs: 5_000,
+    notify: true,
+    needs: 'engine',
+    isAttachedOnly: true,
+    isStanding: true,
+    isNeverSuppressed: true,
+    family: 'certificate',
+    shows: [],
+    needsNoEvidence: true,
+    states: 'cause',
+    title: t`TLS changed`,
+    description: t`A member shows a certificate of another issuer, or no longer offers TLS.`,
+    messages: {
+      'issue.tls-changed.certificate': t`{names} shows a certificate that is not trusted, issued by {issuer}. | {names} show certificates that are not trusted, one of them issued by {issuer}.`,
+      'issue.tls-changed.withdrawn': t`{names} no longer offers TLS. | {names} no longer offer TLS.`,
+      'cause.tls-changed': t`Quorate cannot tell a reconfigured server from an impostor, so it sends no secret and no operation.`,
+      'advice.trust': bySurface(
+        'Compare the certificate with the one on the server, then trust it with `quorate cluster trust`.',
+        t`Compare the certificate with the one on the server, then trust it in the member’s details.`,
+      ),
+      'advice.restore-tls': t`Enable TLS on the server again, or disable TLS in the cluster’s address.`,
     },
   },
   {

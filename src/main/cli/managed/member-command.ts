@@ -15,6 +15,7 @@ import { managedClusterOr, ON_HOSTS, showClusterStatus, checkNodesExist, waitFor
 import { parseGroup } from './shards/command'
 import { describeLosses } from './shards/format'
 import { hostOptions, parseHostArgument, sshOptions, type CommonOptions } from '../ssh-options'
+import { trustCertificates } from '../trust-certificates'
 
 export function memberCommands(): readonly Command[] {
   return [lieCommand(), trustCommand(), memberCommand(), replaceCommand(), transferCommand(), recoverCommand()]
@@ -58,26 +59,37 @@ async function setByzantineBehaviour(
 function trustCommand(): Command {
   return defineCommand({
     name: 'trust',
-    description: 'restore trust in a PBFT member that was proven Byzantine',
+    description: 'trust the new TLS certificate of a member, or a PBFT member that was proven Byzantine',
     intent: 'operates',
     json: false,
     run: trustMember,
   })
     .argument('<cluster>', 'cluster name or id')
-    .addArgument(nodeArgument('<node>', 'for example n3'))
+    .addArgument(nodeArgument('[node]', 'for example n3; default in an attached cluster: all with a new certificate'))
+    .option('--fingerprint <sha256>', 'trust only the certificate with this fingerprint')
     .addHelpText(
       'after',
       `
-Find the cause first: the member ran different code, its disk lost data, or its key is compromised.
+Get a certificate's fingerprint on its server, with: openssl x509 -noout -fingerprint -sha256 -in FILE
+
+For PBFT, find the cause first: the member ran different code, its disk lost data, or its key is compromised.
 
 Examples:
+  $ quorate cluster trust orders
   $ quorate cluster trust generals n3
 ${EXIT_CODES_HELP}`,
     )
 }
 
-async function trustMember(context: Context, _cluster: string, nodeId: string): Promise<Outcome> {
-  const info = await context.cluster('managed')
+async function trustMember(
+  context: Context<{ readonly fingerprint?: string }>,
+  _cluster: string,
+  nodeId?: string,
+): Promise<Outcome> {
+  const info = await context.cluster()
+  if (!info.isManaged) return trustCertificates(context, info, nodeId)
+  if (nodeId === undefined || context.flags.fingerprint !== undefined)
+    return failed({ code: 'usage', message: 'In a managed cluster, specify a member and no fingerprint.' })
   await context.call('sandbox.trust', { clusterId: info.id, nodeId })
   return printed(`${nodeId} is trusted again.`)
 }

@@ -28,7 +28,9 @@ function openAt(
   const auth = operator ?? monitoringAuth
   const config = observed.connectionConfigFor(endpoint, isVouchedFor ? null : auth)
   if (config === null) throw new DriverError(untrustedHostError(endpoint))
-  const access = { ...config, auth, dbAuth: target?.dbAuth, monitoringAuth, replication, mayChange, readsInBulk: true }
+  const logins = { auth, dbAuth: target?.dbAuth, monitoringAuth, replication }
+  const needsTrust = mayChange || operator !== null || replication !== null
+  const access = { ...config, ...logins, mayChange, needsTrust, readsInBulk: true }
   const control = operations.openControl(endpoint, access)
   const close = control.close.bind(control)
   control.close = () => {

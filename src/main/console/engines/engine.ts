@@ -28,6 +28,7 @@ import type { KnownMember, Membership } from './polling/membership'
 import type { EngineSessions } from './sessions/driver'
 import type { SetupWith } from './setup'
 import type { TlsMaterial } from './connection/tls'
+import type { TlsTrust } from './connection/tls-trust'
 import type { Tunnel, Tunnels } from './ports'
 import type { ConnectionError } from './connection/errors'
 import type { DataPosition } from './polling/position-regression'
@@ -119,6 +120,10 @@ export type PollResult =
 /** The TLS settings, credentials and tunnel for connecting to a member. */
 export interface ConnectionConfig {
   readonly tls: TlsMaterial | null
+  /** What the members have shown so far, for an address without a TLS mode. Without it, each login is a first use. */
+  readonly trust?: TlsTrust | undefined
+  /** The connection does more than watch, so it is refused while the member's certificate is not trusted. */
+  readonly needsTrust?: boolean | undefined
   readonly auth: Target['auth']
   readonly dbAuth?: Target['dbAuth']
   /** Null for a direct connection. */

@@ -94,7 +94,7 @@ export class Engines {
 
   constructor(ports: Ports) {
     this.#ports = ports
-    this.connector = new Connector(ports)
+    this.connector = new Connector(ports, () => [...this.#attached.values()].map(({ record }) => record))
     this.#pendingSecrets = new PendingSecrets(ports.secrets)
     this.handlers = { ...this.#handlers, ...attachingHandlers(ports, this.#pendingSecrets) } satisfies Handlers<
       typeof enginesContract & typeof attachingContract
@@ -116,6 +116,7 @@ export class Engines {
               actual,
               this.#ports.nowMs,
               tunnelsTo(given, this.#ports),
+              tested.value.trust,
             ),
           )
         : failed(tested.error)
@@ -184,6 +185,21 @@ export class Engines {
               : t`${blockingMember} still lists ${member.name} as a member.`,
             hint,
           )
+    },
+    'engines.trust': async ({ clusterId, endpoint, fingerprint }) => {
+      const attached = this.#attached.get(clusterId)
+      if (attached === undefined) return notFound(clusterId)
+      if (!attached.trust.accept(endpoint, fingerprint))
+        return fail(
+          'not-found',
+          t`${endpoint} shows no new certificate with that fingerprint.`,
+          t`Check which certificate the member shows now.`,
+        )
+      const saved = this.#save(attached)
+      // New connections do not wait after the logins that were refused.
+      attached.replaceMembership(attached.record.membership)
+      await this.observeAll(clusterId)
+      return saved
     },
     'engines.detach': async ({ clusterId, deleteHistory = false }) => {
       const { clusters, onDetached } = this.#ports

@@ -1,4 +1,4 @@
-/** Shares the ids of members between highly available servers. See attach/member-ids.ts. */
+/** Shares the ids of members (attach/member-ids.ts) and their trusted certificates between highly available servers. */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import { nodeId } from '#contract/fields'
@@ -7,6 +7,7 @@ import type { NodeObservation } from '#core/observation'
 import type { Engines } from '.'
 import { every } from '../platform/time/beat'
 import { AGREED_MAX, withAgreedIds, withOwnIds, type AgreedIds } from './attach/member-ids'
+import { tlsRecordSchema, trustedPartOf, type TlsRecord } from './connection/tls-trust'
 
 const SYNC_MS = 1_000
 
@@ -14,6 +15,7 @@ const entrySchema = v.object({
   id: v.string(),
   clusterId: v.string(),
   members: v.pipe(v.array(v.tuple([v.string(), nodeId])), v.maxLength(AGREED_MAX)),
+  trust: v.exactOptional(tlsRecordSchema),
 })
 type Entry = v.InferOutput<typeof entrySchema>
 
@@ -30,6 +32,8 @@ interface SharedIdsPorts {
 export class SharedIds {
   readonly #ports: SharedIdsPorts
   readonly #list: SharedList<Entry>
+  /** By cluster: the shared trust that this server has already taken over, or has written itself. */
+  readonly #knownTrust = new Map<string, TlsRecord>()
   readonly #stopSyncing = every(SYNC_MS, () => this.#sync())
 
   constructor(ports: SharedIdsPorts) {
@@ -60,15 +64,29 @@ export class SharedIds {
     const entries = new Map(this.#list.get().map((each) => [each.clusterId, each]))
     let hasChanged = false
     for (const clusterId of declaredIds()) {
-      const { id = clusterId, members: agreed = [] } = entries.get(clusterId) ?? {}
+      const { id = clusterId, members: agreed = [], trust: shared = {} } = entries.get(clusterId) ?? {}
       if (agreed.length > 0) this.#adopt(clusterId, agreed)
+      this.#adoptTrust(clusterId, shared)
       const record = role === 'active' ? engines().recordOf(clusterId) : null
       const members = record ? withOwnIds(agreed, record.membership) : agreed
-      if (isDeepStrictEqual(members, agreed)) continue
-      entries.set(clusterId, { id, clusterId, members })
+      const trust = record?.trust ? trustedPartOf(record.trust) : shared
+      if (isDeepStrictEqual([members, trust], [agreed, shared])) continue
+      entries.set(clusterId, { id, clusterId, members, trust })
+      this.#knownTrust.set(clusterId, trust)
       hasChanged = true
     }
     if (hasChanged) this.#list.set([...entries.values()])
+  }
+
+  #adoptTrust(clusterId: string, shared: TlsRecord): void {
+    const attachment = this.#ports.engines().attachment(clusterId)
+    if (attachment === undefined || isDeepStrictEqual(shared, this.#knownTrust.get(clusterId))) return
+    this.#knownTrust.set(clusterId, shared)
+    const waiting = Object.keys(shared).filter((endpoint) => attachment.trust.changeAt(endpoint))
+    attachment.trust.adopt(shared)
+    // New connections do not wait after the logins that were refused.
+    if (waiting.some((endpoint) => !attachment.trust.changeAt(endpoint)))
+      attachment.replaceMembership(attachment.record.membership)
   }
 
   #adopt(clusterId: string, agreed: AgreedIds): void {

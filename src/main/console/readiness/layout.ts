@@ -1,9 +1,10 @@
-/** The findings that need no settings, and so apply to every engine: versions, voters and failure domains. Pure. */
+/** The findings that need no settings, and so apply to every engine: versions, voters, domains and TLS. Pure. */
 import type { ReadinessFinding } from '#contract/readiness'
-import { listedNames, t } from '#core/base'
+import { joined, listedNames, t } from '#core/base'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import type { GroupProspect, Prospects } from '#core/observe'
 import { printed } from './fixes'
+import { TRUST_HINT } from '../engines/connection/negotiation'
 import { namesOf } from '../engines/readiness/members'
 import { outcomeOf, whyNoFailover } from './prediction'
 
@@ -27,6 +28,44 @@ function mixedVersions({ observations }: ClusterMoment, { groups }: Prospects): 
       values: known.map(({ name, version }) => ({ member: name, name: 'version', value: version })),
       ...printed(t`Install the same version on all members, leaving the leader until last.`),
       onPromotion: 'differs',
+    },
+  ]
+}
+
+function plaintextLogins({ observations }: ClusterMoment): ReadinessFinding[] {
+  const members = observations.filter((each) => each.plaintextLogins !== undefined)
+  if (members.length === 0) return []
+  return [
+    {
+      ...WARNING,
+      code: 'plaintext-login',
+      area: 'logins',
+      members: members.map(({ name }) => name),
+      title: t`Quorate’s login is accepted only without TLS on ${listedNames(namesOf(members))}`,
+      consequence: t`Anyone on the network path can read and alter that session`,
+      values: members.map(({ name, plaintextLogins: users }) => ({ member: name, name: 'user', value: String(users) })),
+      ...printed(t`Allow the login over TLS. If the server wants a client certificate, add one to the connection.`),
+    },
+  ]
+}
+
+function unprovenRenewals({ observations }: ClusterMoment): ReadinessFinding[] {
+  const members = observations.filter(({ tlsChange }) => tlsChange?.isUnproven)
+  if (members.length === 0) return []
+  return [
+    {
+      ...WARNING,
+      code: 'unproven-certificate',
+      area: 'logins',
+      members: members.map(({ name }) => name),
+      title: t`Nothing proves the issuer of the new certificate on ${listedNames(namesOf(members))}`,
+      consequence: t`Quorate sends no password in clear text and no operation there`,
+      values: members.map(({ name, tlsChange }) => ({
+        member: name,
+        name: 'fingerprint',
+        value: tlsChange?.after?.fingerprint ?? null,
+      })),
+      ...printed(joined(TRUST_HINT, t`Later renewals prove themselves if the server also sends its CA’s certificate.`)),
     },
   ]
 }
@@ -106,7 +145,7 @@ export function judgeLayout(
   if (!moment.observations.some(({ reachability }) => reachability === 'ok')) return { findings: [], passed: 0 }
   const results = [mixedVersions(moment, prospects), ...[voterCounts, missingFailover].map((each) => each(prospects))]
   return {
-    findings: [...results.flat(), ...sharedDomains(prospects)],
+    findings: [...results.flat(), ...sharedDomains(prospects), ...plaintextLogins(moment), ...unprovenRenewals(moment)],
     passed: results.filter(({ length }) => length === 0).length,
   }
 }

@@ -9,8 +9,10 @@ import type { Engine } from '../engine'
 import { Backlog } from '../polling/backlog'
 import { FirstRound } from '../polling/first-round'
 import { expectedMembersOf, type Membership } from '../polling/membership'
-import { ObservedCluster } from '../polling/observed-cluster'
+import type { ObservedCluster } from '../polling/observed-cluster'
+import { TrustingCluster } from '../polling/trusting-cluster'
 import { isPemText, loadTls, type TlsMaterial } from '../connection/tls'
+import { TlsTrust } from '../connection/tls-trust'
 import { tunnelsTo, type EnginesPorts } from '../ports'
 import {
   passwordFilesOf,
@@ -29,6 +31,7 @@ const CERTIFICATE_RELOAD_INTERVAL_MS = 60_000
 export class Attachment {
   readonly backlog = new Backlog()
   readonly engine: Engine
+  readonly trust: TlsTrust
   readonly #ports: EnginesPorts
   readonly #firstRound = new FirstRound((observation) => this.#ports.onObservation(observation))
   #info: ClusterInfo
@@ -56,6 +59,13 @@ export class Attachment {
     this.#secrets = secrets
     this.#certificatesReadMs = ports.nowMs()
     this.#tlsState = tlsState
+    this.trust = new TlsTrust(record.trust, {
+      isInherited: record.trust === undefined,
+      onChange: (trust) => {
+        this.#record = { ...this.#record, trust }
+        if (!this.#closed) ports.clusters.add(this.#info, this.#record)
+      },
+    })
     this.#observed = this.#createObservedCluster(tlsState)
   }
 
@@ -227,7 +237,7 @@ export class Attachment {
   #createObservedCluster(tlsState: TlsState): ObservedCluster {
     const { target, membership } = this.#record
     const { nowMs } = this.#ports
-    return new ObservedCluster({
+    return new TrustingCluster(this.trust, {
       clusterId: this.#info.id,
       engine: this.engine,
       tunnels: tunnelsTo(target, this.#ports),

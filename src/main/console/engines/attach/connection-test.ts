@@ -16,10 +16,11 @@ import { retry } from '../../platform/time/wait'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { ConnectionConfig, MemberResponse, PollResult, Engine } from '../engine'
 import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
-import { ObservedCluster } from '../polling/observed-cluster'
+import { TrustingCluster } from '../polling/trusting-cluster'
 import { endpointId } from '../polling/membership'
 import { showsWorkingCluster } from '../polling/other-cluster'
 import { loadTls } from '../connection/tls'
+import { TlsTrust } from '../connection/tls-trust'
 import { pathOf, type Tunnels } from '../ports'
 import { engineLabel } from '../polling/observation-builders'
 import { detectEngine } from './detect-engine'
@@ -188,11 +189,13 @@ export async function runConnectionTest(
   target: Target,
   nowMs: () => number,
   tunnels: Tunnels | null,
+  trust = new TlsTrust(),
 ): Promise<Result<ConnectionTestResult, 'bad-certificate'>> {
   const tls = await loadTls(target.tls, nowMs())
   if (!tls.ok) return tls
   const access = {
     tls: tls.value,
+    trust,
     auth: target.auth,
     dbAuth: target.dbAuth,
     options: target.options,
@@ -237,10 +240,11 @@ export async function withAllMembers(
   target: Target,
   nowMs: () => number,
   tunnels: Tunnels | null,
+  trust = new TlsTrust(),
 ): Promise<ConnectionTestReport> {
   const tls = await loadTls(target.tls, nowMs())
   if (!report.reachable || !tls.ok) return report
-  const cluster = new ObservedCluster({
+  const cluster = new TrustingCluster(trust, {
     clusterId: 'probe',
     engine,
     target,

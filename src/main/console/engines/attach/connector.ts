@@ -5,10 +5,11 @@ import type { ConnectionErrorCode, PasswordFiles, Target } from '#contract/engin
 import { ok, type Result } from '#core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { unknownEngineError } from '../connection/errors'
+import { TlsTrust } from '../connection/tls-trust'
 import { engineOf } from '../driver-table'
 import type { Engine } from '../engine'
 import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
-import { newMembership, type Membership } from '../polling/membership'
+import { canonicalEndpoint, newMembership, type Membership } from '../polling/membership'
 import { tunnelsTo, type EnginesPorts } from '../ports'
 import { withActualEngine } from './actual-engine'
 import { Attachment } from './attachment'
@@ -20,7 +21,7 @@ import {
   type DetachedList,
 } from './cluster-identity'
 import { runConnectionTest, type ConnectionTestResult } from './connection-test'
-import { sealSecrets, secretsOf, withoutSecrets, type EngineRecord } from './stored-record'
+import { sealSecrets, secretsOf, trustAfter, withoutSecrets, type EngineRecord } from './stored-record'
 import { ANOTHER_CLUSTER, membershipAfter } from './target-change'
 
 type Attempt<Value> = Promise<Result<Value, ConnectionErrorCode>>
@@ -28,6 +29,8 @@ type Ports = EnginesPorts & { readonly clusters: DetachedList }
 
 interface TestedTarget extends ConnectionTestResult {
   readonly engine: Engine
+  /** With what the members have shown in the test. */
+  readonly trust: TlsTrust
 }
 
 /** A connection that is tested, but not in use. It holds no socket. */
@@ -51,27 +54,32 @@ type Tolerance = (tested: TestedTarget) => boolean
 
 export class Connector {
   readonly #ports: Ports
+  readonly #records: () => readonly EngineRecord[]
 
-  constructor(ports: Ports) {
+  /** `records` returns those of the attached clusters. */
+  constructor(ports: Ports, records: () => readonly EngineRecord[]) {
     this.#ports = ports
+    this.#records = records
   }
 
-  withActualEngine(target: Target): Promise<Target> {
-    return withActualEngine(target, tunnelsTo(target, this.#ports), this.#ports.nowMs())
+  withActualEngine(target: Target, trust = this.#trustFor(target)): Promise<Target> {
+    const tunnels = tunnelsTo(target, this.#ports)
+    return withActualEngine(target, tunnels, this.#ports.nowMs(), CONNECTION_TEST_TIMEOUT_MS, trust)
   }
 
-  async test(target: Target): Attempt<TestedTarget> {
+  async test(target: Target, trust = this.#trustFor(target)): Attempt<TestedTarget> {
     const engine = engineOf(target)
     if (engine === null) return { ok: false, error: unknownEngineError(target) }
-    const tested = await runConnectionTest(engine, target, this.#ports.nowMs, tunnelsTo(target, this.#ports))
-    return tested.ok ? ok({ engine, ...tested.value }) : tested
+    const tested = await runConnectionTest(engine, target, this.#ports.nowMs, tunnelsTo(target, this.#ports), trust)
+    return tested.ok ? ok({ engine, trust, ...tested.value }) : tested
   }
 
   /** `tolerates` accepts a test that has failed. */
   async prepareNew(name: string, given: Target, files: PasswordFiles, tolerates?: Tolerance): Attempt<Prepared> {
     const { clusters, nowMs } = this.#ports
-    const target = await this.withActualEngine(given)
-    const tested = await this.#requireAttachable(target, tolerates)
+    const trust = this.#trustFor(given)
+    const target = await this.withActualEngine(given, trust)
+    const tested = await this.#requireAttachable(target, trust, tolerates)
     if (!tested.ok) return tested
     const { report, engine } = tested.value
     const via = networkOf(target)
@@ -92,7 +100,7 @@ export class Connector {
       createdAtMs: nowMs(),
       paused: false,
     }
-    const attachment = await this.#open({ engine, info }, target, files, newMembership(target.endpoints))
+    const attachment = await this.#open({ engine, info }, target, files, newMembership(target.endpoints), trust)
     const testedEndpoints = report.observations.map(({ source }) => source.endpoint)
     return ok({ attachment, identity, isNew: true, testedEndpoints })
   }
@@ -106,18 +114,19 @@ export class Connector {
   ): Attempt<Prepared> {
     const { engine, record: before } = current
     const fork = engineOf(given)?.fork
-    const target = fork === undefined || fork === engine.id ? await this.withActualEngine(given) : given
+    const trust = new TlsTrust(trustAfter(before, given))
+    const target = fork === undefined || fork === engine.id ? await this.withActualEngine(given, trust) : given
     if (target.engine !== engine.id) return ANOTHER_CLUSTER
-    const tested = await this.#requireAttachable({ ...target, endpoints: [...endpointsToTest] })
+    const tested = await this.#requireAttachable({ ...target, endpoints: [...endpointsToTest] }, trust)
     if (!tested.ok) return tested
     const membersAt = async (endpoint: string): Promise<string[]> =>
-      this.withTrial(await this.#open(current, target, {}, newMembership([endpoint])), ({ record }) =>
+      this.withTrial(await this.#open(current, target, {}, newMembership([endpoint]), trust), ({ record }) =>
         record.membership.members.flatMap(({ addresses }) => addresses),
       )
     const engineClusterId = tested.value.report.clusterId
     const membership = await membershipAfter({ before, target, engineClusterId, isConfirmed, membersAt })
     if (!membership.ok) return membership
-    const attachment = await this.#open(current, target, files, membership.value)
+    const attachment = await this.#open(current, target, files, membership.value, trust)
     // Clusters that overlap already must still be able to change their logins.
     const known = networkOf(before.target) === networkOf(target) ? identityOf(before).addresses : []
     const addresses = target.endpoints.filter((each) => !known.includes(each))
@@ -143,8 +152,19 @@ export class Connector {
     }
   }
 
-  async #requireAttachable(target: Target, tolerates?: Tolerance): Attempt<TestedTarget> {
-    const tested = await this.test(target)
+  /** A copy of what is known about the target's members, so that testing an attached cluster is no first use. */
+  #trustFor(target: Target): TlsTrust {
+    const endpoints = new Set(target.endpoints.map(canonicalEndpoint))
+    const known = this.#records().find(
+      (record) =>
+        networkOf(record.target) === networkOf(target) &&
+        identityOf(record).addresses.some((each) => endpoints.has(canonicalEndpoint(each))),
+    )
+    return new TlsTrust(known?.trust)
+  }
+
+  async #requireAttachable(target: Target, trust: TlsTrust, tolerates?: Tolerance): Attempt<TestedTarget> {
+    const tested = await this.test(target, trust)
     if (tested.ok && tolerates?.(tested.value)) return tested
     return tested.ok && tested.value.failure !== null ? { ok: false, error: tested.value.failure } : tested
   }
@@ -154,12 +174,14 @@ export class Connector {
     target: Target,
     files: PasswordFiles,
     membership: Membership,
+    trust: TlsTrust,
   ): Promise<Attachment> {
     const secrets = secretsOf(target)
     const record: EngineRecord = {
       target: { ...withoutSecrets(target), engine: engine.id },
       ...(await sealSecrets(this.#ports.secrets, secrets, files)),
       membership,
+      trust: trust.record,
     }
     return Attachment.open(this.#ports, engine, info, record, secrets)
   }

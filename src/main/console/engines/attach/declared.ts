@@ -11,7 +11,7 @@ import type { Engine } from '../engine'
 import { canonicalEndpoint, newMembership, type Membership } from '../polling/membership'
 import { asFork } from './actual-engine'
 import { identityOf, networkOf } from './cluster-identity'
-import { recordSchema, secretsOf, withoutSecrets, type EngineRecord } from './stored-record'
+import { recordSchema, secretsOf, trustAfter, withoutSecrets, type EngineRecord } from './stored-record'
 
 export interface DeclaredTarget extends Pick<ClusterInfo, 'name' | 'critical' | 'approval' | 'group'> {
   /** With its secrets. */
@@ -188,6 +188,9 @@ export function planDeclarations(
       isDeclared: true,
     }
     const membership = knownMembership(before?.record, target) ?? newMembership(target.endpoints)
-    return { declared, engine, info, record: recordOf(target, membership, file), isNew: before === undefined }
+    const earlier = v.safeParse(recordSchema, before?.record)
+    const trust = earlier.success ? trustAfter(earlier.output, target) : {}
+    const record = { ...recordOf(target, membership, file), ...(trust && { trust }) }
+    return { declared, engine, info, record, isNew: before === undefined }
   })
 }

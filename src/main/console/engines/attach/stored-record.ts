@@ -7,6 +7,7 @@ import { passwordFileOf, storedSecretSchema, unsealSecret } from '../../platform
 import { sealAndHold } from '../../platform/stored-secret/held'
 import type { Membership } from '../polling/membership'
 import { isPemText } from '../connection/tls'
+import { tlsRecordSchema, type TlsRecord } from '../connection/tls-trust'
 
 const text = v.pipe(v.string(), v.maxLength(2_048))
 const texts = v.pipe(v.array(text), v.maxLength(1_000))
@@ -49,10 +50,20 @@ export const recordSchema = v.object({
   key: storedSecretSchema,
   /** The members and their addresses, stored because engines forget dead members. */
   membership,
+  /** What the members have shown of TLS. Releases up to 0.7 stored none. */
+  trust: v.exactOptional(tlsRecordSchema),
 })
 export interface EngineRecord extends Omit<v.InferOutput<typeof recordSchema>, 'membership'> {
   readonly membership: Membership
 }
+
+/** The TLS settings of Patroni's API say nothing about its databases. */
+const tlsModeOf = ({ tls, dbAuth, options = {} }: Target): string =>
+  JSON.stringify([tls === null || dbAuth !== undefined, options['sslmode'], options['sslrootcert'], options['tls']])
+
+/** What the members have shown counts until the user states another TLS mode. */
+export const trustAfter = (before: EngineRecord, target: Target): TlsRecord | undefined =>
+  tlsModeOf(before.target) === tlsModeOf(target) ? before.trust : {}
 
 export interface PlaintextSecrets {
   readonly password: string | null

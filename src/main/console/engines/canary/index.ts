@@ -178,7 +178,7 @@ export class Canaries {
           t`Quorate will not send the password to ${endpoint} until you add that address to the cluster’s addresses.`,
         )
       try {
-        const connection = await openCanary({ endpoint, clientAddress }, access)
+        const connection = await openCanary({ endpoint, clientAddress }, { ...access, needsTrust: false })
         return {
           write: () => connection.write(),
           close: () => {

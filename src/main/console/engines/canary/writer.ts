@@ -2,6 +2,7 @@
 import { errorText, localize, mapText, redactMessage, t, TextError } from '#core/base'
 import type { CanaryResult, NodeObservation } from '#core/observation'
 import type { OwnRequests } from '#core/activity'
+import { UntrustedError } from '../connection/negotiation'
 import type { CanaryConnection } from '..'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 
@@ -119,6 +120,8 @@ export class CanaryWriter {
           ? { outcome: 'confirmed', atMs, latencyMs: Math.ceil(performance.now() - sentMs) }
           : { outcome: 'refused', atMs, error: sanitizeError(refusal) }
     } catch (error) {
+      // The changed certificate has an alert of its own.
+      if (error instanceof UntrustedError) return void (session.result = null)
       session.result = {
         outcome: 'failed',
         atMs: this.#nowMs(),

@@ -48,7 +48,8 @@ export interface ConnectionError extends Localized<'message' | 'hint'> {
    */
   readonly rejectsClients?: true | 'if-followed'
   readonly hasInvalidCertificate?: true
-  readonly offersNoTls?: true
+  /** The login was not made, because the member's TLS has changed. */
+  readonly isUntrusted?: true
   /** A limit on the monitoring user turned it away. Other users may still connect. */
   readonly isOwnLimit?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
@@ -321,16 +322,14 @@ export const tlsNotSupportedError = (
   endpoint: string,
   engine: Pick<EngineDescription, 'id' | 'tls'>,
   hosts = endpoint,
-): ConnectionError => ({
-  ...connectionError(
+): ConnectionError =>
+  connectionError(
     'tls-failed',
     'auth-failed',
     'tls',
     t`${endpoint} does not use TLS.`,
     t`Attach the cluster without TLS (${addressOf(engine, hosts, false)}), or check the port.`,
-  ),
-  offersNoTls: true,
-})
+  )
 
 export const tlsRequiredError = (
   endpoint: string,

@@ -13,7 +13,7 @@ import { takeGreeted } from './greeted'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
 import { BULK_RESPONSE_MAX, POLL_RESPONSE_BYTES_MAX } from '../limits'
 import { requestsOf, type Requests } from '../polling/requests'
-import { tlsOptionsOf, UNVERIFIED } from './tls'
+import { negotiatedTlsOptions, tlsOptionsOf } from './tls'
 import { dialOptionsOf, splitEndpoint } from './transport'
 import { responseTooLargeError, DriverError } from './errors'
 
@@ -32,6 +32,8 @@ export class MemberConnection {
   abortError: DriverError | null = null
   /** Set by the driver once it recognises another product than its engine. The session adds it to each report. */
   untested: UntestedProduct | undefined
+  /** True once a new connection would have trusted TLS, which this one lacks. */
+  isSuperseded = (): boolean => false
   /** The most that the sockets may receive in one poll. */
   responseBytesMax = POLL_RESPONSE_BYTES_MAX
   readonly #resources = new Set<{ close(): void }>()
@@ -64,10 +66,14 @@ export class MemberConnection {
     return this.trackSocket((takeGreeted(this.access, this.endpoint) ?? connect(this.destination)).setNoDelay())
   }
 
-  /** The certificate must name `host`, unless the user has given a server name. Without TLS settings, any will do. */
+  /**
+   * The certificate must name `host`, unless the user has given a server name. Without TLS settings, the caller must
+   * have it judged by `Attempt.secure`.
+   */
   upgradeToTls(socket: Socket, host = this.host): TLSSocket {
     const { tls } = this.access
-    const options = (host === this.host && this.tlsOptions) || tlsOptionsOf(tls ?? UNVERIFIED, host)
+    const options =
+      (host === this.host && this.tlsOptions) || (tls ? tlsOptionsOf(tls, host) : negotiatedTlsOptions(host))
     return this.trackSocket(connectTls({ socket, ...options }), socket)
   }
 

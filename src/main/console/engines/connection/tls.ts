@@ -35,6 +35,12 @@ export function tlsOptionsOf(
   })
 }
 
+/** Completes any handshake, and leaves in `authorized` whether the system's authorities vouch for the chain. */
+export const negotiatedTlsOptions = (host: string): ConnectionOptions => ({
+  ...tlsOptionsOf({ ...UNVERIFIED, verify: 'ca' }, host),
+  rejectUnauthorized: false,
+})
+
 type PemResult<Value> = Result<Value, 'bad-certificate'>
 
 export const isPemText = (textOrPath: string): boolean => textOrPath.includes('-----BEGIN')

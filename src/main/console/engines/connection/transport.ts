@@ -14,6 +14,7 @@ import { intercept } from '../../platform/seam'
 import type { ConnectionConfig, EngineSpec, Greeting } from '../engine'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { keepGreeted } from './greeted'
+import { negotiatesTls } from './tls-mode'
 import { tlsOptionsOf, type TlsMaterial } from './tls'
 import { splitHostPort } from '../polling/membership'
 import type { Destination, Tunnel } from '../ports'
@@ -262,9 +263,11 @@ export const passedStep = (
   text: renderMessage({ key, parameters }, CONSOLE_MESSAGES),
   sentence: { key, parameters },
 })
-/** `tls` is null for a connection that the server has made use TLS. */
-export const tlsStep = (endpoint: string, tls: TlsMaterial | null): ConnectionTestStep =>
-  passedStep(endpoint, 'tls', tls === null || tls.verify === 'none' ? 'passed.unverified' : 'passed.tls')
+export function tlsStep(endpoint: string, { tls, trust }: Pick<ConnectionConfig, 'tls' | 'trust'>): ConnectionTestStep {
+  if (tls !== null) return passedStep(endpoint, 'tls', tls.verify === 'none' ? 'passed.unverified' : 'passed.tls')
+  const isVerified = !trust?.changeAt(endpoint) && trust?.trustedAt(endpoint)?.publicNames !== undefined
+  return passedStep(endpoint, 'tls', isVerified ? 'passed.tls' : 'passed.unverified')
+}
 export const membersStep = (endpoint: string, names: readonly string[]): ConnectionTestStep =>
   passedStep(endpoint, 'members', 'passed.members', { count: names.length, names: names.join(', ') })
 export const failedStep = (endpoint: string, error: ConnectionError): ConnectionTestStep => ({
@@ -282,7 +285,7 @@ export const testTransport: typeof runSteps = (spec, endpoint, ...rest) =>
 async function runSteps(
   spec: EngineSpec,
   endpoint: string,
-  access: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
+  access: Pick<ConnectionConfig, 'tls' | 'tunnel' | 'options'>,
   timeoutMs: number,
 ): Promise<TransportReport> {
   const tls = spec.startsPlain === true ? null : access.tls
@@ -339,11 +342,11 @@ async function runSteps(
   if (!greeting.ok) return end(greeting.connectionError)
   const silent = tls === null && greeting.value.kind === 'silent'
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
-  // An engine that normally upgrades from plaintext may also have a TLS-only port.
-  if (expectsTls && spec.startsPlain === true && access.tls !== null)
+  // An engine that normally upgrades from plaintext may also have a TLS-only port. Another may try TLS by itself.
+  if (expectsTls && (spec.startsPlain === true ? access.tls !== null : negotiatesTls(spec, access)))
     return { steps, connectionError: null, greeting: { kind: 'expects-tls' } }
   if (expectsTls) return end(tlsRequiredError(endpoint, spec), { kind: 'expects-tls' })
-  if (tls !== null) steps.push(tlsStep(endpoint, tls))
+  if (tls !== null) steps.push(tlsStep(endpoint, { tls }))
   return { steps, connectionError: null, greeting: greeting.value }
 }
 

@@ -5,6 +5,7 @@ import type { ConnectionConfig, PollResult, Engine, MemberClient } from '../engi
 import type { RouteFailure, Tunnel, Tunnels } from '../ports'
 import { withContainerAddresses } from './container-addresses'
 import { withPodAddresses } from './pod-addresses'
+import { TlsTrust } from './tls-trust'
 import { destinationOf } from './transport'
 import { fromRouteBreak, fromTunnelFailure } from './errors'
 
@@ -42,9 +43,11 @@ export function connectMember(
   tunnels: Tunnels | null,
 ): MemberClient {
   const tunnel = tunnels?.open(destinationOf(endpoint)) ?? null
+  // A cluster that is not attached is still held to what its member has shown since.
+  const { trust = new TlsTrust() } = access
   const member = engine
     .driver()
-    .then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
+    .then((driver) => driver.connect(endpoint, { ...access, trust, tunnel, ...(tunnels && { tunnels }) }))
   const pollSanitized = withLoginBackoff(engine, async (timeoutMs, known) =>
     sanitizePollResult(endpoint, engine, await (await member).poll(timeoutMs, known)),
   )

@@ -8,6 +8,7 @@ import { withActualEngine } from '../attach/actual-engine'
 import { runConnectionTest, withAllMembers } from '../attach/connection-test'
 import { detectEngine } from '../attach/detect-engine'
 import { loadEngineParsers } from '../attach/parse-input'
+import { negotiatesTls } from '../connection/tls-mode'
 import { UNVERIFIED } from '../connection/tls'
 import { withTunnel } from '../connection/tunnel'
 import { engineOf, ENGINES } from '../driver-table'
@@ -122,7 +123,8 @@ async function examine(candidate: Candidate, search: Search): Promise<Server[]> 
       detectEngine(endpoint, { tls: null, tunnel }, engines),
     )
     if (greeted.engine === null && !(greeted.isSecure && isServer)) continue
-    const unstated = isVouchedFor ? UNVERIFIED : SYSTEM_TLS
+    const ofScheme = isVouchedFor ? UNVERIFIED : SYSTEM_TLS
+    const unstated = !engine.startsPlain && negotiatesTls(engine, silent) ? null : ofScheme
     const tls = greeted.isSecure ? (credentials.tls ?? unstated) : (engine.startsPlain && credentials.tls) || null
     const server = await logIn({ ...silent, endpoint, tls }, logins, tunnels)
     if (server.failure === null) return [server]

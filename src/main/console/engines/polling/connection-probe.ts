@@ -79,6 +79,8 @@ export class ConnectionProbe {
   #waitMs(failure: ConnectionError | null, isOwn: boolean): number {
     if (failure === null) return PROBE_MS.interval
     const waitMsMax = rejectionWaitMsMax(this.#spec, failure)
+    // Only a probe shows that the trusted certificate is back.
+    if (failure.isUntrusted) return backoff(PROBE_MS.interval, this.#failures - 1, waitMsMax)
     // Each attempt is a line in the server's log, and tells nothing about applications.
     if (isOwn) return waitMsMax > 0 ? LOGIN_BACKOFF_MS.blocking : PROBE_MS.interval
     const retries = Math.max(0, this.#failures - QUICK_RETRIES)

@@ -24,7 +24,7 @@ import { requestsOf, type Requests } from './requests'
 import type { KnownMember } from './membership'
 import { engineLabel } from './observation-builders'
 import { diagnoseFailure, failedStep, membersStep, passedStep, tlsStep } from '../connection/transport'
-import { usesTls } from '../connection/required-tls'
+import { negotiatesTls, usesTls } from '../connection/tls-mode'
 import {
   badResponseError,
   fromSocketError,
@@ -68,8 +68,8 @@ function toConnectionError(
   if (error.name === 'AbortError') return timeoutError(endpoint, 'status', POLL_TIMEOUT_MS)
   if (SOCKET_ERROR_CODES.test(String(error.code)) || (error.syscall === 'connect' && isSocketFile(endpoint)))
     return fromSocketError(endpoint, error)
-  if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
-    return fromTlsError(endpoint, error, access.tls, spec)
+  if ((access.tls !== null || negotiatesTls(spec, access)) && TLS_ERROR_CODES.test(String(error.code)))
+    return fromTlsError(endpoint, error, access.tls ?? {}, spec)
   if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
     return badResponseError(endpoint, spec, t`the connection closed before the response was complete`)
   const issue = isValiError(error) ? error.issues[0] : undefined
@@ -165,6 +165,7 @@ class SessionClient implements MemberClient {
 
   async #read(known: readonly KnownMember[], abortAfterMs: number): Promise<PollResult> {
     if (this.#isClosed) return this.#timedOut(abortAfterMs)
+    if (this.#current?.connection.isSuperseded()) this.#disconnect()
     if (this.#current !== null && !this.#current.session.probe && needsHandshake(this.#current.connection))
       return this.#readWithNewSession(this.#current, known, abortAfterMs)
     const isNew = this.#current === null
@@ -271,7 +272,9 @@ async function testMemberConnection(
   return {
     outcome,
     steps: [
-      ...(spec.startsPlain === true && usesTls({ endpoint, access }) ? [tlsStep(endpoint, access.tls)] : []),
+      ...((spec.startsPlain === true || access.tls === null) && usesTls(endpoint, access)
+        ? [tlsStep(endpoint, access)]
+        : []),
       ...(access.auth === null
         ? []
         : [passedStep(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : passedSecret)]),

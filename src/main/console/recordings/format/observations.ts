@@ -222,6 +222,8 @@ const consumerGroup = fields({
   partitions: v.array(consumedPartition),
 })
 
+const certificate = v.nullable(fields(all(text, 'issuer', 'fingerprint')))
+
 export const observation = fields(
   {
     name: member,
@@ -244,6 +246,8 @@ export const observation = fields(
     ...all(flag, 'isSwitchingOver', 'hasMoreGroups', 'isOwnLimit', 'isReportedReady', 'isUnjoined'),
     ...all(flag, 'isOutOfReach', 'isWatcher', 'needsStore'),
     unreachedPeers: v.array(address),
+    tlsChange: fields({ endpoint: address, ...all(certificate, 'before', 'after') }, { isUnproven: flag }),
+    plaintextLogins: v.array(text),
     ...all(number, 'graceMs', 'latencyLimitMs', 'recentOutages'),
     lagAges: v.array(fields({ groupId: group, memberId: id, ms: number })),
     startedAtMs: time,

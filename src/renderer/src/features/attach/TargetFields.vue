@@ -2,13 +2,13 @@
 /** The parsed connection target, as editable fields. */
 import { computed, shallowRef, useId, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { takesAddressMap, type EngineDescription, type TargetField } from '#contract/engines'
+import { plaintextOptionsOf, takesAddressMap, type EngineDescription, type TargetField } from '#contract/engines'
 import type { UsedHost } from '#contract/hosts'
 import { KUBERNETES_SCHEME } from '#core/base'
 import { useConsole, useRequest, useStream, useSystem } from '../../composables'
 import PathInput from '../../components/editing/PathInput.vue'
 import { Button, Checkbox, Field, Select, TextInput } from '../../ui'
-import { isThroughSsh, needsKubeconfig, optionsOf, type AttachForm, type FormErrors } from './model'
+import { isThroughSsh, needsKubeconfig, optionsOf, plaintextOptionFor, type AttachForm, type FormErrors } from './model'
 import PemField from './PemField.vue'
 
 const form = defineModel<AttachForm>({ required: true })
@@ -19,7 +19,7 @@ const props = defineProps<{
   store: string | undefined
   errors: FormErrors
 }>()
-const SECURITIES = ['plain', 'full', 'ca', 'none'] as const
+const SECURITIES = ['offered', 'plain', 'full', 'ca', 'none'] as const
 const { t, locale } = useI18n()
 const system = useSystem()
 const engine = computed(() => props.engines.find(({ id }) => id === form.value.engine))
@@ -28,7 +28,20 @@ const acceptsField = (field: TargetField): boolean => engine.value?.fields.inclu
 const options = computed(() =>
   engine.value?.takesDbAuth && form.value.dbUser.trim() === '' ? [] : optionsOf(form.value, engine.value),
 )
-const switches = computed(() => options.value.filter(({ checked }) => checked))
+const switches = computed(() => options.value.filter(({ name, checked }) => checked && name !== plaintext.value?.name))
+/** The option that rules out TLS, if the engine otherwise gets it where offered. */
+const plaintext = computed(() => engine.value && plaintextOptionFor(engine.value))
+const securities = computed(() => SECURITIES.filter((each) => each !== 'offered' || plaintext.value))
+const security = computed<(typeof SECURITIES)[number]>({
+  get() {
+    const isStated = Object.keys(plaintextOptionsOf(form.value.options)).length > 0
+    return form.value.security === 'plain' && plaintext.value && !isStated ? 'offered' : form.value.security
+  },
+  set(chosen) {
+    form.value.security = chosen === 'offered' ? 'plain' : chosen
+    if (plaintext.value) form.value.options[plaintext.value.name] = chosen === 'plain' ? plaintext.value.value : ''
+  },
+})
 const errorOf = (field: keyof FormErrors): string | null => {
   const error = props.errors[field]
   return error ? t(`attach.errors.${error.key}`, { text: error.text ?? '' }) : null
@@ -79,8 +92,8 @@ function setViaHost(via: string): void {
     </Field>
     <Field v-if="!engine?.addressOption" :label="t('attach.security')"
       ><Select
-        v-model="form.security"
-        :options="SECURITIES.map((value) => ({ value, text: t(`attach.securities.${value}`) }))"
+        v-model="security"
+        :options="securities.map((value) => ({ value, text: t(`attach.securities.${value}`) }))"
     /></Field>
     <Field
       v-if="!engine?.addressOption"

@@ -49,7 +49,13 @@ export default {
     kubeconfig: 'Kubeconfig',
     kubeconfigHint: 'A file path. Leave empty to use KUBECONFIG or ~/.kube/config.',
     security: 'Transport',
-    securities: { plain: 'Plain', full: 'TLS', ca: 'TLS, host name not verified', none: 'TLS, no verification' },
+    securities: {
+      offered: 'TLS if offered',
+      plain: 'Plain',
+      full: 'TLS',
+      ca: 'TLS, host name not verified',
+      none: 'TLS, no verification',
+    },
     ca: 'Certificate authority',
     caHint: 'PEM or a file path. Leave empty to use the system trust store.',
     certificate: 'Client certificate',
@@ -144,6 +150,17 @@ export default {
         silent: 'running, but no port is responding',
         configured: 'configured, but not seen running',
       },
+    },
+    tlsChange: {
+      changed:
+        'This member shows a certificate that is not trusted. Compare its fingerprint with the one on the server.',
+      unproven:
+        'This member’s new certificate names the same issuer, but nothing proves that. Operations need your trust.',
+      withdrawn: 'This member no longer offers TLS. Enable it there again, or disable TLS in the cluster’s address.',
+      before: 'Trusted issuer and fingerprint',
+      after: 'New issuer and fingerprint',
+      trust: 'Trust the new certificate',
+      trusted: 'The certificate of {name} is now trusted',
     },
     member: {
       add: 'Add a member’s address',

@@ -166,6 +166,15 @@ export const needsKubeconfig = ({ engine, via }: AttachForm): boolean => usesKub
 export const optionsOf = (form: AttachForm, engine: EngineDescription | undefined): readonly EngineOption[] =>
   (engine?.options ?? []).filter(({ needsPods }) => !needsPods || needsKubeconfig(form))
 
+/** Returns the option that states plaintext. Null if the engine's scheme does that. */
+export function plaintextOptionFor({ tls, options }: EngineDescription): { name: string; value: string } | null {
+  const candidates =
+    'parameter' in tls
+      ? Object.keys(tls.values).map((value) => ({ name: tls.parameter.toLowerCase(), value }))
+      : (options ?? []).map(({ name, checked = '' }) => ({ name, value: checked }))
+  return candidates.find(({ name, value }) => name in plaintextOptionsOf({ [name]: value })) ?? null
+}
+
 /** Returns the route, without the settings that it does not use. */
 export const routeOf = (form: AttachForm): Pick<Route, 'via' | 'sshConfig' | 'kubeconfig'> =>
   nonEmpty([

@@ -14,6 +14,7 @@ import { useTerms } from '../../composables/state/useTerms'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import OperateMenu from '../../components/operations/OperateMenu.vue'
 import AttachedMember from './AttachedMember.vue'
+import TlsChange from './TlsChange.vue'
 import MemberLinks from './MemberLinks.vue'
 import { extraName, reportedFieldsOf } from './model'
 import RestoreButton from './RestoreButton.vue'
@@ -159,6 +160,12 @@ const extras = computed(() => [
     <div v-if="viewMs === null" class="q-row">
       <RestoreButton :cluster-id="clusterId" :node="node" /><OperateMenu :cluster-id="clusterId" :member="node" />
     </div>
+    <TlsChange
+      v-if="observation?.tlsChange && viewMs === null"
+      :cluster-id="clusterId"
+      :name="observation.name"
+      :change="observation.tlsChange"
+    />
     <AttachedMember
       v-if="observation && viewMs === null && !node.plannedStop && !node.joining"
       :key="node.id"

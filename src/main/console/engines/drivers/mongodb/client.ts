@@ -1,11 +1,15 @@
 /** Sends commands as OP_MSG on one socket of a member's connection. */
+import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { deserialize, serialize, type Document } from 'bson'
 import { isValiError } from 'valibot'
 import { t, TextError } from '#core/base'
 import { intercept } from '#console/platform/seam'
+import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { DriverError, responseTooLargeError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
+import { negotiate, type Attempt } from '../../connection/negotiation'
+import { ANY_USER, hasNoTlsMode } from '../../connection/tls-mode'
 import { assertMaySend } from '../../connection/read-only'
 
 const OP_MSG = 2013
@@ -73,11 +77,11 @@ export const decodeMessage = (message: Buffer): Document =>
 
 export class Client {
   readonly connection: MemberConnection
-  readonly #wire: Wire
+  readonly #wire: Pick<Wire, 'send'>
 
   constructor(connection: MemberConnection) {
     this.connection = connection
-    this.#wire = intercept('mongodb', connection, () => new Wire(connection))
+    this.#wire = intercept('mongodb', connection, () => openWire(connection))
   }
 
   /** Throws a `CommandError` if the server rejects the command. */
@@ -90,6 +94,45 @@ export class Client {
   }
 }
 
+const HELLO = { hello: 1, $db: 'admin' }
+/** A proxy, or another product, may take the handshake for the start of a long message. */
+const FIRST_HANDSHAKE_MS = 2_000
+
+async function greeted(wire: Wire): Promise<Wire> {
+  await wire.send(HELLO)
+  return wire
+}
+
+/** Nothing announces TLS, and a server without it just closes the connection. So does a proxy before a dead one. */
+async function connect(connection: MemberConnection, attempt: Attempt): Promise<Wire> {
+  const inPlaintext = (): Promise<Wire> => greeted(new Wire(connection, connection.openPlainSocket()))
+  if (!attempt.asksForTls) return inPlaintext()
+  const plain = connection.openPlainSocket()
+  await Promise.race([once(plain, 'connect'), once(plain, 'close')])
+  if (plain.destroyed) throw new TextError(CLOSED)
+  const socket = connection.upgradeToTls(plain)
+  const secured = attempt.secure(socket).then(
+    () => true,
+    (error: NodeJS.ErrnoException) => (error.code === 'ECONNRESET' ? false : Promise.reject(error)),
+  )
+  const isKnown = connection.access.trust?.trustedAt(connection.endpoint) !== undefined
+  if (await (isKnown ? secured : withTimeoutOr(secured, FIRST_HANDSHAKE_MS, false)))
+    return greeted(new Wire(connection, socket))
+  socket.destroy()
+  const wire = await inPlaintext()
+  attempt.onDeclined({ isCostly: true })
+  return wire
+}
+
+function openWire(connection: MemberConnection): Pick<Wire, 'send'> {
+  if (!hasNoTlsMode(connection.access)) return new Wire(connection, connection.openSocket())
+  let wire: Promise<Wire> | undefined
+  // A server that wants a client certificate closes the connection after the handshake, whoever the user is.
+  const open = (): Promise<Wire> =>
+    negotiate(connection, (attempt) => connect(connection, attempt), { login: ANY_USER, rejectsTls: () => true })
+  return { send: async (command) => (await (wire ??= open())).send(command) }
+}
+
 class Wire {
   readonly #connection: MemberConnection
   readonly #socket: Socket
@@ -98,10 +141,9 @@ class Wire {
   #requestId = 0
   #failure: Error | null = null
 
-  constructor(connection: MemberConnection) {
+  constructor(connection: MemberConnection, socket: Socket) {
     this.#connection = connection
-    this.#socket = connection
-      .openSocket()
+    this.#socket = socket
       .on('data', (part: Buffer) => {
         try {
           this.#receive(part)
@@ -118,6 +160,10 @@ class Wire {
     const id = (this.#requestId = (this.#requestId + 1) % 2 ** 31)
     this.#socket.write(encodeMessage(command, id))
     return new Promise<Document>((resolve, reject) => this.#waiting.set(id, { resolve, reject }))
+  }
+
+  close(): void {
+    this.#socket.destroy()
   }
 
   #receive(part: Buffer): void {

@@ -54,6 +54,7 @@ export const MONGODB: EngineSpec = {
     'low-availability',
     'leader-changes',
     'clock-offset',
+    'tls-changed',
   ],
   timeoutGuidance: {
     defaultMs: 10_000,

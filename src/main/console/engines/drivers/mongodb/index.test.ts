@@ -26,6 +26,9 @@ const engine = { ...MONGODB, driver: async () => driver }
 const read = (text: string) => parsePastedInput(text, [{ engine, ...DISCOVERY }])
 afterEach(() => vi.restoreAllMocks())
 
+/** The first byte of one. A server without TLS closes the connection. */
+const TLS_HANDSHAKE = 0x16
+
 function replyTo(request: Buffer, changes: Record<string, Document> = {}): Buffer {
   const replies: Record<string, Document> = { ...recorded(), buildInfo: { ok: 1, version: '8.3.7' }, ...changes }
   return encodeMessage(replies[Object.keys(decodeMessage(request))[0] ?? ''] ?? {}, 0, request.readInt32LE(4))
@@ -33,6 +36,7 @@ function replyTo(request: Buffer, changes: Record<string, Document> = {}): Buffe
 
 async function poll(changes: Record<string, Document>): Promise<PollResult> {
   const member = await connectToMockMember(driver.connect, onTestFinished, (request, socket) => {
+    if (request[0] === TLS_HANDSHAKE && request[1] === 3) return void socket.destroy()
     const reply = replyTo(request, changes)
     socket.setNoDelay().write(reply.subarray(0, 10), () => socket.write(reply.subarray(10)))
   })

@@ -1,5 +1,6 @@
 /** One mysql2 connection over the member connection, and the messages for server errors. */
 import type { Socket } from 'node:net'
+import { TLSSocket } from 'node:tls'
 import { createConnection, type Connection } from 'mysql2'
 import { addressOf } from '#contract/engines'
 import { joined, present, t, TextError, textOf, type Text } from '#core/base'
@@ -17,7 +18,9 @@ import {
   type ConnectionError,
 } from '../../connection/errors'
 import {
+  certificateProof,
   identifyServer,
+  KeyNeededError,
   MARIADB_DIALECT,
   offersTls,
   otherServerError,
@@ -26,7 +29,8 @@ import {
   type ServerIdentity,
 } from './dialect'
 import { assertMaySend } from '../../connection/read-only'
-import { withRequiredTls } from '../../connection/required-tls'
+import { negotiate, plaintextAttempt, type Attempt } from '../../connection/negotiation'
+import { hasNoTlsMode } from '../../connection/tls-mode'
 import { BULK_RESPONSE_MAX } from '../../limits'
 import { isRead } from './read-only'
 import { STUCK_SECONDS, succeedSession } from '../../polling/abandoned-query'
@@ -60,7 +64,7 @@ function classifyServerError(
     case 1698: {
       const failure = authFailedError(endpoint, access.auth)
       // The server returns the same error to a user that requires TLS.
-      return access.tls === null && access.auth !== null
+      return access.tls === null && !hasNoTlsMode(access) && access.auth !== null
         ? reworded(failure, {
             hint: joined(
               textOf(failure, 'hint'),
@@ -161,25 +165,39 @@ export const ignoreServerError = (result: Promise<unknown>): Promise<unknown> =>
 /** Limit per login or query. mysql2 buffers every row, and prints a warning for each out-of-order packet. */
 const PACKETS_MAX = 500
 
+/** MariaDB 11.4 and later make a certificate of this name at each start, unless they have one. */
+const EPHEMERAL_ISSUER = 'CN=MariaDB Server'
+const OK_PACKET = 0
+const ERROR_PACKET = 0xff
+
+interface Packet {
+  readonly buffer: Buffer
+  readonly offset: number
+  readonly end: number
+}
+
 /** The internals of a mysql2 connection that receive bytes. */
 interface Mysql2Internals {
   stream: Socket
   readonly packetParser: { execute(chunk: Buffer): void }
-  handlePacket(packet: unknown): void
+  readonly config: { ssl: object | false }
+  handlePacket(packet?: Packet): void
   startTLS(done: () => void): void
 }
+
+const isKeyNeeded = (error: unknown): boolean => error instanceof KeyNeededError
 
 export class Client {
   /** The number of queries sent. */
   queryCount = 0
   unansweredSinceMs: number | null = null
   readonly #transport: MemberConnection
-  readonly #open: (isSecure: boolean) => Wire
+  readonly #dialect: Dialect
   #wire: Wire | null = null
 
   constructor(transport: MemberConnection, dialect = MARIADB_DIALECT) {
     this.#transport = transport
-    this.#open = (isSecure) => intercept('mysql', transport, () => new Wire(transport, dialect, isSecure))
+    this.#dialect = dialect
   }
 
   get pid(): number {
@@ -191,14 +209,8 @@ export class Client {
   }
 
   logIn(): Promise<unknown> {
-    // MySQL has error 3159 for `require_secure_transport`. MariaDB may report it like a wrong password.
-    const mayWantTls = (error: unknown): boolean => {
-      const failure = error instanceof DriverError ? error.connectionError : undefined
-      return (
-        failure?.code === 'tls-failed' || (failure?.needsPassword === true && this.#wire?.isMariadbWithTls === true)
-      )
-    }
-    return withRequiredTls(this.#transport, mayWantTls, (isSecure) => (this.#wire = this.#open(isSecure)).logIn())
+    const listsKeys = hasNoTlsMode(this.#transport.access) && this.#dialect.listsKeys?.(this.#transport)
+    return listsKeys ? this.#logInWithKeys() : this.#negotiate()
   }
 
   async query(sql: string): Promise<unknown> {
@@ -213,11 +225,39 @@ export class Client {
   close(): void {
     this.#wire?.close()
   }
+
+  #negotiate(rejectsTls?: (error: unknown) => boolean): Promise<Wire> {
+    return negotiate(this.#transport, (attempt) => this.#open(attempt), { ...(rejectsTls && { rejectsTls }) })
+  }
+
+  /** The server shows its RSA key only without TLS. Such a login fills its cache, after which a challenge suffices. */
+  async #logInWithKeys(): Promise<Wire> {
+    const { endpoint, access } = this.#transport
+    if (access.trust?.trustedAt(endpoint) !== undefined) {
+      try {
+        return await this.#negotiate()
+      } catch (error) {
+        if (!isKeyNeeded(error)) throw error
+      }
+    }
+    const plain = await this.#open(plaintextAttempt(this.#transport))
+    if (!plain.offersTls && access.trust?.trustedAt(endpoint) === undefined) return plain
+    plain.close()
+    return this.#negotiate(isKeyNeeded)
+  }
+
+  async #open(attempt: Attempt): Promise<Wire> {
+    const wire = intercept('mysql', this.#transport, () => new Wire(this.#transport, this.#dialect, attempt))
+    this.#wire = wire
+    await wire.logIn()
+    return wire
+  }
 }
 
 class Wire {
   /** By the server's first packet. */
-  isMariadbWithTls = false
+  offersTls = false
+  readonly #attempt: Attempt
   readonly #transport: MemberConnection
   readonly #dialect: Dialect
   readonly #connection: Connection
@@ -226,15 +266,18 @@ class Wire {
   #reject: (error: Error) => void = () => undefined
   #packets = 0
   #server: ServerIdentity | null = null
+  /** The payload of the server's first packet. */
+  #greeting: Buffer | null = null
+  #isLoggedIn = false
 
-  constructor(transport: MemberConnection, dialect: Dialect, isSecure: boolean) {
+  constructor(transport: MemberConnection, dialect: Dialect, attempt: Attempt) {
+    this.#attempt = attempt
     this.#dialect = dialect
     this.#transport = transport
     const { user = '', password = '' } = transport.access.auth ?? {}
     const stream = transport.openPlainSocket().prependOnceListener('data', (first: Buffer) => {
       const relative = relativeIn(first)
       this.#server = identifyServer(first)
-      this.isMariadbWithTls = this.#server?.id === 'mariadb' && offersTls(first)
       if (relative !== undefined) transport.untested = untestedProduct(relative, 'split-brain')
     })
     this.#connection = createConnection({
@@ -243,11 +286,11 @@ class Wire {
       password,
       connectTimeout: 0,
       flags: ['-LOCAL_FILES'],
-      ...dialect.authOptions(transport),
+      ...dialect.authOptions(transport, attempt),
       disableEval: true,
       typeCast: (field) => field.string('utf8'),
       connectAttributes: { program_name: 'quorate' },
-      ...(isSecure && { ssl: {} }),
+      ...(attempt.asksForTls && { ssl: {} }),
     }).on('error', (error: MysqlError) => {
       this.#fail(this.#translateError(error))
     })
@@ -314,16 +357,38 @@ class Wire {
     this.#reject(this.#failure)
   }
 
+  /** Runs before the library responds to the packet. */
+  #onLoginPacket({ config, stream }: Mysql2Internals, packet: Packet): void {
+    const payload = packet.buffer.subarray(packet.offset, packet.end)
+    // A full server sends an error in place of its greeting.
+    if (this.#greeting === null && payload[0] !== ERROR_PACKET) {
+      this.offersTls = offersTls(payload)
+      if (!this.offersTls && this.#attempt.asksForTls && this.#attempt.isNegotiated) {
+        this.#attempt.onDeclined()
+        config.ssl = false
+      }
+    } else if (payload[0] === OK_PACKET) {
+      this.#isLoggedIn = true
+      const password = this.#transport.access.auth?.password
+      if (!password || !this.#greeting || !(stream instanceof TLSSocket)) return
+      const proof = certificateProof(password, this.#greeting, stream.getPeerCertificate().fingerprint256)
+      if (payload.toString('latin1').toLowerCase().includes(proof)) this.#attempt.onProof()
+    }
+    this.#greeting ??= Buffer.from(payload)
+  }
+
   /** The library throws on some malformed packets inside a socket listener, which would crash the process. */
   #guardPackets(internals: Mysql2Internals): void {
     const handle = internals.handlePacket.bind(internals)
     const packetsMax = this.#transport.access.readsInBulk ? BULK_RESPONSE_MAX.packets : PACKETS_MAX
     internals.handlePacket = (packet) => {
       try {
-        if ((this.#packets += 1) <= packetsMax) handle(packet)
-        else if (this.#failure === null) this.#fail(new TextError(t`it sends too many packets`))
-      } catch {
-        this.#fail(new TextError(t`a packet is malformed`))
+        if ((this.#packets += 1) <= packetsMax) {
+          if (packet && !this.#isLoggedIn) this.#onLoginPacket(internals, packet)
+          handle(packet)
+        } else if (this.#failure === null) this.#fail(new TextError(t`it sends too many packets`))
+      } catch (error) {
+        this.#fail(error instanceof DriverError ? error : new TextError(t`a packet is malformed`))
       }
     }
   }
@@ -335,9 +400,12 @@ class Wire {
   #overrideStartTls(internals: Mysql2Internals): void {
     const transport = this.#transport
     internals.startTLS = (done) => {
-      internals.stream = transport
-        .upgradeToTls(internals.stream.removeAllListeners('data'))
-        .once('secureConnect', done)
+      const secure = transport.upgradeToTls(internals.stream.removeAllListeners('data'))
+      this.#attempt
+        .secure(secure, { ephemeralIssuer: EPHEMERAL_ISSUER })
+        .then(() => done())
+        .catch((error: Error) => this.#fail(error))
+      internals.stream = secure
         .on('data', (chunk: Buffer) => {
           internals.packetParser.execute(chunk)
         })

@@ -1,9 +1,11 @@
 /** MariaDB and MySQL share a protocol, and so the code of this folder that takes a `Dialect` or an `EngineId`. */
+import { createHash } from 'node:crypto'
 import type { ConnectionOptions } from 'mysql2'
 import { addressOf } from '#contract/engines'
 import { t } from '#core/base'
 import { connectionError, DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
+import type { Attempt } from '../../connection/negotiation'
 import type { EngineSpec } from '../../engine'
 import { SPEC } from './spec'
 
@@ -12,7 +14,12 @@ export type EngineId = 'mariadb' | 'mysql'
 export interface Dialect {
   readonly spec: EngineSpec
   /** The authentication plugins that differ from mysql2's. A plugin may throw a `DriverError`. */
-  authOptions(connection: MemberConnection): Pick<ConnectionOptions, 'authPlugins' | 'allowPublicKeyRetrieval'>
+  authOptions(
+    connection: MemberConnection,
+    attempt: Attempt,
+  ): Pick<ConnectionOptions, 'authPlugins' | 'allowPublicKeyRetrieval'>
+  /** True if only the holder of a listed RSA key may receive the password, which takes a login without TLS. */
+  listsKeys?(connection: MemberConnection): boolean
   /** How a user that Quorate can log in as is created. */
   readonly identified: string
   /** The statement that unblocks a host. */
@@ -20,6 +27,9 @@ export interface Dialect {
   /** The session variable that limits the time of a statement. */
   readonly statementTimeout: { readonly variable: string; readonly unitMs: number }
 }
+
+/** The server asks for the password itself over TLS, where it shows no RSA key. */
+export class KeyNeededError extends DriverError {}
 
 /** For plugins that would send the password itself to any server that responds. */
 export const rejectingPlugin = () => () => Promise.reject(new Error('refused'))
@@ -58,10 +68,26 @@ export function identifyServer(bytes: Buffer): ServerIdentity | null {
 
 const CLIENT_SSL = 0x800
 
-/** Reads the capabilities in a server's first packet, as `identifyServer` does. */
+/** Reads the capabilities in the payload of a server's first packet. */
 export function offersTls(bytes: Buffer): boolean {
-  const at = bytes.indexOf(0, 5) + 14
+  const at = bytes.indexOf(0, 1) + 14
   return at + 2 <= bytes.length && (bytes.readUInt16LE(at) & CLIENT_SSL) !== 0
+}
+
+const sha1 = (input: string | Buffer): Buffer => createHash('sha1').update(input).digest()
+
+/**
+ * Returns what MariaDB 11.4 and later put into the OK packet of a login, to prove that the certificate is theirs: a
+ * hash of the stored password, the scramble and the certificate's fingerprint.
+ */
+export function certificateProof(password: string, greeting: Buffer, fingerprint: string): string {
+  // The scramble is in two parts, at fixed places after the version.
+  const rest = greeting.subarray(greeting.indexOf(0, 1) + 1)
+  const scramble = Buffer.concat([rest.subarray(4, 12), rest.subarray(31, 43)])
+  const hash = createHash('sha256')
+    .update(sha1(sha1(password)))
+    .update(scramble)
+  return `\x01${hash.update(fingerprint.replaceAll(':', ''), 'hex').digest('hex')}`
 }
 
 /** Returns the product that only speaks the protocol, if the version in a server's first packet names one. */

@@ -69,5 +69,6 @@ export const SPEC: EngineSpec = {
     'low-availability',
     'replication-lag',
     'clock-offset',
+    'tls-changed',
   ],
 }

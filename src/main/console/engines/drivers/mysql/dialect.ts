@@ -1,19 +1,22 @@
 /**
- * Logging in to MySQL. After each start, a server asks for the password itself, so a login needs the user's word on who
- * may receive it. That is required even while the server's cache would spare it: otherwise the login would work only
- * until the next restart.
+ * Logging in to MySQL. After each start, a server asks for the password itself. That goes over trusted TLS, or else to
+ * an RSA key that the user has named. Without TLS, the key is required even while the server's cache would spare it:
+ * otherwise the login would work only until the next restart.
  */
 import { createHash, createPublicKey, randomBytes } from 'node:crypto'
 import { authPlugins, type AuthPlugin } from 'mysql2'
 import { t } from '#core/base'
 import { DriverError, tlsRequiredError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
+import type { Attempt } from '../../connection/negotiation'
 import { authError } from '../mysql-family/connection'
-import { rejectingPlugin, type Dialect } from '../mysql-family/dialect'
+import { KeyNeededError, rejectingPlugin, type Dialect } from '../mysql-family/dialect'
 import { PUBLIC_KEY, SPEC } from './spec'
 
 const HASH = /^[\da-f]{32,64}$/
 const SCRAMBLE_BYTES = 32
+/** With it, `caching_sha2_password` asks for the password itself. */
+const FULL_AUTHENTICATION = Buffer.from([4])
 
 /** Returns what `sha256sum public_key.pem` may print: a file that the server has generated ends with a zero byte. */
 function hashesOfKey(pem: Buffer): string[] {
@@ -21,10 +24,17 @@ function hashesOfKey(pem: Buffer): string[] {
   return ['\0', ''].map((end) => createHash('sha256').update(file).update(end).digest('hex'))
 }
 
+const givenKeysOf = ({ access }: MemberConnection): string => (access.options?.[PUBLIC_KEY] ?? '').trim().toLowerCase()
+
+const listsKeys = (connection: MemberConnection): boolean =>
+  connection.access.tls === null &&
+  !!connection.access.auth?.password &&
+  !['', 'false', 'any', 'true'].includes(givenKeysOf(connection))
+
 /** Returns the hashes of the keys that may receive the password; null if any may. Throws if none may. */
-function trustedKeysOf({ endpoint, access }: MemberConnection): readonly string[] | null {
-  const given = (access.options?.[PUBLIC_KEY] ?? '').trim().toLowerCase()
-  if (access.tls !== null || !access.auth?.password || given === 'any' || given === 'true') return null
+function trustedKeysOf(connection: MemberConnection): readonly string[] | null {
+  const [{ endpoint, access }, given] = [connection, givenKeysOf(connection)]
+  if (!access.auth?.password || given === 'any' || given === 'true') return null
   const hashes = given.split(/[\s,+]+/)
   if (hashes.every((each) => HASH.test(each))) return hashes
   throw new DriverError(
@@ -37,13 +47,26 @@ function trustedKeysOf({ endpoint, access }: MemberConnection): readonly string[
   )
 }
 
-const guarded =
-  (connection: MemberConnection, name: 'caching_sha2_password' | 'sha256_password'): AuthPlugin =>
+type PluginName = 'caching_sha2_password' | 'sha256_password'
+
+const overTls =
+  (connection: MemberConnection, attempt: Attempt, name: PluginName): AuthPlugin =>
   (metadata) => {
+    const respond = authPlugins[name]({})(metadata)
+    return (data) => {
+      if (name === 'sha256_password' || FULL_AUTHENTICATION.equals(data)) {
+        attempt.assertMayRevealPassword()
+        if (listsKeys(connection)) throw new KeyNeededError(tlsRequiredError(connection.endpoint, SPEC))
+      }
+      return respond(data)
+    }
+  }
+
+const guarded =
+  (connection: MemberConnection, attempt: Attempt, name: PluginName): AuthPlugin =>
+  (metadata) => {
+    if (metadata.connection.config.ssl) return overTls(connection, attempt, name)(metadata)
     const trusted = trustedKeysOf(connection)
-    // Over TLS the server shows no key, so only a stated mode may replace the listed ones.
-    if (trusted !== null && metadata.connection.config.ssl)
-      throw new DriverError(tlsRequiredError(connection.endpoint, SPEC))
     const onServerPublicKey = (pem: Buffer): void => {
       const hashes = hashesOfKey(pem)
       if (trusted === null || trusted.some((each) => hashes.some((hash) => hash.startsWith(each)))) return
@@ -67,12 +90,13 @@ const guarded =
 
 export const DIALECT: Dialect = {
   spec: SPEC,
-  authOptions: (connection) => ({
+  listsKeys,
+  authOptions: (connection, attempt) => ({
     allowPublicKeyRetrieval: true,
     authPlugins: {
       mysql_clear_password: rejectingPlugin,
-      caching_sha2_password: guarded(connection, 'caching_sha2_password'),
-      sha256_password: guarded(connection, 'sha256_password'),
+      caching_sha2_password: guarded(connection, attempt, 'caching_sha2_password'),
+      sha256_password: guarded(connection, attempt, 'sha256_password'),
     },
   }),
   identified: 'IDENTIFIED WITH caching_sha2_password',

@@ -14,12 +14,12 @@ import { engineOf, ENGINES } from '../../driver-table'
 import { newMembership } from '../../polling/membership'
 import { connect } from './index'
 
-/** Recorded from MySQL 9.6.0. */
+/** Recorded from MySQL 9.6.0, less the capability of TLS. */
 const GREETING = Buffer.from(
-  '0a392e362e30000800000047023b07381e5a6600ffffe00200ffdf1500000000000000000000055165693f5b356069256c7e0063616368696e675f736861325f70617373776f726400',
+  '0a392e362e30000800000047023b07381e5a6600fff7e00200ffdf1500000000000000000000055165693f5b356069256c7e0063616368696e675f736861325f70617373776f726400',
   'hex',
 ).toString('latin1')
-const MARIADB_GREETING = GREETING.replace('9.6.0', '5.5.5-10.11.19-MariaDB').replace('\xff\xff', '\xfe\xf7')
+const MARIADB_GREETING = GREETING.replace('9.6.0', '5.5.5-10.11.19-MariaDB').replace('\xff\xf7', '\xfe\xf7')
 const AUTH = { user: 'quorate', password: 'a-secret-password' }
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 1_024 })
 const PEM = publicKey.export({ type: 'spki', format: 'pem' }).toString()

@@ -198,11 +198,11 @@ test('denied pages cost no group, and are requested once', async () => {
   expect(heard.filter((line) => /HEALTHZ|RAFTZ/.test(line))).toHaveLength(2)
 })
 
-test('a port that asks for TLS gets no password in plain text', async () => {
+test('a port that asks for TLS gets no password in plain text, even if its handshake fails', async () => {
   const heard: string[] = []
-  expect(await (await askerOf(clientPort(telling(), { tls_required: true }, heard), USER)).ask()).toMatchObject({
-    connectionError: { code: 'tls-failed' },
-  })
+  const server = clientPort(telling(), { tls_required: true }, heard)
+  server.on('connection', (socket) => socket.once('data', () => socket.end()))
+  expect(await (await askerOf(server, USER)).ask()).toMatchObject({ connectionError: { code: 'tls-failed' } })
   expect(heard.join()).not.toContain(USER.password)
 })
 

@@ -4,6 +4,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
+import { TLSSocket } from 'node:tls'
 import * as v from 'valibot'
 import { t, TextError } from '#core/base'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -15,6 +16,8 @@ import {
   DriverError,
   authFailedError,
 } from '../../connection/errors'
+import { negotiate, type Attempt } from '../../connection/negotiation'
+import { ANY_USER, hasNoTlsMode } from '../../connection/tls-mode'
 import { infoSchema, type ServerInfo } from './responses'
 import { IDENTITY } from './identity'
 
@@ -73,12 +76,13 @@ export class Wire {
     this.info = this.#waitFor('INFO').then((text) => v.parse(infoSchema, JSON.parse(text ?? '')))
   }
 
-  /** Negotiates TLS before any password is sent. */
+  /** Applies a stated TLS mode, before any password is sent. Without one, the login negotiates TLS. */
   async upgradeToTls({
     tls_required: isRequired = false,
     tls_available: isOffered = false,
   }: ServerInfo): Promise<void> {
-    const { endpoint, tlsOptions } = this.#connection
+    const { endpoint, tlsOptions, access } = this.#connection
+    if (hasNoTlsMode(access)) return
     if (tlsOptions === null && isRequired) throw new DriverError(tlsRequiredError(endpoint, IDENTITY))
     if (tlsOptions === null || this.#isTlsFirst) return
     if (!isRequired && !isOffered) throw new DriverError(tlsNotSupportedError(endpoint, IDENTITY))
@@ -89,6 +93,34 @@ export class Wire {
   }
 
   async logIn(): Promise<void> {
+    if (!hasNoTlsMode(this.#connection.access)) return this.#sendLogin()
+    // With TLS 1.3, a demand for a client certificate shows only after the handshake.
+    const rejectsTls = (error: unknown): boolean => !(error instanceof DriverError)
+    await negotiate(this.#connection, (attempt) => this.#attemptLogin(attempt), { login: ANY_USER, rejectsTls })
+  }
+
+  async #attemptLogin(attempt: Attempt): Promise<this> {
+    const { tls_required: isRequired, tls_available: isOffered } = await this.info
+    if (this.#socket instanceof TLSSocket) await this.#reconnect()
+    if (attempt.asksForTls && (isRequired || isOffered)) {
+      const secure = this.#connection.upgradeToTls(this.#socket)
+      this.#socket = this.#attachListeners(secure)
+      await attempt.secure(secure)
+    } else if (isRequired) throw new DriverError(tlsRequiredError(this.#connection.endpoint, IDENTITY))
+    else if (attempt.asksForTls) attempt.onDeclined()
+    if (this.#connection.access.auth?.password) attempt.assertMayRevealPassword()
+    await this.#sendLogin()
+    return this
+  }
+
+  async #reconnect(): Promise<void> {
+    this.close()
+    this.#failure = null
+    this.#socket = this.#attachListeners(this.#connection.openPlainSocket())
+    await this.#waitFor('INFO')
+  }
+
+  async #sendLogin(): Promise<void> {
     const { auth } = this.#connection.access
     const options = {
       name: 'quorate',
@@ -143,7 +175,7 @@ export class Wire {
         this.#handleData(chunk)
       })
       .on('error', (error) => {
-        this.#fail(error)
+        if (socket === this.#socket) this.#fail(error)
       })
       .on('close', () => {
         if (socket === this.#socket)

@@ -26,7 +26,7 @@ const driver = () => import('../postgres')
  * here.
  */
 export async function databaseAccess(
-  { options = {}, tls: apiTls, onClosed }: ConnectionConfig,
+  { options = {}, tls: apiTls, trust, needsTrust, onClosed }: ConnectionConfig,
   auth: ConnectionConfig['auth'],
 ): Promise<Omit<ConnectionConfig, 'tunnel'>> {
   const { sslrootcert, sslmode = sslrootcert === undefined ? 'allow' : 'verify-full' } = options
@@ -41,7 +41,7 @@ export async function databaseAccess(
   const ca = sslrootcert ?? (verify === 'none' ? null : apiTls?.ca)
   const tls = await loadTls(targetOfDraft({ security: verify ?? 'plain', ...(ca && { ca }) }).tls, Date.now())
   if (!tls.ok) throw tlsError(textOf(tls.error, 'message'), textOf(tls.error, 'hint'))
-  return { tls: tls.value, auth, options, attachedAs: 'patroni', ...(onClosed && { onClosed }) }
+  return { tls: tls.value, trust, needsTrust, auth, options, attachedAs: 'patroni', ...(onClosed && { onClosed }) }
 }
 
 /** Patroni sets each standby's application_name to its member name. */

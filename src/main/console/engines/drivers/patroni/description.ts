@@ -55,6 +55,7 @@ export const PATRONI: EngineSpec = {
     'cannot-take-over',
     'quorum-at-risk',
     'clock-offset',
+    'tls-changed',
   ],
   terms: {
     ...POSTGRES.terms,

@@ -2,7 +2,7 @@
 import type { ConnectionTestStep } from '#contract/engines'
 import type { ConnectionConfig, Driver } from '../../engine'
 import { POLL_TIMEOUT_MS } from '../../limits'
-import { usesTls } from '../../connection/required-tls'
+import { usesTls } from '../../connection/tls-mode'
 import { failedStep, passedStep, tlsStep } from '../../connection/transport'
 import { databaseAccess, DatabaseConnection } from './database'
 import { apiDriver, PatroniMember } from './member'
@@ -13,7 +13,7 @@ export const connect: Driver['connect'] = (endpoint, access) => new PatroniMembe
 
 async function databaseTlsSteps(endpoint: string, access: ConnectionConfig): Promise<ConnectionTestStep[]> {
   const own = await databaseAccess(access, access.dbAuth ?? null)
-  return usesTls({ endpoint, access: { ...own, tunnel: access.tunnel } }) ? [tlsStep(endpoint, own.tls)] : []
+  return usesTls(endpoint, own) ? [tlsStep(endpoint, own)] : []
 }
 
 /** A failed database login is reported as a failed step. The cluster can still be attached. */

@@ -116,6 +116,8 @@ export function mergeResponses(
 ): MemberResponse {
   const { report: observation } = response
   if (!database.ok) {
+    // A changed certificate has an alert of its own.
+    if (database.connectionError.isUntrusted) return response
     const reading = loginFailureReading(response, database.connectionError, hasPassword)
     return reading === null
       ? response

@@ -1,6 +1,7 @@
 /** One `pg` connection over the member connection, and the messages for server errors. */
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
+import type { PeerCertificate, TLSSocket } from 'node:tls'
 import pg from 'pg'
 import { addressOf, type EngineDescription } from '#contract/engines'
 import { t, TextError, truncate, withStatement, type Text } from '#core/base'
@@ -20,7 +21,8 @@ import {
 } from '../../connection/errors'
 import { SSL_REQUEST, ENGINE, DEFAULTS } from './constants'
 import { assertMaySend } from '../../connection/read-only'
-import { hasNoTlsMode, withRequiredTls } from '../../connection/required-tls'
+import { negotiate, type Attempt } from '../../connection/negotiation'
+import { hasNoTlsMode } from '../../connection/tls-mode'
 import { isRead } from './read-only'
 import { podAtEndpoint } from '../../connection/pod-addresses'
 import { clusterOfPod, lacksLogin } from './cloudnativepg/address'
@@ -54,6 +56,11 @@ class ConnectedStream extends Duplex {
     this.#socket.setNoDelay()
   }
 
+  /** For channel binding, which is enabled only over TLS. */
+  getPeerCertificate(): PeerCertificate {
+    return (this.#socket as TLSSocket).getPeerCertificate()
+  }
+
   override emit(event: string | symbol, ...values: unknown[]): boolean {
     try {
       return super.emit(event, ...values)
@@ -73,10 +80,10 @@ class ConnectedStream extends Duplex {
   }
 }
 
-const waitForEvent = <Value>(socket: Socket, event: 'data' | 'secureConnect'): Promise<Value> =>
+const nextChunk = (socket: Socket): Promise<Buffer> =>
   new Promise((resolve, reject) => {
     socket
-      .once(event, resolve)
+      .once('data', resolve)
       .once('error', reject)
       .once('close', () => {
         reject(new TextError(t`the connection closed before the response was complete`))
@@ -106,12 +113,16 @@ const noLoginError = (): ConnectionError =>
     t`Create a monitoring role with the commands shown under Readiness, then enter that role’s login.`,
   )
 
-async function openSocket(transport: MemberConnection, isSecure: boolean): Promise<Socket> {
+async function openSocket(transport: MemberConnection, attempt: Attempt): Promise<Socket> {
   const plain = transport.openPlainSocket()
-  if (!isSecure) return plain
+  if (!attempt.asksForTls) return plain
   plain.write(SSL_REQUEST, 'latin1')
   // Bytes after the letter would be accepted as the server's although TLS does not protect them (CVE-2021-23222).
-  const response = (await waitForEvent<Buffer>(plain, 'data')).toString('latin1')
+  const response = (await nextChunk(plain)).toString('latin1')
+  if (response === 'N' && attempt.isNegotiated) {
+    attempt.onDeclined()
+    return plain
+  }
   if (response !== 'S') {
     plain.destroy()
     throw new DriverError(
@@ -120,8 +131,9 @@ async function openSocket(transport: MemberConnection, isSecure: boolean): Promi
         : badResponseError(transport.endpoint, ENGINE, t`it neither accepts nor declines TLS`),
     )
   }
-  const secure = transport.upgradeToTls(plain, certifiedHostOf(transport))
-  await waitForEvent(secure, 'secureConnect')
+  const host = certifiedHostOf(transport)
+  const secure = transport.upgradeToTls(plain, host)
+  await attempt.secure(secure, { host })
   return secure
 }
 
@@ -161,14 +173,13 @@ export interface PgConnection {
 }
 
 /** The server rejects a client before it asks for a password. The name of its file is the same in every language. */
-const mayWantTls = (error: unknown): boolean =>
-  error instanceof pg.DatabaseError &&
-  /^(28000 .*pg_hba\.conf|08P01 SSL required)/.test(`${error.code} ${error.message}`)
+const rejectsTls = (error: unknown): boolean =>
+  error instanceof pg.DatabaseError && error.code === '28000' && /pg_hba\.conf|certificate/i.test(error.message)
 
 export async function openPgConnection(transport: MemberConnection): Promise<PgConnection> {
   if (lacksLogin(transport.access)) throw new DriverError(noLoginError())
   const wire = await intercept('postgres', transport, () =>
-    withRequiredTls(transport, mayWantTls, (isSecure) => openWire(transport, isSecure)),
+    negotiate(transport, (attempt) => openWire(transport, attempt), { rejectsTls }),
   )
   return {
     ...wire,
@@ -179,19 +190,36 @@ export async function openPgConnection(transport: MemberConnection): Promise<PgC
   }
 }
 
+const BOUND_SCRAM = 'SCRAM-SHA-256-PLUS'
+
+/** Returns a check for after the login: whether the server has signed a SCRAM exchange that covers its certificate. */
+function watchChannelBinding(client: pg.Client, attempt: Attempt): () => boolean {
+  const scram = client as { readonly saslSession?: { readonly mechanism: string } | null }
+  let isBound = false
+  client.connection
+    .on('authenticationSASL', ({ mechanisms }: { readonly mechanisms: readonly string[] }) => {
+      if (mechanisms.includes(BOUND_SCRAM)) attempt.onProofOffered()
+    })
+    // `pg` verifies the signature next, but would also accept a login that lacks this message.
+    .on('authenticationSASLFinal', () => (isBound = scram.saslSession?.mechanism === BOUND_SCRAM))
+  return () => isBound
+}
+
 /**
  * `pg` fills each omitted or empty setting from PG* variables, and a missing password from ~/.pgpass, so all are set
  * explicitly.
  */
-async function openWire(transport: MemberConnection, isSecure: boolean): Promise<PgConnection> {
+async function openWire(transport: MemberConnection, attempt: Attempt): Promise<PgConnection> {
   const { auth, tls, options } = transport.access
-  const stream = new ConnectedStream(await openSocket(transport, isSecure))
+  const stream = new ConnectedStream(await openSocket(transport, attempt))
   const settings = {
     stream: () => stream,
     host: 'line',
     port: transport.port,
     ssl: false,
     sslnegotiation: 'postgres',
+    // It keeps an impostor from relaying the login, but fails behind a trusted proxy that ends TLS.
+    enableChannelBinding: attempt.isDoubted,
     client_encoding: 'utf8',
     connectionTimeoutMillis: 0,
     user: userOf(transport),
@@ -202,12 +230,13 @@ async function openWire(transport: MemberConnection, isSecure: boolean): Promise
   // Poolers reject most other startup parameters, and `pg` would add those of PGOPTIONS and PGREPLICATION.
   const startup = { user: settings.user, database: settings.database, application_name: 'quorate' }
   Object.assign(client, { getStartupConf: () => startup })
-  // Addresses that members report are tried too, and anyone may be listening there.
-  if ((tls === null || tls.verify === 'none') && options?.['cleartext'] !== 'allow') {
-    client.connection.on('authenticationCleartextPassword', () => {
+  client.connection.on('authenticationCleartextPassword', () => {
+    attempt.assertMayRevealPassword()
+    // Addresses that members report are tried too, and anyone may be listening there.
+    if ((tls === null || tls.verify === 'none') && options?.['cleartext'] !== 'allow')
       throw new DriverError(cleartextPasswordError(transport))
-    })
-  }
+  })
+  const hasProof = watchChannelBinding(client, attempt)
   let [messages, challenges] = [0, 0]
   client.connection.on('message', ({ name }: { readonly name: string }) => {
     // Each challenge takes up to 100,000 hash iterations, in the thread pool that also serves file reads and DNS
@@ -220,6 +249,7 @@ async function openWire(transport: MemberConnection, isSecure: boolean): Promise
     if (relative !== undefined) transport.untested = untestedProduct(relative, 'split-brain')
   })
   await client.connect()
+  if (hasProof()) attempt.onProof()
   return {
     pid: 'processID' in client ? client.processID : null,
     query: async (text) => {

@@ -48,6 +48,7 @@ export const POSTGRES: EngineSpec = {
     'cannot-take-over',
     'quorum-at-risk',
     'clock-offset',
+    'tls-changed',
   ],
   roleCheck,
   loadLogs: () => import('./logs'),

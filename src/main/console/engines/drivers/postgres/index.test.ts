@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { P1 } from './responses.fixture'
+import { SSL_REQUEST } from './constants'
 import { connect } from './index'
 import { CLOCK_QUERY, SERVER_INFO_QUERY, SIZE_QUERY, STATUS_QUERY } from './queries'
 
@@ -27,7 +28,10 @@ async function asked(reply: (text: string, count: number) => readonly Buffer[]) 
   const server = createServer((socket) =>
     socket
       .on('error', () => undefined)
-      .on('data', (part) => socket.write(Buffer.concat(reply(part.toString(), heard.push(part.toString()) - 1)))),
+      .on('data', (part: Buffer) => {
+        if (part.toString('latin1') === SSL_REQUEST) socket.write('N')
+        else socket.write(Buffer.concat(reply(part.toString(), heard.push(part.toString()) - 1)))
+      }),
   ).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const member = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`, {
