@@ -81,6 +81,8 @@ function compareLogs({ group: before }: Held, { group: after }: Held, replicas: 
   // A Raft leader learns only with its first entry how much of its log is committed.
   const end = firstKnown(after.log.last, ...(now?.kind === 'raft-term' ? [] : [after.log.committed]))
   if (own === undefined || end === undefined) return UNKNOWN
+  // The leader of a standby cluster is in recovery, and gets the rest of its WAL again.
+  if (end.notation === 'lsn' && after.writesRefused !== undefined) return UNKNOWN
   const continued = end.lineage === own.lineage ? end : forkFrom(own, before, after)
   // An LSN runs on across timelines.
   const reached = continued ?? (end.notation === 'lsn' ? { ...end, lineage: own.lineage } : undefined)
