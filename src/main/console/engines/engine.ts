@@ -31,7 +31,6 @@ import type { TlsMaterial } from './connection/tls'
 import type { TlsTrust } from './connection/tls-trust'
 import type { Tunnel, Tunnels } from './ports'
 import type { ConnectionError } from './connection/errors'
-import type { DataPosition } from './polling/position-regression'
 import type { Pace } from '../clusters/cadence'
 
 /** The fields of an observation that the console fills in, because the member does not know them. */
@@ -102,8 +101,6 @@ export interface MemberResponse {
    * same members.
    */
   readonly membersVersion?: string
-  /** The member's data position, for engines without a cluster id. Omitted while the member cannot report it. */
-  readonly dataPosition?: DataPosition
   /**
    * By id: what this member reports about the others, if the engine announces no addresses for them. It stands in for
    * the poll of a member that has no endpoint.

@@ -2,8 +2,6 @@
 import type { EngineRule } from '#contract/engines'
 import { t } from '#core/base'
 
-export type DataPosition = never
-
 export const positionRegressionRule = (engineId: string): EngineRule => ({
   code: `${engineId}.went-back`,
   severity: 'critical',

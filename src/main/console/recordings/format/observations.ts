@@ -261,7 +261,10 @@ export const observation = fields(
     ...all(id, 'lockHolderId', 'rivalOf'),
     isCopy: flag,
     pausedBy: v.array(text),
-    persistence: fields({ kind: code, keys: number }, all(number, 'unsavedChanges', 'logBytes')),
+    persistence: fields(
+      { kind: code, keys: number },
+      { ...all(number, 'unsavedChanges', 'logBytes', 'lastingKeys', 'loadedKeys'), runId: dropped(text) },
+    ),
     location: fields({}, { host, ...all(place, 'rack', 'zone', 'region') }),
     peerStatus: v.record(id, code),
     canary: fields({ outcome: code, atMs: time }, { latencyMs: number, error: text, localized }),
