@@ -95,8 +95,7 @@ async function addRecords({ expect }: Installation, server: BedConsole): Promise
   await run(server, `alerts silence ${CLUSTER} --rule quota --for 2h --reason disks`)
   const period = { clusterId, nodeIds: null, fromMs: toMs - 600_000, toMs, pointsMax: 4_000 }
   const read = async () => ({
-    // Only the window of 0.6 used this one, for an invitation that no longer exists.
-    settings: { ...(await server.call('system.settings', {})), attachInvitationDismissed: undefined },
+    settings: await server.call('system.settings', {}),
     limit: (await server.call('health.rules', { clusterId })).find(({ code }) => code === 'high-latency')?.limit?.value,
     silences: (await run(server, 'alerts silences')).json,
     members: (await server.call('history.moment', { clusterId, atMs: toMs })).observations

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import type * as fs from 'node:fs'
 import path from 'node:path'
 
-export const COMMIT = 'c565a59c'
+export const COMMIT = 'eb12da35f'
 export const ROOT = path.join(import.meta.dirname, '../../..')
 
 const git = (...argv: string[]) => spawnSync('git', argv, { cwd: ROOT, encoding: 'utf8' })

@@ -14,7 +14,7 @@ export interface Release {
   readonly directory: string
 }
 
-export const PREVIOUS: Release = { version: '0.6.0', directory: path.join(built.directory, COMMIT) }
+export const PREVIOUS: Release = { version: '0.7.0', directory: path.join(built.directory, COMMIT) }
 export const CURRENT: Release = { version: VERSION, directory: built.directory }
 /** On each server's host. */
 export const INSTALLED = `${DATA}/quorate`
