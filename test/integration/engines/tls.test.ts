@@ -1,5 +1,7 @@
 /** TLS where the address states no mode. The other engines are in `test/nightly/engines/tls.test.ts`. */
 import { X509Certificate } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { describeCertificate, judgeHandshake, type Handshake } from '#console/engines/connection/certificate'
 import { TlsTrust, trustedPartOf } from '#console/engines/connection/tls-trust'
@@ -119,6 +121,20 @@ describe.skipIf(!installed('postgresql openssl', program('postgres'), 'openssl')
     expect((await trust(authority.own.fingerprint)).code).not.toBe(0)
     expect(await trust(forged.fingerprint)).toMatchObject({ code: 0, stdout: expect.stringContaining('CN=CA') })
     await watched.untilTrusted()
+  })
+
+  test.each([true, false])('an upgrade watches a near expiry only if that was watched before: %s', async (hadTls) => {
+    const [{ server }, identity] = [await startPostgres(), newAuthority('CA').issue({ days: 10 })]
+    if (hadTls) await server.show(identity)
+    const watched = await watchTls(server)
+    await watched.untilTrusted(hadTls)
+    await watched.restart(async () => {
+      const file = path.join(watched.dataDirectory, 'clusters.json')
+      const withoutTrust = (key: string, part: unknown) => (key === 'trust' ? undefined : part)
+      writeFileSync(file, JSON.stringify(JSON.parse(readFileSync(file, 'utf8'), withoutTrust)))
+      await server.show(identity)
+    })
+    expect(Number.isFinite((await watched.untilTrusted()).vitals['certificate-ends-at'])).toBe(hadTls)
   })
 
   test('a login that only plaintext has ever accepted stays so, with a finding', async () => {

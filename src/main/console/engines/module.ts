@@ -71,6 +71,7 @@ export class EnginesModule implements Module {
     const { registry, placements, live, recorder } = clusters
     const attached: Engines['attached'] = (clusterId) => this.engines.attached(clusterId)
     const targetOf: Engines['targetOf'] = (clusterId) => this.engines.targetOf(clusterId)
+    const startedAtMs = Math.round(nowMs())
     this.#modules = modules
     this.#confirmedDown = new ConfirmedDown({ hosts: hosts.members, observedOf: (id) => attached(id)?.observed })
     this.annotators.push(new EndedContainers(hosts.members), this.#confirmedDown)
@@ -112,6 +113,13 @@ export class EnginesModule implements Module {
       kubernetes,
       daemons,
       isStarved: clusters.sight.isStarved,
+      hadCertificates: (clusterId) => {
+        const last = recorder.history?.moment(clusterId, startedAtMs)
+        return (
+          last?.ok === true &&
+          last.value.observations.some(({ vitals }) => Number.isFinite(vitals['certificate-ends-at']))
+        )
+      },
       paceOf: clusters.paceOf,
       onSuspicion: live.wake,
       onPoll: (observation, facts) => this.polls.publish({ observation, facts }),

@@ -131,6 +131,8 @@ export interface EnginesPorts {
   readonly log: Log
   /** True while the console, or the host through which it polls the cluster, is starved. */
   readonly isStarved?: (clusterId: string) => boolean
+  /** Whether the last polls of an earlier console saw a certificate. */
+  readonly hadCertificates?: (clusterId: string) => boolean
   /** Without it, every cluster is polled in every round. */
   readonly paceOf?: (clusterId: string) => Pace
   /** Called on a sign of trouble that no observation shows yet. */

@@ -60,7 +60,7 @@ export class Attachment {
     this.#certificatesReadMs = ports.nowMs()
     this.#tlsState = tlsState
     this.trust = new TlsTrust(record.trust, {
-      isInherited: record.trust === undefined,
+      wasPlaintext: () => record.trust === undefined && ports.hadCertificates?.(info.id) !== true,
       onChange: (trust) => {
         this.#record = { ...this.#record, trust }
         if (!this.#closed) ports.clusters.add(this.#info, this.#record)

@@ -42,8 +42,8 @@ export type TlsRecord = v.InferOutput<typeof tlsRecordSchema>
 
 interface TrustOptions {
   readonly onChange?: (record: TlsRecord) => void
-  /** An earlier release watched the cluster without TLS. Certificates that it never saw must not page now. */
-  readonly isInherited?: boolean
+  /** Whether an earlier release watched without TLS. A certificate that it never saw must not page at once. */
+  readonly wasPlaintext?: () => boolean
 }
 
 const withoutChange = ({ change: _change, ...member }: MemberTls): MemberTls => member
@@ -115,7 +115,7 @@ export class TlsTrust {
       this.#set(endpoint, {
         logins: member.logins,
         trusted: { ...certificate, issuerKeys },
-        ...(this.#options.isInherited && !member.trusted && expiresSoon && { unwatched: certificate.fingerprint }),
+        ...(!member.trusted && expiresSoon && this.#options.wasPlaintext?.() && { unwatched: certificate.fingerprint }),
       })
     } else if (member.change?.certificate?.fingerprint !== certificate.fingerprint)
       this.#set(endpoint, { ...member, change: { certificate, isUnproven: verdict === 'unproven' } })
