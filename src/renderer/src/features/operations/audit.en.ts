@@ -67,6 +67,7 @@ export default {
         probe: 'Test connection',
         attach: 'Attach cluster',
         authenticate: 'Edit connection',
+        trust: 'Trust a certificate',
         addEndpoint: 'Add member address',
         forget: 'Forget member',
         detach: 'Detach cluster',

@@ -62,6 +62,7 @@ export default {
         probe: '测试连接',
         attach: '接入集群',
         authenticate: '编辑连接',
+        trust: '信任证书',
         addEndpoint: '添加成员地址',
         forget: '将成员移出列表',
         detach: '断开集群',
