@@ -30,6 +30,12 @@ test.for([
   ['wrong', 'accepted writes during an outage', { writes: 'accepted' }],
   ['wrong', 'a crash that a closed console misses', { mode: 'closed', count: 0 }],
   ['wrong', 'a page on a harmless day', { truth: { isHarmless: true }, writes: 'accepted' }],
+  ['wrong', 'a loss that raises no alert', { truth: { ...KILL, losesData: true } }],
+  [
+    'wrong',
+    'a loss that never was',
+    { truth: { ...KILL, losesData: false }, change: { lostWrites: { verdict: 'lost' } } },
+  ],
 ] as const)('%s is the grade of %s', ([expected, , row]) => {
   const { change, count, writes, mode, truth } = {
     change: {},
@@ -40,7 +46,7 @@ test.for([
     ...row,
   }
   const incidents = Array(count).fill({ untilMs: null, judgement: { ...RIGHT, ...change } })
-  const verdict = { atMs: CUES.heal, summary: { writes }, incidents, evidence: [] }
+  const verdict = { atMs: CUES.heal, summary: { writes }, incidents, alerts: [], evidence: [] }
   const facts = { cues: CUES, writer: { acknowledgedMs: [-100], lost: 1 }, truth, mode }
   expect(grade({ verdict, snapshots: [verdict] } as never, facts as never)[0]).toBe(expected)
 })
