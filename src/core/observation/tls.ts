@@ -17,9 +17,9 @@ export interface TlsChange {
   readonly isUnproven?: true
 }
 
-const digitsOf = (fingerprint: string): string => fingerprint.replaceAll(':', '').toUpperCase()
+const digitsOf = (fingerprint: string): string => fingerprint.replace(/^.*=|:/g, '').toUpperCase()
 
-/** Users may leave out the colons, and use either case. */
+/** Users may leave out the colons, use either case, and paste the whole line of openssl. */
 export const isSameFingerprint = (one: string, other: string): boolean => digitsOf(one) === digitsOf(other)
 
 export const hasTlsChanged = (observation: { readonly tlsChange?: TlsChange } | null): boolean =>

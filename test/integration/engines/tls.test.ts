@@ -119,7 +119,10 @@ describe.skipIf(!installed('postgresql openssl', program('postgres'), 'openssl')
     const trust = (fingerprint: string) =>
       runHere('cluster', 'trust', 'db', '--fingerprint', fingerprint, '--data', watched.dataDirectory)
     expect((await trust(authority.own.fingerprint)).code).not.toBe(0)
-    expect(await trust(forged.fingerprint)).toMatchObject({ code: 0, stdout: expect.stringContaining('CN=CA') })
+    expect(await trust(`sha256 Fingerprint=${forged.fingerprint}`)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('CN=CA'),
+    })
     await watched.untilTrusted()
   })
 

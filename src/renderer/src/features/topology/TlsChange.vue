@@ -66,5 +66,7 @@ dd + dt {
 }
 code {
   display: block;
+  /* Eleven bytes, so that none is split. */
+  max-width: 33.5ch;
 }
 </style>
