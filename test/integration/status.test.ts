@@ -1,6 +1,6 @@
 /** `quorate status`, and the ways to name a cluster, against a real console, a real etcd and a managed cluster. */
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -135,6 +135,8 @@ describe.skipIf(!etcdInstalled())('with a real etcd', () => {
     expect((await runHere('cluster', 'depends', 'app', '--on', 'store', '--data', data)).code).toBe(0)
     serve.process.kill('SIGTERM')
     await serve.exit
+    expect((await run('status', 'locked', '--data', data)).code).toBe(0)
+    rmSync(path.join(data, 'secret-keys.json'))
     const ended = await run('status', '--json', '--data', data)
     expect([ended.code, ...rowsOf(ended)]).toEqual([1, 'locked unknown', 'app quorate', 'store quorate'])
     expect((await run('status', 'app', '--data', data)).code).toBe(0)
