@@ -20,6 +20,9 @@ const lost = (from: string, to: string): Comparison => ({ verdict: 'lost', from,
 /** A member stores these before it acts on them. Views and configurations are counted anew after a full restart. */
 const DURABLE_EPOCHS = ['raft-term', 'zab-epoch', 'pg-timeline']
 
+/** By how much the keys may fall between two polls in ordinary use. The greater applies. */
+const CHURN = { keys: 100, share: 0.01 } as const
+
 const firstKnown = (...positions: GroupObservation['log']['last'][]): Position | undefined =>
   positions.map((each) => knownOr(each, undefined)).find(Boolean)
 
@@ -37,11 +40,36 @@ function forkFrom(held: Position, before: GroupObservation, { forkedAt }: GroupO
   return forkedAt && lineages.includes(forkedAt.lineage) ? { ...forkedAt, lineage: held.lineage } : undefined
 }
 
+/** The keys that a leader, or the furthest of its replicas, was last seen to hold. */
+interface SeenKeys {
+  readonly keys: number
+  /** It was seen just before the restart. */
+  readonly isCurrent: boolean
+}
+
+const lostKeys = ({ keys }: SeenKeys, count: number): Comparison => lost(`keys=${keys}`, `keys=${count}`)
+
+/** Clients delete a few keys between two polls, and any number during a gap. Then only an empty start is suspect. */
+function lacksKeys({ keys, isCurrent }: SeenKeys, count: number, { loadedKeys }: Persistence): boolean {
+  if (isCurrent) return 2 * count < keys || keys - count > Math.max(CHURN.keys, CHURN.share * keys)
+  return loadedKeys === undefined ? 2 * count < keys : count === 0 && keys > 0
+}
+
+/** Deletions make a log longer. Only a rewrite makes it shorter, and puts the keys into a new base. */
+function compareAppended(was: Persistence, now: Persistence, count: number, seen: SeenKeys): Comparison {
+  if (was.kind === 'log' && (now.logBytes ?? 0) >= (was.logBytes ?? 0)) return KEPT
+  const hasSameBase = was.baseBytes !== undefined && was.baseBytes === now.baseBytes
+  if ((hasSameBase && count < seen.keys) || lacksKeys(seen, count, now)) return lostKeys(seen, count)
+  return was.kind === 'log' && now.loadedKeys === 0 && seen.keys > 0 ? lostKeys(seen, 0) : UNKNOWN
+}
+
+const hasBacklog = ({ group }: Held): boolean => firstKnown(group.log.firstAvailable) !== undefined
+
 /**
  * For a server that holds its data in memory. Heartbeats and messages advance its offset too, and a restart may reset
  * that, so each verdict also needs the keys, the unsaved changes or the size of the log.
  */
-function compareInMemory(before: Held, after: Held, replicas: readonly Held[]): Comparison {
+function compareInMemory(before: Held, after: Held, replicas: readonly Held[], isCurrent: boolean): Comparison {
   const [was, now, own] = [before.persistence, after.persistence, securedIn(before.group)]
   if (was?.lastingKeys === undefined || now?.lastingKeys === undefined || own === undefined) return UNKNOWN
   const ahead = replicas.flatMap(({ group, persistence }) => {
@@ -51,25 +79,25 @@ function compareInMemory(before: Held, after: Held, replicas: readonly Held[]): 
   const [latest = { end: own, keys: was.lastingKeys }] = ahead.sort((one, other) =>
     Number(other.end.value - one.end.value),
   )
+  const seen = { keys: latest.keys, isCurrent }
+  if (now.kind === 'log') return compareAppended(was, now, now.lastingKeys, seen)
   const fork = forkFrom(own, before.group, after.group)
-  const lostKeys = (count: number): Comparison => lost(`keys=${latest.keys}`, `keys=${count}`)
-  if (now.kind === 'log') {
-    // Deletions make a log longer. Only a rewrite makes it shorter, and puts the keys into its snapshot.
-    if (was.kind === 'log' && (now.logBytes ?? 0) >= (was.logBytes ?? 0)) return KEPT
-    if (2 * now.lastingKeys < latest.keys) return lostKeys(now.lastingKeys)
-    return was.kind === 'log' && now.loadedKeys === 0 && latest.keys > 0 ? lostKeys(0) : UNKNOWN
-  }
   const loaded = now.loadedKeys ?? now.lastingKeys
+  const hadUnsaved = (was.unsavedChanges ?? 0) > 0
   if (fork === undefined) {
     // It may have deleted keys since the last poll, or have followed another primary since its start.
     const count = after.group.forkedAt ? Math.max(loaded, now.lastingKeys) : loaded
-    if (2 * count < latest.keys) return lostKeys(count)
-    return was.unsavedChanges === 0 && loaded >= latest.keys ? KEPT : UNKNOWN
+    // A server that counts its loaded keys also notes its offset in each snapshot, from its first replica on.
+    const predatesReplicas =
+      now.loadedKeys !== undefined && !after.group.forkedAt && hasBacklog(before) && (isCurrent || hasBacklog(after))
+    if (predatesReplicas ? count < seen.keys : lacksKeys(seen, count, now)) return lostKeys(seen, count)
+    if (predatesReplicas && isCurrent && hadUnsaved && loaded > 0) return lost(`offset=${latest.end.value}`, 'offset=0')
+    return was.unsavedChanges === 0 && loaded >= seen.keys ? KEPT : UNKNOWN
   }
   if (latest.end.value <= fork.value) return KEPT
-  if (loaded < latest.keys) return lostKeys(loaded)
-  const hadUnsaved = own.value > fork.value && (was.unsavedChanges ?? 0) > 0
-  if (hadUnsaved && was.keys + loaded > 0) return lost(`offset=${latest.end.value}`, `offset=${fork.value}`)
+  if (loaded < seen.keys) return lostKeys(seen, loaded)
+  if (hadUnsaved && own.value > fork.value && was.keys + loaded > 0)
+    return lost(`offset=${latest.end.value}`, `offset=${fork.value}`)
   return was.unsavedChanges === 0 ? KEPT : UNKNOWN
 }
 
@@ -94,6 +122,9 @@ function compareLogs({ group: before }: Held, { group: after }: Held, replicas: 
   return continued && beyond(continued, own) !== null ? KEPT : UNKNOWN
 }
 
-/** `replicas` must hold nothing that the leader has written since its restart, unless that is in a new lineage. */
-export const compareRestart = (before: Held, after: Held, replicas: readonly Held[]): Comparison =>
-  after.persistence ? compareInMemory(before, after, replicas) : compareLogs(before, after, replicas)
+/**
+ * `replicas` must hold nothing that the leader has written since its restart, unless that is in a new lineage.
+ * `isCurrent`: `before` is of the last poll before the restart.
+ */
+export const compareRestart = (before: Held, after: Held, replicas: readonly Held[], isCurrent: boolean): Comparison =>
+  after.persistence ? compareInMemory(before, after, replicas, isCurrent) : compareLogs(before, after, replicas)

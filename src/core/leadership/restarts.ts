@@ -95,13 +95,14 @@ function restartOf(baseline: Baseline, report: NodeObservation, known: Known, mo
   const wasPrimary =
     isLeaderRole(before.group) && !wasReplaced(baseline.report.nodeId, { terms: termsOf(known.terms, groupId) })
   if (rule === 'primary' && (hasRival || !wasPrimary)) return []
-  const found = compareRestart(before, after, copiesOf(baseline.report, groupId, known, moment))
+  const isCurrent = baseline.fate === 'responding' || baseline.fate === 'ended'
+  const found = compareRestart(before, after, copiesOf(baseline.report, groupId, known, moment), isCurrent)
   const forced = abandonedVoters(before.group, after.group)
   const isProven = hasRestarted(baseline, report) === true
   if (!isProven && found.verdict !== 'lost') return []
   // An outdated report can prove a loss, but not that there was none.
-  const isCurrent = (baseline.fate === 'responding' || baseline.fate === 'ended') && !forced.abandoned
-  const comparison = found.verdict === 'kept' && !isCurrent ? ({ verdict: 'unknown' } as const) : found
+  const isInDoubt = found.verdict === 'kept' && (!isCurrent || forced.abandoned !== undefined)
+  const comparison = isInDoubt ? ({ verdict: 'unknown' } as const) : found
   return [{ ...comparison, ...forced, memberId, groupId, atMs: baseline.returnedAtMs ?? report.atMs }]
 }
 

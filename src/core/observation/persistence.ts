@@ -11,6 +11,8 @@ export interface Persistence {
   readonly unsavedChanges?: number
   /** The size of the log's files. */
   readonly logBytes?: number
+  /** The size of the log after its last rewrite. */
+  readonly baseBytes?: number
   readonly keys: number
   /** Changes with each start. It and the following are omitted while the server loads its data. */
   readonly runId?: string

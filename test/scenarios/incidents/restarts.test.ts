@@ -34,6 +34,16 @@ function redis(runId: string, at: number, keys: number, more: Partial<Persistenc
   }
 }
 
+/** A primary that has never had a replica keeps no backlog. */
+function withoutBacklog({ written, groups, ...state }: State): State {
+  const log = { last: written, persisted: written, committed: written, applied: written }
+  return {
+    ...state,
+    written,
+    groups: { ...groups, n1: { ...groups?.['n1'], log: { ...log, firstAvailable: unknown('not-reported') } } },
+  }
+}
+
 function gtids(startedAtMs: number, count: number): State {
   const streams = { counts: { 0: BigInt(count) }, label: `0-1-${count}` }
   const written = { unit: 'entries', lineage: 'gtid', value: BigInt(count), ...(count > 0 && { streams }) } as const
@@ -57,6 +67,8 @@ const UNSAVED = redis('a', 900_000, 20_100, { unsavedChanges: 20_000 })
 const SAVED = redis('a', 900_000, 20_100, { unsavedChanges: 0 })
 const LOGGED = redis('a', 900_000, 20_100, { kind: 'log', logBytes: 900_000, loadedKeys: 0 })
 
+const REWRITTEN = redis('a', 900_000, 20_100, { kind: 'log', logBytes: 900_000, baseBytes: 300_000 })
+
 const MODES: Readonly<Record<string, (cluster: Standbys, after: State) => void>> = {
   watched: (cluster, after) => cluster.pass(3, DOWN).pass(3, { down: {}, primary: 'n1', ...after }),
   'between two polls': (cluster, after) => cluster.pass(3, after),
@@ -77,6 +89,8 @@ describe.each(Object.entries(MODES))('%s', (_mode, play) => {
     ['a restored snapshot', 'redis', SAVED, redis('b', 3_000, 20_000, {}, offset('a', 2_985))],
     ['a wipe that clients have filled again', 'redis', UNSAVED, redis('b', 990_000, 30_000, { loadedKeys: 0 })],
     ['a deleted log', 'redis', LOGGED, redis('b', 0, 15_000, { kind: 'log', logBytes: 500, loadedKeys: 0 })],
+    ['a snapshot from before the first replica', 'redis', UNSAVED, redis('b', 0, 15_000)],
+    ['an older log', 'redis', REWRITTEN, redis('b', 0, 15_000, { kind: 'log', logBytes: 400_000, baseBytes: 300_000 })],
     ['an older backup', 'mariadb', gtids(1e6, 90), gtids(2e6, 2)],
     ['an empty data directory', 'mysql', gtids(1e6, 90), gtids(2e6, 0)],
     ['an older backup', 'postgres', wal(1e6, 90_000), wal(2e6, 1_000)],
@@ -116,6 +130,29 @@ describe.each(Object.entries(MODES))('%s', (_mode, play) => {
     expect(verdictsOf(cluster)).not.toContain('lost')
     expect(cluster.incidents().filter(({ untilMs }) => untilMs === null)).toEqual([])
   })
+})
+
+test.each([
+  ['log', REWRITTEN, redis('b', 0, 3_000, { kind: 'log', logBytes: 50_000, baseBytes: 50_000 })],
+  ['snapshot', withoutBacklog(UNSAVED), withoutBacklog(redis('b', 0, 3_000))],
+])(
+  'keys that a %s lacks are lost if they were seen just before, and may be deleted after a gap',
+  (_kind, before, after) => {
+    for (const [mode, alerts] of Object.entries({ watched: ['redis.went-back'], closed: [] })) {
+      const cluster = new Standbys('redis', 0).pass(3, before)
+      MODES[mode]?.(cluster, after)
+      expect(alertsOf(cluster.pass(70)), mode).toEqual(alerts)
+    }
+  },
+)
+
+test('a disabled rule settles no loss', () => {
+  const cluster = new Standbys('redis', 0).pass(3, UNSAVED).pass(90, redis('b', 0, 0))
+  cluster.evaluator.health.rules.change(null, 'redis.went-back', { enabled: false })
+  expect(cluster.pass(20).incidents()).toMatchObject([{ untilMs: null }])
+  acknowledge(cluster)
+  expect(cluster.pass(20).incidents().map(isNoLongerObserved)).toEqual([false])
+  expect([alertsOf(cluster), cluster.incidents()[0]?.untilMs]).toEqual([[], expect.any(Number)])
 })
 
 test('a console that restarts while the primary loads its data still compares', () => {
@@ -161,7 +198,12 @@ test('a second loss pages again, and settles neither', () => {
   const cluster = new Standbys('redis', 0).pass(3, UNSAVED).pass(90, redis('b', 0, 50, { loadedKeys: 0 }))
   const [first] = cluster.evaluator.health.open()
   cluster.pass(90, redis('c', 0, 0))
-  expect(cluster.evaluator.health.open().map(({ id }) => id === first?.id)).toEqual([false])
+  expect(
+    cluster.evaluator.health
+      .open()
+      .map(({ id }) => id === first?.id)
+      .sort(),
+  ).toEqual([false, true])
   expect(cluster.incidents().map(({ untilMs }) => untilMs)).toEqual([null, null])
   acknowledge(cluster)
   expect(
@@ -203,7 +245,13 @@ describe('where a leader has failed, no loss is claimed without a proof', () => 
     ['the primary is down', 'postgres', {}, [DOWN], 'unknown'],
     ['it has a synchronous standby', 'postgres', SYNCHRONOUS, [DOWN], undefined],
     ['it is back with its log', 'postgres', wal(1e6, 900), [DOWN, back(wal(2e6, 900))], undefined],
-    ['it is back with a snapshot of unknown age', 'redis', UNSAVED, [DOWN, back(redis('b', 0, 20_100))], 'unknown'],
+    [
+      'it is back with a snapshot of unknown age',
+      'redis',
+      withoutBacklog(UNSAVED),
+      [DOWN, back(redis('b', 0, 20_100))],
+      'unknown',
+    ],
     ['a quorum elects another', 'etcd', raft(1e6, 7), [DOWN, elected()], undefined],
     [
       'an election may roll writes back',

@@ -60,7 +60,7 @@ export async function reportStatus(sources: ReportSources): Promise<StatusReport
     const view = live.recentView(cluster.id)
     const { status: recorded, open } = judge(cluster, view)
     // A console that only reads raises no alert for the loss that it finds.
-    const [restart] = cluster.isManaged ? [] : unrecordedRestarts(sources.leadership.of(cluster.id))
+    const [restart] = isLive || cluster.isManaged ? [] : unrecordedRestarts(sources.leadership.of(cluster.id))
     const name = view.moment.expected.find(({ id }) => id === restart?.memberId)?.name
     const status = withLoss(recorded, restart && lossOfRestart(restart, name ?? restart.memberId).sentence)
     const isSilenced = status.need !== 'well' && isClusterSilenced(cluster.id, activeSilences, open)

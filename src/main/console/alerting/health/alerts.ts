@@ -187,9 +187,10 @@ function stepAlert(
 ): TrackedAlert {
   const rule = step.rules.get(tracked.alert.code)
   if (step.paused) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
-  if (rule?.enabled !== true) return { ...tracked, alert: abandon(tracked.alert, step.atMs) }
-  if (tracked.alert.needsAcknowledgement)
+  // Only a person settles a loss, whatever becomes of its rule.
+  if (rule && tracked.alert.needsAcknowledgement)
     return tracked.alert.acknowledged === null ? tracked : stepAbsent(tracked, rule, step.atMs, countedMs)
+  if (rule?.enabled !== true) return { ...tracked, alert: abandon(tracked.alert, step.atMs) }
   if (issue !== undefined)
     return stepPresent(tracked, issue, rule, step, step.isExpected?.(issue) === true ? 0 : countedMs)
   return step.canEvaluate(tracked.alert)

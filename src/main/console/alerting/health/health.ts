@@ -281,15 +281,17 @@ export class Health {
 
   /**
    * Fires an alert about something that has happened, and that no observation undoes. It stays until it is
-   * acknowledged, or happens again. Returns null if its rule is disabled.
+   * acknowledged, and a repetition until then gets a numbered key. Returns null if its rule is disabled.
    */
   raise(issue: HealthIssue): AlertState | null {
-    const [{ clusterId, code, key }, atMs] = [issue, this.ports.nowMs()]
+    const [{ clusterId, code }, atMs] = [issue, this.ports.nowMs()]
     if (this.rule(clusterId, code)?.enabled !== true) return null
     const tracker = this.trackers.get(clusterId) ?? EMPTY_TRACKER
+    let { key } = issue
+    for (let count = 2; tracker.open.get(key)?.alert.acknowledged === null; count += 1) key = `${issue.key}#${count}`
     const earlier = tracker.open.get(key)?.alert
     const alert: AlertState = {
-      ...createPendingAlert(issue, atMs),
+      ...createPendingAlert({ ...issue, key }, atMs),
       ...this.about(issue),
       phase: 'firing',
       firedAtMs: atMs,
@@ -306,9 +308,9 @@ export class Health {
   }
 
   /** Updates the texts of an alert that `raise` has fired, if it is still open. */
-  amend(alertId: string, { clusterId, key, sentence, advice }: HealthIssue): void {
-    const alert = this.trackers.get(clusterId)?.open.get(key)?.alert
-    if (alert?.id !== alertId || (alert.advice === advice && diff(alert.sentence, sentence) === undefined)) return
+  amend(alertId: string, { clusterId, sentence, advice }: HealthIssue): void {
+    const alert = this.open(clusterId).find(({ id }) => id === alertId)
+    if (alert === undefined || (alert.advice === advice && diff(alert.sentence, sentence) === undefined)) return
     this.updateAlerts(clusterId, [{ ...alert, sentence, advice }])
     this.publishChange()
   }

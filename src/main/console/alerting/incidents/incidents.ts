@@ -485,7 +485,7 @@ export class Incidents {
       loss.alertId = alert?.id ?? null
       record.needsYou = true
       if (!alert) continue
-      this.keepOpen(record, alert)
+      this.keepOpen(record)
       addUnique(record.alertIds, alert.id)
       addPart(record, { atMs: atMs ?? alert.sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
       const incident = { ...cardOf(record), untilMs: null }
@@ -494,16 +494,9 @@ export class Incidents {
     }
   }
 
-  /** The alert replaces any earlier one of its issue, and so stands for the loss of that too. */
-  private keepOpen(record: IncidentRecord, { id, clusterId, issueKey }: AlertState): void {
-    const isSameIssue = (loss: RecordedLoss): boolean => issueOfLoss(clusterId, loss).key === issueKey
-    for (const earlier of new Set(this.recordsInMemory()))
-      if (earlier.staysOpen && earlier.clusterId === clusterId && earlier.losses?.some(isSameIssue)) {
-        addUnique(earlier.alertIds, id)
-        this.saveAmended(earlier)
-      }
+  private keepOpen(record: IncidentRecord): void {
     Object.assign(record, { awaitsAcknowledgement: true, staysOpen: true })
-    this.unacknowledged.set(clusterId, UNCHECKED)
+    this.unacknowledged.set(record.clusterId, UNCHECKED)
     if (record.untilMs !== null && !this.ended.includes(record)) this.ended.push(record)
   }
 

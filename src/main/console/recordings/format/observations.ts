@@ -263,7 +263,7 @@ export const observation = fields(
     pausedBy: v.array(text),
     persistence: fields(
       { kind: code, keys: number },
-      { ...all(number, 'unsavedChanges', 'logBytes', 'lastingKeys', 'loadedKeys'), runId: dropped(text) },
+      { ...all(number, 'unsavedChanges', 'logBytes', 'baseBytes', 'lastingKeys', 'loadedKeys'), runId: dropped(text) },
     ),
     location: fields({}, { host, ...all(place, 'rack', 'zone', 'region') }),
     peerStatus: v.record(id, code),

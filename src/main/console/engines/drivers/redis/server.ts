@@ -159,8 +159,10 @@ function persistenceOf(info: Fields): Pick<MemberResponse['report'], 'persistenc
   if (!info.has('rdb_changes_since_last_save')) return {}
   const contents = { keys: Number(keyCounts(info).all), ...runOf(info) }
   const isFirstRewrite = info.get('aof_rewrite_in_progress') === '1' && info.get('aof_base_size') === '0'
-  if (info.get('aof_enabled') === '1' && info.get('aof_last_write_status') !== 'err' && !isFirstRewrite)
-    return { persistence: { kind: 'log', ...contents, logBytes: numericField(info, 'aof_current_size', 0) } }
+  if (info.get('aof_enabled') === '1' && info.get('aof_last_write_status') !== 'err' && !isFirstRewrite) {
+    const [logBytes, baseBytes] = [numericField(info, 'aof_current_size', 0), numericField(info, 'aof_base_size')]
+    return { persistence: { kind: 'log', ...contents, logBytes, ...(baseBytes >= 0 && { baseBytes }) } }
+  }
   const unsavedChanges = numericField(info, 'rdb_changes_since_last_save')
   return { persistence: { kind: 'snapshot', ...contents, ...(unsavedChanges >= 0 && { unsavedChanges }) } }
 }
