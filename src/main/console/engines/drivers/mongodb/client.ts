@@ -94,12 +94,13 @@ export class Client {
   }
 }
 
-const HELLO = { hello: 1, $db: 'admin' }
+/** Not `hello`: only the first of those may name the client. */
+const PING = { ping: 1, $db: 'admin' }
 /** A proxy, or another product, may take the handshake for the start of a long message. */
 const FIRST_HANDSHAKE_MS = 2_000
 
 async function greeted(wire: Wire): Promise<Wire> {
-  await wire.send(HELLO)
+  await wire.send(PING)
   return wire
 }
 
