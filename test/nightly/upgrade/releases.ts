@@ -1,5 +1,5 @@
 /** Builds of the previous release and of this one, and their installation on a host. */
-import { cpSync } from 'node:fs'
+import { cpSync, utimesSync } from 'node:fs'
 import path from 'node:path'
 import { VERSION } from '#main/agent/version'
 import { checkOut } from '#scripts/bench/baseline.mjs'
@@ -29,6 +29,8 @@ export async function buildPrevious(): Promise<void> {
     provide: (_: string, { directory }: Built) => cpSync(`${directory}/out`, inside('out'), { recursive: true }),
   })
   remove()
+  // Until the next release has its number, only the time of a build tells which is newer.
+  utimesSync(inside('out/main/agent.js'), 0, 0)
 }
 
 /** Like a package manager, replaces the files under a running server. */
