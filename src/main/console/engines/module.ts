@@ -117,7 +117,7 @@ export class EnginesModule implements Module {
         const last = recorder.history?.moment(clusterId, startedAtMs)
         return (
           last?.ok === true &&
-          last.value.observations.some(({ vitals }) => Number.isFinite(vitals['certificate-ends-at']))
+          last.value.observations.some(({ vitals }) => Number.isFinite(vitals?.['certificate-ends-at']))
         )
       },
       paceOf: clusters.paceOf,
