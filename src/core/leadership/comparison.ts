@@ -17,7 +17,7 @@ const KEPT = { verdict: 'kept' } as const
 const UNKNOWN = { verdict: 'unknown' } as const
 const lost = (from: string, to: string): Comparison => ({ verdict: 'lost', from, to })
 
-/** A member stores these before it acts on them. Views and configurations are counted anew after a full restart. */
+/** A member stores these before it acts on them. Views and configurations start over after a full restart. */
 const DURABLE_EPOCHS = ['raft-term', 'zab-epoch', 'pg-timeline']
 
 /** By how much the keys may fall between two polls in ordinary use. The greater applies. */

@@ -17,7 +17,7 @@ function primary(id: string, counts: Record<string, bigint>): NodeObservation {
   }
 }
 
-test('a server that is set up anew under another id is compared with the one that had its address', () => {
+test('a reinitialized server with another id is compared with the one that had its address', () => {
   const polls = [primary('old', { old: 90n }), unreachable('new', 'unknown'), primary('new', { new: 200n })]
   const { restarts } = polls.reduce((history, poll) => {
     const expected = expectedMembers([poll.nodeId]).map((each) => ({ ...each, endpoint: ENDPOINT }))

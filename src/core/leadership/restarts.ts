@@ -106,7 +106,7 @@ function restartOf(baseline: Baseline, report: NodeObservation, known: Known, mo
   return [{ ...comparison, ...forced, memberId, groupId, atMs: baseline.returnedAtMs ?? report.atMs }]
 }
 
-/** A server that is set up anew may get another id, and takes the place of the member that had its address. */
+/** A reinitialized server may get another id, and takes the place of the member that had its address. */
 function predecessorAt(memberId: string, { members }: Known, { expected }: ClusterMoment): Baseline | undefined {
   const endpoint = expected.find(({ id }) => id === memberId)?.endpoint
   return Object.entries(members)

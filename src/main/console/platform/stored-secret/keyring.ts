@@ -181,7 +181,7 @@ export class Keyring implements SecretStore {
     return read?.ok === false ? textOf(read.error, 'message') : t`${file} holds another key.`
   }
 
-  /** Unwraps the data keys, and wraps them anew after a rotation or a change of the file. */
+  /** Unwraps the data keys, and rewraps them after a rotation or a change of the file. */
   async #readKeyFiles(): Promise<void> {
     const [{ files }, { wrapped }] = [this.#ports, this.#documents]
     if (files === undefined) return
