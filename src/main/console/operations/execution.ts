@@ -1,4 +1,5 @@
 /** What the steps of a run share, forward and back: its journal, its connections, and the budget of its pause. */
+import { channel } from 'node:diagnostics_channel'
 import type { Explanation } from '#contract/plans'
 import { t } from '#core/base'
 import { StopWatch } from '#core/observe'
@@ -10,6 +11,8 @@ import { OperationError, type Context, type Procedure } from './verb'
 
 export const STEP_TIMEOUT_MS = 30_000
 export const POLL_INTERVAL_MS = { paused: 10, usual: 100 }
+
+const STEP_CHANNEL = channel('quorate:operation:step')
 
 export const CANCELLED: Explanation = { message: t`The operation was cancelled.`, isCancellation: true }
 export const JOURNAL_FAILED: Explanation = {
@@ -62,6 +65,11 @@ export class Execution {
   recordProvenPause(): void {
     if (this.#provenPauseMs > Number(this.progress.memory.get(PROVEN_PAUSE_KEY) ?? 0))
       this.record({ type: 'remembered', key: PROVEN_PAUSE_KEY, value: String(this.#provenPauseMs) })
+  }
+
+  /** Publishes `{ id, stepId, phase }` before a step is sent, after `send` has returned, and once the step is done. */
+  publish(index: number, phase: 'before' | 'sent' | 'after'): void {
+    STEP_CHANNEL.publish({ id: this.progress.plan.id, stepId: this.procedure.steps[index]?.id, phase })
   }
 
   /** Infinity while no budget applies: writes are not paused, or there is no way back. */

@@ -2,49 +2,27 @@
  * Runs the steps of one plan, forward or back. A step is journaled before it is sent, and done only once its effect is
  * observed, so that the next console knows what may have happened.
  */
-import { channel } from 'node:diagnostics_channel'
-import { joined, remedy, t, TextError, type Translations } from '#core/base'
+import { joined, t, TextError } from '#core/base'
 import type { Explanation, Recovery, RunState } from '#contract/plans'
-import { formatDuration } from '#core/observe'
-import { sleep } from '../platform/time/wait'
 import { isClosing, type Participation } from './added-step'
 import { ofKind } from './effects'
-import { CANCELLED, JOURNAL_FAILED, POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
-import { NO_FENCE } from './fence'
+import { CANCELLED, type Execution } from './execution'
 import type { Gate } from './gate'
 import { roleEdits } from './gate/deployments'
 import type { Participant } from './participants'
-import { isLingeringStop } from './pending-commands'
-import { topologyChange } from './preflight'
 import type { Change, Progress } from './progress'
 import { ResultChecker } from './result'
 import { undoSteps, type Obstacle } from './rollback'
+import { GATE_TIMEOUT_MS } from './send-checks'
 import { AttemptTimeout, type Session } from './session'
-import { memberName, OperationError, type Context, type Procedure, type Step } from './verb'
+import { describeFailure, type StepFailure } from './step-failure'
+import { runStep } from './step-run'
+import { memberName, OperationError, type Procedure, type Step } from './verb'
 
 const RECONCILE_TIMEOUT_MS = 3_000
-/** If the other servers take longer to learn of a step, the cluster is checked again before it is sent. */
-const CHECK_VALID_MS = 250
-const GATE_TIMEOUT_MS = 90_000
-
-/** Publishes `{ id, stepId, phase }` before a step is sent, after `send` has returned, and once the step is done. */
-const STEP_CHANNEL = channel('quorate:operation:step')
 
 const LEFT_AT_SAFE_POINT: Explanation = {
   message: t`The operation was delayed for too long to continue without confirmation.`,
-}
-
-const changesTopology = (step: Step<unknown>): boolean =>
-  (step.pausesWrites ?? step.isPointOfNoReturn ?? step.changesTopology) === true
-
-interface StepFailure {
-  readonly explanation: Explanation
-  /** The step was sent, and neither its effect nor its rejection was observed. */
-  readonly isUnknown?: boolean
-  /** The step was sent, and has failed for a reason that another try does not remove. */
-  readonly isFinal?: boolean
-  /** It is known why the step failed or was refused, and that will not pass by itself. */
-  readonly isDefinite?: boolean
 }
 
 export class Runner {
@@ -240,10 +218,6 @@ export class Runner {
     })
   }
 
-  #publish(index: number, phase: 'before' | 'sent' | 'after'): void {
-    STEP_CHANNEL.publish({ id: this.#progress.plan.id, stepId: this.#procedure.steps[index]?.id, phase })
-  }
-
   #indexOf(stepId: string): number {
     return this.#procedure.steps.findIndex(({ id }) => id === stepId)
   }
@@ -277,16 +251,16 @@ export class Runner {
     try {
       this.#record({ type: 'step', index, status: 'sent' })
       await this.#session.fence.commit()
-      this.#publish(index, 'before')
+      this.execution.publish(index, 'before')
       await this.execution.attempt(async (context) => {
         if (participant === undefined) throw new TextError(t`${addition.participant} is not available on this console.`)
         const signal = canStop ? AbortSignal.any([context.signal, cancellation]) : context.signal
         const { plan } = progress
         await participant.run(addition, { ...context, signal, plan, cluster: this.#session.snapshot, outcome })
       }, timeoutMs)
-      this.#publish(index, 'sent')
+      this.execution.publish(index, 'sent')
       this.#record({ type: 'step', index, status: 'done' })
-      this.#publish(index, 'after')
+      this.execution.publish(index, 'after')
       return null
     } catch (error) {
       this.#record({ type: 'step', index, status: 'failed' })
@@ -296,7 +270,10 @@ export class Runner {
       const explanation =
         error instanceof OperationError
           ? cause
-          : this.#describeFailure(addition, { isOverBudget, detail: isOverBudget ? undefined : cause.message })
+          : describeFailure(this.execution, addition, {
+              isOverBudget,
+              detail: isOverBudget ? undefined : cause.message,
+            })
       if (addition.isRequired) return { explanation }
       this.#record({ type: 'reported', result: explanation.message })
       return null
@@ -323,7 +300,9 @@ export class Runner {
       else this.#record({ type: 'reported', result: cause.message })
       return cause
     })
-    const failure = await this.#runStep(step, index).finally(() => over.abort())
+    const failure = await runStep(this.execution, this.#gate, step, index, () => this.#throwIfStopped()).finally(() =>
+      over.abort(),
+    )
     if (this.#interruption !== null && failure !== null) {
       if (isLong && progress.isPastPointOfNoReturn)
         await this.execution.attempt((context) => step.undo?.(context), GATE_TIMEOUT_MS).catch(() => undefined)
@@ -335,146 +314,6 @@ export class Runner {
     // A poll must not prolong a write pause.
     const fallen = mayEnd() && !progress.isPaused ? (await checks).find(Boolean) : null
     return failure ?? (fallen ? { explanation: fallen, isFinal: true, isDefinite: true } : null)
-  }
-
-  /** Returns null once the step is done. */
-  async #runStep(step: Step<unknown>, index: number): Promise<StepFailure | null> {
-    const progress = this.#progress
-    const timeoutMs = step.timeoutMs ?? STEP_TIMEOUT_MS
-    let endMs = performance.now() + timeoutMs
-    const leftMs = (): number => Math.min(endMs - performance.now(), this.execution.budgetLeftMs())
-    const renew = (): number => {
-      this.#throwIfStopped()
-      endMs = performance.now() + timeoutMs
-      return leftMs()
-    }
-    let lastError: unknown = null
-    let isSent = false
-    const { pending } = this.execution
-    const tracking = pending.track({ stepIndex: index, isUndo: false })
-    /** Polls until `isDone` gives an answer that `accepts` takes. */
-    const observe = async (accepts: (isDone: boolean) => boolean): Promise<boolean> => {
-      for (;;) {
-        this.#throwIfStopped()
-        if (leftMs() <= 0) throw new AttemptTimeout()
-        try {
-          const isDone = await this.execution.attempt(
-            (context) => step.isDone?.(context) ?? false,
-            leftMs(),
-            undefined,
-            renew,
-          )
-          if (accepts(isDone)) return isDone
-        } catch (error) {
-          if (error instanceof OperationError || error instanceof AttemptTimeout) throw error
-          // The error of `send` says more than those of observing its effect.
-          lastError = isSent ? (lastError ?? error) : error
-        }
-        await sleep(progress.isPaused ? POLL_INTERVAL_MS.paused : POLL_INTERVAL_MS.usual)
-      }
-    }
-    try {
-      // An earlier command must neither overtake this one, nor change what is observed.
-      for (;;) {
-        const acting = await pending.remaining(
-          (each) =>
-            !isLingeringStop(each) && (each.isUndo || (step.send !== undefined && each.memberId === step.memberId)),
-        )
-        if (acting.length === 0) break
-        this.#throwIfStopped()
-        if (leftMs() <= 0) throw new AttemptTimeout()
-        await sleep(POLL_INTERVAL_MS.usual)
-      }
-      if (!(await observe(() => true))) {
-        await this.#announce(step, index)
-        ;[isSent, lastError, endMs] = [true, null, performance.now() + timeoutMs]
-        this.#publish(index, 'before')
-        try {
-          await this.execution.attempt((context) => step.send?.(context), leftMs(), tracking, renew)
-        } catch (error) {
-          if (error instanceof OperationError || error instanceof AttemptTimeout || !step.isDone) throw error
-          lastError = error
-        }
-        this.#publish(index, 'sent')
-        if (step.isDone) await observe((isDone) => isDone)
-      }
-      pending.onDone(index)
-      this.#record({ type: 'step', index, status: 'done' })
-      this.#publish(index, 'after')
-      return null
-    } catch (error) {
-      const isOverBudget = error instanceof AttemptTimeout && this.execution.budgetLeftMs() <= POLL_INTERVAL_MS.paused
-      const isRejected = isSent && error instanceof OperationError && error.hadNoEffect
-      this.#record({ type: 'step', index, status: isRejected ? 'rejected' : 'failed' })
-      if (step.memberId !== null) this.#session.close(step.memberId)
-      if (error instanceof OperationError)
-        return {
-          explanation: this.#session.explain(error),
-          isFinal: isSent && !isRejected && !tracking.hasFailedStart,
-          isDefinite: !error.explanation.mayPass,
-        }
-      const cause = error instanceof AttemptTimeout ? lastError : error
-      const detail = cause === null ? undefined : this.#session.explain(cause).message
-      return { explanation: this.#describeFailure(step, { isOverBudget, detail }), isUnknown: isSent }
-    }
-  }
-
-  /** Checks the cluster, and records that the step is about to be sent. Throws if it must not be. */
-  async #announce(step: Step<unknown>, index: number): Promise<void> {
-    const progress = this.#progress
-    const within = (timeoutMs: number): number => Math.min(timeoutMs, this.execution.budgetLeftMs())
-    const guard = async (): Promise<void> => {
-      await this.execution.attempt((context) => this.#guard(context, step), within(STEP_TIMEOUT_MS))
-      const whyNot = await this.execution.attempt(
-        ({ signal }) => this.#gate.whyNotSend(step, signal),
-        within(GATE_TIMEOUT_MS),
-      )
-      if (whyNot !== null) throw new OperationError(whyNot)
-    }
-    await guard()
-    this.#throwIfStopped()
-    // The record of a point of no return lifts the budget, which must hold until the step is sent.
-    const [checkedAtMs, budgetMs] = [performance.now(), this.execution.budgetLeftMs()]
-    if (budgetMs <= 0) throw new AttemptTimeout()
-    const [mustGoOn, wasSent] = [progress.isPaused || progress.isPastPointOfNoReturn, progress.mayBeInEffect(index)]
-    try {
-      if (!this.#record({ type: 'step', index, status: 'sent' }) && !mustGoOn) throw new OperationError(JOURNAL_FAILED)
-      if (this.#session.fence === NO_FENCE) return
-      await this.#session.fence.commit()
-      if (performance.now() - checkedAtMs > CHECK_VALID_MS) await guard()
-      if (performance.now() - checkedAtMs >= budgetMs) throw new AttemptTimeout()
-    } catch (error) {
-      if (!wasSent) this.#record({ type: 'step', index, status: 'undone' })
-      throw error
-    }
-  }
-
-  #describeFailure(
-    { title, advice }: Pick<Step<unknown>, 'title' | 'advice'>,
-    { isOverBudget, detail }: { readonly isOverBudget: boolean; readonly detail: Translations | undefined },
-  ): Explanation {
-    const budgetMs = this.#progress.plan.pause?.budgetMs ?? 0
-    const budget = formatDuration(budgetMs)
-    const what = isOverBudget
-      ? t`The write pause exceeded its budget of ${budget} during the step "${title}".`
-      : t`"${title}" did not complete.`
-    const tryAgain =
-      budgetMs === this.#procedure.pause?.capMs
-        ? t`Check the members. Then plan the operation again at a quieter time, or raise the engine’s failure timeout, which limits the write pause.`
-        : t`Check the members. Then plan the operation again at a quieter time, or allow a longer pause with ${remedy.flag('--max-pause')}.`
-    const usual = isOverBudget ? tryAgain : t`Check the member and its log.`
-    return { message: joined(what, detail), advice: advice ?? usual }
-  }
-
-  /** Throws if leader, epoch or membership are not as the step expects. */
-  async #guard(context: Context<unknown>, step: Step<unknown>): Promise<void> {
-    const progress = this.#progress
-    const isAsPlanned = !this.#procedure.steps.some((each, i) => changesTopology(each) && progress.mayBeInEffect(i))
-    const change =
-      (isAsPlanned && !progress.plan.isDirect
-        ? topologyChange(this.#session.snapshot.moment, (await context.observe()).moment, progress.plan.input.group)
-        : null) ?? (await this.#procedure.guard?.(context, step))
-    if (change) throw new OperationError(change)
   }
 
   #throwIfStopped(): void {
