@@ -124,6 +124,17 @@ export const serviceArguments = (service: Service): string[][] =>
     [service[field] ?? []].flat().map((value) => [serviceFlag(field), value]),
   )
 
+const ADDITION_FIELDS = ['address', 'name', 'host', 'start', 'stop', 'dataDir', 'configFile', 'maxRate'] as const
+
+/** Returns the arguments of `quorate` that plan a new replica. */
+export const additionWords = (
+  cluster: string,
+  input: Readonly<Partial<Record<(typeof ADDITION_FIELDS)[number], string>>>,
+): string[] => [
+  ...['plan', cluster, 'add'],
+  ...ADDITION_FIELDS.flatMap((field) => (input[field] ? [serviceFlag(field), input[field]] : [])),
+]
+
 const newLoginSchema = v.object({ ...loginSchema.entries, passwordFile })
 export type NewLogin = v.InferOutput<typeof newLoginSchema>
 

@@ -22,6 +22,7 @@ export interface Refusal extends Explanation {
     | 'busy'
     | 'confirmation-needed'
     | 'approval-needed'
+    | 'not-approved'
     | 'cluster-changed'
     | 'conditions-not-met'
     | 'journal-failed'

@@ -72,7 +72,7 @@ export const verbInputSchema = v.strictObject({
    * Where Quorate reaches a new replica: `HOST` or `HOST:PORT`, by default with the primary's port. The server there
    * gets the cluster's logins, and its host runs commands, even if those are taken from the other members.
    */
-  address: v.exactOptional(marked(line(300), 'audited', 'address', 'local')),
+  address: v.exactOptional(marked(line(300), 'audited', 'address')),
   /** The name under which a new PostgreSQL standby replicates. Default: derived from `address`. */
   name: v.exactOptional(marked(line(63), 'audited')),
   /** The host commands and paths of a new replica, as in its `Service`. Default: what the other members share. */

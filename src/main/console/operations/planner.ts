@@ -2,6 +2,8 @@
 import { randomBytes } from 'node:crypto'
 import { needsApproval } from '#contract/approvals'
 import { messageWithHint } from '#contract/failure'
+import { additionWords } from '#contract/operation-settings'
+import { commandLine } from '#contract/receivers'
 import { LOCKED } from '#contract/secrets'
 import { asTranslations, bySurface, joined, remedy, t, textOf, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
@@ -39,6 +41,7 @@ import {
   OperationError,
   type ClusterSnapshot,
   type Condition,
+  type Newcomer,
   type Procedure,
   type Verb,
   type VerbRequest,
@@ -162,11 +165,11 @@ export interface Draft {
 const cancelsWarning = ({ id, verb }: Plan): Translations =>
   t`Applying this plan will cancel operation ${id} (${verb}).`
 
-const NEWCOMER_UNAPPROVED: Refusal = {
-  code: 'approval-needed',
-  message: t`The address and the host commands of the new server were not approved.`,
-  advice: t`Approve them when the desktop app prompts you, or plan the operation in a terminal on the console’s machine.`,
-}
+const newcomerUnapproved = (cluster: string, input: VerbInput, { service }: Newcomer): Refusal => ({
+  code: 'not-approved',
+  message: t`The new server’s address, its host ${service.host} or its commands were not approved.`,
+  advice: t`Plan it in the desktop app, or in a terminal on the console’s machine: ${commandLine(['quorate', ...additionWords(cluster, input)])}`,
+})
 
 export async function makePlan(
   { cluster, verb, input: given, waive, author, caller, whyBusy, yielding }: PlanRequest,
@@ -185,7 +188,8 @@ export async function makePlan(
   if (denied) return { code: 'read-only', ...denied }
   const newcomer = verb.newcomerOf?.(fresh, resolved.input)
   if (newcomer && 'code' in newcomer) return newcomer
-  if (newcomer && !(caller && (await ports.approvesNewcomer?.(info.id, newcomer, caller)))) return NEWCOMER_UNAPPROVED
+  if (newcomer && !(caller && (await ports.approvesNewcomer?.(info.id, newcomer, caller))))
+    return newcomerUnapproved(info.name, given, newcomer)
   const snapshot = { ...fresh, ...(newcomer && { newcomer }) }
   const request = { ...resolved.input, waive }
   const logins = await ports.logins(info.id).catch(() => null)

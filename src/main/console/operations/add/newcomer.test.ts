@@ -24,6 +24,7 @@ test.each([
   [{ address: 'DB2' }, {}],
   [{ address: '-oProxyCommand=x' }, {}],
   [{ address: 'db4:70000' }, {}],
+  [{ address: 'db2:5433' }, {}],
   [{ address: 'db4', start: 'run' }, {}],
   [{ address: 'db4', dataDir: 'data' }, {}],
   [{ address: 'db4' }, { start: 'systemctl start other' }],
@@ -31,8 +32,14 @@ test.each([
   expect(newcomerOf(clusterWith(second), input, 'db1')).toMatchObject({ code: 'bad-argument' })
 })
 
-test('the address alone is out of reach of a signed-in user', () => {
-  expect(fieldsOf(verbInputSchema, { address: 'db4' })[0]?.marks).toEqual(expect.arrayContaining(['local', 'address']))
+test('only an admin may give an address, and no signed-in user a command', () => {
+  const [address, start] = fieldsOf(verbInputSchema, { address: 'db4', start: 'run' })
+  expect([address?.marks, start?.marks]).toEqual([['audited', 'address'], ['local']])
+})
+
+test('a second server on the host of a member is reached as that member is', () => {
+  const input = { address: 'db2:5433', start: 'start other', stop: 'stop other' }
+  expect(newcomerOf(clusterWith({ host: 'alias' }), input, 'db1')).toMatchObject({ service: { host: 'alias' } })
 })
 
 test.each([

@@ -57,21 +57,33 @@ export function usualFiles(cluster: ClusterSnapshot, syntax: CommandSyntax | und
   return { ...(dataDir && { dataDir }), ...(configFile && { configFile }) }
 }
 
-function serviceOf(cluster: ClusterSnapshot, input: VerbInput, host: string): ControlledService | Refusal {
+function serviceOf(cluster: ClusterSnapshot, input: VerbInput, endpoint: string): ControlledService | Refusal {
+  const { host, port } = splitEndpoint(endpoint)
   const services = modelsOf(cluster).map(({ service }) => service)
   const usual = <Field extends keyof ControlledService>(field: Field) => shared(services.map((each) => each[field]))
   const isOwn = input.start !== undefined || input.stop !== undefined
   const [start, stop] = isOwn ? [input.start, input.stop] : [usual('start'), usual('stop')]
+  const specifyCommands = t`Specify the new server’s commands with ${remedy.flag('--start')} and ${remedy.flag('--stop')}.`
   if (start === undefined || stop === undefined)
     return badArgument(
       isOwn
         ? t`Specify the stop and start commands together.`
         : t`The other members have no stop and start commands in common that the new server could use.`,
-      t`Specify the new server’s commands with ${remedy.flag('--start')} and ${remedy.flag('--stop')}.`,
+      specifyCommands,
     )
   const user = shared(services.map((each) => /^[^@/]+@/.exec(each.host)?.[0])) ?? ''
+  const neighbour = cluster.moment.expected.find(
+    ({ id }) => cluster.services[id] && addressOf(cluster, id).host === host,
+  )
+  const sshHost = input.host ?? cluster.services[neighbour?.id ?? '']?.host ?? user + host
+  const owner = modelsOf(cluster).find(
+    ({ member, service }) =>
+      service.host === sshHost && service.stop === stop && addressOf(cluster, member.id).port !== port,
+  )
+  if (owner !== undefined)
+    return badArgument(t`On ${sshHost}, these commands control ${owner.member.name}.`, specifyCommands)
   const given = {
-    host: input.host ?? user + host,
+    host: sshHost,
     sshConfig: usual('sshConfig'),
     stop,
     start,
@@ -100,7 +112,7 @@ export function newcomerOf(cluster: ClusterSnapshot, input: VerbInput, leaderId:
       t`${endpoint} is already a member, as ${known.name}.`,
       t`To give that member a new copy of the data, rejoin it with ${remedy.flag('--rebuild')}.`,
     )
-  const service = serviceOf(cluster, input, splitEndpoint(endpoint).host)
+  const service = serviceOf(cluster, input, endpoint)
   return 'code' in service ? service : { id: idOfAddress(endpoint), name: endpoint, endpoint, service }
 }
 

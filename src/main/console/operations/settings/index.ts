@@ -32,6 +32,7 @@ import type { Newcomer } from '../verb'
 import { defineCollection, type Collection } from '../../platform/resources'
 import { isUnsaved, storedSecretSchema } from '../../platform/stored-secret'
 import { isLocked, isMissing, readSecret, sealAndHold, whyMissing } from '../../platform/stored-secret/held'
+import { isAlreadyApproved, type Hosted } from './approved-newcomer'
 import { consentText } from './consent-text'
 import { Managers, type ManagerPorts } from './managers'
 import { overImplied, unusedFields, withoutImpliedFields, type Circumstances } from './unused-fields'
@@ -182,8 +183,9 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     )
   }
 
-  /** Like new host commands, it comes from a terminal, or needs the user's consent outside any page. */
+  /** Unless its host and commands are approved already, it comes from a terminal, or needs consent outside any page. */
   async approvesNewcomer(clusterId: string, newcomer: Newcomer, caller: Caller): Promise<boolean> {
+    if (isAlreadyApproved(clusterId, newcomer, this.#hosted())) return true
     if (!isLocalUser(caller)) return false
     if (caller.channel === 'terminal' || isDeepStrictEqual(this.#newcomers.get(clusterId), newcomer)) return true
     const isApproved = await this.#promptForApproval([newcomer.service], newcomer.endpoint)
@@ -327,6 +329,16 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       if (added) return fail('invalid-input', t`${serviceFlag(added.field)} would have no effect.`, added.reason)
     }
     return null
+  }
+
+  #hosted(): Hosted[] {
+    return [...this.#endpoints].flatMap(([clusterId, endpoints]) =>
+      this.#find(clusterId).services.map(({ nodeId, service }) => ({
+        clusterId,
+        service,
+        endpoint: endpoints.get(nodeId) ?? '',
+      })),
+    )
   }
 
   #managerSetting(clusterId: string): string {

@@ -147,6 +147,15 @@ describe('the operation dialog', () => {
     vi.useRealTimers()
   })
 
+  it('in a browser, gives the command for a new replica with all that was typed', async () => {
+    const inputs = { address: 'required', start: 'optional' } as const
+    responses['operations.verbs'] = () => [{ ...VERB, id: 'add', inputs }]
+    await open({ verb: 'add' })
+    await field('Address').setValue('db4')
+    await field('Start command').setValue('run db')
+    expect(body.get('.command code').text()).toBe("quorate plan c1 add --address db4 --start 'run db'")
+  })
+
   it('plans at once from its preset, and shows the plan', async () => {
     await open({ preset: { to: 'b', slot: 'unused' } })
     expect(inputsOf('operations.plan')).toEqual([{ clusterId: 'c1', verb: 'rotate', input: { to: 'b' }, waive: [] }])

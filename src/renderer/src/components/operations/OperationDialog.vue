@@ -19,6 +19,7 @@ import { usePlanning } from '../../composables/operations/usePlanning'
 import { Button, Dialog, FailureNotice, LoadingState, Notice } from '../../ui'
 import ApplyBar from './ApplyBar.vue'
 import ExplanationNotice from './ExplanationNotice.vue'
+import NewReplicaNotice from './NewReplicaNotice.vue'
 import PlanDetails from './PlanDetails.vue'
 import RepairMethod from './RepairMethod.vue'
 import RunActions from './RunActions.vue'
@@ -110,6 +111,11 @@ function openSettings(): void {
         <ExplanationNotice :explanation="{ ...verb.whyNot, ...(advice && { advice }) }" />
       </SetupButtons>
       <template v-else>
+        <NewReplicaNotice
+          v-if="verb.inputs.address"
+          :cluster="cluster ?? { name: clusterId }"
+          :draft="planning.draft"
+        />
         <VerbForm
           v-model="planning.draft"
           :cluster-id="clusterId"

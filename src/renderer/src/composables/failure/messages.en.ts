@@ -25,7 +25,10 @@ export default {
       text: 'This cluster’s site is not connected.',
       hint: 'Check the site’s state under Settings.',
     },
-    'not-approved': { text: 'The host commands were not approved.', hint: 'Allow the commands in the system dialog.' },
+    'not-approved': {
+      text: 'The host or its commands were not approved.',
+      hint: 'Allow the commands in the system dialog.',
+    },
     'not-supported': { text: 'Quorate cannot do this for this engine.', hint: 'Use the engine’s own tools.' },
     'too-large': {
       text: 'The content is too large, or too many requests are in progress.',

@@ -15,7 +15,7 @@ export default {
     vetoed: { text: '有函数否决了此变更。', hint: '原因见“函数”页中它最近的一次运行。' },
     'approval-needed': { text: '此变更需要他人批准。', hint: '请对方在集群的“操作”页中批准，然后重试。' },
     'site-not-connected': { text: '此集群所在的站点未连接。', hint: '请在设置中查看其状态。' },
-    'not-approved': { text: '主机命令未获批准。', hint: '请在系统对话框中允许。' },
+    'not-approved': { text: '主机或其命令未获批准。', hint: '请在系统对话框中允许。' },
     'not-supported': { text: 'Quorate 不支持对该引擎执行此操作。', hint: '请使用该引擎自带的工具。' },
     'too-large': { text: '内容过大，或同时进行的请求过多。', hint: '请缩小内容，或稍后重试。' },
 
