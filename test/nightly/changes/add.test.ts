@@ -109,6 +109,7 @@ describe.runIf(canRun(postgres))('postgres', () => {
 describe.runIf(canRun(patroni))('patroni', () => {
   const file = `${DATA}/patroni.yml`
   const engine = { ...patroni, serviceOptions: { configFile: file, logFiles: ['/run/services/patroni.log'] } }
+  const withNewParent = (text: string): string => text.replace(`"${DATA}/pg"`, `"${DATA}/15/orders"`)
 
   test('checks the configuration, and adds a replica', async ({ expect }) => {
     await using site = await deployWithSpare(engine)
@@ -124,7 +125,7 @@ describe.runIf(canRun(patroni))('patroni', () => {
       n4.write(file, wrong)
       expect.soft(await refusalOf(site)).toContain(reason)
     }
-    n4.write(file, right)
+    n4.write(file, withNewParent(right))
     await performOnce(site, ...addition(site))
     await expectOrdinary(site, writer)
   })
@@ -133,10 +134,14 @@ describe.runIf(canRun(patroni))('patroni', () => {
     await using site = await deployWithSpare(engine)
     const n4 = site.bed.host('n4')
     await install(site, 'postgres', file)
-    n4.write(file, n4.read(file).replace('{"checkpoint":"fast"}', '{"checkpoint":"never"}'))
+    n4.write(file, withNewParent(n4.read(file)).replace('{"checkpoint":"fast"}', '{"checkpoint":"never"}'))
     const { run } = await (await apply(site)).ended
     expect(run).toMatchObject({ state: 'rolled-back', failure: { message: expect.stringContaining('never') } })
-    expect([await isListed(site), n4.runs('patroni')]).toEqual([false, false])
+    expect([await isListed(site), n4.runs('patroni'), await n4.run('find . -mindepth 1 -type d')]).toEqual([
+      false,
+      false,
+      '',
+    ])
   }, 300_000)
 })
 

@@ -3,7 +3,7 @@ import type { ReportedFiles, Service } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, VerbDescription } from '#contract/plans'
 import type { Translations } from '#core/base'
-import type { Rejoin } from '../repair/hook'
+import type { Rejoin, Target } from '../repair/hook'
 import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
 
 export type MemberFiles = Pick<ReportedFiles, 'dataDir' | 'configFile'>
@@ -41,6 +41,11 @@ export interface AddPart<Control> {
   hasCaughtUp(this: void, context: Context<Control>): Promise<boolean>
   /** Asked once it has made no progress for too long. */
   whyStalled?(this: void, context: Context<Control>): Promise<Explanation | null>
+  /** For a server that asks for copy after copy. It is stopped as soon as `why` says that none will succeed. */
+  readonly futility?: {
+    readonly target: Target
+    why(this: void, context: Context<Control>): Promise<Explanation | null>
+  }
   /** Removes the run's own files from the host, after a success. */
   cleanUp?(this: void, context: Context<Control>): Promise<unknown>
 }

@@ -22,6 +22,9 @@ const ENLIST_TIMEOUT_MS = 90_000
 const STOPPING = { timeoutMs: 90_000, intervalMs: 500 }
 /** Patroni lists a member until its key has expired. */
 const FORGETTING = { timeoutMs: 75_000, intervalMs: 500 }
+/** Sentinels list a member until they are reset, so the end of a failed run does not wait for that. */
+const FORGETTING_BRIEFLY = { ...FORGETTING, timeoutMs: 5_000 }
+const WATCHING = { timeoutMs: CATCH_UP_TIMEOUT_MS, intervalMs: 500 }
 
 /** It may have been promoted, or given a follower, while the console was away. */
 function assertSpare(moment: ClusterMoment, join: Join): void {
@@ -35,7 +38,12 @@ function assertSpare(moment: ClusterMoment, join: Join): void {
 }
 
 /** Stops the server, and has the console forget it if the polls have found it. */
-async function withdraw<Control>(context: Context<Control>, join: Join, target: Target): Promise<void> {
+async function withdraw<Control>(
+  context: Context<Control>,
+  join: Join,
+  target: Target,
+  forgetting = FORGETTING,
+): Promise<void> {
   const [{ member, service, registrar }, { signal }] = [join, context]
   const probe = `${LISTENS}\nusers; ! listens ${addressOf(join.cluster, member.id).port} || echo listens`
   const isStopped = async (): Promise<boolean> => (await readHost(context, target, probe)).trim() === ''
@@ -47,7 +55,7 @@ async function withdraw<Control>(context: Context<Control>, join: Join, target: 
     const found = foundIn((await context.observe()).moment, join)
     return found ? registrar.forget(found.id) : null
   }
-  const obstacle = await retry(forget, Boolean, { ...FORGETTING, signal })
+  const obstacle = await retry(forget, Boolean, { ...forgetting, signal })
   if (obstacle) context.report(joined(t`${member.name} is stopped, but is still on the list of members.`, obstacle))
 }
 
@@ -82,30 +90,56 @@ export function startNewcomer<Control>(join: Join, target: Target, own: Start<Co
   }
 }
 
-export function catchUpStep<Control>({ member }: Join, { hasCaughtUp, whyStalled }: AddPart<Control>): Step<Control> {
-  const advice = t`Read ${member.name}’s log, fix the cause, and make a new plan.`
+export function catchUpStep<Control>(
+  join: Join,
+  { hasCaughtUp, whyStalled, futility }: AddPart<Control>,
+): Step<Control> {
+  const { id, name } = join.member
+  const advice = t`Read ${name}’s log, fix the cause, and make a new plan.`
   let stalledSinceMs = Infinity
+  async function isDone(context: Context<Control>): Promise<boolean> {
+    try {
+      const isCaughtUp = await hasCaughtUp(context)
+      stalledSinceMs = Infinity
+      return isCaughtUp
+    } catch (error) {
+      stalledSinceMs = Math.min(stalledSinceMs, performance.now())
+      if (error instanceof OperationError || performance.now() - stalledSinceMs < STALL_MS_MAX) throw error
+      const cause = await whyStalled?.(context).catch(() => null)
+      throw new OperationError({ message: joined(errorText(error), cause?.message), advice: cause?.advice ?? advice })
+    }
+  }
+  /** Nothing is sent while `isDone` throws, and a server whose copies fail is mostly without one. */
+  const isKnownDone = (context: Context<Control>): Promise<boolean> =>
+    isDone(context).catch((error: unknown) => (error instanceof OperationError ? Promise.reject(error) : false))
+  /** Only `send` may change a member, so it is what watches a server that may have to be stopped. */
+  async function send(context: Context<Control>): Promise<void> {
+    const isOver = async (): Promise<boolean> => {
+      if (await isKnownDone(context)) return true
+      const cause = await futility?.why(context).catch(() => null)
+      if (!futility || !cause) return false
+      await withdraw(context, join, futility.target, FORGETTING_BRIEFLY)
+      throw new OperationError({
+        message: joined(
+          t`Quorate has stopped ${name}, so that ${join.leader.name} makes no further copy.`,
+          cause.message,
+        ),
+        advice: joined(cause.advice, t`Fix the cause, start ${name}, and continue the operation.`),
+      })
+    }
+    await waitUntil(isOver, { ...WATCHING, signal: context.signal })
+  }
   return {
     id: 'catch-up',
-    memberId: member.id,
-    title: t`Wait until ${member.name} has caught up`,
+    memberId: id,
+    title: t`Wait until ${name} has caught up`,
     command: '',
     timeoutMs: CATCH_UP_TIMEOUT_MS,
     advice,
     // Alerts then expect the member that the polls find.
     blocksMember: true,
-    async isDone(context) {
-      try {
-        const isDone = await hasCaughtUp(context)
-        stalledSinceMs = Infinity
-        return isDone
-      } catch (error) {
-        stalledSinceMs = Math.min(stalledSinceMs, performance.now())
-        if (error instanceof OperationError || performance.now() - stalledSinceMs < STALL_MS_MAX) throw error
-        const cause = await whyStalled?.(context).catch(() => null)
-        throw new OperationError({ message: joined(errorText(error), cause?.message), advice: cause?.advice ?? advice })
-      }
-    },
+    isDone,
+    ...(futility && { isDone: isKnownDone, send }),
   }
 }
 

@@ -126,10 +126,28 @@ export const piped = (script: string, launcher: string): string =>
 export const asOwner = (target: Target, script: string): string =>
   piped(`${header(target)}\n${script}`, 'as_user "$owner"')
 
-/** The owner of the data often may not write to its parent. */
+/** Prints the directories that the owner may not create. "$home/absent" lists those that a rollback may remove. */
+const MAKE_HOME = String.raw`missing() { [ -e "$1" ] || { missing "$(dirname "$1")"; printf '%s\n' "$1"; }; }
+absent=$(missing "$dir")
+{ (umask 022; mkdir -p "$(dirname "$home")") && mkdir "$home"; } 2>/dev/null || { missing "$home"; exit 0; }
+[ -z "$absent" ] || printf '%s\n' "$absent" >"$home/absent"`
+
+/** The owner of the data often may not write to its parent. Missing parents become the owner's too. */
 export const makeHome = (target: Target): string =>
-  `home=$(${asOwner(target, `[ -d "$home" ] && exit\n${proven(target)} >&2\nmkdir "$home" 2>/dev/null || echo "$home"`)}) || exit
-[ -z "$home" ] || as_user root install -d -m 700 -o "$owner" "$home" || exit`
+  `missing=$(${asOwner(target, `[ -d "$home" ] && exit\n${proven(target)} >&2\n${MAKE_HOME}`)}) || exit
+printf '%s\\n' "$missing" | sed '$d' | while read -r parent; do as_user root install -d -m 755 -o "$owner" "$parent" || exit; done || exit
+[ -z "$missing" ] || as_user root install -d -m 700 -o "$owner" "$(printf '%s\\n' "$missing" | tail -n 1)" || exit`
+
+/** Prints "$home" if only root can remove it. */
+const REMOVE_HOME = String.raw`rm -rf "$work"
+[ -d "$home" ] && [ -z "$(ls -A "$home" | grep -vx absent)" ] || exit 0
+absent=$(sort -r "$home/absent"); rm -f "$home/absent"; rmdir "$home" || echo "$home"
+printf '%s\n' "$absent" | while read -r each; do rmdir "$each" || :; done`
+
+/** Removes the run's folder, and then whatever is empty of the directories that were missing when it began. */
+export const removeHome = (target: Target): string =>
+  `home=$(${asOwner(target, `exec 2>/dev/null\n${REMOVE_HOME}`)}) || exit
+[ -z "$home" ] || as_user root rmdir "$home" || :`
 
 /** One change at a time, also among consoles. A job inherits the lock. */
 export const locked = (target: Target, script: string): string =>

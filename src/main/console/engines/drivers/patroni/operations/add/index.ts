@@ -1,15 +1,14 @@
 /** Adds a replica. Patroni copies by itself, so its configuration is checked, and then it is started and watched. */
 import { remedy, t, TextError, truncate, type Translations } from '#core/base'
-import { shellQuote } from '#main/ssh/shell'
 import type { AddHook, AddPart, Join } from '#console/operations/add/hook'
+import { logLines, quotingLog } from '#console/operations/add/log'
 import { startNewcomer } from '#console/operations/add/steps'
 import { configFileOf } from '#console/operations/member-facts'
 import { addressOf } from '#console/operations/repair/address'
 import type { Target } from '#console/operations/repair/hook'
-import { changeHost, directoryOf, fieldsOf, readHost, runOnHost } from '#console/operations/repair/host'
+import { changeHost, directoryOf, fieldsOf, readHost } from '#console/operations/repair/host'
 import { reportCopied } from '#console/operations/repair/job'
 import { HOST_TIMEOUT_MS, provenCondition, takesSpace } from '#console/operations/repair/steps'
-import { unitOf } from '#console/operations/restart/transition'
 import { OperationError, type Condition, type Reason } from '#console/operations/verb'
 import {
   CLAIM,
@@ -125,15 +124,8 @@ async function whyNotAdmitted(
 
 /** Quotes the last error of the log, if the host settings lead to one. */
 async function lastError(context: PatroniContext, target: Target): Promise<Reason | null> {
-  const [{ logFiles = [] }, unit] = [target.service, unitOf(target.service)]
-  const journal = `journalctl --no-pager -o cat -n 200 -u ${shellQuote(unit ?? '')}`
-  const readers = [
-    ...logFiles.map((file) => `as_reader ${shellQuote(file)} tail -n 200 ${shellQuote(file)}`),
-    ...(unit === undefined ? [] : [`as_user root ${journal} || ${journal}`]),
-  ]
-  const script = `{ :\n${readers.join('\n')}\n} 2>/dev/null | grep -E 'error:|FATAL|CRITICAL' | tail -n 1`
-  const line = truncate((await runOnHost(context, target, script)).trim(), 300)
-  return line === '' ? null : { message: t`Its log says: ${line}` }
+  const message = quotingLog((await logLines(context, target)).findLast((line) => /error:|FATAL|CRITICAL/.test(line)))
+  return message ? { message } : null
 }
 
 /** Returns the check to repeat. A copy advances while it outgrows every earlier attempt. */

@@ -4,7 +4,8 @@ import { shellQuote } from '#main/ssh/shell'
 import type { Join } from '#console/operations/add/hook'
 import { LISTENS, notShared } from '#console/operations/add/host'
 import type { Target } from '#console/operations/repair/hook'
-import { fieldsOf, readHost } from '#console/operations/repair/host'
+import { fieldsOf, readHost, runOnHost } from '#console/operations/repair/host'
+import { removeHome } from '#console/operations/repair/shell'
 import { IS_ABSENT } from '#console/operations/repair/start-role'
 import { HOST_TIMEOUT_MS } from '#console/operations/repair/steps'
 import { OperationError, type Condition, type Context, type Reason } from '#console/operations/verb'
@@ -91,9 +92,8 @@ export const unknownDirectory = ({ member }: Join): OperationError =>
     advice: t`Specify it with ${remedy.flag('--data-dir')}.`,
   })
 
-/** Removes the run's folder, and the folder of repairs if nothing else is in it. */
 export const removeWork = (context: Shell, target: Target): Promise<string> =>
-  readHost(context, target, 'rm -rf "$work"; rmdir "$home" 2>/dev/null || :')
+  runOnHost(context, target, removeHome(target))
 
 /** Removes the copy, if this run made it, and it is unfinished or has only ever been a standby of this cluster. */
 export async function discardCopy(context: Context<unknown>, target: Target, { systemId }: Site): Promise<void> {

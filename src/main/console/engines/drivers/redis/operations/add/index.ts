@@ -23,8 +23,9 @@ import { groupsOf } from '../group'
 import { permitted, PROBES } from '../members'
 import { dataBytesOf, findSource } from '../repair'
 import { roleInCommand } from '../startup'
+import { hasCaughtUp, whyFutile } from './copy'
 import { whyFilesUnfit, whyNotEmpty } from './empty'
-import { followStep, hasCaughtUp, loginStep, readLogin } from './steps'
+import { followStep, loginStep, readLogin } from './steps'
 
 interface Facts {
   readonly isRunning: boolean
@@ -182,7 +183,7 @@ function plan(join: Join, facts: Facts): AddPart<RedisControl> | Refusal {
   ]
   return {
     summary: t`${member.name} becomes a replica of ${leader.name}, and copies about ${formatBytes(bytes)}.`,
-    undo: t`Until the primary has admitted the replica, a rollback leaves the server as it was.`,
+    undo: t`Until the primary has admitted the replica, a rollback leaves the server as it was. If it then cannot load its copy, it is stopped with: ${join.service.stop}.`,
     warnings: loginFrom === null ? [] : [t`The replication password will be saved in ${file} on ${join.service.host}.`],
     conditions: [
       emptyCondition(join, target, isRunning),
@@ -207,6 +208,7 @@ function plan(join: Join, facts: Facts): AddPart<RedisControl> | Refusal {
     ],
     files: { dataDir: target.directory, configFile: file },
     hasCaughtUp: (context) => hasCaughtUp(context, join),
+    futility: { target, why: (context) => whyFutile(context, join, target) },
   }
 }
 

@@ -1,23 +1,17 @@
 /** The steps that make an empty server a replica, and keep it one. */
-import { t, TextError } from '#core/base'
+import { t } from '#core/base'
 import type { Join } from '#console/operations/add/hook'
 import type { Target } from '#console/operations/repair/hook'
-import { reportCopied } from '#console/operations/repair/job'
 import { OperationError, type Step } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
-import { numberedFields, numericField, parseFields } from '../../fields'
+import { numberedFields, parseFields } from '../../fields'
 import { isLoading, isMasterLinkUp, keyCounts } from '../../info'
-import { follows } from '../aftermath'
-import { offsetOf } from '../candidate'
 import type { RedisContext, RedisControl } from '../control'
 import { whyFilesUnfit, whyNotEmpty } from './empty'
 
 const ADMISSION = { timeoutMs: 20_000, intervalMs: 200 }
-const CATCHING_UP = { timeoutMs: 2_000, intervalMs: 100 }
 const PAUSE_MS = '5000'
 const LOGIN_SET = 'login-set'
-const FULL_SYNCS = 'full-syncs'
-const COPIES_MAX = 4
 
 /** The replication login of the cluster's settings, or else that of `modelId`. It is never stored. */
 export async function readLogin(context: RedisContext, modelId: string): Promise<[name: string, value: string][]> {
@@ -51,7 +45,7 @@ export const loginStep = ({ member: { id, name } }: Join, modelId: string): Step
 })
 
 /** True once it has, or receives, a copy, or the primary prepares one for its port. */
-async function isAdmitted(context: RedisContext, { member, leader }: Join): Promise<boolean> {
+export async function isAdmitted(context: RedisContext, { member, leader }: Join): Promise<boolean> {
   const own = await context.control(member.id).info()
   if (own.get('role') !== 'slave') return false
   if (isMasterLinkUp(own) || isLoading(own)) return true
@@ -103,25 +97,4 @@ export function followStep(join: Join, target: Target, source: readonly [string,
       )
     },
   }
-}
-
-export async function hasCaughtUp(context: RedisContext, join: Join): Promise<boolean> {
-  const { member, leader } = join
-  const goal = await context.control(leader.id).info()
-  const syncs = numericField(goal, 'sync_full', 0)
-  if (!context.recall(FULL_SYNCS)) context.remember(FULL_SYNCS, String(syncs))
-  if (syncs - Number(context.recall(FULL_SYNCS)) > COPIES_MAX) {
-    context.remember(FULL_SYNCS, '')
-    throw new OperationError({
-      message: t`${leader.name} starts its copy again and again, and ${member.name} has not caught up.`,
-      advice: t`Stop ${member.name}, or raise client-output-buffer-limit and repl-timeout on ${leader.name} and continue the operation.`,
-    })
-  }
-  return waitUntil(async () => {
-    const own = await context.control(member.id).info()
-    if (follows(own, goal)) return offsetOf(own) >= offsetOf(goal)
-    reportCopied(context, numericField(own, 'master_sync_read_bytes'), numericField(own, 'master_sync_total_bytes'))
-    if (!isMasterLinkUp(own) && (await isAdmitted(context, join))) return false
-    throw new TextError(t`${member.name} is receiving no copy from ${leader.name}.`)
-  }, CATCHING_UP)
 }
