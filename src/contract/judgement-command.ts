@@ -35,6 +35,7 @@ function commandFor(
       options: { to, group, slot, session, all, rebuild },
     }
   }
+  if (action.run) return { name: `operations ${action.run.request}`, operands: [action.run.id] }
   const ofCluster = (name: string): Command => ({ name, operands: [clusterName] })
   const ofMember = (name: string): Command => ({ name, operands: [clusterName, member?.name] })
   const commands: Partial<Record<AdviceTarget, Command>> = {

@@ -76,7 +76,12 @@ export interface PendingRepair extends NamedMember {
 
 export type NextAction =
   | { readonly kind: 'operation'; readonly verb: string; readonly input: VerbInput }
-  | { readonly kind: 'open'; readonly target: AdviceTarget }
+  /** `run`: the unfinished operation, and what to do with it. */
+  | {
+      readonly kind: 'open'
+      readonly target: AdviceTarget
+      readonly run?: { readonly id: string; readonly request: 'continue' | 'undo' | 'show' }
+    }
   | { readonly kind: 'acknowledge' }
   /** The engine, its manager or a running operation is already at work. */
   | { readonly kind: 'wait'; readonly runId?: string }

@@ -18,7 +18,9 @@ export function withUnfinishedOperation(
   if (operation === undefined) return derived
   const { id, verb, state, next } = operation
   const [what, wayOut] = [message(`issue.operation.${state}`, { id, verb }), message(`operation.next.${next}`, { id })]
-  const guidance = { cause: 'cause.operation', advice: 'advice.operation' }
+  // Somebody else has ended the pause, so only the run's failure tells whether it can go on.
+  const isOvertaken = next === 'decide' && state === 'paused' && derived.writes === 'accepted'
+  const guidance = { cause: 'cause.operation', advice: `advice.operation.${isOvertaken ? 'overtaken' : next}` }
   const issue: HealthIssue = {
     key: `operation-unfinished:${id}`,
     code: 'operation-unfinished',
@@ -31,7 +33,7 @@ export function withUnfinishedOperation(
   // An operation that has resumed writes may or may not be behind an outage, so the engine's advice stays.
   const explain = (outage: HealthIssue): HealthIssue =>
     state === 'paused'
-      ? { ...outage, ...guidance }
+      ? { ...outage, ...guidance, sentence: { ...outage.sentence, parameters: { ...outage.sentence.parameters, id } } }
       : { ...outage, sentence: joinMessages(outage.sentence, what, wayOut) }
   const others = derived.issues.map((each) => (isOutage(each) ? explain(each) : each))
   return {

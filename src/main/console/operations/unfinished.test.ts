@@ -12,15 +12,21 @@ function derived(fields) {
 }
 
 test.each([
-  [{ state: 'halted', recovery: 'undo', isWatched: true }, /as soon as it can.*operations undo 0000000a/],
-  [{ state: 'halted', recovery: 'continue', isWatched: false }, /No console.*operations continue 0000000a/],
-  [{ state: 'interrupted' }, /operations show 0000000a/],
-  [{ state: 'rolling-back' }, /operations wait 0000000a/],
-])('the summary names a run that is %o, and the way out', (fields, wayOut) => {
+  [{ state: 'halted', recovery: 'undo', isWatched: true }, /as soon as it can.*operations undo 0000000a/, 'undo'],
+  [{ state: 'halted', recovery: 'continue', isWatched: false }, /No console.*operations continue 0000000a/, 'continue'],
+  [{ state: 'interrupted' }, /operations show 0000000a/, 'continue'],
+  [{ state: 'rolling-back' }, /operations wait 0000000a/, 'wait'],
+])('the summary names a run that is %o, and the way out', (fields, wayOut, command) => {
   const { sentence, issues } = derived(fields)
   expect(renderMessage(sentence, CONSOLE_MESSAGES)).toMatch(wayOut)
   expect(issues[0]).toMatchObject({ code: 'operation-unfinished', severity: 'critical' })
-  expect(issues.find(({ code }) => code === 'no-leader').advice).toBe('advice.operation')
+  const {
+    advice,
+    sentence: { parameters },
+  } = issues.find(({ code }) => code === 'no-leader')
+  expect(renderMessage({ key: advice, parameters }, CONSOLE_MESSAGES)).toMatch(
+    new RegExp(`operations ${command} 0000000a$`),
+  )
 })
 
 test('an outage names the way out of a run that stopped after it had resumed writes, and keeps its advice', () => {
@@ -28,7 +34,7 @@ test('an outage names the way out of a run that stopped after it had resumed wri
   const outage = issues.find(({ code }) => code === 'no-leader')
   expect(issues[0]).toMatchObject({ code: 'operation-unfinished', severity: 'warning' })
   expect(renderMessage(outage.sentence, CONSOLE_MESSAGES)).toMatch(/stopped partway.*operations show 0000000a/)
-  expect(outage.advice).not.toBe('advice.operation')
+  expect(outage.advice).not.toContain('advice.operation')
 })
 
 test.each([

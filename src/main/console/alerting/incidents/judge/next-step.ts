@@ -277,6 +277,8 @@ function withPrerequisites(chosen: NextStep, { effect }: Proposal, { record, fac
   // Logs and files may show that the member lacks writes, or holds the only copy of some.
   if (effect === 'starts' && facts.isCatchingUp) return step(record, 'await-logs', { kind: 'wait' }, member)
   if (effect === 'starts' && facts.isReadingFiles) return step(record, 'await-files', { kind: 'wait' }, member)
+  if (action.kind === 'open' && action.run && action.run.request !== 'show' && facts.isReadOnly)
+    return precededBy('step.first.allow', chosen)
   if (action.kind !== 'operation') return chosen
   if (facts.run?.blocks.includes(action.verb)) {
     const { sentence } = precededBy('step.first.operation', chosen, personOf(facts.run.by))

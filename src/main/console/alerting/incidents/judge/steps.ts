@@ -295,6 +295,23 @@ function subjectIdOf({ facts }: BaseIncidentRecord, { code, nodeIds }: SymptomFa
   return code === 'two-primaries' && rival ? rival.nodeId : nodeIds[0]
 }
 
+const RUN_REQUESTS: Readonly<Record<string, 'continue' | 'undo' | 'show' | 'wait'>> = {
+  'advice.operation.wait': 'wait',
+  'advice.operation.auto-continue': 'continue',
+  'advice.operation.continue': 'continue',
+  'advice.operation.decide': 'continue',
+  'advice.operation.auto-undo': 'undo',
+  'advice.operation.undo': 'undo',
+  'advice.operation.overtaken': 'show',
+}
+
+/** Null unless the symptom's advice is about an unfinished operation. */
+function runAction({ advice, parameters: { id } }: SymptomFact): NextAction | null {
+  const request = RUN_REQUESTS[advice]
+  if (request === undefined || typeof id !== 'string') return null
+  return request === 'wait' ? { kind: 'wait', runId: id } : { kind: 'open', target: 'operations', run: { id, request } }
+}
+
 export function symptomStep(record: BaseIncidentRecord, symptom: SymptomFact): Proposal {
   const { code, advice, parameters } = symptom
   const rule = engineRuleAdvising(advice)
@@ -312,7 +329,7 @@ export function symptomStep(record: BaseIncidentRecord, symptom: SymptomFact): P
   if (uncovered && remedy?.code === 'restore-members') return symptomStep(record, uncovered)
   const target =
     rule?.opens ?? remedy?.opens ?? adviceTargetOf(advice) ?? (rule?.verb === 'terminate' ? 'sessions' : 'member')
-  const [action, detail] = [openFor(record, target, member), { key: advice, parameters }]
+  const [action, detail] = [runAction(symptom) ?? openFor(record, target, member), { key: advice, parameters }]
   const own = verbStep(record, symptom, member) ?? (remedy && namedStep(record, remedy, action, member))
   return own ? { ...own, detail } : { code, sentence: detail, clusterId: record.clusterId, member, action }
 }
