@@ -120,6 +120,12 @@ export const PARTS = {
     about: 'Kills of the console before and after every step of a switchover, under a writer',
     guards: [OPERATING, LOOPBACK],
   }),
+  interruptions: byFile('interruptions', {
+    about: 'How long writes pause if the console is killed, or loses SSH, at each step of a hand-over',
+    guards: [OPERATING, HOSTS, ROUTING, BED],
+    guardsOf: Object.fromEntries(['kills-sentinel', 'ssh-sentinel'].map((entry) => [entry, drivers('redis')])),
+    estimatedSeconds: 900,
+  }),
   verbs: byFile('verbs', {
     about: 'Every verb under a writer, and its refusals',
     guards: [OPERATING, LOOPBACK],

@@ -1,0 +1,4 @@
+import { mariadb } from '../../bed'
+import { testKills } from './kills'
+
+testKills(mariadb)

@@ -1,0 +1,4 @@
+import { patroni } from '../../bed'
+import { testKills } from './kills'
+
+testKills(patroni)

@@ -1,0 +1,4 @@
+import { postgres } from '../../bed'
+import { testKills } from './kills'
+
+testKills(postgres)

@@ -1,0 +1,4 @@
+import { sentinel } from '../../bed'
+import { testKills } from './kills'
+
+testKills(sentinel)

@@ -1,0 +1,4 @@
+import { mariadb } from '../../bed'
+import { testLostSsh } from './lost-ssh'
+
+testLostSsh(mariadb)

@@ -1,0 +1,4 @@
+import { patroni } from '../../bed'
+import { testLostSsh } from './lost-ssh'
+
+testLostSsh(patroni)

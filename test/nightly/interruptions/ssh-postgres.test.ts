@@ -1,0 +1,4 @@
+import { postgres } from '../../bed'
+import { testLostSsh } from './lost-ssh'
+
+testLostSsh(postgres)

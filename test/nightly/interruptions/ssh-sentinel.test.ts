@@ -1,0 +1,4 @@
+import { sentinel } from '../../bed'
+import { testLostSsh } from './lost-ssh'
+
+testLostSsh(sentinel)
