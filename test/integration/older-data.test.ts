@@ -112,9 +112,10 @@ test('a data folder of 3dedc59e with routes, functions, tokens and an interrupte
   expect(value(await client.call('silences.list', {}))).toMatchObject([{ reason: 'New disks' }])
   const { notices } = value(await client.call('system.status', {}))
   // Nothing listens at the addresses of the receiver and the service.
-  expect(notices.map(({ id }) => id).filter((id) => !/^(receiver-|service-down)/.test(id))).toEqual([
-    'interrupted-299ab667',
-  ])
+  expect(notices.map(({ id }) => id).filter((id) => !/^(receiver-|service-down)/.test(id))).toEqual([])
+  // The pause is the console's to end, once the members respond.
+  const { run } = value(await client.call('operations.get', { id: '299ab667' }))
+  expect(run).toMatchObject({ state: 'interrupted', canUndo: false, recovery: 'continue', isWatched: true })
 })
 
 /**

@@ -22,7 +22,10 @@ describe
       const [writer, plan] = [await site.startWriter(), await readyPlan(site, 'max_connections=120')]
       const ids = stepIdsOf(plan)
       const firstTurn = ids.slice(0, ids.findIndex((id) => id.endsWith('.verify')) + 1)
-      const lastTurn = ids.slice(ids.findLastIndex((id) => id.endsWith('.alter-system')))
+      // The next console undoes a run that was killed between the primary's stop and the promotion.
+      const lastTurn = ids
+        .slice(ids.findLastIndex((id) => id.endsWith('.alter-system')))
+        .filter((id) => !/\.(stop-primary|fence-primary|await-shutdown-checkpoint)$/.test(id))
       await runWithKills(site, writer, plan, { direction: 'continue', points: during(...firstTurn, ...lastTurn) })
       expect(await shown(site, 'max_connections')).toEqual(everywhere('120'))
       await site.db.until(await site.db.primary(), 'select sync_state from pg_stat_replication', /^sync$/m)

@@ -55,10 +55,15 @@ export async function runWithKills(
     const stepId = kills.pop()
     if (stepId === undefined) break
     await meanwhile?.()
-    await quorate.start()
-    const interrupted = await read()
-    expect(interrupted?.state, stepId).toBe('interrupted')
-    if (interrupted?.pausedSinceMs === null) await writer.untilWriting()
+    const leftCount = left.size
+    // In a hand-over, the console goes on by itself, and may reach the next point before it has responded.
+    const found = await quorate
+      .start()
+      .then(read)
+      .catch((error: unknown) => (left.size < leftCount ? null : Promise.reject(error)))
+    if (found === null || found.recovery === direction || found.endedAtMs !== null) continue
+    expect(found.state, stepId).toBe('interrupted')
+    if (found.pausedSinceMs === null) await writer.untilWriting()
   }
   for (const cancel of cancellations) cancel()
   const run = (await read()) as Run

@@ -71,6 +71,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     await quorate.applyAndKill(plan, { phase: 'after', stepId: 'detach' })
     await mariadb.sql(2, 'SET GLOBAL read_only = 0')
     await quorate.restart()
+    expect((await quorate.untilStopped(plan.id)).run).toMatchObject({ state: 'halted', recovery: 'watch' })
     expect(outputOf(await quorate.cli('operations', 'undo', plan.id))).toContain('there would be two primaries')
     expect(await mariadb.sql(1, 'SELECT @@read_only')).toBe('1')
 
@@ -83,7 +84,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     await mariadb.sql(1, 'INSERT INTO shop.orders VALUES ()')
     await mariadb.catchUp(3, 1)
     await quorate.restart()
-    const continued = await quorate.cli('operations', 'continue', next.id)
+    const continued = await quorate.untilStopped(next.id)
     expect([continued.code, outputOf(continued)]).toEqual([6, expect.stringContaining('local writes')])
     // The other replica has the stray write too, so the new primary rejects its position.
     expect(await roles()).toEqual(['read-only semi-sync', 'writable semi-sync', 'read-only stopped'])

@@ -106,6 +106,7 @@ describe.skipIf(!postgresInstalled())('PostgreSQL', () => {
       await quorate.applyAndKill(plan, { phase: 'after', stepId: 'await-shutdown-checkpoint' })
       await db.sql('p2', 'select pg_promote()')
       await quorate.restart()
+      expect((await quorate.untilStopped(plan.id)).run).toMatchObject({ state: 'halted', recovery: 'watch' })
       expect(outputOf(await quorate.cli('operations', 'undo', plan.id))).toContain('must not become a primary again')
       await quorate.succeed('operations', 'continue', plan.id)
     })

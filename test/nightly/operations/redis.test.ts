@@ -1,7 +1,7 @@
 /** Kills the console before and after every step of a switchover under Sentinel. */
 import { describe, expect, test } from 'vitest'
 import { until } from '../../integration/support/until'
-import { outputOf, type KillPoint } from '../../integration/engines/support/operations'
+import type { KillPoint } from '../../integration/engines/support/operations'
 import { underWriter } from '../../integration/engines/support/operations-writer'
 import { operatedSentinel } from '../../integration/engines/support/redis-operated'
 import { LENIENT_MS, redisInstalled } from '../../integration/engines/support/redis-servers'
@@ -65,8 +65,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
       await until('an election', PATIENCE_MS, async () => (await findPrimary()) === third)
       await redis.noticeFailuresAfter(LENIENT_MS)
       await quorate.restart()
-      expect(outputOf(await quorate.cli('operations', 'undo', demoted.id))).toContain('would become a second primary')
-      await quorate.succeed('operations', 'continue', demoted.id)
+      expect((await quorate.untilStopped(demoted.id)).run?.state).toBe('done')
     })
     expect({ lost, priorities: await priorities() }).toEqual({ lost: 0, priorities: ['100', '100', '100'] })
   })

@@ -85,6 +85,7 @@ describe.skipIf(!postgresInstalled())('PostgreSQL', () => {
     await db.untilTrue('p3', 'received_tli = 2 from pg_stat_wal_receiver')
     db.servers.pause('p2')
     await quorate.restart()
+    expect((await quorate.untilStopped(plan.id)).run?.state).toBe('halted')
     expect(outputOf(await quorate.cli('operations', 'undo', plan.id))).toContain('must not become a primary again')
   })
 

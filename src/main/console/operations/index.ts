@@ -3,7 +3,7 @@ import type { Incident } from '#contract/incidents'
 import { needsApproval } from '#contract/approvals'
 import { HA_CONDITION } from '#contract/ha'
 import type { operationsContract, Refusable, Refusal } from '#contract/operations'
-import { isRunning, type Explanation, type Plan, type Run, type RunState } from '#contract/plans'
+import { isRunning, type Explanation, type Plan, type Recovery, type Run, type RunState } from '#contract/plans'
 import { bySurface, confirmsName, fail, ok, t, type Result } from '#core/base'
 import type { Writes } from '#core/observation'
 import type { NodeObservation } from '#core/observation'
@@ -16,6 +16,7 @@ import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import { Gate, type GatePorts } from './gate'
 import type { Claim } from './gate/situation'
+import { recoveryAfterExit } from './interruption'
 import type { PlanBasis } from './journal'
 import { acceptsLoss } from './loss'
 import { managerConditions } from './managers'
@@ -34,7 +35,7 @@ import {
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied, topologyChange } from './preflight'
 import type { Change } from './progress'
-import { recover } from './recovery'
+import { isUnaided, recover } from './recovery'
 import * as refusals from './refusals'
 import { evidenceOfPlan } from './refused-plans'
 import { listLostCommits, LostWritesCounter } from './repair/lost-writes'
@@ -61,7 +62,7 @@ const writesOf = (cluster: OperableCluster): Writes => cluster.view().derivation
 const YIELD_TIMEOUT_MS = 15_000
 /** The members of a run that stays stuck are asked less and less often. */
 const RECOVERY_PAUSE = { shareOfAge: 0.02, msMax: 5_000 }
-/** Under this key, a persistent run remembers for the next console that it is to stop. */
+/** Under this key, a run remembers for the next console that it is to stop. */
 const CANCELLING = 'cancelling'
 
 /** These keep a run from starting, but not a member that another run has taken down. */
@@ -87,6 +88,10 @@ interface Restored {
 }
 type Running = Restored & { readonly ended: Promise<void> }
 type Direction = 'continue' | 'undo'
+const STATES_OF: Readonly<Record<Direction, readonly RunState[]>> = {
+  continue: ['running', 'done'],
+  undo: ['rolling-back', 'rolled-back'],
+}
 type RunResult = Result<Refusable<{ readonly run: Run }>, 'not-found'>
 
 const offeredBy = async (cluster: OperableCluster): Promise<Verb<unknown>[]> =>
@@ -252,7 +257,7 @@ export class Operations {
   cancel(id: string): void {
     const running = this.#running.get(id)
     running?.runner.cancel()
-    if (running?.operation.progress.plan.isPersistent)
+    if (running !== undefined)
       this.#store.record(running.operation, { type: 'remembered', key: CANCELLING, value: 'yes' })
   }
 
@@ -468,7 +473,12 @@ export class Operations {
   }
 
   /** Ends a run that no runner has. That sends nothing, so an isolated server needs no waiver for it. */
-  async #stop(operation: StoredOperation, state: RunState, failure: Explanation | null): Promise<Refusal | null> {
+  async #stop(
+    operation: StoredOperation,
+    state: RunState,
+    failure: Explanation | null,
+    recovery?: Recovery,
+  ): Promise<Refusal | null> {
     if (this.#starting.has(operation.progress.plan.clusterId)) return { code: 'busy', ...refusals.STARTING }
     await this.#watcher.interrupt(operation.progress.plan.id)
     const fence = this.#shared.claim(operation, true)
@@ -478,12 +488,13 @@ export class Operations {
       state,
       failure,
       ...(operation.progress.hasPendingCommands && { recovery: 'watch' }),
+      ...(recovery && { recovery }),
     })
     await fence.release()
     return null
   }
 
-  /** Resumes the run of a server that is no longer active. If it cannot, the user must decide. */
+  /** Resumes the run of a server that is no longer active. If it cannot, the run is left as interrupted. */
   async #takeOver(operation: StoredOperation, direction: Direction | null): Promise<void> {
     const { id, clusterName } = operation.progress.plan
     await this.#running.get(id)?.ended
@@ -493,7 +504,10 @@ export class Operations {
     const refusal = resumed?.ok && 'refusal' in resumed.value ? resumed.value.refusal : null
     if ((resumed?.ok && refusal === null) || !this.#isOrphaned(operation) || this.#ports.ha?.role() !== 'active') return
     const failure = refusal && { message: refusal.message, ...(refusal.advice && { advice: refusal.advice }) }
-    if ((await this.#stop(operation, 'interrupted', failure)) === null) this.#ports.onInterrupted?.()
+    // A cluster may be allowed to change again. No other refusal passes.
+    const recovery =
+      refusal === null || refusal.code === 'read-only' ? recoveryAfterExit(operation.progress) : undefined
+    if ((await this.#stop(operation, 'interrupted', failure, recovery)) === null) this.#ports.onInterrupted?.()
   }
 
   #isOrphaned(operation: StoredOperation): boolean {
@@ -511,6 +525,9 @@ export class Operations {
   ): Promise<RunResult> {
     // The check of an interrupted run holds the cluster for a moment.
     await this.#starting.get(this.clusterOf(id) ?? '')
+    // A request for what the console has begun by itself only follows it.
+    const begun = isTakeover ? null : this.runOf(id)
+    if (begun && isUnaided(begun) && STATES_OF[direction].includes(begun.state)) return ok({ run: begun })
     return this.#start(
       id,
       (operation, run) =>
@@ -580,7 +597,8 @@ export class Operations {
     if (!operation || !cluster || whyNotAllowed(cluster.info, this.#ports) !== null) return false
     if (signal.aborted || this.#starting.has(cluster.info.id) || this.#running.has(id)) return false
     // It resumes when its cluster starts.
-    if (operation.progress.plan.isPersistent && this.#store.runOf(operation)?.state === 'interrupted') return false
+    const isManagedChange = cluster.info.isManaged && operation.progress.plan.isPersistent
+    if (isManagedChange && this.#store.runOf(operation)?.state === 'interrupted') return false
     const fence = this.#shared.claimUnasked(operation)
     if (fence === null) return false
     const restored = await this.#restore(operation, cluster, fence).catch(() => null)
@@ -589,6 +607,7 @@ export class Operations {
       return fence.release().then(() => false)
     const { execution } = restored.runner
     signal.addEventListener('abort', () => execution.detach())
+    if (operation.progress.memory.get(CANCELLING) === 'yes') restored.runner.cancel()
     const ageMs =
       this.#ports.nowMs() - (run.endedAtMs ?? operation.records.findLast(({ type }) => type === 'step')?.atMs ?? 0)
     const work = async (): Promise<void> => {

@@ -173,7 +173,8 @@ export class OperationsModule implements Module {
     const { options, ha, notices } = this.#modules.platform
     // Another server may have finished them.
     await ha.joined()
-    for (const { plan } of await this.operations.interrupted()) {
+    for (const { plan, recovery, isWatched } of await this.operations.interrupted()) {
+      if (isWatched && recovery !== 'watch') continue
       const { id, clusterName: cluster } = plan
       options.log.warn(`An operation on ${cluster} was interrupted. See: quorate operations show ${id}`)
       notices.raise(`interrupted-${id}`, 'warning', 'notice.operation-interrupted', { id, cluster })

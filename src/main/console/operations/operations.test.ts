@@ -683,6 +683,52 @@ test.each(['this console', 'the next console'])('%s completes a rollback once th
   await vi.waitFor(() => expect(world.audit.map(({ outcome }) => outcome)).toEqual(['halted', 'rolled-back']))
 })
 
+test.each(CUTS)('after a crash (%s %s), a console that stays ends the run by itself', async (phase, stepId) => {
+  const world = setUp()
+  const { id, next } = await crashAt(world, phase, stepId)
+  const [state, leader, request] = stepId === 'pause' ? ['rolled-back', 'n1', 'undo'] : ['done', 'n2', 'continue']
+  await reaches(watching(next), { state })
+  expect(world.cluster).toMatchObject({ leader, paused: false })
+  expect(world.cluster.sent).not.toContain('LOST WRITES')
+  expect(await next.call(request, { id })).toMatchObject({ run: { state } })
+})
+
+test.each([
+  ['before', 'promote', { paused: false }, { state: 'rolled-back' }],
+  ['after', 'pause', { leader: 'n3' }, { state: 'halted', recovery: 'watch' }],
+  ['before', 'promote', { leader: 'n3' }, { state: 'halted' }],
+  ['after', 'promote', { leader: 'n1' }, { state: 'halted' }],
+])('after a crash (%s %s) and the change %o by hand, nothing is sent', async (phase, stepId, change, end) => {
+  const world = setUp()
+  const { next } = await crashAt(world, phase, stepId)
+  const left = structuredClone(Object.assign(world.cluster, change))
+  world.nowMs += 100 * PLAN_LIFETIME_MS
+  await reaches(watching(next), end)
+  expect(world.cluster).toEqual(left)
+})
+
+test.each([{ mode: 'read-only' }, { isLocked: true }])('with %o, a pause names its way out, and waits', async (bar) => {
+  const world = setUp()
+  const { id, next } = await crashAt(world, 'after', 'pause')
+  const allowed = { ...world.settings, isLocked: false }
+  Object.assign(world.settings, bar)
+  const { operation } = watching(next).operations.annotate({ ...responding('n2'), clusterId: 'c' })
+  expect(operation).toMatchObject({ id, state: 'paused', next: 'undo' })
+  Object.assign(world.settings, allowed)
+  await reaches(next, { state: 'rolled-back' })
+})
+
+test('a server that is elected long after a pause undoes it, and begins no hand-over', async () => {
+  const { world, servers, elect } = setUpServers()
+  onceAt('after', 'pause', () => elect(null))
+  expect((await servers[0].perform()).state).toBe('interrupted')
+  world.nowMs += 100 * PLAN_LIFETIME_MS
+  servers.forEach(watching)
+  elect(1)
+  await reaches(servers[0], { state: 'rolled-back' })
+  expect(world.cluster).toMatchObject({ leader: 'n1', paused: false, sent: ['pause'] })
+})
+
 test('the next active server completes a rollback', async () => {
   const { world, servers, elect } = setUpServers()
   const link = cutAfterPause(world)

@@ -12,6 +12,7 @@ import { bySurface, remedy, t, TextError, textOf, toJson, type Text } from '#cor
 import { configuredServices } from './snapshot'
 import { waitUntil } from '../platform/time/wait'
 import { NO_FENCE, type Fence } from './fence'
+import { isInPauseSpan } from './interruption'
 import type { JournalHeader, PlanBasis } from './journal'
 import type { Coordinator, OperationsPorts } from './ports'
 import { Progress, type JournalRecord } from './progress'
@@ -95,7 +96,7 @@ function isUnfinished({ plan, safePoints }: JournalHeader, records: readonly Jou
 }
 
 export interface LocalRuns {
-  /** Resumes a run that no server runs any more. Without a direction, the user must decide. */
+  /** Resumes a run that no server runs any more. Without a direction, it is marked as interrupted. */
   takeOver(operation: StoredOperation, direction: 'continue' | 'undo' | null): Promise<void>
   /** True if its run began here before a reload turned high availability on. */
   isUnclaimed(id: string): boolean
@@ -232,10 +233,11 @@ export class SharedOperations {
     const run = this.#store.runOf(operation)
     if (role !== 'active' || run === null || !isRunning(run) || this.#attempted.has(`${id} ${records.length}`)) return
     this.#attempted.add(`${id} ${records.length}`)
-    const { isPaused, isPastPointOfNoReturn } = operation.progress
-    // A run that was left long ago, with the cluster whole, is not started again unasked.
+    const { progress } = operation
+    // A run that was left long ago is not started again unasked. Its pause is left to the recovery, which looks first.
     const isDue =
-      isPaused || isPastPointOfNoReturn || this.#ports.nowMs() - (records.at(-1)?.atMs ?? 0) < PLAN_LIFETIME_MS
+      this.#ports.nowMs() - (records.at(-1)?.atMs ?? 0) < PLAN_LIFETIME_MS ||
+      (progress.isPastPointOfNoReturn && !isInPauseSpan(progress))
     void this.#runs.takeOver(operation, !isDue ? null : run.state === 'rolling-back' ? 'undo' : 'continue')
   }
 

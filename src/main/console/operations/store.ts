@@ -4,9 +4,10 @@ import path from 'node:path'
 import { isRunning, type Plan, type Run } from '#contract/plans'
 import { toJson } from '#core/base'
 import { createTopic } from '#wire/topic'
+import { recoveryAfterExit } from './interruption'
 import { Journal, type JournalHeader, type PlanBasis } from './journal'
 import type { OperationsPorts } from './ports'
-import { Progress, RECOVERS_KEY, type Change, type JournalRecord } from './progress'
+import { Progress, type Change, type JournalRecord } from './progress'
 
 /** Older ones are deleted. The audit log retains their outcome. */
 const RETAINED = { runs: 1_000, plans: 100 }
@@ -175,9 +176,7 @@ export class OperationStore {
     const progress = Progress.of(plan, safePoints, records)
     const run = progress.toRun(true)
     if (!isInterrupted || run === null || !isRunning(run)) return progress
-    const way = progress.isPastPointOfNoReturn ? 'continue' : 'undo'
-    const unasked = progress.memory.get(RECOVERS_KEY) === 'yes' ? way : undefined
-    const recovery = run.recovery ?? unasked ?? (progress.hasPendingCommands ? 'watch' : undefined)
+    const recovery = recoveryAfterExit(progress)
     const atMs = this.#ports.nowMs()
     progress.apply({ type: 'state', state: 'interrupted', failure: run.failure, atMs, ...(recovery && { recovery }) })
     return progress

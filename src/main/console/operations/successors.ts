@@ -1,7 +1,7 @@
 /** Finds who has replaced the leader that a run has paused. Pure. */
 import { knownOr, type ClusterMoment, type GroupObservation } from '#core/observation'
 
-const leads = ({ role }: GroupObservation): boolean => role === 'leader' || role === 'primary'
+export const leads = ({ role }: GroupObservation): boolean => role === 'leader' || role === 'primary'
 
 /** Returns the other members that lead a group of `leaderId`, by their word or a follower's, and did not before. */
 export function successorsOf(leaderId: string, planned: ClusterMoment, now: ClusterMoment): string[] {

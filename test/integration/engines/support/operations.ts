@@ -177,17 +177,31 @@ export class OperatedConsole extends Commands {
     rmSync(this.#killFile)
   }
 
-  /** Starts the next console, and ends the interrupted run. Undo is used only if it is preferred and offered. */
-  async recover({ id }: Plan, preferred: 'continue' | 'undo'): Promise<Run> {
-    await this.restart()
+  /**
+   * Ends the interrupted run, and starts the next console. Undo is used only if it is preferred and offered. A pause is
+   * left to that console if it goes the same way; otherwise the command comes first.
+   */
+  async recover({ id, steps }: Plan, preferred: 'continue' | 'undo'): Promise<Run> {
+    const hasOwnPause = steps.some(({ pausesWrites, resumesWrites }) => pausesWrites && !resumesWrites)
+    if (!hasOwnPause) await this.restart()
     const shown = await this.cli('operations', 'show', id)
     const found = present(shown.run, outputOf(shown))
-    if (found.state === 'done') return found
-    expect(found.state).toBe('interrupted')
     const decision = preferred === 'undo' && found.canUndo ? 'undo' : 'continue'
-    const reply = await this.cli('operations', decision, id)
+    const isUnaided = hasOwnPause && found.recovery === decision
+    if (isUnaided || (hasOwnPause && found.recovery === undefined)) await this.restart()
+    if (found.state === 'done') return found
+    const reply = isUnaided ? await this.untilStopped(id) : await this.cli('operations', decision, id)
+    if (hasOwnPause && !isUnaided && found.recovery !== undefined) await this.restart()
     expect(reply.run?.state, outputOf(reply)).toBe(decision === 'undo' ? 'rolled-back' : 'done')
     return present(reply.run, 'it has a state')
+  }
+
+  /** Waits until the console has taken an interrupted run as far as it can. */
+  untilStopped(id: string): Promise<Reply> {
+    return until(`the end of operation ${id}`, 2 * PATIENCE_MS, async () => {
+      const reply = await this.cli('operations', 'wait', id)
+      return reply.run?.state !== 'interrupted' && reply
+    })
   }
 
   /** Writes a private file, and returns its path. */
