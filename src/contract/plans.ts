@@ -5,6 +5,7 @@ import type { PlannedEffect } from '#core/observe'
 import { groupId, nodeId, RECORDING_ID, SITE_NAME } from './fields'
 import type { FoundWrites } from './lost-writes'
 import { marked } from './marks'
+import type { Failover } from './readiness'
 import type { ResultCheck } from './result-check'
 
 /** A plan runs once, and only this long after it was made. */
@@ -182,10 +183,16 @@ export interface PlanCondition {
   readonly reason: Explanation | null
   /** A waiver covers only the status `unknown`. A condition that guards against data loss has none. */
   readonly canWaive: boolean
+  /** By the user. */
   readonly isWaived: boolean
+  /** While it is unknown, it does not hold the plan up. */
+  readonly onlyWarns?: true
   /** In a plan for several clusters: the one that it concerns. */
   readonly clusterId?: string
 }
+
+export const isSatisfied = ({ status, isWaived, onlyWarns }: PlanCondition): boolean =>
+  status === 'met' || isWaived || (status === 'unknown' && onlyWarns === true)
 
 export interface PlanStep {
   /** Unique in its plan. */
@@ -242,6 +249,11 @@ export interface PlannedSetting {
   readonly needsRestart: boolean
 }
 
+export interface PredictedFailover extends Pick<Failover, 'outcome' | 'headline' | 'duration'> {
+  /** What the likeliest successor lacks; null without one. */
+  readonly loss: Translations | null
+}
+
 export interface Plan {
   readonly id: string
   readonly clusterId: string
@@ -270,12 +282,14 @@ export interface Plan {
   readonly undo: Translations
   /** Only for `set`: each named setting on each member. */
   readonly settings?: readonly PlannedSetting[]
+  /** What the leader's failure would do, if the plan changes that. */
+  readonly failover?: { readonly now: PredictedFailover; readonly after: PredictedFailover }
   readonly conditions: readonly PlanCondition[]
   readonly warnings: readonly Translations[]
   readonly steps: readonly PlanStep[]
   /** Omitted in the plans of earlier releases. */
   readonly expects?: readonly ExpectedEffect[]
-  /** True if every condition is met or waived. */
+  /** True if every condition is satisfied. */
   readonly canApply: boolean
   /** True if applying it needs the cluster's name. */
   readonly needsConfirmation: boolean

@@ -51,6 +51,7 @@ async function withAllVerbs(modules: Modules, clusterId: string): Promise<Operab
         ...(cluster.readFiles ? [declareLostVerb(leadership.add)] : []),
       ],
       lastResponses: () => leadership.lastReports(clusterId),
+      runs: () => modules.operations.operations.runsOf(clusterId),
       promotedAtMs: () => promotionTimes(leadership.of(clusterId).terms),
     },
   )
@@ -74,6 +75,7 @@ export async function operableCluster(modules: Modules, clusterId: string): Prom
     return view
   }
   const settings = await modules.readiness.checker.settingsReader(clusterId)
+  const assess = await modules.readiness.checker.assessor(clusterId)
   const verbs: OperableCluster['verbs'] = async () => (await cluster.verbs()).map(refusedIfUntrusted)
-  return { ...cluster, verbs, observe, ...(settings && { settings }) }
+  return { ...cluster, verbs, observe, ...(settings && { settings }), ...(assess && { assess }) }
 }

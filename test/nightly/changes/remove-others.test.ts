@@ -119,7 +119,7 @@ describe.concurrent('retiring a replica', () => {
     const [writers, member] = [await site.startWriters(), db.endpoint('n3')]
     await db.query('n1', 'acl setuser quorate +config|get')
     await db.query('n1', 'config set min-replicas-to-write 2')
-    expect(await obstaclesOf(site, member)).toContain('min-replicas-remain')
+    expect(await obstaclesOf(site, member)).toContain('writes-go-on')
     await db.query('n1', 'config set min-replicas-to-write 1')
     await db.query('n3', 'config set replica-read-only no')
     expect(await obstaclesOf(site, member)).toContain('writes-held-elsewhere')
@@ -145,7 +145,7 @@ describe.concurrent('retiring a replica', () => {
           for (const statement of ['stop slave', 'set global rpl_semi_sync_slave_enabled = 1', 'start slave'])
             await db.query('n2', statement)
           await db.query('n1', 'set global rpl_semi_sync_master_enabled = 1')
-          await untilRefused(site, last, 'semi-sync-replicas-remain')
+          await untilRefused(site, last, 'no-new-risk')
         } else await db.query('n2', 'set global super_read_only = 0')
         expect(await writers.finish()).toMatchObject(WHOLE)
         await db.query('n2', 'create database errant')

@@ -30,9 +30,14 @@ describe.runIf(canRun(postgres)).concurrent('retiring a PostgreSQL standby', () 
     const { db, bed, quorate } = site
     const writers = await site.startWriters()
     expect(await obstaclesOf(site, 'n1')).toEqual(['conditions-not-met'])
-    for (const value of ['n3', 'ANY 2 (n2, n3)', 'ANY 2 (*)']) {
+    for (const [value, obstacle] of [
+      ['n3', 'conditions-not-met'],
+      ['ANY 2 (n2, n3)', 'conditions-not-met'],
+      ['ANY 2 (*)', 'writes-go-on'],
+      ['FIRST 1 (n3, n9)', 'writes-go-on'],
+    ] as const) {
       await setSyncNames(site, 'n1', value)
-      expect(await obstaclesOf(site, 'n3'), value).toContain('synchronous-standbys-remain')
+      expect(await obstaclesOf(site, 'n3'), value).toContain(obstacle)
     }
     await setSyncNames(site, 'n1', 'FIRST 1 (n3, n2)')
     await setSyncNames(site, 'n2', 'n3')

@@ -10,6 +10,7 @@ import {
   parseAssignment,
   planId,
   DURATION_INPUTS,
+  isSatisfied,
   verbInputSchema,
   type Plan,
   type Run,
@@ -126,7 +127,7 @@ async function approveAndApply(context: Context, id: string, flags: Flags): Prom
 
 /** If the only obstacle is the consent to a loss, returns the line with the command that gives it. */
 function replanLines({ command }: Context, { conditions }: Plan): string[] {
-  const blocking = conditions.filter(({ status, isWaived }) => status !== 'met' && !isWaived)
+  const blocking = conditions.filter((each) => !isSatisfied(each))
   return blocking.length === 1 && blocking[0]?.code === 'loss-accepted'
     ? [`To accept the loss: ${repeatedWith(command, '--accept-loss')}`]
     : []

@@ -3,6 +3,7 @@ import {
   commandsOf,
   isRunning,
   pauseRollsBack,
+  isSatisfied,
   type Explanation,
   type OfferedVerb,
   type Plan,
@@ -39,16 +40,15 @@ export const formatVerbs = (verbs: readonly OfferedVerb[]): string =>
     ])
     .join('\n')
 
-function conditionLines(
-  { code, text, command = '', status, reason, canWaive, isWaived }: PlanCondition,
-  isVerbose: boolean,
-): string[] {
+function conditionLines(condition: PlanCondition, isVerbose: boolean): string[] {
+  const { code, text, command = '', status, reason, canWaive, isWaived } = condition
+  const blocks = !isSatisfied(condition)
   const mark = isWaived ? '~ waived ' : { met: '✓ met    ', 'not-met': '✗ not met', unknown: '? unknown' }[status]
   const why = reason === null ? [] : explanationLines(isWaived ? { message: reason.message } : reason)
-  const isOffered = status === 'unknown' && canWaive && !isWaived && !hasRemedy(reason?.advice, '--waive')
+  const isOffered = status === 'unknown' && canWaive && blocks && !hasRemedy(reason?.advice, '--waive')
   return [
     ...wrapped(
-      `  ${paint(status === 'met' ? 'good' : isWaived ? 'warning' : 'critical', mark)}  ${oneLine(text.en)} (${code})`,
+      `  ${paint(status === 'met' ? 'good' : blocks ? 'critical' : 'warning', mark)}  ${oneLine(text.en)} (${code})`,
       13,
     ),
     ...indented(isVerbose && command ? verbatim(`$ ${command}`) : '', 13),
@@ -58,7 +58,7 @@ function conditionLines(
 
 /** What blocks comes first. */
 export function conditionsLines(conditions: readonly PlanCondition[], isVerbose = false): string[] {
-  const rankOf = ({ status, isWaived }: PlanCondition): number => (status === 'met' ? 2 : isWaived ? 1 : 0)
+  const rankOf = (each: PlanCondition): number => (each.status === 'met' ? 2 : Number(isSatisfied(each)))
   return conditions
     .filter(({ status }) => isVerbose || status !== 'met')
     .sort((one, other) => rankOf(one) - rankOf(other))

@@ -9,6 +9,7 @@ import { asTranslations, bySurface, joined, remedy, t, textOf, type Translations
 import type { Refusal } from '#contract/operations'
 import {
   isDecision,
+  isSatisfied,
   pauseRollsBack,
   PLAN_LIFETIME_MS,
   type Explanation,
@@ -30,7 +31,7 @@ import { acceptsLoss, lossCondition, statedLoss } from './loss'
 import { managerConditions } from './managers'
 import { additionsTo, plannedOf, withAdditions, withChecks } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
-import { checkConditions, isSatisfied } from './preflight'
+import { checkConditions } from './preflight'
 import { INSPECTION_TIMED_OUT, NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
 import { AttemptTimeout, Session } from './session'
 import { electionConditions } from './shared'
@@ -254,19 +255,19 @@ export async function makePlan(
       }
     }
     const { conditions, passing } = await checkConditions(session, asked, waive, verb.id)
-    const unchecked = conditions.flatMap(({ isWaived, reason, text: title }, i) =>
-      asked[i]?.onlyWarns && isWaived ? joined(t`Could not be checked: "${title}".`, reason?.message) : [],
+    const unchecked = conditions.flatMap(({ onlyWarns, reason, text: title }) =>
+      onlyWarns ? joined(t`Could not be checked: "${title}".`, reason?.message) : [],
     )
     const unwaivable = conditions
       .filter(({ code, status }) => status === 'not-met' && waive.includes(code))
       .map(
         ({ code }) => t`Waiving ${code} has no effect: a waiver applies only when Quorate cannot check the condition.`,
       )
-    const described = {
+    const described = gate.afterwards.describe({
       ...procedure,
       ...statedLoss(procedure, [...losses, ...forfeits], promotionLosses(procedure, verb.id, basis)),
       warnings: [...(procedure.warnings ?? []), ...unchecked, ...unwaivable],
-    }
+    })
     const plan = describePlan(basis, verb, described, { conditions, author, createdAtMs: ports.nowMs() })
     return { header: headerOf(plan, procedure), basis, passing }
   } finally {
@@ -354,6 +355,7 @@ function describePlan(
     loss,
     undo,
     ...(procedure.settings && { settings: procedure.settings }),
+    ...(procedure.failover && { failover: procedure.failover }),
     warnings: [
       ...warnings,
       ...(budgetMs < (input.maxPauseMs ?? 0) ? [capped] : []),

@@ -6,12 +6,13 @@ import type { HaRole, HaStatus } from '#contract/ha'
 import type { CommandSyntax } from '#contract/member-facts'
 import type { OperationSettings, ReportedFiles, Service } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
-import type { Explanation, Plan } from '#contract/plans'
+import type { Explanation, Plan, Run } from '#contract/plans'
 import type { Log } from '#contract/ports'
 import type { Caller } from '#wire/handlers'
 import type { NodeObservation } from '#core/observation'
 import type { Place } from '../hosts/places/place'
 import type { AddHook } from './add/hook'
+import type { Assessor } from './afterwards/outcome'
 import type { CommandTracker } from './command-tracker'
 import type { LaunchReader } from './deployment'
 import type { Fleet } from './gate/fleet'
@@ -47,6 +48,8 @@ export interface OperableCluster {
   readonly syntax?: CommandSyntax
   /** Omitted if the driver reads no settings. */
   readonly settings?: SettingsReader
+  /** Likewise. */
+  readonly assess?: Assessor
   verbs(): Promise<readonly Verb<unknown>[]>
   /** Returns the warnings of every plan, whatever its verb. */
   warnings?(snapshot: ClusterSnapshot): Plan['warnings']
@@ -57,6 +60,8 @@ export interface OperableCluster {
   observe(): Promise<ClusterView>
   /** Returns each member's last successful observation. */
   lastResponses?(): readonly NodeObservation[]
+  /** Newest first. */
+  runs?(): readonly Run[]
   promotedAtMs?(): Readonly<Record<string, number>>
   /**
    * Returns what `Context.control` gives to the verbs, without connecting. Throws if it may not get the logins. Without

@@ -1,15 +1,15 @@
 /** The checks before a run: its conditions, and whether the cluster is still as its plan saw it. */
 import { present, t, type Translations } from '#core/base'
-import type { Explanation, PlanCondition } from '#contract/plans'
+import { isSatisfied, type Explanation, type PlanCondition } from '#contract/plans'
 import { isUnknown, type ClusterMoment } from '#core/observation'
 import { AttemptTimeout, type Session } from './session'
 import { memberName, OperationError, type Condition } from './verb'
 
+export { isSatisfied }
+
 const CONDITION_TIMEOUT_MS = 5_000
 /** Two tries of a longer check would outlast the call that waits for them. */
 const REPEATED_MS_MAX = 20_000
-
-export const isSatisfied = ({ status, isWaived }: PlanCondition): boolean => status === 'met' || isWaived
 
 interface Checked {
   readonly condition: PlanCondition
@@ -18,17 +18,23 @@ interface Checked {
 }
 
 async function check(session: Session, asked: Condition<unknown>, waived: readonly string[]): Promise<Checked> {
-  const { code, command, canWaive = false, onlyWarns = false, timeoutMs = CONDITION_TIMEOUT_MS } = asked
+  const { code, command, canWaive = false, onlyWarns, timeoutMs = CONDITION_TIMEOUT_MS } = asked
   const about = { code, text: asked.text, ...(command !== undefined && { command }), canWaive, isWaived: false }
   try {
     const reason = await session.attempt((context) => asked.check(context), timeoutMs)
     const status = reason === null ? 'met' : 'not-met'
     return { condition: { ...about, status, reason: reason && session.redact(reason) }, mayPass: reason?.mayPass }
   } catch (error) {
-    const isWaived = onlyWarns || (canWaive && waived.includes(code))
+    const isWaived = canWaive && waived.includes(code)
     const hasTimedOut = error instanceof AttemptTimeout
     return {
-      condition: { ...about, status: 'unknown', reason: session.explain(error), isWaived },
+      condition: {
+        ...about,
+        status: 'unknown',
+        reason: session.explain(error),
+        isWaived,
+        ...(onlyWarns && { onlyWarns }),
+      },
       hasTimedOut,
       mayPass: hasTimedOut || (error instanceof OperationError && error.explanation.mayPass),
     }
@@ -52,7 +58,7 @@ export async function checkConditions(
     first.map(async (result, i) => {
       const each = present(asked[i], 'each result has its condition')
       const isShort = (each.timeoutMs ?? 0) <= REPEATED_MS_MAX
-      const isRepeated = result.hasTimedOut && !result.condition.isWaived && isShort && verb !== 'failover'
+      const isRepeated = result.hasTimedOut && !isSatisfied(result.condition) && isShort && verb !== 'failover'
       return isRepeated ? check(session, each, waived) : result
     }),
   )

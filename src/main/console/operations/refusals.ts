@@ -1,6 +1,6 @@
 /** Why a plan is not applied, or a run not continued, undone or cancelled. Pure. */
 import type { Refusal } from '#contract/operations'
-import { isRunning, needsDecision, type Explanation, type Plan, type Run } from '#contract/plans'
+import { isRunning, isSatisfied, needsDecision, type Explanation, type Plan, type Run } from '#contract/plans'
 import { bySurface, joined, listed, remedy, t } from '#core/base'
 import type { Writes } from '#core/observation'
 import type { JournalHeader } from './journal'
@@ -115,7 +115,7 @@ export const wrongConfirmation = (name: string): Refusal => ({
 })
 
 export function conditionsNotMet(plan: Plan): Refusal {
-  const blocking = plan.conditions.find(({ status, isWaived }) => status !== 'met' && !isWaived)
+  const blocking = plan.conditions.find((each) => !isSatisfied(each))
   return {
     code: blocking?.code === 'operate-mode' ? 'read-only' : 'conditions-not-met',
     message: t`One of the plan’s conditions is not met.`,

@@ -1,13 +1,12 @@
 /** Turns the outcome of planning into evidence, so that the next step does not advise what was just refused. Pure. */
 import { HA_CONDITION } from '#contract/ha'
 import type { Refusal } from '#contract/operations'
-import type { Explanation, VerbInput } from '#contract/plans'
+import { isSatisfied, type Explanation, type VerbInput } from '#contract/plans'
 import { joined } from '#core/base'
 import type { Evidence } from '#core/leadership'
 import type { ClusterMoment } from '#core/observation'
 import { LOSS_ACCEPTED } from './loss'
 import type { Draft } from './planner'
-import { isSatisfied } from './preflight'
 import { NO_OTHER_OPERATION } from './refusals'
 
 /** The next step accounts for these by itself, or they concern the request and not the cluster. */

@@ -17,6 +17,13 @@ const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 const count = v.nullable(v.number())
 const flag = v.exactOptional(v.literal(true))
 
+const predictedFailover = v.object({
+  outcome: v.picklist(['works', 'unsafe', 'manual', 'fails', 'unknown']),
+  headline: translationsSchema,
+  duration: v.nullable(v.object({ minMs: v.number(), maxMs: v.number(), basis: v.string() })),
+  loss: v.nullable(translationsSchema),
+})
+
 const planSchema = v.object({
   id: planId,
   clusterId: v.string(),
@@ -46,6 +53,7 @@ const planSchema = v.object({
       }),
     ),
   ),
+  failover: v.exactOptional(v.object({ now: predictedFailover, after: predictedFailover })),
   conditions: v.array(
     v.object({
       code: v.string(),
@@ -55,6 +63,7 @@ const planSchema = v.object({
       reason: v.nullable(explanation),
       canWaive: v.boolean(),
       isWaived: v.boolean(),
+      onlyWarns: flag,
     }),
   ),
   warnings: v.array(translationsSchema),

@@ -6,6 +6,7 @@ import type { VerbInput } from '#contract/plans'
 import { asTranslations, t, textOf } from '#core/base'
 import { withFewerGroups } from '../clusters/leadership/stored'
 import type { OperableCluster, OperationsPorts } from './ports'
+import { replacedBy } from './set/restoring'
 import type { ClusterSnapshot } from './verb'
 
 type Services = ClusterSnapshot['services']
@@ -47,6 +48,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
   const { moment, derivation } = view
   const others = new Set(otherClustersIn(moment).map(({ nodeId }) => nodeId))
   const own = Object.fromEntries(Object.entries(services).filter(([id]) => !others.has(id)))
+  const replaced = replacedBy(cluster.runs?.() ?? [])
   const succession = ports.fleet.successionOf(cluster.info.id)
   return {
     info: cluster.info,
@@ -58,6 +60,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     replicationUser,
     ...(succession && { succession }),
     ...(!cluster.info.isManaged && { leadership: withFewerGroups(ports.fleet.leadershipOf(cluster.info.id)) }),
+    ...(replaced.length > 0 && { replaced }),
     promotedAtMs: cluster.promotedAtMs?.() ?? {},
     lastResponses: (cluster.lastResponses?.() ?? [])
       .filter(

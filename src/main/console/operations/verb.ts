@@ -6,11 +6,12 @@ import type { ClusterInfo, ClusterView } from '#contract/clusters'
 import { TextError, type Translations } from '#core/base'
 import type { ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
-import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '#contract/plans'
+import type { Assignment, Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '#contract/plans'
 import type { LeadershipHistory } from '#core/leadership'
 import type { NodeObservation } from '#core/observation'
 import type { Succession } from '../clusters/resolver/cluster-resolutions'
 import type { Participation } from './added-step'
+import type { Outcome } from './afterwards/outcome'
 import type { Effect } from './effects'
 
 /** A server that a plan is about to make a member. Its id is its address. */
@@ -39,6 +40,8 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly promotedAtMs?: Readonly<Record<string, number>>
   /** The resolver's answer. Omitted while it has none, and in the plans of earlier releases. */
   readonly succession?: Succession
+  /** The values that earlier runs of `set` have replaced on all members. */
+  readonly replaced?: readonly Assignment[]
   /** It is not among the members, but a context reaches it and its host by its id. */
   readonly newcomer?: Newcomer
 }
@@ -142,6 +145,8 @@ export interface Step<Control> extends PlanStep {
   readonly leaves?: Explanation
   /** The gate judges them when planning, right before the step, and while a copy runs. */
   readonly effects?: readonly Effect[]
+  /** A member's turn begins with it. These conditions, and those of the `outcome`, are asked right before it is sent. */
+  readonly rechecks?: readonly Condition<Control>[]
   /** It stops its member, which is back by the next safe point. */
   readonly stopsMember?: true
   /** Its member stops answering although no command stops it, as during a defragmentation or after a removal. */
@@ -182,6 +187,9 @@ export interface Procedure<Control> {
   readonly loss?: Translations
   readonly undo: Translations
   readonly settings?: NonNullable<Plan['settings']>
+  /** The cluster that it leaves. Its judgement adds conditions, warnings and `failover`, and corrects `tolerates`. */
+  readonly outcome?: Outcome
+  readonly failover?: NonNullable<Plan['failover']>
   /** Shown as they are: redact what they quote from a member or a host. */
   readonly warnings?: readonly Translations[]
   /** See `Plan.isPersistent`. */

@@ -16,9 +16,11 @@ import type { Changes } from '../diagnosis/changes'
 import type { Surveyed } from '../diagnosis/changes/cluster-changes'
 import type { EngineReadiness } from '../engines/engine'
 import { ALL_SETTINGS, type Gap } from '../engines/readiness'
+import type { Assessor } from '../operations/afterwards/outcome'
 import type { SettingsReader } from '../operations/result/settings'
 import type { Collection } from '../platform/resources'
 import { acceptanceId, fingerprintOf, type Acceptance } from './acceptance-resource'
+import { compare } from './assessment'
 import { judge } from './judge'
 import { judgeLayout, sharedDomains } from './layout'
 import { settingsReader } from './parameters/reader'
@@ -179,9 +181,28 @@ export class Checker {
     return settingsReader(this.#ports, {
       rules,
       moment: () => this.#ports.subjectOf(clusterId).moment,
-      gaps: () => (this.outdated.has(clusterId) ? undefined : this.#checked.get(clusterId)?.gaps),
+      gaps: () => this.#gapsOf(clusterId),
       lastKnown: (memberId) => this.#ports.changes.lastKnown(clusterId, memberId),
     })
+  }
+
+  /** Undefined if the cluster's driver reads no settings. What it reads is not kept, since a run may be changing it. */
+  async assessor(clusterId: string): Promise<Assessor | undefined> {
+    const rules = await this.#ports.rulesOf(clusterId)
+    if (rules === undefined) return undefined
+    return async (outcome, context) => {
+      await context.observe()
+      const subject = this.#ports.subjectOf(clusterId)
+      const [{ moment }, { groups }, { signal }] = [subject, prospectsOf(subject), context]
+      const members = await readMembers(this.#ports, {
+        rules,
+        moment,
+        groups,
+        earlier: this.#gapsOf(clusterId),
+        signal,
+      })
+      return compare(rules, { subject, members }, outcome)
+    }
   }
 
   forget(clusterId: string): void {
@@ -191,6 +212,10 @@ export class Checker {
 
   close(): void {
     this.#closed.abort()
+  }
+
+  #gapsOf(clusterId: string): Checked['gaps'] | undefined {
+    return this.outdated.has(clusterId) ? undefined : this.#checked.get(clusterId)?.gaps
   }
 
   async #check(clusterId: string, retriesDenied: boolean): Promise<CheckResult> {

@@ -257,11 +257,17 @@ export const RESOURCES = {
     settings: v.optional(
       described(v.array(object), 'Only for `set`: `memberId`, `name`, `before`, `after` and `needsRestart`.'),
     ),
+    failover: v.optional(
+      described(
+        object,
+        'The predicted failover `now` and `after`, if they differ: `outcome`, `headline`, `duration`, `loss`.',
+      ),
+    ),
     warnings: v.array(text),
     candidate: described(v.nullable(v.looseObject({ memberId: text, why: optionalText })), 'May be null.'),
     tolerates: described(object, 'Failures tolerated `now`, `during` and `after`; null if unknown.'),
     pause: described(v.nullable(v.looseObject({ expectedMs: v.number(), budgetMs: v.number() })), 'May be null.'),
-    canApply: described(v.boolean(), 'Every condition is met or waived.'),
+    canApply: described(v.boolean(), 'Every condition is met, is waived, or only warns.'),
     needsConfirmation: described(v.boolean(), "Applying it needs the cluster's name, as with `--confirm`."),
     needsApproval: flag,
     conditions: v.array(
@@ -272,6 +278,7 @@ export const RESOURCES = {
         reason: described(v.nullable(object), '`message`, `advice`.'),
         canWaive: v.boolean(),
         isWaived: v.boolean(),
+        onlyWarns: v.optional(described(v.boolean(), 'It is unknown, but does not hold the plan up.')),
       }),
     ),
     expects: v.optional(

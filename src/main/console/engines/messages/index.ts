@@ -1,7 +1,7 @@
 import { CONSOLE_MESSAGES } from '#contract/console-messages'
 import { messagesOfRules, standbyTermOf, type EngineTerms } from '#contract/engines'
 import type { Settings } from '#contract/system'
-import type { Language } from '#core/base'
+import { compose, type Language, type Translations } from '#core/base'
 import { renderMessage, type LocalizedMessage, type Templates } from '#core/observe'
 import { ENGINES } from '../driver-table'
 
@@ -12,6 +12,9 @@ const templatesIn = (language: Language): Templates =>
 
 /** Formats a message in English, for the CLI, receivers, search and exports. */
 export const formatInEnglish = (message: LocalizedMessage): string => renderMessage(message, templatesIn('en'))
+
+export const translateMessage = (message: LocalizedMessage): Translations =>
+  compose([], (_words, language) => renderMessage(message, templatesIn(language), { language }))
 
 export const termsOf = (kind: string | undefined): EngineTerms => ENGINES.find(({ id }) => id === kind)?.terms ?? {}
 

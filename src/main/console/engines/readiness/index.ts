@@ -1,7 +1,7 @@
 /** What a driver supplies for readiness: how to read a member, and its checks as data. */
 import { t, type Translations } from '#core/base'
 import { HOST_ACCESS_GRANT, type Failover, type ReadinessFinding, type FindingArea } from '#contract/readiness'
-import type { NodeObservation } from '#core/observation'
+import type { ClusterMoment, GroupObservation, NodeObservation } from '#core/observation'
 import type { Severity } from '#core/observe'
 import type { Catalogue } from '../../operations/set/catalogue'
 import type { Fix } from './fix'
@@ -52,6 +52,8 @@ export interface Check {
   /** Relative to `docs`. */
   readonly source: string
   readonly onPromotion?: NonNullable<ReadinessFinding['onPromotion']>
+  /** Writes can be lost, as with every check in the area `durability`. No plan may add such a finding. */
+  readonly losesData?: true
 }
 
 export interface MemberSource<Control, Access> {
@@ -114,6 +116,11 @@ export interface ReadinessRules {
   isDeliberate?(name: string, member: Member): boolean
   /** Saves the running value without spelling it. Default: `assign`. */
   save?(name: string, member: Member): Fix
+  /**
+   * Returns a group as the member would report it with the settings on its sheet, such as the replicas that its
+   * commits wait for. It is asked for the cluster before and after a plan. Pure.
+   */
+  foresee?(group: GroupObservation, member: Member, moment: ClusterMoment): GroupObservation
   duration?(leader: Member): Failover['duration']
   /** What an election loses, if that can be acknowledged writes. */
   readonly loss?: Translations

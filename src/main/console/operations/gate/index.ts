@@ -1,7 +1,10 @@
 /** The gate of one plan: it gathers the situation, and has the effects of the plan's steps judged in it. */
-import type { Explanation } from '#contract/plans'
+import { isSatisfied, type Explanation, type PlanCondition } from '#contract/plans'
 import { retry, sleep } from '../../platform/time/wait'
+import { Afterwards } from '../afterwards'
+import { coalesced } from '../coalesced'
 import { ofKind, type Effect } from '../effects'
+import { checkConditions } from '../preflight'
 import { SETTLING } from '../restart/hand-over'
 import type { Session } from '../session'
 import { joined, remedy, t } from '#core/base'
@@ -22,6 +25,8 @@ const HOST_TRIES_MS = [15_000, 15_000]
 /** A failover does not wait long for a host that may be dead. */
 const EMERGENCY_TRIES_MS = [4_000]
 const JUDGEMENT_TIMEOUT_MS = 60_000
+/** A member or a host that is silent for a moment does not end a run between two turns. */
+const RECHECKS = { timeoutMs: 20_000, intervalMs: 1_000 }
 const WATCH = { intervalMs: 1_000, patienceMs: 2_000, hostTriesMs: [5_000] }
 
 const withOwnIds = (effect: Effect, ownId: (id: string) => string): Effect =>
@@ -39,6 +44,7 @@ interface Terms {
 
 export class Gate {
   readonly bystanders: Bystanders
+  readonly afterwards: Afterwards
   readonly #ports: GatePorts
   readonly #session: Session
   readonly #procedure: Procedure<unknown>
@@ -48,6 +54,7 @@ export class Gate {
 
   constructor(ports: GatePorts, session: Session, { procedure, verb, waive, isLossAccepted }: Terms) {
     this.bystanders = new Bystanders(ports)
+    this.afterwards = new Afterwards(session, procedure)
     this.#ports = ports
     this.#session = session
     this.#procedure = procedure
@@ -73,13 +80,17 @@ export class Gate {
   }
 
   conditions(): Condition<unknown>[] {
-    return [...deploymentConditions(this.#procedure, this.#verb, this.#session.snapshot), ...this.#ruleConditions()]
+    return [
+      ...deploymentConditions(this.#procedure, this.#verb, this.#session.snapshot),
+      ...this.afterwards.conditions(),
+      ...this.#ruleConditions(),
+    ]
   }
 
   /** The rules that concern the plan. Those that are asked together share one judgement. */
   #ruleConditions(): Condition<unknown>[] {
     const effects = this.#effectsOf(this.#procedure.steps)
-    let judging: Promise<Objection[]> | undefined
+    const judging = coalesced(() => this.#judge(effects, 'plan'))
     return rulesFor(effects)
       .filter(({ code }) => !this.#isLeftToVerb(code))
       .map(({ code, text: title, canWaive }) => ({
@@ -89,8 +100,7 @@ export class Gate {
         ...(this.isEmergency && { onlyWarns: true }),
         timeoutMs: JUDGEMENT_TIMEOUT_MS,
         check: async () => {
-          judging ??= this.#judge(effects, 'plan').finally(() => (judging = undefined))
-          const objection = (await judging).find((each) => each.code === code)
+          const objection = (await judging(null)).find((each) => each.code === code)
           if (objection?.isUnknown) throw new OperationError(this.#explain(objection))
           return objection ? this.#explain(objection) : null
         },
@@ -99,6 +109,8 @@ export class Gate {
 
   /** Resolves to why the step must not be sent now, or null. The space of the later steps counts too. */
   async whyNotSend(step: Step<unknown>, signal: AbortSignal): Promise<Explanation | null> {
+    const unmet = await this.#recheck(step, signal)
+    if (unmet !== undefined) return unmet.reason
     const { steps } = this.#procedure
     const own = this.#effectsOf([step])
     if (own.length === 0) return null
@@ -141,6 +153,15 @@ export class Gate {
   /** It restores writes, so nothing that is unknown or beside it may hold it up. */
   get isEmergency(): boolean {
     return this.#verb === 'failover'
+  }
+
+  /** Resolves to the first condition that keeps a member's turn from beginning. */
+  async #recheck({ rechecks }: Step<unknown>, signal: AbortSignal): Promise<PlanCondition | undefined> {
+    if (rechecks === undefined) return undefined
+    const asked = [...this.afterwards.conditions(), ...rechecks]
+    const unmet = async (): Promise<PlanCondition | undefined> =>
+      (await checkConditions(this.#session, asked, this.#waive, this.#verb)).conditions.find((it) => !isSatisfied(it))
+    return retry(unmet, (found) => found?.status === 'unknown', { ...RECHECKS, signal })
   }
 
   #effectsOf(steps: readonly Step<unknown>[]): Effect[] {

@@ -2,6 +2,7 @@
 import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import type { Translations } from '#core/base'
+import type { Outcome } from '../afterwards/outcome'
 import type { Named } from '../repair/hook'
 import type { ClusterSnapshot, Context, Procedure, Step } from '../verb'
 
@@ -29,6 +30,8 @@ export interface Retirement {
 }
 
 export interface RemovePart<Control> extends Partial<Pick<Procedure<Control>, 'conditions' | 'warnings' | 'guard'>> {
+  /** What `beforeStop` sets, for the judgement of the cluster afterwards. */
+  readonly settings?: NonNullable<Outcome['settings']>
   /** Each needs an undo: the stop is the point of no return. */
   readonly beforeStop?: readonly Step<Control>[]
   readonly afterStop?: readonly Step<Control>[]

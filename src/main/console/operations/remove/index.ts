@@ -3,7 +3,6 @@ import type { Refusal } from '#contract/operations'
 import type { Explanation } from '#contract/plans'
 import { joined, remedy, t } from '#core/base'
 import { managerOf } from '#core/observation'
-import { derive } from '#core/observe'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type { Effect } from '../effects'
 import { leaderFor } from '../repair/leader'
@@ -83,21 +82,6 @@ async function canStop<Control>(context: Context<Control>, { cluster, member, is
   return withTimeoutOr(reached, HOST_TIMEOUT_MS, false)
 }
 
-function toleranceWithout({ cluster: { moment, derivation }, member, isUp }: Retirement): number | null {
-  const { canLose } = derivation.margin
-  if (!isUp) return canLose
-  const expected = moment.expected.filter(({ id }) => id !== member.id)
-  const observations = moment.observations.flatMap((each) => {
-    const groups = each.groups.map(({ waitsFor, ...group }) => ({
-      ...group,
-      peers: group.peers.filter(({ id }) => id !== member.id),
-      ...(waitsFor && { waitsFor: { ...waitsFor, among: waitsFor.among.filter((id) => id !== member.id) } }),
-    }))
-    return each.nodeId === member.id ? [] : { ...each, groups }
-  })
-  return derive({ ...moment, expected, observations }, moment.atMs).margin.canLose
-}
-
 export const removeVerb = <Control>(hook: RemoveHook<Control>, roster: Roster): Verb<Control, Facts | null> => ({
   id: 'remove',
   title: t`Retire`,
@@ -138,24 +122,18 @@ export const removeVerb = <Control>(hook: RemoveHook<Control>, roster: Roster): 
     const steps = own.map((step, at): Step<Control> => {
       if (at > beforeStop.length) return step
       const effects = [retiring, ...(step.effects ?? [])]
-      return { ...step, effects, ...(at === beforeStop.length && { isPointOfNoReturn: true }) }
+      return { ...step, effects, rechecks: [], ...(at === beforeStop.length && { isPointOfNoReturn: true }) }
     })
     const needsAbsence = new Set([...afterStop, forget].map(({ id }) => id))
-    const left = toleranceWithout(retirement)
     return {
       summary: service
         ? t`Stop ${member.name} for good, and remove it from the cluster. Its data is not deleted.`
         : t`Remove ${member.name} from the cluster, without touching its host.`,
       risk: 'none',
-      tolerates: { during: left, after: left },
+      tolerates: { during: cluster.derivation.margin.canLose, after: null },
       undo: t`Cannot be undone after the point of no return. To bring ${member.name} back, set it up as a replica again.`,
-      warnings: [
-        ...warnings,
-        ...(left === 0 && retirement.isUp
-          ? [t`After the removal, the cluster will not be able to tolerate any failure.`]
-          : []),
-        ...reminders,
-      ],
+      outcome: { retiredId: member.id, ...(part.settings && { settings: part.settings }) },
+      warnings: [...warnings, ...reminders],
       conditions: [
         ...(service ? restartPolicyConditions<Control>(service) : [unreachedCondition<Control>(retirement)]),
         ...conditions,

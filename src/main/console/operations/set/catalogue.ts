@@ -34,7 +34,6 @@ export interface CatalogueEntry {
   readonly refused?: RefusalKind | Refused | ((value: string) => Refused | null)
   /** Shown in the plan. */
   readonly warning?: Translations
-  /** It decides how many replicas a write needs, so only later polls show how many failures the cluster tolerates. */
   readonly changesTolerance?: true
 }
 

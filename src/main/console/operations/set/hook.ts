@@ -1,8 +1,8 @@
 /**
  * What an engine gives to `set`. The verb checks the catalogue, calls `read` for every member, and plans a turn for
  * each one that differs: the steps of `write`, a restart if one is needed, and `read` again on a new connection. It
- * supplies the conditions that all members respond and that their values are still as planned, the plan's table and its
- * reversal.
+ * asks `read` and `review` again at apply and before each turn. It supplies the plan's table, its reversal, and the
+ * judgement of the cluster afterwards, so a hook repeats nothing that the summary or a readiness check would find.
  */
 import type { Assignment, Explanation } from '#contract/plans'
 import type { Translations } from '#core/base'
@@ -48,11 +48,13 @@ export interface MemberChange<Facts> extends Reading<Facts> {
 
 /** What the hook finds when it sees the changes of all members. */
 export interface Review<Control> {
-  /** Any of these refuses the plan. They are not asked again, so what can change belongs in a condition. */
+  /** Any of these refuses the plan, or the next turn. */
   readonly objections?: readonly Objection[]
-  /** Such as a grant, free memory, or a dry run of the server. They are checked before anything is written. */
+  /** Such as a grant, free memory, or a dry run of the server. A member’s own are asked again at its turn. */
   readonly conditions?: readonly Condition<Control>[]
   readonly warnings?: readonly Translations[]
+  /** A value as a number in one unit; NaN if it is no amount. Default: `Number`. */
+  amountOf?(this: void, name: string, value: string): number
   /** The leaders take their turn first. Default: last. */
   readonly isLeaderFirst?: boolean
 }
@@ -72,6 +74,8 @@ export interface SetHook<Control, Facts = unknown> {
   membersOf?(cluster: ClusterSnapshot): readonly string[]
   /** The engine's spelling of a name, which is given in lower case: `max_connections` for `max-connections`. Pure. */
   spell?(name: string): string
+  /** The name under which readiness reads a setting, if that is another. Pure. */
+  readinessName?(name: string): string
   /**
    * The commands and notes that make a refused change by hand. Where the value may be a secret, it is the placeholder
    * `VALUE`. Pure.
@@ -88,7 +92,7 @@ export interface SetHook<Control, Facts = unknown> {
     memberId: string,
     assignments: readonly Assignment[],
   ): Promise<Reading<Facts> | Objection>
-  /** What `read` or `review` refuses for the direction of a change alone. No such reversal is offered. Pure. */
+  /** What is refused for the direction of a change alone. A value that a run replaced may be less durable. Pure. */
   whyNotDirection?(move: Move): Objection | null
   /** `changes` is never empty. Pure. */
   review?(cluster: ClusterSnapshot, changes: readonly MemberChange<Facts>[]): Review<Control>

@@ -10,13 +10,11 @@ import type { SetHook } from './hook'
 const moment = momentOf([responding('n1'), leader('n2'), responding('n3')], expectedMembers(['n1', 'n2', 'n3']))
 const CLUSTER = { info: { id: 'db', name: 'db' }, moment, derivation: derive(moment, NOW) } as ClusterSnapshot
 
-async function plan(running: Readonly<Record<string, string>>, ...texts: string[]) {
+const plan = (running: Readonly<Record<string, string>>, ...texts: string[]) => planOn(CLUSTER, running, ...texts)
+
+async function planOn(cluster: ClusterSnapshot, running: Readonly<Record<string, string>>, ...texts: string[]) {
   const hook: SetHook<unknown, null> = {
-    catalogue: [
-      { names: /^size$/ },
-      { names: /^copies$/, changesTolerance: true },
-      { names: /^password$/, refused: 'secret' },
-    ],
+    catalogue: [{ names: /^size$/ }, { names: /^copies$/ }, { names: /^password$/, refused: 'secret' }],
     whyNotDirection: ({ name, running: from, wanted }) =>
       name === 'copies' && wanted < from ? { name, kind: 'durability' } : null,
     byHand: ({ name, value }) => [`SET ${name} ${value}`],
@@ -28,11 +26,13 @@ async function plan(running: Readonly<Record<string, string>>, ...texts: string[
           return { name, wanted, running: own, entry: own, isSaved: own === wanted }
         }),
       }),
-    write: (_cluster, { memberId }) => [{ id: 'write', memberId, title: asTranslations(''), command: '' }],
+    write: (_cluster, { memberId }) => [
+      { id: 'write', memberId, title: asTranslations(''), command: '', send: () => Promise.resolve() },
+    ],
   }
   const [verb, request] = [setVerb(hook), { settings: texts.flatMap((each) => parseAssignment(each) ?? []), waive: [] }]
-  const facts = (await verb.inspect?.({} as Context<unknown>, CLUSTER, request)) ?? { readings: {} }
-  return { facts, made: verb.plan(CLUSTER, request, facts) }
+  const facts = (await verb.inspect?.({} as Context<unknown>, cluster, request)) ?? { readings: {} }
+  return { facts, made: verb.plan(cluster, request, facts) }
 }
 
 test('verifies each member that differs before the next, and the leader last', async () => {
@@ -48,18 +48,35 @@ test('offers no reversal that would give members a value they never had', async 
   expect(JSON.stringify((await plan({ n1: '5' }, 'size=2')).made)).not.toContain('quorate plan')
 })
 
-test('each turn names the members that a later failure leaves changed', async () => {
+test('no turn without a restart keeps the change from being undone for all members', async () => {
   const { made } = await plan({}, 'size=2')
-  const left = 'steps' in made ? made.steps.flatMap(({ leaves }) => leaves ?? []) : []
-  expect(left.map(({ message }) => message.en.match(/n\d/g)?.join())).toEqual(['n1', 'n1,n3', 'n1,n3,n2'])
-  expect(left[0]?.advice?.en).toContain('quorate plan db set size=1')
+  expect('steps' in made && made.steps.filter(({ isSafePoint }) => isSafePoint)).toEqual([])
 })
 
-test('offers no reversal that it would refuse, and no tolerance that it cannot know', async () => {
-  expect((await plan({}, 'copies=2', 'size=2')).made).toMatchObject({
-    undo: { en: expect.stringMatching(/SET copies 1.*quorate plan db set size=1$/) },
-    tolerates: { during: null, after: null },
-  })
+test('asks again before each turn', async () => {
+  const running = { n1: '1', n2: '1', n3: '1' }
+  const { made } = await plan(running, 'copies=2')
+  const turns = 'steps' in made ? made.steps.flatMap(({ rechecks }) => rechecks?.[0] ?? []) : []
+  running.n1 = '3'
+  const reasons = await Promise.all(turns.map(async (each) => each.check({} as Context<unknown>)))
+  expect(reasons.map(Boolean)).toEqual([true, false, false])
+})
+
+test('restores a less durable value only if a run has replaced it', async () => {
+  const running = { n1: '3', n2: '3', n3: '3' }
+  const replaced = [{ name: 'copies', value: '2' }]
+  expect((await plan({}, 'copies=2')).made).toMatchObject({ undo: { en: expect.stringMatching(/set copies=1$/) } })
+  expect((await planOn({ ...CLUSTER, replaced }, running, 'copies=2')).made).toHaveProperty('outcome.isRestoring', true)
+  expect((await planOn({ ...CLUSTER, replaced }, running, 'copies=1')).made).toHaveProperty('code', 'bad-argument')
+})
+
+test.each([
+  ['99', 0],
+  ['100', 1],
+  ['0.01', 1],
+  ['0', 0],
+])('warns of a change from 1 to %s by its factor', async (value, count) => {
+  expect((await plan({}, `size=${value}`)).made).toHaveProperty('warnings.length', count)
 })
 
 test.each([['password=hunter2'], ['unknown=hunter2'], ['size=hunter2', 'Size=2'], ['size=hunter2\n'], ['size=1']])(

@@ -1,25 +1,20 @@
 /** The steps of `set`: each member is written, restarted if need be, and verified before the next. */
-import type { Assignment } from '#contract/plans'
 import { listed, t, TextError, type Translations } from '#core/base'
 import { responds } from '../restart/readiness'
-import { OperationError, type ClusterSnapshot, type Context, type Step } from '../verb'
+import { OperationError, type Context, type Step } from '../verb'
 import { reasonFor } from './catalogue'
-import type { MemberChange, SetHook } from './hook'
+import type { MemberChange } from './hook'
+import { acceptedCondition, needsRestart, type Request } from './judgement'
+import { assertWritesGoOn } from './writes'
 
 /** A reload takes a moment to reach new connections. */
 const VERIFY_TIMEOUT_MS = 20_000
 
-export interface Change<Control, Facts> {
-  readonly hook: SetHook<Control, Facts>
-  readonly cluster: ClusterSnapshot
-  readonly assignments: readonly Assignment[]
+export interface Change<Control, Facts> extends Request<Control, Facts> {
   /** In the order of their turns, where no restart decides that. */
   readonly changes: readonly MemberChange<Facts>[]
   readonly reversal: Translations
 }
-
-export const needsRestart = ({ settings }: MemberChange<unknown>): boolean =>
-  settings.some((each) => each.needsRestart && each.running !== each.wanted)
 
 const rescuedKey = (memberId: string): string => `rescued ${memberId}`
 const namesIn = ({ settings }: MemberChange<unknown>): string[] => settings.map(({ name }) => name)
@@ -37,7 +32,12 @@ function writeSteps<Control, Facts>(
     }))
 }
 
-function verifyStep<Control, Facts>(change: Change<Control, Facts>, own: MemberChange<Facts>): Step<Control> {
+/** The last one also watches the writes. */
+function verifyStep<Control, Facts>(
+  change: Change<Control, Facts>,
+  own: MemberChange<Facts>,
+  isLast: boolean,
+): Step<Control> {
   const [{ hook, cluster, assignments }, { memberId, name }] = [change, own]
   return {
     id: `set-${memberId}.verify`,
@@ -59,6 +59,7 @@ function verifyStep<Control, Facts>(change: Change<Control, Facts>, own: MemberC
         if (running !== wanted) throw new TextError(t`${name} is running with ${setting} = ${running}, not ${wanted}.`)
         if (!isSaved) throw new TextError(t`${name} would not keep the new value of ${setting} after a restart.`)
       }
+      if (isLast) await assertWritesGoOn(context, cluster)
       return true
     },
   }
@@ -106,6 +107,19 @@ function restartTurns<Control>(steps: readonly Step<Control>[]): { memberId: str
   })
 }
 
+/** What refused the plan, or would now, also keeps a member from taking its turn. */
+function withRechecks<Control, Facts>(
+  change: Change<Control, Facts>,
+  remaining: readonly MemberChange<Facts>[],
+  steps: readonly Step<Control>[],
+): Step<Control>[] {
+  const { conditions = [] } = change.hook.review?.(change.cluster, remaining.slice(0, 1)) ?? {}
+  const memberIds = remaining.map(({ memberId }) => memberId)
+  const first = steps.find((step) => step.send !== undefined)
+  const rechecks = [acceptedCondition(change, memberIds), ...conditions]
+  return steps.map((step) => (step === first ? { ...step, rechecks } : step))
+}
+
 /** `restarts` are the steps that restart the members which need it. The others come first. */
 export function stepsOf<Control, Facts>(
   change: Change<Control, Facts>,
@@ -118,23 +132,21 @@ export function stepsOf<Control, Facts>(
   ]
   const settings = [...new Map(changes.flatMap((each) => each.settings.map((it) => [it.name, it]))).values()]
   const once = hook.writesOnce ? changes.slice(-1).flatMap((each) => writeSteps(change, { ...each, settings })) : []
-  const inTurn = turns.flatMap(({ memberId, steps }, turn) =>
-    changes
-      .filter((each) => each.memberId === memberId)
-      .flatMap((own) => {
-        const check = verifyStep(change, own)
-        const done = turns.slice(0, turn + 1).flatMap((each) => changes.filter((it) => it.memberId === each.memberId))
-        const message = t`These members run with the new values: ${listed(done.map(({ name }) => name))}.`
-        return [
-          ...(hook.writesOnce ? [] : writeSteps(change, own)),
-          ...steps.map((step) => withRestore(change, own, step)),
-          // Until a member has restarted, a write that reached all of them can be undone for all.
-          hook.writesOnce && steps.length === 0
-            ? check
-            : { ...check, isSafePoint: true as const, leaves: { message, advice: reversal } },
-        ]
-      }),
+  const ordered = turns.flatMap(({ memberId, steps }) =>
+    changes.filter((each) => each.memberId === memberId).map((own) => ({ own, steps })),
   )
+  const members = ordered.map(({ own }) => own)
+  const inTurn = ordered.flatMap(({ own, steps }, turn) => {
+    const check = verifyStep(change, own, turn === ordered.length - 1)
+    const done = listed(members.slice(0, turn + 1).map(({ name }) => name))
+    const leaves = { message: t`These members run with the new values: ${done}.`, advice: reversal }
+    return withRechecks(change, members.slice(turn), [
+      ...(hook.writesOnce ? [] : writeSteps(change, own)),
+      ...steps.map((step) => withRestore(change, own, step)),
+      // Until a member has restarted, the change can be undone for all.
+      steps.length === 0 ? check : { ...check, isSafePoint: true, leaves },
+    ])
+  })
   return [...once, ...inTurn]
 }
 

@@ -204,7 +204,7 @@ export const alert = fields(
 const explanation = v.nullable(fields({ message: translations }, { advice: translations, isCancellation: flag }))
 const condition = fields(
   { code: id, text: translations, status: code, reason: explanation, ...all(flag, 'canWaive', 'isWaived') },
-  { command: dropped(text), clusterId: id },
+  { command: dropped(text), clusterId: id, onlyWarns: flag },
 )
 const step = fields(
   { id, memberId: optionalId, title: translations, command: text },

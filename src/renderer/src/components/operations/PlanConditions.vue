@@ -34,7 +34,7 @@ const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown'
     <h3 v-if="open.length > 0">{{ t('operate.plan.conditions') }}</h3>
     <ul v-if="open.length > 0" class="open">
       <li
-        v-for="({ code, text, status, shown, reason, canWaive, command, cluster }, at) of open"
+        v-for="({ code, text, status, shown, reason, canWaive, onlyWarns, command, cluster }, at) of open"
         :key="`${code} ${at}`"
       >
         <StatusMark :status="shown" />
@@ -56,8 +56,7 @@ const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown'
           </SetupButtons>
           <p v-else-if="reason?.advice" class="advice">{{ translate(reason.advice) }}</p>
           <ScriptText v-if="command" :label="t('operate.plan.probe')" :script="command" />
-          <!-- A plan waives by itself what it only warns of, and the user cannot take that back. -->
-          <template v-if="waived && status === 'unknown' && (shown !== 'waived' || waived.includes(code))">
+          <template v-if="waived && status === 'unknown' && !onlyWarns">
             <Checkbox
               v-if="canWaive"
               :model-value="waived.includes(code)"

@@ -1,16 +1,13 @@
-/**
- * Retires a replica. A source keeps nothing for its replicas, so all there is to do is to check that it can be spared.
- */
+/** Retires a replica. A source keeps nothing for its replicas, so there is nothing to clean up. */
 import type { Explanation } from '#contract/plans'
 import { t, type Translations } from '#core/base'
 import { forgetCommand } from '#console/operations/remove/absence'
 import type { RemoveHook, Retirement } from '#console/operations/remove/hook'
-import type { ClusterSnapshot, Condition } from '#console/operations/verb'
-import { isIoRunning } from '../channels'
+import type { ClusterSnapshot } from '#console/operations/verb'
 import type { SqlContext, SqlControl } from './control'
-import { semiSyncName, type ReplicationDialect } from './dialect'
-import { isGalera, membersOf, replicasOf } from './layout'
-import { readServers, stateOrFail, type Member } from './state'
+import type { ReplicationDialect } from './dialect'
+import { isGalera } from './layout'
+import { stateOrFail, type Member } from './state'
 
 interface Facts {
   readonly ownWrites?: Translations
@@ -53,31 +50,6 @@ async function inspect(context: SqlContext, dialect: ReplicationDialect, retirem
     : { ownWrites: t`${member.name} is writable, and no GTID would show writes that were made on it.` }
 }
 
-/** A source without enough replicas holds each commit until its timeout, and then stops waiting for good. */
-const semiSyncCondition = (
-  dialect: ReplicationDialect,
-  { cluster, member, leader, isUp }: Retirement,
-): Condition<SqlControl> => ({
-  code: 'semi-sync-replicas-remain',
-  text: t`Enough semi-synchronous replicas remain`,
-  timeoutMs: 15_000,
-  async check(context) {
-    const [primary, members] = [memberOf(cluster, leader), membersOf(cluster)]
-    const { isSource, replicaCount } = dialect.semiSync(await stateOrFail(context, dialect, primary))
-    if (!isSource) return null
-    const confirming = replicasOf(primary, await readServers(context, dialect, members), members).filter(
-      (each) => isIoRunning(each.channel) && dialect.semiSync(each).isReplica,
-    )
-    const left = confirming.filter(({ id }) => id !== member.id).length
-    // One that is down may have been confirming.
-    if (left >= replicaCount || (isUp && left === confirming.length)) return null
-    return {
-      message: t`Without ${member.name}, too few replicas would confirm the commits of ${leader.name}, which would stall and then no longer wait for any.`,
-      advice: t`First turn on ${semiSyncName(dialect, 'replica')} on another replica and restart its replication, or turn off ${semiSyncName(dialect, 'source')} on ${leader.name}.`,
-    }
-  },
-})
-
 export const removeHookOf = (dialect: ReplicationDialect): RemoveHook<SqlControl, Facts> => ({
   whyNot,
   inspect: (context, retirement) => inspect(context, dialect, retirement),
@@ -92,11 +64,6 @@ export const removeHookOf = (dialect: ReplicationDialect): RemoveHook<SqlControl
         message: t`${member.name} also belongs to a Galera cluster or a replication group, whose quorum it counts towards.`,
         advice: t`Take the member out of that group first.`,
       }
-    const spared = semiSyncCondition(dialect, retirement)
-    return {
-      conditions: [spared],
-      ownWrites,
-      guard: async (context, { stopsMember }) => (stopsMember ? spared.check(context) : null),
-    }
+    return { ownWrites }
   },
 })

@@ -30,6 +30,14 @@ const semiSync = (it: Member | undefined, ...sides: readonly string[]): string |
   sides.map((side) => `rpl_semi_sync_${side}_enabled`).find((name) => it?.get(name) !== undefined)
 const waits = (it: Member | undefined): boolean => it?.get(semiSync(it, 'source', 'master') ?? '') === 'ON'
 
+const confirms = (it: Member): boolean =>
+  it.get(semiSync(it, 'replica', 'slave') ?? '') === 'ON' && it.get('receives') !== 'false'
+/** MariaDB always waits for one. */
+const awaitedReplicas = (it: Member): number =>
+  it.number('rpl_semi_sync_source_wait_for_replica_count') ||
+  it.number('rpl_semi_sync_master_wait_for_slave_count') ||
+  1
+
 function enableSemiSync(it: Member, side: string, former: string): Fix {
   const name = semiSync(it, side, former)
   if (name === undefined) return t`First load the semisync_${side} plug-in on the member, then enable it.`
@@ -287,6 +295,17 @@ const CHECKS: readonly Check[] = [
     source: SEMI_SYNC,
     onPromotion: 'differs',
   })),
+  {
+    code: 'semi-sync-unconfirmed',
+    area: 'durability',
+    of: ['version', 'rpl_semi_sync_replica_enabled', 'rpl_semi_sync_slave_enabled'],
+    when: (it) =>
+      it.isLeader && waits(it) && it.group.filter((each) => each !== it && confirms(each)).length < awaitedReplicas(it),
+    title: t`Too few replicas are known to confirm the commits of {members}`,
+    harm: t`Commits stall until the timeout, and from then on wait for no replica`,
+    fix: t`Enable semi-synchronous replication on another replica, and restart its replication.`,
+    source: SEMI_SYNC,
+  },
   ...['master', 'source'].map((term): Check => ({
     code: `${term}-waits-after-commit`,
     area: 'durability',

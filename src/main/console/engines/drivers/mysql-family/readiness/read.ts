@@ -109,6 +109,10 @@ export async function readServer(source: MemberSource<SqlControl, ControlConfig>
         'named channels',
         channels.some((each) => each['Connection_name'] || each['Channel_Name']),
       )
+      sheet.note(
+        'receives',
+        channels.some((each) => (each['Slave_IO_Running'] ?? each['Replica_IO_Running']) === 'Yes'),
+      )
       sheet.note('has GTIDs', valueOf('gtid_mode') === 'ON' || valueOf('gtid_slave_pos') !== '')
       sheet.note(
         'by position',

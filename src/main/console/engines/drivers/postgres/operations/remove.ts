@@ -21,12 +21,11 @@ import {
   readServer,
   readSetting,
   readStatus,
-  upstreamOf,
   type Member,
   type PgContext,
   type Servers,
 } from './server'
-import { listedCount, requiredCount, withoutStandby } from './sync-names'
+import { requiredCount, withoutStandby } from './sync-names'
 
 const SYNC_NAMES = 'synchronous_standby_names'
 /** The WAL sender of a dead host holds its slot until wal_sender_timeout, by default 60 s. */
@@ -126,26 +125,6 @@ function syncNamesStep({ id, name, server }: Member, value: string): PgStep {
   }
 }
 
-/** A quorum is never lowered on the primary, since that would weaken the durability of its commits. */
-const sparedCondition = ({ member, leader }: Retirement, { application }: Marks, value: string): PgCondition => ({
-  code: 'synchronous-standbys-remain',
-  text: t`Enough synchronous standbys remain`,
-  timeoutMs: 15_000,
-  async check(context) {
-    const { standbys, settings } = await readServer(context, leader)
-    const current = settings[SYNC_NAMES] ?? ''
-    if (listedCount(current, [application]) === 0) return null
-    const streaming = standbys.map((each) => each.application)
-    const isAmong = upstreamOf(await context.observe(), member.id) === leader.id && streaming.includes(application)
-    const remaining = isAmong ? streaming.toSpliced(streaming.indexOf(application), 1) : streaming
-    if (listedCount(value, remaining) >= requiredCount(current)) return null
-    return {
-      message: t`Without ${member.name}, commits on ${leader.name} would hang: ${SYNC_NAMES} is ${current}, and too few of those standbys would be streaming.`,
-      advice: t`First add another streaming standby to ${SYNC_NAMES} on ${leader.name}, or lower the number that it requires.`,
-    }
-  },
-})
-
 const slotCondition = ({ member }: Retirement, slot: string, owners: readonly Member[]): PgCondition => ({
   code: 'slot-not-awaited',
   text: t`Nothing else depends on the slot ${slot}`,
@@ -222,9 +201,14 @@ export const removeHook: RemoveHook<PostgresControl, Facts> = {
         message: t`${SYNC_NAMES} is set on the command line of ${listedNames(namesOf(fixed))}, which overrides ALTER SYSTEM.`,
         advice: t`First remove ${own.application} from that option in the start command or the Compose file, and restart the server.`,
       }
-    const lowered = edits.filter(
-      ({ each, value }) => requiredCount(value) < requiredCount(each.server.settings[SYNC_NAMES] ?? ''),
-    )
+    const before = ({ server }: Member): string => server.settings[SYNC_NAMES] ?? ''
+    // That would weaken the durability of its commits.
+    if (edits.some(({ each, value }) => each.id === leader.id && requiredCount(value) < requiredCount(before(each))))
+      return {
+        code: 'conditions-not-met',
+        message: t`Without ${member.name}, ${SYNC_NAMES} on ${leader.name} would list fewer standbys than it requires.`,
+        advice: t`First add another streaming standby to ${SYNC_NAMES} on ${leader.name}, or lower the number that it requires.`,
+      }
     const slot = slotOf(retirement, facts)
     const owners = rest.filter(({ id, server }) => {
       const users = server.standbys.filter((each) => each.slot === slot)
@@ -245,28 +229,25 @@ export const removeHook: RemoveHook<PostgresControl, Facts> = {
         requiredCount(primary?.settings[SYNC_NAMES] ?? '') > 0 &&
         t`The application name of ${member.name} is unknown, so ${SYNC_NAMES} is left as it is.`,
     ]
-    const leading = edits.find(({ each }) => each.id === leader.id)?.value ?? primary?.settings[SYNC_NAMES] ?? ''
-    const spared = sparedCondition(retirement, own, leading)
     const changed = [...new Set([...edited, ...owners])]
     const privileges = [
       ...(edited.length > 0 ? [alterSystem(SYNC_NAMES), RELOAD] : []),
       ...(owners.length > 0 ? [REPLICATION] : []),
     ]
-    const beforeStop = edits.map(({ each, value }) => syncNamesStep(each, value))
     return {
       conditions: [
-        spared,
         ...(slot !== null && owners.length > 0 ? [slotCondition(retirement, slot, owners)] : []),
         ...(changed.length > 0 ? [privilegesCondition(changed, privileges, primary?.versionNumber)] : []),
       ],
-      warnings: lowered
-        .filter(({ each }) => each.id !== leader.id)
-        .map(({ each }) => t`If ${each.name} is promoted, it will wait for fewer standbys, since too few remain.`),
-      beforeStop,
+      settings: edits.map(({ each, value }) => ({
+        memberId: each.id,
+        name: SYNC_NAMES,
+        before: before(each),
+        after: value,
+      })),
+      beforeStop: edits.map(({ each, value }) => syncNamesStep(each, value)),
       afterStop: slot === null ? [] : owners.map((owner) => dropStep(owner, slot)),
       leftOver: leftOver.filter((each) => each !== false),
-      guard: async (context, { id, stopsMember }) =>
-        (stopsMember ?? beforeStop.some((each) => each.id === id)) ? spared.check(context) : null,
     }
   },
 }

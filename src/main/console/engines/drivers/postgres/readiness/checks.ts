@@ -18,6 +18,7 @@ import {
 } from '#console/engines/readiness'
 import { listedCount, requiredCount } from '../operations/sync-names'
 import { assign } from './assign'
+import { foresee } from './commits'
 import { referenceOf } from '../cloudnativepg/fixes'
 
 const WAL = 'runtime-config-wal.html'
@@ -107,6 +108,19 @@ export const serverChecks = (set: ReadinessRules['assign']): readonly Check[] =>
     },
     source: 'wal-async-commit.html',
     onPromotion: 'differs',
+  },
+  {
+    code: 'commits-await-delay',
+    area: 'failover',
+    of: ['recovery_min_apply_delay', 'synchronous_commit'],
+    when: (it, value) =>
+      value !== '0' &&
+      it.leader?.get('synchronous_commit') === 'remote_apply' &&
+      listedCount(it.leader.get(SYNC) ?? '', [standbyName(it)]) > 0,
+    title: t`recovery_min_apply_delay is {value} on the synchronous standby {members}`,
+    harm: t`With synchronous_commit = remote_apply, a commit that waits for this standby takes that long`,
+    fix: t`Take the delayed standby out of ${SYNC}.`,
+    source: REPLICATION,
   },
   ...['zero_damaged_pages', 'ignore_checksum_failure', 'ignore_invalid_pages'].map((name): Check => ({
     code: name.replaceAll('_', '-'),
@@ -460,4 +474,5 @@ export const RULES: ReadinessRules = {
     [named('pg_hba.conf'), HBA_RULES],
   ],
   assign,
+  foresee,
 }

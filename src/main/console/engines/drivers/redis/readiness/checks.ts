@@ -1,5 +1,6 @@
 /** The readiness checks of Redis, Sentinel and Redis Cluster. */
 import { t } from '#core/base'
+import { knownOr, type GroupObservation } from '#core/observation'
 import {
   listOf,
   between,
@@ -38,6 +39,16 @@ const enableAof = (it: Member): Fix =>
     assign('appendonly', 'yes', it),
     t`Do not restart the server until INFO persistence shows that the rewrite has finished, with aof_last_bgrewrite_status:ok.`,
   )
+
+/** A primary counts the replicas that are online, and have acknowledged within min-replicas-max-lag. */
+function foresee(group: GroupObservation, primary: Member): GroupObservation {
+  const [count, lagMax] = [primary.number('min-replicas-to-write'), primary.number('min-replicas-max-lag')]
+  if (!primary.isLeader || !(count > 0) || lagMax === 0) return group
+  const good = group.peers.filter(
+    ({ flow, lag }) => flow === 'online' && !(knownOr(lag.silentForMs, 0) > 1_000 * lagMax),
+  )
+  return { ...group, waitsFor: { count, among: good.map(({ id }) => id), refusesBy: 'min-replicas-to-write' } }
+}
 
 const CHECKS: readonly Check[] = [
   {
@@ -87,6 +98,7 @@ const CHECKS: readonly Check[] = [
     fix: enableAof,
     source: REPLICATION,
     onPromotion: 'differs',
+    losesData: true,
   },
   {
     code: 'snapshots-only',
@@ -295,6 +307,7 @@ export const RULES: ReadinessRules = {
   assign,
   isDeliberate,
   save,
+  foresee,
   duration(leader) {
     const timeout = leader.number('cluster-node-timeout')
     if (leader.get('cluster-enabled') === 'yes')

@@ -4,10 +4,9 @@ import type { Assignment } from '#contract/plans'
 import { t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
 import { isLowered, unknownTo } from '#console/operations/set/bounds'
-import { reasonFor } from '#console/operations/set/catalogue'
 import type { MemberChange, Objection, SetHook, SettingState } from '#console/operations/set/hook'
 import { memoryCondition } from '#console/operations/set/memory'
-import { OperationError, type ClusterSnapshot, type Condition, type Step } from '#console/operations/verb'
+import type { ClusterSnapshot, Condition, Step } from '#console/operations/verb'
 import { permitted } from '../accounts'
 import { quote, type SqlContext, type SqlControl } from '../control'
 import { memberIn, TRY } from '../installation'
@@ -97,9 +96,6 @@ function applyStep({ memberId, name }: MemberChange<unknown>, changed: readonly 
     async send(context) {
       const control = context.control(memberId)
       const server = await readServer(control, name)
-      const harm = whyHarmful(server, changed)
-      if (harm !== null)
-        throw new OperationError({ message: 'message' in harm ? harm.message : reasonFor(harm) }, { hadNoEffect: true })
       const applied = runningWith(server, changed, 'wanted')
       await control.change(
         context,

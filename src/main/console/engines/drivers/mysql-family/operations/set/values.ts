@@ -117,6 +117,5 @@ export function inOrder(settings: readonly SettingState[]): SettingState[] {
 }
 
 export const whyHarmful = (server: Server, settings: readonly SettingState[]): Objection | null =>
-  settings
-    .map((each) => (each.running === each.wanted ? null : (whyNotDirection(each) ?? whyNotOne(server, each, settings))))
-    .find(Boolean) ?? null
+  settings.map((each) => (each.running === each.wanted ? null : whyNotOne(server, each, settings))).find(Boolean) ??
+  null

@@ -11,7 +11,7 @@ import { whyOutsideVolume } from '#console/operations/repair/host'
 import { restartVerb } from '#console/operations/restart'
 import type { RestartHook } from '#console/operations/restart/hook'
 import type { Objection, Restarts, SetHook } from '#console/operations/set/hook'
-import { needsRestart } from '#console/operations/set/turns'
+import { needsRestart } from '#console/operations/set/judgement'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { memberName } from '#console/operations/verb'
 import type { PostgresControl } from '../control'
@@ -179,7 +179,7 @@ export const SET_HOOK: SetHook<PostgresControl, ServerFacts> = {
         kind: 'restart',
         detail: t`The primary would have to restart in place, and ${manager.name} would take that for a failure.`,
       })
-    return { objections, warnings: review.warnings ?? [], conditions: [privileges, ...(review.conditions ?? [])] }
+    return { ...review, objections, conditions: [privileges, ...(review.conditions ?? [])] }
   },
   write: (cluster, change) => [writeStep(cluster, change)],
   restart: { verbFor, restore },

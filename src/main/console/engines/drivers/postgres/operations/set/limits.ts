@@ -1,11 +1,11 @@
 /** The values that are valid, but that the cluster could not run with. Pure. */
-import { t, type Translations } from '#core/base'
+import { joined, t, type Translations } from '#core/base'
+import { knownOr, type SlotObservation } from '#core/observation'
 import { groupsLedBy } from '#console/operations/restart/readiness'
 import type { RefusalKind } from '#console/operations/set/catalogue'
 import type { MemberChange, Move, Objection } from '#console/operations/set/hook'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { CAPACITY_SETTINGS } from '../../queries'
-import { listedCount, requiredCount } from '../sync-names'
 import type { Row, ServerFacts } from './read'
 import { amountOf, formatAmount } from './values'
 
@@ -29,6 +29,13 @@ interface Floor {
   readonly unlimited?: number
 }
 
+/** The name of the slot that retains the most WAL. */
+function slotBehind({ observations }: ClusterSnapshot['moment']): string | undefined {
+  const slots = observations.flatMap(({ groups }) => groups.flatMap((group) => group.slots ?? []))
+  const retained = ({ keptBytes }: SlotObservation): number => Number(knownOr(keptBytes, 0n))
+  return slots.toSorted((one, other) => retained(other) - retained(one))[0]?.name
+}
+
 /** Any member may become the primary, so each must allow for the busiest. */
 function floorsOf({ moment }: ClusterSnapshot, changes: readonly Change[]): Readonly<Record<string, Floor>> {
   const most = (of: (facts: ServerFacts) => number): number => Math.max(...changes.map(({ facts }) => of(facts)))
@@ -42,11 +49,15 @@ function floorsOf({ moment }: ClusterSnapshot, changes: readonly Change[]): Read
     2 * most((it) => it.segmentBytes),
     t`With less than two WAL segments, the server would not start again.`,
   )
-  const retained = (least: number): Floor => ({
+  const retained = (least: number, holder?: Translations): Floor => ({
     least: Math.ceil(least / MIB) * MIB,
     kind: 'irreversible',
-    harm: t`A lower value could remove WAL that a standby or a slot still needs, and restoring the old value would not bring it back.`,
+    harm: joined(
+      holder,
+      t`A lower value could remove WAL that a standby or a slot still needs, and restoring the old value would not bring it back.`,
+    ),
   })
+  const slot = slotBehind(moment)
   const standbys = moment.expected.length - 1
   return {
     statement_timeout: timeout(1_000),
@@ -71,7 +82,13 @@ function floorsOf({ moment }: ClusterSnapshot, changes: readonly Change[]): Read
     max_wal_size: wal,
     min_wal_size: wal,
     // WAL is removed in whole segments, and more is written while the plan runs.
-    max_slot_wal_keep_size: { ...retained(most((it) => it.slotBytes + 2 * it.segmentBytes)), unlimited: -1 },
+    max_slot_wal_keep_size: {
+      ...retained(
+        most((it) => it.slotBytes + 2 * it.segmentBytes),
+        slot === undefined ? undefined : t`The slot ${slot} retains the most WAL.`,
+      ),
+      unlimited: -1,
+    },
     wal_keep_size: retained(most((it) => (it.lagBytes > it.segmentBytes ? it.lagBytes + it.segmentBytes : 0))),
   }
 }
@@ -89,14 +106,6 @@ export const whyNotDirection = ({ name, running, wanted }: Move): Objection | nu
   name === 'synchronous_commit' && COMMIT_LEVELS.indexOf(wanted) < COMMIT_LEVELS.indexOf(running)
     ? { name, kind: 'durability', detail: t`With a weaker level, a failure could lose acknowledged writes.` }
     : null
-
-function whyNotCommitLevel(row: Row, { facts }: Change, isPrimary: boolean): Objection | null {
-  const { name } = row
-  if (name !== 'synchronous_commit') return null
-  const lacksStandbys = listedCount(facts.syncNames, facts.senders) < requiredCount(facts.syncNames)
-  if (!isPrimary || row.wanted === 'local' || !lacksStandbys) return null
-  return { name, kind: 'cuts-off', detail: t`Commits would hang, because too few synchronous standbys are streaming.` }
-}
 
 const leads = ({ moment }: ClusterSnapshot, { memberId }: Change): boolean => groupsLedBy(moment, memberId).length > 0
 const standbyLimits = (change: Change): Row[] =>
@@ -131,13 +140,6 @@ function whyNoOrder(cluster: ClusterSnapshot, changes: readonly Change[]): Objec
 
 export function objectionsTo(cluster: ClusterSnapshot, changes: readonly Change[]): Objection[] {
   const floors = floorsOf(cluster, changes)
-  const own = changes.flatMap((change) =>
-    changedRows(change).map(
-      (row) =>
-        whyTooLow(row, floors[row.name]) ??
-        whyNotDirection(row) ??
-        whyNotCommitLevel(row, change, leads(cluster, change)),
-    ),
-  )
+  const own = changes.flatMap(changedRows).map((row) => whyTooLow(row, floors[row.name]))
   return [...own, whyNoOrder(cluster, changes)].filter((each) => each !== null)
 }

@@ -1,7 +1,7 @@
 /** What must hold before any server is written to, with or without Patroni. */
 import { listed, listedNames, t } from '#core/base'
 import type { Review } from '#console/operations/set/hook'
-import { needsRestart } from '#console/operations/set/turns'
+import { needsRestart } from '#console/operations/set/judgement'
 import {
   OperationError,
   type ClusterSnapshot,
@@ -14,6 +14,7 @@ import { onHost, raisedSessionMemory, whyNoSessionMemory, whyNoStart } from './f
 import { changedRows, objectionsTo, type Change } from './limits'
 import { readLoaded, whyOtherEdits, type Scope } from './other-edits'
 import { resetStatement } from './read'
+import { amountOf } from './values'
 
 const TIMEOUT_MS = 30_000
 /** Unless they are set, the server sizes these by shared_buffers. */
@@ -106,6 +107,10 @@ export function reviewOf<Control>(
   const unseen = reloaded.flatMap(({ id, name }) => (id in cluster.services ? [] : name)).join(', ')
   return {
     objections: objectionsTo(cluster, changes),
+    amountOf(name, value) {
+      const row = changes[0]?.facts.rows.find((each) => each.name === name)
+      return row ? amountOf(row, value) : NaN
+    },
     conditions: [
       onlyNamed,
       ...(restarted.length > 0 ? [starts] : []),

@@ -20,16 +20,6 @@ test('a full server takes more room, but nothing that makes it evict or reject m
   expect(harmOf(50, 100, ['repl-backlog-size', '10', '60'])).toBe('repl-backlog-size')
 })
 
-test('min-replicas-to-write must leave a replica to spare', () => {
-  const replica = 'state=online,lag=0'
-  const info = new Map(Object.entries({ role: 'master', slave0: replica, slave1: replica }))
-  const kindOf = (running: string, wanted: string) =>
-    whyHarmful({ name: 'r1', info, related: new Map() }, [
-      { name: 'min-replicas-to-write', running, wanted, entry: null, isSaved: false },
-    ])?.kind
-  expect([kindOf('0', '1'), kindOf('0', '2'), kindOf('1', '0')]).toEqual([undefined, 'cuts-off', 'durability'])
-})
-
 test.for([
   ['1k', '1000'],
   ['1KB', '1024'],

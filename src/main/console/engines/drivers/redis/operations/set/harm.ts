@@ -3,13 +3,13 @@ import { t } from '#core/base'
 import { formatBytes } from '#core/observe'
 import { isLowered, WEAKER, whyNotLower, whyTooFew } from '#console/operations/set/bounds'
 import type { Move, Objection, SettingState } from '#console/operations/set/hook'
-import { numberedFields, numericField, parseFields, type Fields } from '../../fields'
-import { isPrimary, maxmemoryUsedBytes } from '../../info'
+import { numericField, type Fields } from '../../fields'
+import { maxmemoryUsedBytes } from '../../info'
 
 /** Of maxmemory. Buffers come and go, and the data grows while the plan runs. */
 const USED_SHARE_MAX = 0.9
 /** The settings that `whyHarmful` compares with. */
-export const RELATED = ['repl-ping-replica-period', 'min-replicas-max-lag']
+export const RELATED = ['repl-ping-replica-period']
 
 export interface Server {
   readonly name: string
@@ -45,23 +45,6 @@ export function whyFull(
   }
 }
 
-function whyTooStrict({ name: member, info, related }: Server, { name, wanted }: SettingState): Objection | null {
-  const replicas = numberedFields(info, 'slave')
-    .map((each) => parseFields(each, ',', '='))
-    .filter((each) => each.get('state') === 'online')
-    .filter((each) => numericField(each, 'lag') <= (Number(related.get('min-replicas-max-lag')) || Infinity)).length
-  if (!isPrimary(info) || replicas > Number(wanted)) return null
-  return {
-    name,
-    kind: 'cuts-off',
-    detail:
-      replicas === Number(wanted)
-        ? t`${member} has no replica to spare, so one failure, restart or failover would stop writes.`
-        : t`${member} would reject writes: the number of its replicas that count is ${replicas}.`,
-    advice: t`Add replicas first, or choose a lower value.`,
-  }
-}
-
 export function whyNotDirection(move: Move): Objection | null {
   const { name, running } = move
   switch (name) {
@@ -85,8 +68,6 @@ function whyNotOne(server: Server, setting: SettingState): Objection | null {
       const connected = counts.reduce((sum, field) => sum + numericField(info, field, 0), 0)
       return whyTooFew(server.name, setting, connected)
     }
-    case 'min-replicas-to-write':
-      return whyTooStrict(server, setting)
     case 'repl-timeout':
       return isLowered(setting) && Number(wanted) < 2 * Number(related.get('repl-ping-replica-period'))
         ? { name, kind: 'cuts-off', detail: t`It must be at least twice repl-ping-replica-period.` }
@@ -98,9 +79,5 @@ function whyNotOne(server: Server, setting: SettingState): Objection | null {
 
 export function whyHarmful(server: Server, settings: readonly SettingState[]): Objection | null {
   const changed = settings.filter(({ running, wanted }) => running !== wanted)
-  return (
-    whyFull(server, changed) ??
-    changed.map((each) => whyNotDirection(each) ?? whyNotOne(server, each)).find(Boolean) ??
-    null
-  )
+  return whyFull(server, changed) ?? changed.map((each) => whyNotOne(server, each)).find(Boolean) ?? null
 }

@@ -37,7 +37,7 @@ export async function readRunning(control: RedisControl, name: string): Promise<
   return typeof spelled === 'string' ? spelled : value
 }
 
-export async function readServer(control: RedisControl, name: string): Promise<Server> {
+async function readServer(control: RedisControl, name: string): Promise<Server> {
   const related = new Map<string, string>()
   for (const each of RELATED) related.set(each, (await control.setting(each)) ?? '')
   return { name, info: await control.info(), related }

@@ -8,8 +8,8 @@ import { quoted } from '../../readiness/assign'
 import { readLines, valueIn, writeLine } from '../config-line'
 import type { RedisContext, RedisControl } from '../control'
 import { canonical } from './catalogue'
-import { whyFull, whyHarmful } from './harm'
-import { readRunning, readServer, type Facts } from './read'
+import { whyFull } from './harm'
+import { readRunning, type Facts } from './read'
 
 type Change = MemberChange<Facts>
 
@@ -84,8 +84,6 @@ function applyStep(member: OnHost, change: Change, changed: readonly SettingStat
     },
     async send(context) {
       const control = context.control(id)
-      const harm = whyHarmful(await readServer(control, name), await runningWith(control, changed, 'running'))
-      if (harm !== null) throw new OperationError({ message: explain(harm) }, { hadNoEffect: true })
       for (const each of ordered) await control.send('config', 'set', each.name, each.wanted)
     },
     async undo(context) {

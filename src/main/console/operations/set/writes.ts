@@ -1,0 +1,51 @@
+/** Watches the cluster after a change, for evidence that writes fail or hang. */
+import type { ClusterView } from '#contract/clusters'
+import { t } from '#core/base'
+import { soleLeaderOf } from '#core/observe'
+import { PATIENCE_MS } from '#core/progress'
+import { sleep } from '../../platform/time/wait'
+import { responds } from '../restart/readiness'
+import { OperationError, type ClusterSnapshot, type Context } from '../verb'
+
+const POLL_INTERVAL_MS = 250
+/** A commit counts only if it was seen this long after the change, so that it began with the new values. */
+const SETTLE_MS = 750
+/** Beyond the time that the alerts take to call waiting commits hung, or errors a failure. */
+const WATCH_MS_MAX = PATIENCE_MS.writes + 10_000
+
+const fails = ({ derivation: { writes } }: Pick<ClusterView, 'derivation'>): boolean =>
+  writes === 'refused' || writes === 'partial'
+
+const lastCommitMs = ({ moment }: ClusterView): number =>
+  Math.max(...moment.observations.map(({ progress }) => progress?.committedAtMs ?? -Infinity))
+
+const hasObstacle = ({ moment }: ClusterView): boolean =>
+  moment.observations.some(({ progress }) => progress?.hasObstacle)
+
+/**
+ * Resolves once a commit has succeeded, or at once if nobody writes. Throws if writes keep failing under a leader that
+ * responds: a dead one is no evidence against the change, and must be free to fail over.
+ */
+export async function assertWritesGoOn(context: Context<unknown>, planned: ClusterSnapshot): Promise<void> {
+  if (fails(planned)) return
+  const first = await context.observe()
+  const sinceMs = first.moment.atMs
+  const wasWriting = lastCommitMs(first) > Math.max(planned.moment.atMs, sinceMs - PATIENCE_MS.doubt)
+  let failsSinceMs = Infinity
+  for (let view = first; ; view = await context.observe()) {
+    const { atMs } = view.moment
+    const leaderId = soleLeaderOf(view.derivation) ?? soleLeaderOf(first.derivation)
+    if (leaderId && !responds(view.moment, leaderId)) return
+    failsSinceMs = fails(view) ? Math.min(failsSinceMs, atMs) : Infinity
+    if (atMs - failsSinceMs >= PATIENCE_MS.confirmation)
+      throw new OperationError({
+        message: t`Writes began to fail or hang with the new values.`,
+        advice: t`Find out why in the leader’s log and sessions before you plan this change again.`,
+      })
+    const isIdle = !wasWriting && !hasObstacle(view) && atMs - sinceMs >= SETTLE_MS
+    const isOver = isIdle || lastCommitMs(view) > sinceMs + SETTLE_MS || atMs - sinceMs >= WATCH_MS_MAX
+    if (isOver && !fails(view)) return
+    await sleep(POLL_INTERVAL_MS, context.signal)
+    context.keepWaiting()
+  }
+}

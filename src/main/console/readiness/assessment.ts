@@ -1,0 +1,116 @@
+/** Judges the cluster that an operation would leave, as a running one is judged. Pure. */
+import type { ReadinessFinding } from '#contract/readiness'
+import type { ClusterMoment, GroupObservation } from '#core/observation'
+import { derive, prospectsOf, type ImpactSubject } from '#core/observe'
+import { translateMessage } from '../engines/messages'
+import { Sheet, type Member, type ReadinessRules } from '../engines/readiness'
+import { membersOf } from '../engines/readiness/members'
+import type { Assessment, Comparison, Harm, Outcome } from '../operations/afterwards/outcome'
+import { judge } from './judge'
+import { judgeLayout } from './layout'
+import { predict } from './prediction'
+
+type Read = Pick<Member, 'id' | 'name' | 'sheet'>
+
+/** A cluster as its polls and its readiness check show it, or would. */
+interface Description {
+  readonly subject: ImpactSubject
+  readonly members: readonly Read[]
+}
+
+function harmOf(rules: ReadinessRules, { code, area, severity, onPromotion }: ReadinessFinding): Harm | null {
+  const check = rules.checks.find((each) => each.code === code)
+  if (onPromotion === 'destroys' || check?.losesData || check?.area === 'durability') return 'data'
+  if (onPromotion === 'fails') return 'writes'
+  return area === 'logins' && severity !== 'info' ? 'access' : null
+}
+
+const isUnread = ({ sheet }: Read): boolean => sheet.gaps.some((gap) => gap.isUnread)
+
+/** The polls, with what follows from the members' settings. */
+function foreseen(rules: ReadinessRules, moment: ClusterMoment, members: readonly Member[]): ClusterMoment {
+  const observations = moment.observations.map((observation) => {
+    const member = members.find(({ id }) => id === observation.nodeId)
+    const groups = observation.groups.map((group) => (member && rules.foresee?.(group, member, moment)) ?? group)
+    return { ...observation, groups }
+  })
+  return { ...moment, observations }
+}
+
+/** `configured` are the names of the members whose settings the outcome decides. */
+function assess(rules: ReadinessRules, described: Description, configured: readonly string[]): Assessment {
+  const { thresholds, prior } = described.subject
+  const members = membersOf(described.members, rules.isUniform ? [] : prospectsOf(described.subject).groups)
+  const moment = foreseen(rules, described.subject.moment, members)
+  const derivation = derive(moment, moment.atMs, thresholds, prior)
+  const prospects = prospectsOf({ ...described.subject, moment, derivation })
+  const findings = [...judge(rules, members).findings, ...judgeLayout(moment, prospects).findings]
+  const [failover = null] = predict(prospects.groups, {
+    findings,
+    loss: rules.loss,
+    durations: new Map(members.map((each) => [each.id, (each.isLeader && rules.duration?.(each)) || null])),
+    unread: members.filter(isUnread).map(({ name }) => name),
+    lag: [...derivation.lag, ...derivation.groups.flatMap(({ lag }) => lag)],
+  })
+  return {
+    writes: derivation.writes,
+    lacksStandbys: moment.observations.some(({ groups }) =>
+      groups.some(({ waitsFor }) => waitsFor && !waitsFor.isLoweredByManager && waitsFor.among.length < waitsFor.count),
+    ),
+    summary: translateMessage(derivation.sentence),
+    canLose: derivation.margin.canLose,
+    failover,
+    findings: findings.map((finding) => ({
+      ...finding,
+      harm: harmOf(rules, finding),
+      isOwn: finding.members.some((name) => configured.includes(name)),
+    })),
+  }
+}
+
+/** A value that readiness cannot read is known from the plan, for `before` as well. */
+function withSettings(member: Read, { settings = [] }: Outcome, side: 'before' | 'after'): Read {
+  const values = new Map(member.sheet.settings)
+  for (const planned of settings.filter(({ memberId }) => memberId === member.id)) {
+    if (side === 'before' && values.has(planned.name)) continue
+    const { saved: _saved, digest: _digest, ...about } = values.get(planned.name) ?? {}
+    values.set(planned.name, { ...about, value: planned[side] })
+  }
+  return { ...member, sheet: Object.assign(new Sheet(), member.sheet, { settings: values }) }
+}
+
+function groupWithout({ waitsFor, ineligible, ...group }: GroupObservation, id: string): GroupObservation {
+  return {
+    ...group,
+    peers: group.peers.filter((peer) => peer.id !== id),
+    ...(ineligible && { ineligible: ineligible.filter(({ memberId }) => memberId !== id) }),
+    ...(waitsFor && { waitsFor: { ...waitsFor, among: waitsFor.among.filter((each) => each !== id) } }),
+  }
+}
+
+function without({ subject, members }: Description, id: string): Description {
+  const { moment } = subject
+  const expected = moment.expected.filter((each) => each.id !== id)
+  const observations = moment.observations
+    .filter(({ nodeId }) => nodeId !== id)
+    .map((each) => ({ ...each, groups: each.groups.map((group) => groupWithout(group, id)) }))
+  return {
+    subject: { ...subject, moment: { ...moment, expected, observations } },
+    members: members.filter((each) => each.id !== id),
+  }
+}
+
+export function compare(rules: ReadinessRules, { subject, members }: Description, outcome: Outcome): Comparison {
+  const { retiredId, settings = [] } = outcome
+  const now = { subject, members: members.map((each) => withSettings(each, outcome, 'before')) }
+  const changed = { subject, members: members.map((each) => withSettings(each, outcome, 'after')) }
+  const after = retiredId === undefined ? changed : without(changed, retiredId)
+  const configured = members.flatMap(({ id, name }) => (settings.some((each) => each.memberId === id) ? name : []))
+  const responds = ({ id }: Read): boolean =>
+    subject.moment.observations.some(({ nodeId, reachability }) => nodeId === id && reachability === 'ok')
+  return {
+    now: assess(rules, now, []),
+    after: assess(rules, after, configured),
+    unread: after.members.filter((each) => responds(each) && isUnread(each)).map(({ name }) => name),
+  }
+}
