@@ -27,6 +27,9 @@ export const SSH_LIMITS = {
   requestsMax: 1_000,
   /** Timeout for the liveness check after sleep or a network change. */
   checkTimeoutMs: 3_000,
+  /** While an operation waits for a script: the interval of pings, and the silence after which the liveness check begins. */
+  probeEveryMs: 1_000,
+  probeTimeoutMs: 5_000,
   keepaliveEveryMs: 15_000,
   /** Both transports close a connection when one more keepalive is missed: after 45 s without a response. */
   keepalivesMissedMax: 2,

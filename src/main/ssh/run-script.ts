@@ -34,6 +34,27 @@ const tailOf = (output: string, max: number): string =>
 
 export const sshError = (failure: Failure): Error => new TextError(messageWithHint(failure))
 
+const PASSING_CODES = [
+  'host-not-found',
+  'not-reached',
+  'no-ssh',
+  'ssh-failed',
+  'connection-lost',
+  'refused',
+  'unreachable',
+]
+
+/** A script has not reached its host, and never will. */
+export class NotSentError extends TextError {
+  /** The host may come back by itself, unlike one that rejects the login. */
+  readonly mayPass: boolean
+
+  constructor(failure: Failure) {
+    super(messageWithHint(failure))
+    this.mayPass = PASSING_CODES.includes(failure.code)
+  }
+}
+
 /** The SSH server starts each command in a process group of its own. */
 async function terminate(connection: Pick<Connection, 'run'>, processGroup: string): Promise<void> {
   const started = await connection.run(`kill -s TERM -- -${processGroup}`)
@@ -55,7 +76,7 @@ async function launch(
     if (started.ok) return started.value
     const mayRetry = started.error.code === 'refused' && retries < REFUSAL_RETRIES.count
     if (mayRetry) await sleep(REFUSAL_RETRIES.everyMs)
-    if (!mayRetry || signal.aborted) throw sshError(started.error)
+    if (!mayRetry || signal.aborted) throw new NotSentError(started.error)
   }
 }
 

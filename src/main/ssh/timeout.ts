@@ -1,3 +1,4 @@
+import type { Connection } from './connection'
 import { SSH_LIMITS } from './limits'
 
 /**
@@ -17,3 +18,19 @@ export function awaitWithin<Value>(promise: Promise<Value>, ms: number): Promise
 /** Returns true if a ping gets no reply for a few seconds. */
 export const isUnresponsive = async (ping: Promise<boolean>): Promise<boolean> =>
   (await awaitWithin(ping, SSH_LIMITS.checkTimeoutMs)) === undefined
+
+/**
+ * Pings the host until `work` has ended. Otherwise a connection that the host has reset would be noticed only by the next
+ * keepalive, and one that has lost packets would stay silent until TCP's backoff is over.
+ */
+export async function probeWhile<Value>(
+  connection: Partial<Pick<Connection, 'ping' | 'check'>>,
+  work: Promise<Value>,
+): Promise<Value> {
+  const hasEnded = Promise.allSettled([work])
+  while (connection.ping && !(await awaitWithin(hasEnded, SSH_LIMITS.probeEveryMs))) {
+    const reply = await awaitWithin(Promise.race([hasEnded, connection.ping()]), SSH_LIMITS.probeTimeoutMs)
+    if (reply === undefined) await connection.check?.()
+  }
+  return work
+}

@@ -4,7 +4,7 @@ import type { Service } from '#contract/operation-settings'
 import { t, TextError, type Result } from '#core/base'
 import { collect, exec, NO_TIMEOUT, type Container, type Project } from '#main/docker'
 import { CLOSED, ENTER, lendNames, openWorkshop, startAtItsAddress, workshopOf } from '#main/docker/workshop'
-import { shellQuote, sshError, type ScriptResult } from '#main/ssh'
+import { NotSentError, shellQuote, sshError, type ScriptResult } from '#main/ssh'
 import { sleep } from '../../platform/time/wait'
 import { stopSecondsOf } from './container-definition'
 import { BESIDE_SERVER, IN_PLACE_OF_SERVER, MEMBER_RUNS, type Command } from './place'
@@ -90,7 +90,9 @@ export async function runCommand(
   { stop, start }: Service,
   { script, signal, prelude }: Command,
 ): Promise<ScriptResult> {
-  const member = valueOf(await project.find(name))
+  const found = await project.find(name)
+  if (!found.ok) throw new NotSentError(found.error)
+  const member = found.value
   if (NO_WORK.includes(script)) return SUCCESS
   if (member === null) {
     if (script === stop) return SUCCESS

@@ -1,12 +1,12 @@
 /** A member that runs directly on a machine with a shell. */
 import type { Service } from '#contract/operation-settings'
 import { ok, type Result } from '#core/base'
-import { runScript, sshError, type Connection } from '#main/ssh'
+import { NotSentError, probeWhile, runScript, type Connection } from '#main/ssh'
 import type { Place } from './place'
 
 export const hostPlace = (
   service: Service,
-  connect: (service: Service) => Promise<Result<Pick<Connection, 'run'>>>,
+  connect: (service: Service) => Promise<Result<Pick<Connection, 'run'> & Partial<Pick<Connection, 'ping' | 'check'>>>>,
   state: Place['state'],
 ): Place => ({
   name: service.container ?? service.host,
@@ -18,9 +18,9 @@ export const hostPlace = (
   readLogs: ({ readOnHost }) => readOnHost(service),
   async run({ script, signal, prelude }) {
     const connection = await connect(service)
-    if (!connection.ok) throw sshError(connection.error)
-    if (prelude === undefined) return runScript(connection.value, script, signal)
-    return runScript(connection.value, `${await prelude()}\n${script}`, signal, { isSpared: true })
+    if (!connection.ok) throw new NotSentError(connection.error)
+    const whole = prelude === undefined ? script : `${await prelude()}\n${script}`
+    return probeWhile(connection.value, runScript(connection.value, whole, signal, { isSpared: prelude !== undefined }))
   },
   definition: () => Promise.resolve(ok(null)),
   peerName: () => Promise.resolve(ok(null)),
