@@ -1,5 +1,6 @@
 export { takesWrites } from './annotate'
 export { JoinWatch } from './joining'
 export { factsOfLog } from './log-facts'
+export { COPY_ATTEMPTS_MIN } from './replicas'
 export { PATIENCE_MS } from './sample'
 export { ProgressTracker } from './tracker'

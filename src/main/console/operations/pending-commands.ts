@@ -9,6 +9,7 @@ import { listedNames, t, TextError, type Translations } from '#core/base'
 import { isDown, type ClusterMoment, type Reachability } from '#core/observation'
 import { sleep, waitUntil } from '../platform/time/wait'
 import { withTimeoutOr } from '../platform/time/with-timeout'
+import { isConnectError } from './command-tracker'
 import { cancellation, GONE, registration } from './host-command'
 import { PENDING_KEY, type Progress } from './progress'
 import type { Session, Tracking } from './session'
@@ -52,6 +53,12 @@ export const reachabilityOf = ({ observations }: ClusterMoment, memberId: string
 export interface AttemptTracking extends Tracking {
   /** True if a start command has failed, which says nothing about the safety of another try. */
   hasFailedStart: boolean
+  /** It has sent its member's start command. */
+  hasStarted: boolean
+  /** The time since it last sent a command; 0 while one is running. */
+  idleMs(): number
+  /** False if it is known that no command has left the console. */
+  hasSent(): boolean
   /** Gives up on what has no reply. `unknown`: the attempt timed out, or lost a connection. */
   end(outcome: 'done' | 'failed' | 'unknown'): void
 }
@@ -76,7 +83,9 @@ export class PendingCommands {
 
   /** Tracks the commands of one attempt. */
   track(origin: Origin): AttemptTracking {
-    const untracked = new Set<string>()
+    const requests = new Set<{ readonly memberId: string }>()
+    const sent = new Set<PendingCommand>()
+    let sentAtMs = performance.now()
     const add = async (kind: PendingCommand['kind'], memberId: string, id: string): Promise<PendingCommand> => {
       const command = { kind, id, memberId, ...origin, atMs: Date.now() }
       this.#commands.add(command)
@@ -85,6 +94,9 @@ export class PendingCommands {
         await this.#session.fence.commit()
         if (!this.#session.fence.holds() || this.#abandoned.has(command))
           throw new TextError(t`The attempt has already ended.`)
+        sent.add(command)
+        sentAtMs = performance.now()
+        tracking.hasStarted ||= kind === 'start'
         return command
       } catch (error) {
         this.#commands.delete(command)
@@ -93,8 +105,17 @@ export class PendingCommands {
     }
     const tracking: AttemptTracking = {
       hasFailedStart: false,
-      // The control of a managed cluster calls this console, which runs one change at a time.
-      request: (memberId) => void (this.#session.cluster.info.isManaged || untracked.add(memberId)),
+      hasStarted: false,
+      idleMs: () => (this.canAct((each) => sent.has(each)) ? 0 : performance.now() - sentAtMs),
+      hasControl: false,
+      hasLostHost: false,
+      hasSent: () => sent.size + requests.size > 0,
+      request(memberId, result) {
+        const request = { memberId }
+        requests.add(request)
+        if (result instanceof Promise)
+          result.catch((error: unknown) => isConnectError(error) && requests.delete(request))
+      },
       session: async (memberId, id) => {
         const command = await add('session', memberId, id)
         return () => void this.#commands.delete(command)
@@ -111,14 +132,20 @@ export class PendingCommands {
           if (kind === 'stop' && exitCode === 0) command.quietSinceMs = Date.now()
           else this.#commands.delete(command)
         }
+        const onNotSent = (): void => {
+          sent.delete(command)
+          this.#commands.delete(command)
+        }
         // A member that is started because it is down has had its stop.
         if (kind === 'start' && [...this.#commands].some((each) => each.kind === 'stop' && each.memberId === memberId))
           await this.#noteStopped(memberId)
-        return { prelude: registration(command.id), onExit }
+        return { prelude: registration(command.id), onExit, onNotSent }
       },
       end: (outcome) => {
         const { memberId: target, command } = this.#progress.plan.steps[origin.stepIndex] ?? {}
-        if (outcome === 'unknown' && command !== '')
+        const untracked = new Set(Array.from(requests, ({ memberId }) => memberId))
+        // The control of a managed cluster calls this console, which runs one change at a time.
+        if (outcome === 'unknown' && command !== '' && !this.#session.cluster.info.isManaged)
           for (const memberId of target && untracked.has(target) ? [target] : untracked) {
             const same = { kind: 'request', id: '', memberId, ...origin } as const
             this.#drop((each) => Object.entries(same).every(([key, value]) => Reflect.get(each, key) === value))
@@ -149,6 +176,11 @@ export class PendingCommands {
     const awaited = find().flatMap((each) => (isSlow(each) ? [] : (this.#abandoned.get(each) ?? [])))
     if (awaited.length > 0) await withTimeoutOr<unknown>(Promise.all(awaited), CANCEL.waitMs, null)
     return find().filter((each) => !this.#dormant.has(each))
+  }
+
+  /** True while a matching command is not known to have ended, even if its member refuses connections. */
+  canAct(matches: (command: PendingCommand) => boolean): boolean {
+    return [...this.#commands].some(matches)
   }
 
   /** Notes that the effect of a step was observed. */

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { Translations } from '#core/base'
 import { lostWritesSchema } from '#contract/lost-writes'
+import { memberActivitySchema } from '#contract/member-activity'
 import {
   isRunning,
   type Explanation,
@@ -23,8 +24,9 @@ export type Change =
       readonly recovery?: Recovery
     }
   /**
-   * `rejected`: it failed without any effect. `isProvisional`: it is undone, but its command can still act. `isKept`: a
-   * rollback has passed it and reversed nothing, so it is repeated like an undone step, but not shown as one.
+   * `pending`: it was about to be sent, but never left the console. `rejected`: it failed without any effect.
+   * `isProvisional`: it is undone, but its command can still act. `isKept`: a rollback has passed it and reversed
+   * nothing, so it is repeated like an undone step, but not shown as one.
    */
   | {
       readonly type: 'step'
@@ -47,11 +49,14 @@ export const PROVEN_PAUSE_KEY = 'proven-pause-ms'
 export const ROUTE_IN_DOUBT_KEY = 'route-in-doubt'
 /** The key of a copy's progress: bytes and their total, with a space between. */
 export const COPIED_KEY = 'copied'
+/** The key of what a waiting step's member is doing, as JSON; empty if there is nothing to show. */
+export const ACTIVITY_KEY = 'member-activity'
 export const SAVED_WRITES_KEY = 'saved-writes'
 export const RESULT_CHECK_KEY = 'result-check'
 /** Is `yes` while the run has changed what must not wait for the user. The next console then recovers it unasked. */
 export const RECOVERS_KEY = 'recovers-unasked'
 const savedWritesSchema = v.pipe(v.string(), v.parseJson(), lostWritesSchema)
+const activitySchema = v.pipe(v.string(), v.parseJson(), memberActivitySchema)
 const onlyStopsSchema = v.pipe(v.string(), v.parseJson(), v.array(v.object({ kind: v.literal('stop') })))
 const checkSchema = v.pipe(v.string(), v.parseJson(), resultCheckSchema)
 
@@ -108,15 +113,17 @@ export class Progress {
       const endedAtMs = isRunning(record) || state === 'interrupted' ? null : atMs
       this.#run = { ...this.#run, state, failure, endedAtMs, ...(state === 'abandoned' && { pausedSinceMs: null }) }
     } else if (record.type === 'step') {
+      this.memory.delete(ACTIVITY_KEY)
       if (!record.isKept) this.#kept.delete(record.index)
       else if (!this.#kept.has(record.index))
         this.#kept.set(record.index, this.isDone(record.index) ? 'done' : 'failed')
       this.#statuses[record.index] = record.status
       this.provisional[record.isProvisional ? 'add' : 'delete'](record.index)
       if (record.status === 'sent') this.sent.add(record.index)
-      if (record.status === 'undone') this.sent.delete(record.index)
+      if (record.status === 'undone' || record.status === 'pending') this.sent.delete(record.index)
       const { pausedSinceMs, pausedForMs } = this.#run
       if (this.isPaused) this.#run = { ...this.#run, pausedSinceMs: pausedSinceMs ?? atMs }
+      else if (record.status === 'pending') this.#run = { ...this.#run, pausedSinceMs: null }
       else if (pausedSinceMs !== null)
         this.#run = { ...this.#run, pausedSinceMs: null, pausedForMs: Math.max(pausedForMs ?? 0, atMs - pausedSinceMs) }
     }
@@ -183,10 +190,12 @@ export class Progress {
     const saved = this.memory.has(SAVED_WRITES_KEY)
       ? v.safeParse(savedWritesSchema, this.memory.get(SAVED_WRITES_KEY))
       : null
+    const activity = state === 'running' ? v.safeParse(activitySchema, this.memory.get(ACTIVITY_KEY)) : null
     return {
       plan: this.plan,
       ...this.#run,
       ...(state === 'running' && totalBytes > 0 && { copied: { bytes, totalBytes } }),
+      ...(activity?.success && { activity: activity.output }),
       ...(saved?.success && { savedWrites: saved.output }),
       ...(this.#check && { check: this.#check }),
       ...(provenMs > 0 && { pausedAtLeastMs: provenMs }),

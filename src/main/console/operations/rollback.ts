@@ -3,11 +3,12 @@ import type { Explanation } from '#contract/plans'
 import { isDown, type ClusterMoment } from '#core/observation'
 import { sleep } from '../platform/time/wait'
 import { POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
-import { reachabilityOf, type PendingCommand } from './pending-commands'
+import { isLingeringStop, reachabilityOf, type PendingCommand } from './pending-commands'
 import { AttemptTimeout } from './session'
 import { successorsOf } from './successors'
-import { joined, remedy, t } from '#core/base'
+import { joined, remedy, t, TextError } from '#core/base'
 import { memberName, OperationError, type Step } from './verb'
+import type { Waiting } from './waiting'
 
 export interface Obstacle {
   /** Null if only a command that can still act is in the way. */
@@ -41,7 +42,13 @@ function assertNoRival(execution: Execution, step: Step<unknown>): void {
 }
 
 /** Tries until the step's timeout, or once. Returns false if a command of the step can still act. */
-async function undo(execution: Execution, step: Step<unknown>, index: number, isOnce: boolean): Promise<boolean> {
+async function undo(
+  execution: Execution,
+  step: Step<unknown>,
+  index: number,
+  isOnce: boolean,
+  waiting?: Waiting,
+): Promise<boolean> {
   const { session, pending } = execution
   const timeoutMs = step.timeoutMs ?? STEP_TIMEOUT_MS
   let endMs = performance.now() + timeoutMs
@@ -50,6 +57,9 @@ async function undo(execution: Execution, step: Step<unknown>, index: number, is
     return timeoutMs
   }
   const isOwn = ({ stepIndex, isUndo }: PendingCommand): boolean => stepIndex === index && !isUndo
+  // Writes may be paused, so a lost request to the member does not hold up the next try, as a script on its host does.
+  const isEarlierTry = (each: PendingCommand): boolean =>
+    each.stepIndex === index && each.isUndo && !['session', 'request'].includes(each.kind) && !isLingeringStop(each)
   for (let repeats = 0; ;) {
     // Only an undo that began after the end of the step's commands is final. An earlier one still resumes writes.
     const isFinal = (await pending.remaining(isOwn)).length === 0
@@ -57,15 +67,26 @@ async function undo(execution: Execution, step: Step<unknown>, index: number, is
     // A user who asks for the undo may just have repaired the cluster, so only the verb's fresh check counts then.
     if (isOnce || execution.progress.rollbackCause !== null) assertNoRival(execution, step)
     const tracking = pending.track({ stepIndex: index, isUndo: true })
+    const over = new AbortController()
+    let exit: Explanation | null = null
+    void waiting?.watchUndo(step, tracking, over.signal).then((cause) => {
+      exit = cause
+      if (cause !== null) session.expire()
+    })
     try {
+      const acting = await pending.remaining(isEarlierTry)
+      if (acting.length > 0) throw new TextError(pending.describe(acting))
       await execution.attempt((context) => step.undo?.(context), endMs - performance.now(), tracking, renew)
       if (isFinal || repeats++ > 0 || (await pending.remaining(isOwn)).length > 0) return isFinal
     } catch (error) {
       if (step.memberId !== null) session.close(step.memberId)
+      if (exit) throw new OperationError(exit, { hadNoEffect: true })
       if (error instanceof OperationError)
         throw error.hadNoEffect || tracking.hasFailedStart ? error : new UnsafeUndo(error.explanation)
       if (isOnce || execution.isDetached || performance.now() + 2 * POLL_INTERVAL_MS.usual >= endMs) throw error
       await sleep(POLL_INTERVAL_MS.usual)
+    } finally {
+      over.abort()
     }
   }
 }
@@ -75,7 +96,11 @@ async function undo(execution: Execution, step: Step<unknown>, index: number, is
  * paused all before the pause; a lost candidate must not keep the leader paused. `seen` is the poll before an
  * unattended try, which spares silent members and tries each step once.
  */
-export async function undoSteps(execution: Execution, seen?: ClusterMoment): Promise<Obstacle | null> {
+export async function undoSteps(
+  execution: Execution,
+  seen?: ClusterMoment,
+  waiting?: Waiting,
+): Promise<Obstacle | null> {
   const { progress, session, procedure, pending, record } = execution
   const stuck = new Set<string | null>()
   let obstacle: Obstacle | null = null
@@ -93,7 +118,7 @@ export async function undoSteps(execution: Execution, seen?: ClusterMoment): Pro
         throw new AttemptTimeout()
       }
       await session.fence.commit()
-      const isFinal = !isSent || (await undo(execution, step, index, seen !== undefined))
+      const isFinal = !isSent || (await undo(execution, step, index, seen !== undefined, waiting))
       pending.flush()
       if (isFinal || !progress.provisional.has(index))
         record({

@@ -16,8 +16,9 @@ import { undoSteps, type Obstacle } from './rollback'
 import { GATE_TIMEOUT_MS } from './send-checks'
 import { AttemptTimeout, type Session } from './session'
 import { describeFailure, type StepFailure } from './step-failure'
-import { runStep } from './step-run'
+import { StepRun } from './step-run'
 import { memberName, OperationError, type Procedure, type Step } from './verb'
+import { Waiting } from './waiting'
 
 const RECONCILE_TIMEOUT_MS = 3_000
 
@@ -33,6 +34,7 @@ export class Runner {
   readonly #record: (change: Change) => boolean
   readonly #gate: Gate
   readonly #result: ResultChecker
+  readonly #waiting: Waiting
   readonly #participants: readonly Participant[]
   readonly #cancellation = new AbortController()
   /** The indexes of the added steps that this runner has run. */
@@ -45,6 +47,7 @@ export class Runner {
     this.execution = execution
     this.#gate = gate
     this.#result = new ResultChecker(execution)
+    this.#waiting = new Waiting(execution, gate.bystanders.fleet)
     this.#participants = participants
     this.#procedure = execution.procedure
     this.#progress = execution.progress
@@ -132,7 +135,7 @@ export class Runner {
     // A command that hangs would block its connection.
     this.#session.close()
     this.execution.pending.cancelAll()
-    await this.endRollback(await undoSteps(this.execution))
+    await this.endRollback(await undoSteps(this.execution, undefined, this.#waiting))
   }
 
   async endRollback(obstacle: Obstacle | null): Promise<void> {
@@ -300,9 +303,9 @@ export class Runner {
       else this.#record({ type: 'reported', result: cause.message })
       return cause
     })
-    const failure = await runStep(this.execution, this.#gate, step, index, () => this.#throwIfStopped()).finally(() =>
-      over.abort(),
-    )
+    const run = new StepRun(this.execution, this.#gate, step, index, () => this.#throwIfStopped())
+    void this.#waiting.watch(run, over.signal)
+    const failure = await run.run().finally(() => over.abort())
     if (this.#interruption !== null && failure !== null) {
       if (isLong && progress.isPastPointOfNoReturn)
         await this.execution.attempt((context) => step.undo?.(context), GATE_TIMEOUT_MS).catch(() => undefined)

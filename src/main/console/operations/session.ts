@@ -1,7 +1,9 @@
 /** The connections of one preflight or run, and the attempts that use them. */
 import { asTranslations, errorText, mapText, redactMessage, t, TextError } from '#core/base'
 import type { Explanation } from '#contract/plans'
+import { NotSentError } from '#main/ssh'
 import { withNewcomer } from './add/newcomer'
+import { reportingUses } from './command-tracker'
 import { fenced, NO_FENCE, type Fence } from './fence'
 import type { Logins, MemberControl, OperableCluster, OperationsPorts } from './ports'
 import { isKnownByAddress } from './unidentified'
@@ -21,11 +23,21 @@ export type RunServices = Pick<Context<unknown>, 'remember' | 'recall' | 'report
 
 /** Learns what an attempt is about to send. */
 export interface Tracking {
-  /** It uses a control that has no tracker. */
-  request(memberId: string): void
+  /** It has asked for the connection to a member. */
+  hasControl: boolean
+  /** One of its scripts has not reached its host, or has lost it. */
+  hasLostHost: boolean
+  /** It uses a control that has no tracker. `result` is what that has returned. */
+  request(memberId: string, result: unknown): void
   /** Resolves to the function to call on the reply. */
   session(memberId: string, id: string): Promise<() => void>
-  script(memberId: string, script: string): Promise<{ readonly prelude: string; onExit(exitCode: number): void }>
+  script(memberId: string, script: string): Promise<TrackedScript>
+}
+
+interface TrackedScript {
+  readonly prelude: string
+  onExit(exitCode: number): void
+  onNotSent(): void
 }
 
 export class Session {
@@ -59,8 +71,13 @@ export class Session {
 
   /** Ends all attempts and connections. */
   abort(): void {
-    for (const expire of this.#attempts) expire()
+    this.expire()
     this.close()
+  }
+
+  /** Ends all attempts, as their timeouts would. */
+  expire(): void {
+    for (const expire of this.#attempts) expire()
   }
 
   /** Ends a session on a member's server, from a connection of its own. True once it is seen gone. */
@@ -101,8 +118,9 @@ export class Session {
         throwIfOver()
         const control = this.#control(memberId, services !== undefined)
         if (control.tracker) control.tracker.journal = tracking ? (id) => tracking.session(memberId, id) : null
-        else tracking?.request(memberId)
-        return control
+        if (tracking === undefined) return control
+        tracking.hasControl = true
+        return control.tracker ? control : reportingUses(control, (result) => tracking.request(memberId, result))
       },
       shell: async (memberId, script) => {
         throwIfOver()
@@ -110,11 +128,15 @@ export class Session {
         if (service === undefined)
           throw new TextError(t`No host commands are configured for ${memberName(this.snapshot, memberId)}.`)
         if (tracking === undefined) return this.#shell(service, script, signal)
-        let tracked: Awaited<ReturnType<Tracking['script']>> | undefined
+        let tracked: TrackedScript | undefined
         const result = await this.#shell(service, script, signal, async () => {
           throwIfOver()
           tracked = await tracking.script(memberId, script)
           return tracked.prelude
+        }).catch((error: unknown) => {
+          tracking.hasLostHost = true
+          if (error instanceof NotSentError) tracked?.onNotSent()
+          throw error
         })
         tracked?.onExit(result.exitCode)
         return result

@@ -16,5 +16,6 @@ export const NO_FLEET: Fleet = {
   lacksStore: () => Promise.resolve(false),
   serversBeside: () => [],
   serversBesideNew: () => [],
+  isContainerDown: () => Promise.resolve(false),
   signatures: () => Promise.resolve(new Map()),
 }

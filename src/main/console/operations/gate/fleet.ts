@@ -1,4 +1,5 @@
 /** What the gate needs of the other domains: everything around a cluster. */
+import type { Service } from '#contract/operation-settings'
 import type { ProcessSignature } from '#core/host'
 import type { Evidence, LeadershipHistory } from '#core/leadership'
 import type { ImpactSubject } from '#core/observe'
@@ -20,6 +21,8 @@ export interface Fleet {
   readonly serversBeside: (clusterId: string, memberId: string) => readonly Server[]
   /** The same for a server that is no member yet. */
   readonly serversBesideNew: (clusterId: string, newcomer: Newcomer) => readonly Server[]
+  /** True if the daemon of a member in a container says that nothing runs there. */
+  readonly isContainerDown: (clusterId: string, memberId: string, service: Service) => Promise<boolean>
   /** By engine id. */
   readonly signatures: () => Promise<ReadonlyMap<string, ProcessSignature>>
 }

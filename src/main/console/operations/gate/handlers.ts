@@ -75,5 +75,9 @@ export function openFleet(modules: Needs, hooks: ReturnType<typeof createFleetHo
     subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),
     serversBeside: (clusterId, memberId) => serversBeside(modules, clusterId, memberId),
     serversBesideNew: (clusterId, newcomer) => serversBesideNew(modules, clusterId, newcomer),
+    async isContainerDown(clusterId, memberId, service) {
+      const state = await modules.hosts.members.placeAt(service).state(clusterId, memberId)
+      return state.ok && state.value.process === 'absent'
+    },
   }
 }

@@ -95,6 +95,7 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
       if (output === null) throw new TextError(t`${host} is not responding.`)
       const { state, copied, code } = fieldsOf(output)
       if (state === 'running') {
+        context.remember(failedKey, 'no')
         if (progress) reportCopied(context, Number(copied) * 1_024, progress.totalBytes)
         // An error keeps the runner from sending the step again.
         throw new TextError(t`The job is still running.`)
@@ -111,11 +112,8 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
       })
     },
     async send(context) {
+      await changeHost(context, target, launch((await step.secrets?.(context)) ?? ''))
       context.remember(failedKey, 'no')
-      await changeHost(context, target, launch((await step.secrets?.(context)) ?? '')).catch((error: unknown) => {
-        if (error instanceof OperationError) context.remember(failedKey, 'yes')
-        throw error
-      })
     },
     async undo(context) {
       if ((await ask(context, cancel)) === null) throw silent()

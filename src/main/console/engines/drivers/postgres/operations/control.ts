@@ -143,15 +143,19 @@ export class PostgresControl {
   }
 
   /**
-   * Runs the statements as the operator, each in its own transaction. The connection is new, because a command is never
-   * repeated, so it must not be sent on one that may have broken. `secrets` are removed from errors.
+   * Runs the statements as the operator, each in its own transaction. The connection is new, since on one that may have
+   * broken, the outcome would be unknown. `secrets` are removed from errors.
    */
   async execute(statements: readonly string[], secrets: readonly string[] = []): Promise<void> {
     assertMaySend(this.access, false, 'A command')
     return this.#inSession(this.access.auth, async (session) => {
       const backend = await session
         .run((client) => queryJson(client, OWN_BACKEND, backendSchema), TIMEOUT_MS)
-        .catch((error: unknown) => Promise.reject(this.#rejection(describe(session, error).text, true)))
+        .catch((error: unknown) => {
+          // The runner sends the step again once the server can be reached.
+          const isDenied = isRejection(error) || error instanceof DriverError
+          throw isDenied ? this.#rejection(describe(session, error).text, true) : describe(session, error)
+        })
       for (const [at, statement] of statements.entries()) {
         try {
           const send = () => session.run((client) => client.query(withCatalogOnly(statement)), null)

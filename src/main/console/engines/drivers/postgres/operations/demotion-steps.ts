@@ -26,7 +26,6 @@ type Reversal = Omit<Demotion, 'old'> & { readonly old: Named }
 
 /** For a stop or a start, which may include crash recovery. */
 const SERVICE_TIMEOUT_MS = 120_000
-const HOST_WAIT = { timeoutMs: 30_000, intervalMs: 250 }
 /** A shutdown that takes longer may be waiting for a client or a standby. */
 const SLOW_SHUTDOWN_MS = 400
 /** Writes are paused while a member that hangs is asked for its role. */
@@ -263,10 +262,5 @@ export const startStandbyStep = ({ old, host, successor }: Demotion): PgStep => 
       advice: t`Stop ${old.name} immediately, keep a copy of its data, and rejoin it with pg_rewind.`,
     })
   },
-  async send(context) {
-    // A command is sent only once, so a brief loss of the host would leave the member down.
-    const isReachable = (): Promise<boolean> => context.shell(old.id, 'true').then(Boolean, () => false)
-    await waitUntil(isReachable, { ...HOST_WAIT, signal: context.signal })
-    await start(context, host, IS_FENCED)
-  },
+  send: (context) => start(context, host, IS_FENCED),
 })
