@@ -99,17 +99,11 @@ function leastLoadedHost(nodes: ClusterFile['nodes']): Pick<ClusterFileMember, '
 /** Returns the id of the next node to be added. */
 export const nextNodeId = ({ file }: Cluster): string => `n${file.nextNode}`
 
-interface AddOptions {
-  readonly place?: Pick<ClusterFileMember, 'host'> | undefined
-  /** True if an earlier console may have sent the request. It is then retried while the group stabilizes. */
-  readonly isResumed: boolean
-}
-
 export async function addMember(
   cluster: Cluster,
   nodeId: string,
   kind: MemberKind,
-  { place, isResumed }: AddOptions,
+  place?: Pick<ClusterFileMember, 'host'>,
 ): Promise<MemberChangeResult> {
   const isNew = cluster.node(nodeId) === undefined
   // A new member may copy its log from any running member. If a diverged one led, an election follows its stop.
@@ -129,7 +123,7 @@ export async function addMember(
         { kind: 'set', id: nodeId, address: memberAddress(cluster, nodeId), member, promote: kind === 'voter' },
       ],
     })
-  const added = await (isResumed || diverged.length > 0 ? withRetries(request) : request())
+  const added = await (diverged.length > 0 ? withRetries(request) : request())
   if (added.ok) return started
   // If the outcome is unknown, leave the process running: the group may depend on it.
   if (isNew && added.error.code !== 'unknown-outcome') await cluster.removeNode(nodeId)
@@ -188,8 +182,7 @@ export async function removeMember(cluster: Cluster, nodeId: string, acceptLoss 
   }
   // In a leaderless cluster, the member first hands off the writes that it accepted.
   const removed = await (PROTOCOLS[cluster.protocol].leaderless === true ? withRetries(request) : request())
-  // If an election intervened, the next leader knows the outcome.
-  if (!removed.ok && (removed.error.code !== 'unknown-outcome' || !(await request()).ok)) return removed
+  if (!removed.ok) return removed
   const deleted = await cluster.removeNode(nodeId)
   return deleted.ok ? ok({ nodeId }) : deleted
 }

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync, existsSync } from 'node:fs'
 import { createPrivateKey, createPublicKey, sign as signBytes } from 'node:crypto'
 import path from 'node:path'
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ok } from '#core/base'
 import { optionsOf } from '#managed/core/protocols'
 import type { ProtocolName } from '#managed/core/machine'
@@ -354,6 +354,24 @@ describe('the members of a running cluster', () => {
     expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toEqual(ok({ nodeId: 'n4' }))
   })
 
+  it.each([
+    [{ kind: 'add' }, 'n4', FOUR],
+    [{ kind: 'remove', nodeId: 'n3' }, 'n3', ['n1', 'n2']],
+  ] as const)('finish a change that an election interrupts: %o', async (change, nodeId, nodeIds) => {
+    const clusterId = await running('raft', 3)
+    await leads('n1', THREE)
+    agentOf('n1').outcome = { kind: 'unknown', why: 'leadership-lost' }
+    const changing = sandbox.changeMembers(clusterId, change)
+    await expect.poll(() => heard('n1', 'control').length, { timeout: 5_000 }).toBeGreaterThan(1)
+    agentOf('n2').outcome = { kind: 'refused', code: 'not-ready', message: 'Not yet.' }
+    agentOf('n1').outcome = { kind: 'not-leader', leaderId: 'n2' }
+    await expect.poll(() => heard('n2', 'control').length, { timeout: 5_000 }).toBeGreaterThan(0)
+    const code = change.kind === 'add' ? 'nothing-to-do' : 'no-such-member'
+    agentOf('n2').outcome = { kind: 'refused', code, message: 'It is so already.' }
+    expect(await changing).toEqual(ok({ nodeId }))
+    expect(stateOf(clusterId).nodes.map((each) => each.nodeId)).toEqual(nodeIds)
+  })
+
   it('stay as they are where the group refuses: the node that was started is taken back', async () => {
     const clusterId = await running('raft', 3)
     await leads('n1', THREE)
@@ -389,9 +407,12 @@ describe('the members of a running cluster', () => {
     const clusterId = await running('raft', 3)
     await leads('n1', THREE)
     agentOf('n1').outcome = { kind: 'unknown', why: 'leadership-lost' }
-    expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toMatchObject({
-      error: { code: 'unknown-outcome' },
-    })
+    const adding = sandbox.changeMembers(clusterId, { kind: 'add' })
+    await expect.poll(() => heard('n1', 'control').length, { timeout: 5_000 }).toBeGreaterThan(1)
+    const now = performance.now.bind(performance)
+    const minuteLater = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000)
+    onTestFinished(() => minuteLater.mockRestore())
+    expect(await adding).toMatchObject({ error: { code: 'unknown-outcome' } })
     expect(agentOf('n4').alive).toBe(true)
     expect(stateOf(clusterId).nodes).toHaveLength(4)
   })

@@ -31,7 +31,7 @@ export interface RunDetails {
   readonly members?: Readonly<Record<string, MemberStep>>
   readonly shards?: ShardsProgress
   /** With its code, which the run's own failure lacks. */
-  readonly failure?: Failure
+  readonly failure?: Failure | undefined
   readonly isCancelling?: true
   /** How the members have ended a resharding, if not as the run wanted. */
   readonly outcome?: 'done' | 'cancelled'

@@ -3,10 +3,11 @@ import type { ManagedMemberChange, MemberChanged } from '#contract/managed'
 import { fail, ok, t, type Result } from '#core/base'
 import type { MemberKind } from '#managed/core/machine'
 import type { HostSpec } from '../../hosts'
+import { UnknownOutcome } from '../../operations/command-tracker'
 import { OperationError, type Context, type Step } from '../../operations/verb'
 import { addMember, checkRoom, nextNodeId, removeMember, risksWrites, startJoiningNode } from '../add-remove-member'
 import type { Cluster } from '../cluster'
-import { withRetries } from '../control-requests'
+import { isRetryable, withRetries } from '../control-requests'
 import { MANAGED_LIMITS } from '../limits'
 import { checkMemberChange, promoteMember } from '../membership'
 import { isSwapping } from '../older-journal'
@@ -15,6 +16,7 @@ import { removeOldMember, successorCatchUp, swapMembers, type Swap } from '../re
 import type { RestartStatus } from '../rollout-rules'
 import { tableCatchUp } from '../shards/members'
 import { groupReconciler } from '../shards/reconcile-groups'
+import { explain } from './failures'
 import { statusOf } from './observed'
 import { begin, CHANGE_TIMEOUT_MS, observing, orFail, repeat, runOn } from './steps'
 import type { RunLock, Target } from './target'
@@ -93,10 +95,9 @@ export class MemberSteps {
       this.#final(nodeId, { id: 'remove', title, command }, async (context) => {
         const run = runOn(this.#target)
         run.mark(nodeId, 'removing')
-        await this.#begin(context, async (cluster, isRepeated) => {
+        await this.#begin(context, async (cluster) => {
           if (this.#isSharded || cluster.node(nodeId) === undefined) return ok({ nodeId })
-          const remove = () => removeMember(cluster, nodeId, this.#acceptLoss)
-          return isRepeated ? withRetries(remove) : remove()
+          return removeMember(cluster, nodeId, this.#acceptLoss)
         })
         if (!this.#isSharded) return
         await repeat(run, context, groupReconciler(this.#target.cluster(), { leaving: [nodeId] }))
@@ -205,6 +206,11 @@ export class MemberSteps {
     const result = await request(cluster, stage === 'sent')
     await this.#target.saved()
     if (result.ok) context.remember(BEGUN, 'taken')
+    run.report({ failure: result.ok ? undefined : result.error })
+    // The next leader knows what became of a request, but may not be ready for it yet.
+    const isOpen =
+      !result.ok && (result.error.code === 'unknown-outcome' || (stage === 'sent' && isRetryable(result.error)))
+    if (isOpen && cluster.phase === 'running') throw new UnknownOutcome(explain(result.error))
     if (!run.isOver) this.#target.events.member(change, result, isLossy)
     begin(run, result)
   }
@@ -212,13 +218,13 @@ export class MemberSteps {
   /** Starts a member, by default on the host of `beside`. Without a kind, the group does not learn of it. */
   #join(nodeId: string, kind: MemberKind | null, beside?: string): Request {
     const { change, direct } = this.#plan
-    return async (cluster, isResumed) => {
+    return async (cluster) => {
       const host = !direct && 'host' in change ? await this.#target.resolveHost(change.host) : ok(direct?.host)
       if (!host.ok) return host
       const place = host.value ? { host: host.value } : this.#stored(beside)
       return kind === null
         ? startJoiningNode(cluster, nodeId, 'witness', place)
-        : addMember(cluster, nodeId, kind, { place, isResumed })
+        : addMember(cluster, nodeId, kind, place)
     }
   }
 
