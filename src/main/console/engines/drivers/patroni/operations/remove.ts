@@ -6,7 +6,8 @@ import { remedy, t, type Translations } from '#core/base'
 import { parseBoundedJson } from '#console/engines/polling/bounded-json'
 import { isVersionAtLeast } from '#console/engines/versions'
 import type { RemoveHook, Retirement } from '#console/operations/remove/hook'
-import { observationOf } from '#console/operations/restart/readiness'
+import { leaderFor } from '#console/operations/repair/leader'
+import { observationOf, responds } from '#console/operations/restart/readiness'
 import { argumentFor, type Condition, type Step } from '#console/operations/verb'
 import { isNeverSynchronous } from '../promotion'
 import { ask, formatChange, rejection, type Change, type PatroniContext, type PatroniControl } from './control'
@@ -117,7 +118,7 @@ const managedCondition = ({ member: { id, name } }: Retirement): Condition<Patro
 })
 
 function patchStep(
-  { member, leader }: Retirement,
+  { cluster, member, leader }: Retirement,
   id: string,
   title: Translations,
   body: Change['body'],
@@ -133,8 +134,12 @@ function patchStep(
       (name) => `patroni.${name}`,
     ),
     async send(context) {
-      const answer = await context.control(leader.id).send(change)
-      if (answer.status !== 200) throw rejection(leader, answer)
+      // Any member passes it on to the store, and the leader may have failed since the plan.
+      const { moment } = await context.observe()
+      const recipient =
+        [leader, ...without(membersOf(cluster), member)].find((each) => responds(moment, each.id)) ?? leader
+      const answer = await context.control(recipient.id).send(change)
+      if (answer.status !== 200) throw rejection(recipient, answer)
     },
   }
 }
@@ -146,7 +151,7 @@ export const removeHook: RemoveHook<PatroniControl, Facts> = {
   plan(retirement, { managesSlot, isPermanent, retention, areOthersAbsent }) {
     const { cluster, member, leader } = retirement
     const [slot, others] = [slotNameOf(member.name), without(membersOf(cluster), member)]
-    const slotsIn = (moment: typeof cluster.moment) => observationOf(moment, leader.id)?.groups[0]?.slots
+    const slotsIn = (moment: typeof cluster.moment, id = leader.id) => observationOf(moment, id)?.groups[0]?.slots
     const isRetained = managesSlot && retention !== undefined
     const expires = isRetained && !areOthersAbsent
     const ready = readyCondition(retirement)
@@ -168,7 +173,8 @@ export const removeHook: RemoveHook<PatroniControl, Facts> = {
       advice: t`Read the Patroni log on ${leader.name}.`,
       isOptional: true,
       async isDone(context) {
-        const slots = slotsIn((await context.observe()).moment)
+        const view = await context.observe()
+        const slots = slotsIn(view.moment, leaderFor(view, member.id)?.id)
         return slots !== undefined && slots.every(({ name }) => name !== slot)
       },
     }

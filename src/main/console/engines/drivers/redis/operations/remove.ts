@@ -3,16 +3,17 @@
  * replica, which erases its data.
  */
 import type { Explanation } from '#contract/plans'
-import { t, type Translations } from '#core/base'
+import { remedy, t, TextError, type Translations } from '#core/base'
 import { isWatcher } from '#core/leadership'
 import { askOrFail, askOrNull, bystandersCondition, silentAmong } from '#console/operations/members'
 import { forgetCommand } from '#console/operations/remove/absence'
 import type { ListedMember, RemoveHook, RemovePart, Retirement } from '#console/operations/remove/hook'
 import { addressOf as endpointOf } from '#console/operations/repair/address'
 import { observationOf } from '#console/operations/restart/readiness'
-import { OperationError, type Condition, type Step } from '#console/operations/verb'
+import { argumentFor, OperationError, type Condition, type Step } from '#console/operations/verb'
 import { errorReplyOf } from '../connection'
 import { addressOf, numericField, parseRecords, type Fields } from '../fields'
+import { isPrimary } from '../info'
 import { replicasOf } from '../replica-list'
 import { hasFlag, identifyMember } from '../sentinel'
 import type { RedisContext, RedisControl } from './control'
@@ -20,11 +21,12 @@ import { groupsOf, type Member } from './group'
 import { permitted } from './members'
 import { explainTilt, isElecting, readView, readViews, type SentinelView } from './sentinels'
 
-/** A primary lists a replica on a dead host until repl-timeout, by default 60 s. */
+/** A primary lists a replica on a dead host until repl-timeout, by default 60 s. It also covers a failover. */
 const DISCONNECT_TIMEOUT_MS = 180_000
 /** A sentinel finds the others within 2 s, and the replicas within 10 s. */
 const RELEARN_TIMEOUT_MS = 60_000
 const CHECK_TIMEOUT_MS = 15_000
+const FORGOTTEN = 'former-primary-forgotten'
 
 interface Facts {
   readonly isWritable: boolean
@@ -97,6 +99,16 @@ function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts)
   const isOwn = (entry: Fields): boolean => addresses.includes(addressIn(entry))
   const viewOf = (context: RedisContext, sentinel: Member) => readView(context.control(sentinel.id), sentinel, master)
 
+  const others = servers.filter(({ id }) => id !== member.id)
+
+  /** Returns the INFO of the present primary. Throws during a failover, and until a former primary follows the new one. */
+  async function readPrimary(context: RedisContext): Promise<Fields> {
+    const infos = await Promise.all(others.map((each) => askOrNull(context, each, (control) => control.info())))
+    const [primary, rival] = infos.filter((info) => info !== null && isPrimary(info))
+    if (!primary || rival) throw new TextError(t`The cluster has either no primary or more than one.`)
+    return primary
+  }
+
   const settled: Condition<RedisControl> = {
     code: 'sentinels-ready',
     text: t`The sentinels see a working primary, and have a quorum`,
@@ -114,18 +126,26 @@ function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts)
           message: t`The sentinels have no quorum: ${needed} of ${all.length} must be able to reach each other.`,
           advice: t`Start the missing sentinels.`,
         }
-      await askOrFail(context, leader, (control) => control.info())
+      await readPrimary(context)
       return views.map(whyNotReset).find(Boolean) ?? null
     },
+  }
+  /** A reset makes the sentinels forget a primary that they have replaced meanwhile, unless that is back. */
+  async function reportFormerPrimary(context: RedisContext): Promise<void> {
+    if (context.recall(FORGOTTEN) || (await askOrNull(context, leader, (control) => control.info())) !== null) return
+    context.remember(FORGOTTEN, 'yes')
+    context.report(
+      t`The sentinels have replaced ${leader.name}, and no longer know it. Do not just start it, or it will run as a second primary. Rejoin it${remedy.by('plan', argumentFor(cluster.info), 'rejoin', leader.name)}`,
+    )
   }
   const disconnected: Step<RedisControl> = {
     id: 'await-disconnected',
     memberId: null,
-    title: t`Wait until ${leader.name} no longer lists ${member.name}`,
+    title: t`Wait until the primary no longer lists ${member.name}`,
     command: '',
     timeoutMs: DISCONNECT_TIMEOUT_MS,
     isDone: async (context) =>
-      replicasOf(await context.control(leader.id).info()).every(({ address }) => !addresses.includes(address)),
+      replicasOf(await readPrimary(context)).every(({ address }) => !addresses.includes(address)),
   }
   const reset = (sentinel: Member): Step<RedisControl>[] => [
     {
@@ -134,8 +154,18 @@ function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts)
       title: t`Make the sentinel ${sentinel.name} forget ${member.name}`,
       command: `SENTINEL RESET ${pattern}`,
       blocksMember: true,
-      isDone: async (context) => !(await viewOf(context, sentinel)).replicas.some(isOwn),
-      send: async (context) => void (await context.control(sentinel.id).send('sentinel', 'reset', pattern)),
+      timeoutMs: DISCONNECT_TIMEOUT_MS,
+      async isDone(context) {
+        if (!(await viewOf(context, sentinel)).replicas.some(isOwn)) return true
+        // A failover only delays the reset.
+        const reason = await settled.check(context)
+        if (reason !== null) throw new TextError(reason.message)
+        return false
+      },
+      async send(context) {
+        await context.control(sentinel.id).send('sentinel', 'reset', pattern)
+        await reportFormerPrimary(context)
+      },
     },
     {
       id: `relearn-${sentinel.id}`,
@@ -150,7 +180,7 @@ function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts)
           viewOf(context, sentinel),
           control.read('sentinel', 'sentinels', master).then(parseRecords),
           errorReplyOf(control.read('sentinel', 'ckquorum', master)),
-          context.control(leader.id).info(),
+          readPrimary(context),
         ])
         // It can promote a replica only once it has polled that.
         const knowsReplicas = replicas.filter((each) => each.get('runid')).length >= replicasOf(info).length
