@@ -37,6 +37,23 @@ describe.runIf(canRun(postgres))('set on PostgreSQL, judged afterwards', () => {
     expect(await writer.finish()).toMatchObject({ lost: 0 })
   })
 
+  it('after restarts, reverts the values that need none', async () => {
+    await using site = await deploy(postgres, LAYOUT)
+    const { db, quorate } = site
+    const writer = await site.startWriter()
+    const plan = await planOf(site, 'synchronous_commit=remote_apply', 'shared_buffers=32MB')
+    quorate.atStep({ phase: 'after', stepId: plan.steps.at(-2)?.id ?? '' }, async () => {
+      await db.query('n1', 'select pg_wal_replay_pause()')
+      await alter(site, await db.primary(), 'synchronous_standby_names', 'n1')
+    })
+    expect((await apply(site, plan)).failure?.message.en).toMatch(/synchronous_commit were restored/)
+    expect(await shown(site, 'synchronous_commit')).toEqual(everywhere('on'))
+    expect(await shown(site, 'shared_buffers')).toEqual(everywhere('32MB'))
+    await db.query(await db.primary(), 'create table after_the_revert ()')
+    await db.query('n1', 'select pg_wal_replay_resume()')
+    expect(await writer.finish()).toMatchObject({ lost: 0 })
+  })
+
   it('asks its limits again when the plan is applied, and before each turn', async () => {
     await using site = await deploy(postgres, LAYOUT)
     const { db, quorate } = site

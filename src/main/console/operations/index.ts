@@ -3,7 +3,15 @@ import type { Incident } from '#contract/incidents'
 import { needsApproval } from '#contract/approvals'
 import { HA_CONDITION } from '#contract/ha'
 import type { operationsContract, Refusable, Refusal } from '#contract/operations'
-import { isRunning, type Explanation, type Plan, type Recovery, type Run, type RunState } from '#contract/plans'
+import {
+  isRunning,
+  isSatisfied,
+  type Explanation,
+  type Plan,
+  type Recovery,
+  type Run,
+  type RunState,
+} from '#contract/plans'
 import { bySurface, confirmsName, fail, ok, t, type Result } from '#core/base'
 import type { Writes } from '#core/observation'
 import type { NodeObservation } from '#core/observation'
@@ -33,7 +41,7 @@ import {
   type PlanRequest,
 } from './planner'
 import type { OperableCluster, OperationsPorts } from './ports'
-import { checkConditions, isSatisfied, topologyChange } from './preflight'
+import { checkConditions, topologyChange } from './preflight'
 import type { Change } from './progress'
 import { isUnaided, recover } from './recovery'
 import * as refusals from './refusals'

@@ -5,8 +5,6 @@ import { isUnknown, type ClusterMoment } from '#core/observation'
 import { AttemptTimeout, type Session } from './session'
 import { memberName, OperationError, type Condition } from './verb'
 
-export { isSatisfied }
-
 const CONDITION_TIMEOUT_MS = 5_000
 /** Two tries of a longer check would outlast the call that waits for them. */
 const REPEATED_MS_MAX = 20_000

@@ -1,11 +1,11 @@
 /** The steps of `set`: each member is written, restarted if need be, and verified before the next. */
-import { listed, t, TextError, type Translations } from '#core/base'
+import { joined, listed, t, TextError, type Translations } from '#core/base'
 import { responds } from '../restart/readiness'
 import { OperationError, type Context, type Step } from '../verb'
 import { reasonFor } from './catalogue'
 import type { MemberChange } from './hook'
 import { acceptedCondition, needsRestart, type Request } from './judgement'
-import { assertWritesGoOn } from './writes'
+import { haveWritesBegunToFail, WRITES_FAIL } from './writes'
 
 /** A reload takes a moment to reach new connections. */
 const VERIFY_TIMEOUT_MS = 20_000
@@ -16,6 +16,7 @@ export interface Change<Control, Facts> extends Request<Control, Facts> {
   readonly reversal: Translations
 }
 
+const REVERTED_KEY = 'reverted'
 const rescuedKey = (memberId: string): string => `rescued ${memberId}`
 const namesIn = ({ settings }: MemberChange<unknown>): string[] => settings.map(({ name }) => name)
 
@@ -32,11 +33,10 @@ function writeSteps<Control, Facts>(
     }))
 }
 
-/** The last one also watches the writes. */
 function verifyStep<Control, Facts>(
   change: Change<Control, Facts>,
   own: MemberChange<Facts>,
-  isLast: boolean,
+  watchesWrites: boolean,
 ): Step<Control> {
   const [{ hook, cluster, assignments }, { memberId, name }] = [change, own]
   return {
@@ -59,7 +59,7 @@ function verifyStep<Control, Facts>(
         if (running !== wanted) throw new TextError(t`${name} is running with ${setting} = ${running}, not ${wanted}.`)
         if (!isSaved) throw new TextError(t`${name} would not keep the new value of ${setting} after a restart.`)
       }
-      if (isLast) await assertWritesGoOn(context, cluster)
+      if (watchesWrites && (await haveWritesBegunToFail(context, cluster))) throw new OperationError(WRITES_FAIL)
       return true
     },
   }
@@ -107,6 +107,34 @@ function restartTurns<Control>(steps: readonly Step<Control>[]): { memberId: str
   })
 }
 
+/** No rollback goes back past a restart, so this step restores the values that need none. */
+function revertSteps<Control, Facts>(
+  { hook, cluster }: Change<Control, Facts>,
+  written: readonly MemberChange<Facts>[],
+): Step<Control>[] {
+  const dynamic = written
+    .map((own) => ({ ...own, settings: own.settings.filter((it) => !it.needsRestart && it.running !== it.wanted) }))
+    .filter(({ settings }) => settings.length > 0)
+  if (dynamic.length === 0) return []
+  const names = listed([...new Set(dynamic.flatMap(namesIn))])
+  const step: Step<Control> = {
+    id: 'set.revert',
+    memberId: null,
+    title: t`Restore ${names} only if writes fail`,
+    command: '',
+    async isDone(context) {
+      if (context.recall(REVERTED_KEY) === undefined) return !(await haveWritesBegunToFail(context, cluster))
+      const restored = t`The previous values of ${names} were restored.`
+      throw new OperationError({ ...WRITES_FAIL, message: joined(WRITES_FAIL.message, restored) })
+    },
+    async send(context) {
+      for (const write of dynamic.flatMap((own) => hook.write(cluster, own)).toReversed()) await write.undo?.(context)
+      context.remember(REVERTED_KEY, 'yes')
+    },
+  }
+  return [step]
+}
+
 /** What refused the plan, or would now, also keeps a member from taking its turn. */
 function withRechecks<Control, Facts>(
   change: Change<Control, Facts>,
@@ -131,13 +159,15 @@ export function stepsOf<Control, Facts>(
     ...restartTurns(restarts),
   ]
   const settings = [...new Map(changes.flatMap((each) => each.settings.map((it) => [it.name, it]))).values()]
-  const once = hook.writesOnce ? changes.slice(-1).flatMap((each) => writeSteps(change, { ...each, settings })) : []
+  const written = hook.writesOnce ? changes.slice(-1).map((each) => ({ ...each, settings })) : changes
+  const once = hook.writesOnce ? written.flatMap((each) => writeSteps(change, each)) : []
+  const revert = restarts.length > 0 ? revertSteps(change, written) : []
   const ordered = turns.flatMap(({ memberId, steps }) =>
     changes.filter((each) => each.memberId === memberId).map((own) => ({ own, steps })),
   )
   const members = ordered.map(({ own }) => own)
   const inTurn = ordered.flatMap(({ own, steps }, turn) => {
-    const check = verifyStep(change, own, turn === ordered.length - 1)
+    const check = verifyStep(change, own, turn === ordered.length - 1 && revert.length === 0)
     const done = listed(members.slice(0, turn + 1).map(({ name }) => name))
     const leaves = { message: t`These members run with the new values: ${done}.`, advice: reversal }
     return withRechecks(change, members.slice(turn), [
@@ -147,7 +177,7 @@ export function stepsOf<Control, Facts>(
       steps.length === 0 ? check : { ...check, isSafePoint: true, leaves },
     ])
   })
-  return [...once, ...inTurn]
+  return [...once, ...inTurn, ...revert]
 }
 
 export const describeSettings = (changes: readonly MemberChange<unknown>[]): Translations =>

@@ -1,11 +1,12 @@
 /** Watches the cluster after a change, for evidence that writes fail or hang. */
 import type { ClusterView } from '#contract/clusters'
+import type { Explanation } from '#contract/plans'
 import { t } from '#core/base'
 import { soleLeaderOf } from '#core/observe'
 import { PATIENCE_MS } from '#core/progress'
 import { sleep } from '../../platform/time/wait'
 import { responds } from '../restart/readiness'
-import { OperationError, type ClusterSnapshot, type Context } from '../verb'
+import type { ClusterSnapshot, Context } from '../verb'
 
 const POLL_INTERVAL_MS = 250
 /** A commit counts only if it was seen this long after the change, so that it began with the new values. */
@@ -22,12 +23,17 @@ const lastCommitMs = ({ moment }: ClusterView): number =>
 const hasObstacle = ({ moment }: ClusterView): boolean =>
   moment.observations.some(({ progress }) => progress?.hasObstacle)
 
+export const WRITES_FAIL: Explanation = {
+  message: t`Writes began to fail or hang with the new values.`,
+  advice: t`Find out why in the leader’s log and sessions before you plan this change again.`,
+}
+
 /**
- * Resolves once a commit has succeeded, or at once if nobody writes. Throws if writes keep failing under a leader that
- * responds: a dead one is no evidence against the change, and must be free to fail over.
+ * Resolves to false once a commit has succeeded, or at once if nobody writes. True if writes keep failing under a
+ * leader that responds: a dead one is no evidence against the change, and must be free to fail over.
  */
-export async function assertWritesGoOn(context: Context<unknown>, planned: ClusterSnapshot): Promise<void> {
-  if (fails(planned)) return
+export async function haveWritesBegunToFail(context: Context<unknown>, planned: ClusterSnapshot): Promise<boolean> {
+  if (fails(planned)) return false
   const first = await context.observe()
   const sinceMs = first.moment.atMs
   const wasWriting = lastCommitMs(first) > Math.max(planned.moment.atMs, sinceMs - PATIENCE_MS.doubt)
@@ -35,16 +41,12 @@ export async function assertWritesGoOn(context: Context<unknown>, planned: Clust
   for (let view = first; ; view = await context.observe()) {
     const { atMs } = view.moment
     const leaderId = soleLeaderOf(view.derivation) ?? soleLeaderOf(first.derivation)
-    if (leaderId && !responds(view.moment, leaderId)) return
+    if (leaderId && !responds(view.moment, leaderId)) return false
     failsSinceMs = fails(view) ? Math.min(failsSinceMs, atMs) : Infinity
-    if (atMs - failsSinceMs >= PATIENCE_MS.confirmation)
-      throw new OperationError({
-        message: t`Writes began to fail or hang with the new values.`,
-        advice: t`Find out why in the leader’s log and sessions before you plan this change again.`,
-      })
+    if (atMs - failsSinceMs >= PATIENCE_MS.confirmation) return true
     const isIdle = !wasWriting && !hasObstacle(view) && atMs - sinceMs >= SETTLE_MS
     const isOver = isIdle || lastCommitMs(view) > sinceMs + SETTLE_MS || atMs - sinceMs >= WATCH_MS_MAX
-    if (isOver && !fails(view)) return
+    if (isOver && !fails(view)) return false
     await sleep(POLL_INTERVAL_MS, context.signal)
     context.keepWaiting()
   }
