@@ -1,4 +1,5 @@
 /** A cluster as operations see it, managed or attached, with the verbs that other modules add. */
+import { readableServices } from '#contract/operation-settings'
 import { promotionTimes } from '#core/leadership'
 import { asTranslations, textOf, type Result, type Translations } from '#core/base'
 import { canFire } from './engines'
@@ -51,6 +52,7 @@ async function withAllVerbs(modules: Modules, clusterId: string): Promise<Operab
         ...(cluster.readFiles ? [declareLostVerb(leadership.add)] : []),
       ],
       lastResponses: () => leadership.lastReports(clusterId),
+      readable: () => readableServices(modules.operations.settings.settings(clusterId).services),
       runs: () => modules.operations.operations.runsOf(clusterId),
       promotedAtMs: () => promotionTimes(leadership.of(clusterId).terms),
     },

@@ -1,5 +1,6 @@
 /** A plan is judged by the cluster that it leaves: when it is made, when it is applied, and at each turn. */
 import { describe, expect, it } from 'vitest'
+import { withoutCommands } from '#contract/operation-settings'
 import { canRun, deploy, postgres, type Site } from '../../bed'
 import { apply, change, everywhere, LAYOUT, obstacles, planOf, shown } from './settings'
 
@@ -52,6 +53,25 @@ describe.runIf(canRun(postgres))('set on PostgreSQL, judged afterwards', () => {
     await db.query(await db.primary(), 'create table after_the_revert ()')
     await db.query('n1', 'select pg_wal_replay_resume()')
     expect(await writer.finish()).toMatchObject({ lost: 0 })
+  })
+
+  it('reads the memory of a host that has no commands, and waives nothing by itself', async () => {
+    await using site = await deploy(postgres, { ...LAYOUT, isDeclared: false })
+    const clusterId = await site.quorate.clusterId()
+    const conditionOf = async () => {
+      const input = { settings: [{ name: 'work_mem', value: '1TB' }] }
+      const reply = await site.quorate.call('operations.plan', { clusterId, verb: 'set', input, waive: [] })
+      if ('refusal' in reply) throw new Error(reply.refusal.message.en)
+      const { conditions, canApply } = reply.plan
+      return { canApply, ...conditions.find(({ code }) => code === 'session-memory') }
+    }
+    const { services } = await site.quorate.call('operations.settings', { clusterId })
+    for (const [nodeId, service] of Object.entries(services))
+      await site.quorate.call('operations.setService', { clusterId, nodeId, service: withoutCommands(service) })
+    expect(await conditionOf()).toMatchObject({ status: 'not-met', canApply: false })
+    for (const nodeId of Object.keys(services))
+      await site.quorate.call('operations.setService', { clusterId, nodeId, service: null })
+    expect(await conditionOf()).toMatchObject({ status: 'unknown', isWaived: false, onlyWarns: true })
   })
 
   it('asks its limits again when the plan is applied, and before each turn', async () => {

@@ -60,6 +60,8 @@ export interface OperableCluster {
   observe(): Promise<ClusterView>
   /** Returns each member's last successful observation. */
   lastResponses?(): readonly NodeObservation[]
+  /** By member id: its host access as it is configured now, for reading. */
+  readable?(): ClusterSnapshot['services']
   /** Newest first. */
   runs?(): readonly Run[]
   promotedAtMs?(): Readonly<Record<string, number>>

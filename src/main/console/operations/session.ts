@@ -103,7 +103,7 @@ export class Session {
       signal.throwIfAborted()
     }
     const context: Context<unknown> = {
-      ...(services ?? preflightServices()),
+      ...(services ?? { ...preflightServices(), readable: this.cluster.readable?.() ?? {} }),
       signal,
       keepWaiting: () => {
         throwIfOver()
@@ -124,7 +124,7 @@ export class Session {
       },
       shell: async (memberId, script) => {
         throwIfOver()
-        const service = withNewcomer(this.snapshot).services[memberId]
+        const service = withNewcomer(this.snapshot).services[memberId] ?? context.readable?.[memberId]
         if (service === undefined)
           throw new TextError(t`No host commands are configured for ${memberName(this.snapshot, memberId)}.`)
         if (tracking === undefined) return this.#shell(service, script, signal)

@@ -55,6 +55,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     moment,
     derivation,
     services: withReports(controlledServices(own), cluster, ports),
+    readableIds: Object.keys(own),
     operatorUser: operatorUser ?? cluster.monitoringUser,
     lacksOperator: operatorUser === null,
     replicationUser,

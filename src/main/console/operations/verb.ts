@@ -27,6 +27,8 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly info: ClusterInfo
   /** By member id. */
   readonly services: Readonly<Record<string, ControlledService>>
+  /** The members with host access, whether or not it has host commands. */
+  readonly readableIds?: readonly string[]
   /** The user that sends the commands; null without a login. */
   readonly operatorUser: string | null
   /** No login for changes is set, so the monitoring login stands in. */
@@ -62,6 +64,8 @@ export interface Context<Control> {
   observe(): Promise<ClusterView>
   /** Runs a POSIX shell script on the member's host. Throws if the host is unreachable or the connection is lost. */
   shell(memberId: string, script: string): Promise<ShellResult>
+  /** Only for a condition: the members' host access, with which `shell` also reads where no commands are configured. */
+  readonly readable?: ClusterSnapshot['services']
   /** Journals a value for later steps, their undo and the next console. Never a secret. */
   remember(key: string, value: string): void
   recall(key: string): string | undefined

@@ -5,7 +5,7 @@ import { OperationError, type Context, type Step } from '../verb'
 import { reasonFor } from './catalogue'
 import type { MemberChange } from './hook'
 import { acceptedCondition, needsRestart, type Request } from './judgement'
-import { haveWritesBegunToFail, WRITES_FAIL } from './writes'
+import { haveWritesBegunToFail, notingWrites, WRITES_FAIL } from './writes'
 
 /** A reload takes a moment to reach new connections. */
 const VERIFY_TIMEOUT_MS = 20_000
@@ -177,7 +177,7 @@ export function stepsOf<Control, Facts>(
       steps.length === 0 ? check : { ...check, isSafePoint: true, leaves },
     ])
   })
-  return [...once, ...inTurn, ...revert]
+  return [...once, ...inTurn, ...revert].map((step, at) => (at === 0 ? notingWrites(step) : step))
 }
 
 export const describeSettings = (changes: readonly MemberChange<unknown>[]): Translations =>

@@ -6,7 +6,7 @@ import { soleLeaderOf } from '#core/observe'
 import { PATIENCE_MS } from '#core/progress'
 import { sleep } from '../../platform/time/wait'
 import { responds } from '../restart/readiness'
-import type { ClusterSnapshot, Context } from '../verb'
+import type { ClusterSnapshot, Context, Step } from '../verb'
 
 const POLL_INTERVAL_MS = 250
 /** A commit counts only if it was seen this long after the change, so that it began with the new values. */
@@ -14,14 +14,25 @@ const SETTLE_MS = 750
 /** Beyond the time that the alerts take to call waiting commits hung, or errors a failure. */
 const WATCH_MS_MAX = PATIENCE_MS.writes + 10_000
 
-const fails = ({ derivation: { writes } }: Pick<ClusterView, 'derivation'>): boolean =>
-  writes === 'refused' || writes === 'partial'
+const FAILED_BEFORE_KEY = 'writes-failed-before'
+
+const fails = ({ derivation: { writes } }: ClusterView): boolean => writes === 'refused' || writes === 'partial'
 
 const lastCommitMs = ({ moment }: ClusterView): number =>
   Math.max(...moment.observations.map(({ progress }) => progress?.committedAtMs ?? -Infinity))
 
 const hasObstacle = ({ moment }: ClusterView): boolean =>
   moment.observations.some(({ progress }) => progress?.hasObstacle)
+
+/** For the first step. Writes that fail already are no evidence against the change, which may be their repair. */
+export const notingWrites = <Control>(step: Step<Control>): Step<Control> => ({
+  ...step,
+  async send(context) {
+    if (context.recall(FAILED_BEFORE_KEY) === undefined)
+      context.remember(FAILED_BEFORE_KEY, String(fails(await context.observe())))
+    await step.send?.(context)
+  },
+})
 
 export const WRITES_FAIL: Explanation = {
   message: t`Writes began to fail or hang with the new values.`,
@@ -33,7 +44,7 @@ export const WRITES_FAIL: Explanation = {
  * leader that responds: a dead one is no evidence against the change, and must be free to fail over.
  */
 export async function haveWritesBegunToFail(context: Context<unknown>, planned: ClusterSnapshot): Promise<boolean> {
-  if (fails(planned)) return false
+  if (context.recall(FAILED_BEFORE_KEY) === 'true') return false
   const first = await context.observe()
   const sinceMs = first.moment.atMs
   const wasWriting = lastCommitMs(first) > Math.max(planned.moment.atMs, sinceMs - PATIENCE_MS.doubt)

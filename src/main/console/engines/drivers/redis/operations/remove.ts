@@ -9,8 +9,7 @@ import { askOrFail, askOrNull, bystandersCondition, silentAmong } from '#console
 import { forgetCommand } from '#console/operations/remove/absence'
 import type { ListedMember, RemoveHook, RemovePart, Retirement } from '#console/operations/remove/hook'
 import { addressOf as endpointOf } from '#console/operations/repair/address'
-import { observationOf } from '#console/operations/restart/readiness'
-import { argumentFor, OperationError, type Condition, type Step } from '#console/operations/verb'
+import { argumentFor, type Condition, type Step } from '#console/operations/verb'
 import { errorReplyOf } from '../connection'
 import { addressOf, numericField, parseRecords, type Fields } from '../fields'
 import { isPrimary } from '../info'
@@ -53,29 +52,6 @@ async function inspect(context: RedisContext, retirement: Retirement, known: rea
     sentinelIds: views.map(({ sentinel }) => sentinel.id),
   }
 }
-
-const minReplicasCondition = ({ member, leader }: Retirement): Condition<RedisControl> => ({
-  code: 'min-replicas-remain',
-  text: t`Enough replicas remain for min-replicas-to-write`,
-  canWaive: true,
-  timeoutMs: CHECK_TIMEOUT_MS,
-  async check(context) {
-    const info = await askOrFail(context, leader, (control) => control.info())
-    if (!info.has('min_slaves_good_slaves')) return null
-    const setting = await context.control(leader.id).setting('min-replicas-to-write')
-    if (setting === null)
-      throw new OperationError({
-        message: t`min-replicas-to-write is set on ${leader.name}, but its value cannot be read.`,
-        advice: t`Grant +config|get to the login for changes.`,
-      })
-    const { among = [] } = observationOf((await context.observe()).moment, leader.id)?.groups[0]?.waitsFor ?? {}
-    if (among.filter((id) => id !== member.id).length >= Number(setting)) return null
-    return {
-      message: t`Without ${member.name}, ${leader.name} would reject writes: min-replicas-to-write is ${Number(setting)}.`,
-      advice: t`First add a replica, or lower min-replicas-to-write.`,
-    }
-  },
-})
 
 /** A sentinel that is reset while its primary is down finds no replica again, and can never fail over. */
 function whyNotReset(view: SentinelView): Explanation | null {
@@ -239,11 +215,9 @@ export const removeHook: RemoveHook<RedisControl, Facts> = {
   inspect,
   plan(retirement, facts) {
     const { cluster, member } = retirement
-    const spared = minReplicasCondition(retirement)
     const part = groupsOf(cluster)[0]?.mode === 'sentinel' ? sentinelPart(retirement, facts) : {}
     return {
       ...part,
-      conditions: [spared, ...(part.conditions ?? [])],
       ownWrites: facts.isWritable
         ? t`${member.name} has replica-read-only off, so it may hold keys that were written only there.`
         : undefined,

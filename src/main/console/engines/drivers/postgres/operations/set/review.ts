@@ -39,6 +39,12 @@ async function firstOf(checks: readonly Promise<Reason | null>[]): Promise<Reaso
   return reasons.find(Boolean) ?? Promise.all(checks).then(() => null)
 }
 
+/** The checks on a host only read, so they need no host commands. */
+const readableIn = (cluster: ClusterSnapshot, { readable }: Context<unknown>): ClusterSnapshot => ({
+  ...cluster,
+  services: { ...readable, ...cluster.services },
+})
+
 export function reviewOf<Control>(
   access: Access<Control>,
   cluster: ClusterSnapshot,
@@ -50,6 +56,7 @@ export function reviewOf<Control>(
   const reloaded = cluster.moment.expected.filter(
     ({ id }) => restarted.length > 0 || changes.some((each) => each.memberId === id),
   )
+  const isReadable = (id: string): boolean => id in cluster.services || cluster.readableIds?.includes(id) === true
   const onlyNamed: Condition<Control> = {
     code: 'no-other-edits',
     text: t`No other edit will be applied along with these settings`,
@@ -62,10 +69,9 @@ export function reviewOf<Control>(
             member: name,
             names,
             restarts: restarted.some((each) => each.memberId === memberId),
-            onHost:
-              memberId in cluster.services
-                ? (facts, script) => onHost(context, cluster, { memberId, name, facts }, script)
-                : null,
+            onHost: isReadable(memberId)
+              ? (facts, script) => onHost(context, readableIn(cluster, context), { memberId, name, facts }, script)
+              : null,
             ...(access.staleTest && { isStale: await access.staleTest(context, memberId) }),
           }
           return access.inDatabase(context, memberId, (control) => whyOtherEdits(control, scope))
@@ -90,7 +96,7 @@ export function reviewOf<Control>(
     canWaive: true,
     onlyWarns: true,
     timeoutMs: TIMEOUT_MS,
-    check: (context) => firstOf(changes.map((each) => whyNoSessionMemory(context, cluster, each))),
+    check: (context) => firstOf(changes.map((each) => whyNoSessionMemory(context, readableIn(cluster, context), each))),
   }
   const scoped = changes[0]?.facts.scoped ?? []
   const notOverridden: Condition<Control> = {
@@ -104,7 +110,7 @@ export function reviewOf<Control>(
       })
     },
   }
-  const unseen = reloaded.flatMap(({ id, name }) => (id in cluster.services ? [] : name)).join(', ')
+  const unseen = reloaded.flatMap(({ id, name }) => (isReadable(id) ? [] : name)).join(', ')
   return {
     objections: objectionsTo(cluster, changes),
     amountOf(name, value) {
