@@ -72,7 +72,7 @@ export function factorWarnings<Control>({ changes, review }: Judgement<Control, 
       // 0 and -1 turn a limit off, and are no amounts.
       const amounts = [running, wanted].map((value) => amountOf(name, value)).filter((amount) => amount > 0)
       const factor = Math.floor(Math.max(...amounts) / Math.min(...amounts))
-      if (factor < SUSPICIOUS_FACTOR) return []
+      if (amounts.length < 2 || factor < SUSPICIOUS_FACTOR) return []
       return [
         [
           name,
