@@ -89,7 +89,7 @@ test('bash completes commands, options and choices', async () => {
   const { stdout } = await run('completion', 'bash')
   const complete = (line: string): string =>
     execFileSync('bash', {
-      input: `${stdout}\nCOMP_WORDS=(quorate ${line}); COMP_CWORD=${line.split(' ').length}; _quorate; echo "\${COMPREPLY[*]}"`,
+      input: `${stdout}\ncompopt() { :; }; COMP_WORDS=(quorate ${line}); COMP_CWORD=${line.split(' ').length}; _quorate; echo "\${COMPREPLY[*]}"`,
       encoding: 'utf8',
     }).trim()
   expect(['inc', 'alerts --data receivers silence --r', 'completion z', "alerts --data ''"].map(complete)).toEqual([
@@ -98,6 +98,7 @@ test('bash completes commands, options and choices', async () => {
     'zsh',
     '',
   ])
+  expect(['plan db set loop', 'plan db set --verb'].map(complete)).toEqual(['loop_wait=', '--verbose'])
 })
 
 test('receivers are added, changed, disabled and exported without a console', async () => {

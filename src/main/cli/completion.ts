@@ -13,10 +13,17 @@ interface CompletionContext {
   readonly isValue: boolean
 }
 
-function collectContexts(command: Command, path: string): CompletionContext[] {
+/** A script cannot ask a cluster for its settings. These are Patroni's and Sentinel's, which no server lists. */
+const FAILOVER_SETTINGS = `ttl loop_wait retry_timeout synchronous_mode failsafe_mode maximum_lag_on_failover
+  primary_start_timeout down-after-milliseconds failover-timeout parallel-syncs quorum`
+  .split(/\s+/)
+  .map((name) => `${name}=`)
+
+function collectContexts(command: Command, path: string, further: readonly string[] = []): CompletionContext[] {
   const help = command.createHelp()
   const [commands, options] = [help.visibleCommands(command), help.visibleOptions(command)]
   const words = [
+    ...further,
     ...commands.map((each) => each.name()),
     ...command.registeredArguments.flatMap((each) => each.argChoices ?? []),
     ...options.flatMap((each) => each.long ?? []),
@@ -27,6 +34,7 @@ function collectContexts(command: Command, path: string): CompletionContext[] {
   return [
     { path, candidates: words, isValue: false },
     ...values,
+    ...(path === 'quorate/plan' ? collectContexts(command, `${path}/set`, FAILOVER_SETTINGS) : []),
     ...commands.flatMap((each) => collectContexts(each, `${path}/${each.name()}`)),
   ]
 }
@@ -58,6 +66,7 @@ const SCRIPTS = {
   bash: (contexts: readonly CompletionContext[]) => `_quorate() {
 ${sharedScript(contexts, '"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
   COMPREPLY=($(compgen -W "$offered" -- "\${COMP_WORDS[COMP_CWORD]}"))
+  if [[ \${COMPREPLY[*]} == *= ]]; then compopt -o nospace; fi
 }
 complete -o default -F _quorate quorate`,
   zsh: (contexts: readonly CompletionContext[]) => `#compdef quorate
