@@ -1,6 +1,6 @@
 /** Remedies as values of a text. The terminal prints the flag or command, and the window names its own control. */
 import { t } from './template'
-import { bySurface, joined, mapText, type Text, type Translations } from './translations'
+import { bySurface, joined, mapText, type Remedy, type Text, type Translations } from './translations'
 
 /** The fields of a plan's form. */
 const FIELDS = {
@@ -86,6 +86,15 @@ export const hasRemedy = (
   text: Translations | undefined,
   name: keyof typeof FIELDS | keyof typeof PLACES | typeof REPLICATION_LOGIN.name,
 ): boolean => text?.remedies?.some((each) => each.name === name) ?? false
+
+type Settings = NonNullable<Remedy['settings']>
+
+/** Marks a text as recommending these values. The window offers a button for their plan, and the terminal its command. */
+export const recommending = (text: Translations, ...settings: Settings): Translations =>
+  bySurface(text, text, { kind: 'command', name: 'plan', settings })
+
+export const recommendedBy = ({ remedies = [] }: Translations): Settings =>
+  remedies.flatMap(({ settings = [] }) => settings)
 
 /** Words an advice for a dialog that asks for the login or the host access itself. */
 export const inPlace = (advice: Translations): Translations =>

@@ -8,6 +8,8 @@ export interface Remedy {
   readonly kind: 'flag' | 'command'
   /** Such as `--waive`, or `cluster operator`. */
   readonly name: string
+  /** For `plan`: what the text recommends to `set`. */
+  readonly settings?: readonly { readonly name: string; readonly value: string }[]
 }
 
 /** Its own wording is that of the terminal, receivers and logs. */

@@ -8,13 +8,15 @@ import {
   type OfferedVerb,
   type Plan,
   type PlanCondition,
+  type PredictedFailover,
   type Recovery,
   type Run,
   type RunState,
   type StepStatus,
   type PlanStep,
 } from '#contract/plans'
-import { hasRemedy, oneLine } from '#core/base'
+import { commandLine } from '#contract/receivers'
+import { hasRemedy, oneLine, recommendedBy, type Translations } from '#core/base'
 import { formatBytes, formatDuration } from '#core/observe'
 import { formatArguments } from '#console/operations/arguments'
 import { isFitted, verbatim, paint } from '../../terminal/screen'
@@ -91,6 +93,7 @@ const ON_FAILURE = {
 
 type Step = Pick<PlanStep, 'title' | 'command' | 'userCommands'> & Partial<PlanStep>
 type Planned = Pick<Plan, 'conditions' | 'warnings'> & {
+  readonly clusterName?: string
   readonly steps: readonly Step[]
   readonly members?: Plan['members']
 }
@@ -137,6 +140,13 @@ const stepLines = ({ steps, members }: Planned, detail: Detail): string[] =>
     ]
   })
 
+function warningLines(warning: Translations, { clusterName }: Planned): string[] {
+  const words = recommendedBy(warning).map(({ name, value }) => `${name}=${value}`)
+  const line = `  ! ${oneLine(warning.en)}`
+  if (words.length === 0 || clusterName === undefined) return [line]
+  return [line, `    ${pasteable(commandLine(['quorate', 'plan', clusterName, 'set', ...words]))}`]
+}
+
 /** With the question or the next command, that fills a screen of 24. */
 const PLAN_LINES_MAX = 22
 
@@ -157,7 +167,7 @@ export function formatPlanned(
         ...wrapped(paint('strong', oneLine(heading))),
         ...columnLines([...costs, ['Conditions', tally]].map((row) => ['', ...row])),
         ...conditionsLines(conditions, isVerbose),
-        ...warnings.map(({ en }) => `  ! ${oneLine(en)}`),
+        ...warnings.flatMap((each) => warningLines(each, plan)),
         ...(steps.length === 0
           ? []
           : [
@@ -192,11 +202,25 @@ function settingRows({ settings = [], members }: Plan): string[][] {
   )
 }
 
+function formatFailover({ headline, duration, loss }: PredictedFailover): string {
+  const pause = duration && `Writes would stop for ${duration.minMs / 1_000} to ${duration.maxMs / 1_000} s`
+  return oneLine([headline.en, pause, loss && `Would lose: ${loss.en}`].filter(Boolean).join('. '))
+}
+
+const failoverRows = ({ failover }: Plan): string[][] =>
+  failover
+    ? [
+        ['Failover now', formatFailover(failover.now)],
+        ['Failover after', formatFailover(failover.after)],
+      ]
+    : []
+
 export function formatPlan(plan: Plan, isVerbose?: boolean): string {
   const { candidate, tolerates } = plan
   const count = (failures: number | null): string => String(failures ?? 'unknown')
   const costs = [
     ...settingRows(plan),
+    ...failoverRows(plan),
     ['Write pause', formatExpectedPause(plan)],
     ['Data loss', plan.loss?.en ?? 'none'],
     [

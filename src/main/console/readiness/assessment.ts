@@ -48,6 +48,7 @@ function assess(rules: ReadinessRules, described: Description, configured: reado
   const [failover = null] = predict(prospects.groups, {
     findings,
     loss: rules.loss,
+    synchronous: members.flatMap((each) => (each.isLeader && rules.commitsWaitOn?.(each) ? each.id : [])),
     durations: new Map(members.map((each) => [each.id, (each.isLeader && rules.duration?.(each)) || null])),
     unread: members.filter(isUnread).map(({ name }) => name),
     lag: [...derivation.lag, ...derivation.groups.flatMap(({ lag }) => lag)],

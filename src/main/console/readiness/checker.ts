@@ -54,7 +54,8 @@ export interface CheckerPorts extends SurveyPorts {
   onChecked?(clusterId: string): void
 }
 
-interface Checked extends Pick<Evidence, 'durations' | 'loss'>, Pick<Readiness, 'unchecked' | 'passed'> {
+interface Checked
+  extends Pick<Evidence, 'durations' | 'loss' | 'synchronous'>, Pick<Readiness, 'unchecked' | 'passed'> {
   readonly findings: readonly ReviewedFinding[]
   readonly names: readonly ParameterName[]
   readonly gaps: ReadonlyMap<string, readonly Gap[]>
@@ -152,7 +153,14 @@ export class Checker {
   }
 
   readiness(clusterId: string): Readiness {
-    const { readAtMs = null, unchecked = [], passed = 0, durations, loss } = this.#checked.get(clusterId) ?? {}
+    const {
+      readAtMs = null,
+      unchecked = [],
+      passed = 0,
+      durations,
+      loss,
+      synchronous,
+    } = this.#checked.get(clusterId) ?? {}
     const [subject, findings] = [this.#ports.subjectOf(clusterId), this.findings(clusterId)]
     const { lag, groups } = this.#ports.derivationOf(clusterId)
     const states = subject.moment.observations.map(({ reachability }) => reachability)
@@ -164,6 +172,7 @@ export class Checker {
       failovers: predict(prospectsOf(subject).groups, {
         findings,
         loss,
+        synchronous,
         durations: durations ?? new Map(),
         unread: this.unread(clusterId),
         lag: [...lag, ...groups.flatMap((each) => each.lag)],
@@ -255,6 +264,7 @@ export class Checker {
       passed: results.reduce((sum, { passed }) => sum + passed, 0),
       durations: new Map(leaders.map((each) => [each.id, rules?.duration?.(each) ?? null])),
       loss: rules?.loss,
+      synchronous: leaders.flatMap((each) => (rules?.commitsWaitOn?.(each) ? each.id : [])),
       names: parameterNames(rules, members),
       gaps: new Map(members.map(({ id, sheet }) => [id, sheet.gaps])),
       triedAtMs: recent?.triedAtMs ?? performance.now(),

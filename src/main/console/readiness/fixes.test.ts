@@ -10,7 +10,7 @@ import { READINESS as OPENSEARCH } from '../engines/drivers/opensearch/readiness
 import { READINESS as PATRONI } from '../engines/drivers/patroni/readiness'
 import { READINESS as POSTGRES } from '../engines/drivers/postgres/readiness'
 import { READINESS as REDIS } from '../engines/drivers/redis/readiness'
-import { Sheet, type ReadinessRules, type Setting } from '../engines/readiness'
+import { ALL_SETTINGS, Sheet, type ReadinessRules, type Setting } from '../engines/readiness'
 import { judge } from './judge'
 import { membersOf } from '../engines/readiness/members'
 
@@ -18,16 +18,22 @@ const RULES = { POSTGRES, PATRONI, MARIADB, MYSQL, REDIS, ETCD, MONGODB, KAFKA, 
 /** A name with `@` in front is a fact. */
 type Settings = Record<string, string | Setting>
 
+/** In place of a name: the bulk of the member's settings could not be read. */
+const UNREAD = 'unread'
+
+function sheetOf(settings: Settings): Sheet {
+  const sheet = new Sheet()
+  for (const [name, each] of Object.entries(settings))
+    if (name === UNREAD) sheet.gaps.push({ ...ALL_SETTINGS, grant: null, reason: '' })
+    else if (typeof each !== 'string') sheet.settings.set(name, each)
+    else if (name.startsWith('@')) sheet.note(name.slice(1), each)
+    else sheet.set(name, each)
+  return sheet
+}
+
 /** The first member leads. */
 function findingOf(rules: ReadinessRules, code: string, ...all: Settings[]): ReadinessFinding {
-  const members = all.map((settings, at) => {
-    const sheet = new Sheet()
-    for (const [name, each] of Object.entries(settings))
-      if (typeof each !== 'string') sheet.settings.set(name, each)
-      else if (name.startsWith('@')) sheet.note(name.slice(1), each)
-      else sheet.set(name, each)
-    return { id: `n${at + 1}`, name: `n${at + 1}`, sheet }
-  })
+  const members = all.map((settings, at) => ({ id: `n${at + 1}`, name: `n${at + 1}`, sheet: sheetOf(settings) }))
   const groups = rules.isUniform ? [] : [{ leaderId: 'n1', members } as unknown as GroupProspect]
   const found = judge(rules, membersOf(members, groups)).findings.find((each) => each.code === code)
   if (!found) throw new Error(`There is no finding ${code}.`)
@@ -220,6 +226,45 @@ describe('the plan of a finding', () => {
   ] as const)('is `set` for a %s member that differs in %s', (engine, name) => {
     const members = withValues(name, '300', '60', '300').map((each) => ({ ...each, '@config_file': '/etc/db.conf' }))
     expect(findingOf(RULES[engine], `differs.${name}`, ...members).plan).toEqual(set([name, '300']))
+  })
+
+  test.each([
+    ['no-failsafe', 'patroni.failsafe_mode', 'false', 'true'],
+    ['slow-crash-failover', 'patroni.primary_start_timeout', '300', '60'],
+    ['asynchronous', 'patroni.synchronous_mode', 'false', 'true'],
+    ['lag-limit', 'patroni.maximum_lag_on_failover', '0', '1048576'],
+    ['ttl-too-short', 'patroni.ttl', '10', '20'],
+  ])('is `set` for Patroni’s %s, also without a database login', (code, name, value, wanted) => {
+    const timings = { 'patroni.loop_wait': '5', 'patroni.retry_timeout': '5' }
+    const member = { ...timings, [name]: value, '@never synchronous': 'false', [UNREAD]: '' }
+    expect(findingOf(PATRONI, code, member, member).plan).toEqual(set([name, wanted]))
+  })
+
+  test('is absent for synchronous_mode while no standby could be chosen', () => {
+    const member = { 'patroni.synchronous_mode': 'false', '@never synchronous': 'true' }
+    expect(findingOf(PATRONI, 'asynchronous', member, member)).not.toHaveProperty('plan')
+  })
+
+  test('is absent while a member that the fix leaves alone is unread', () =>
+    expect(findingOf(POSTGRES, 'fsync-off', { fsync: 'off' }, { [UNREAD]: '' })).not.toHaveProperty('plan'))
+
+  test('gives a slow sentinel the delay of the others', () => {
+    const name = 'sentinel.down-after-milliseconds'
+    expect(findingOf(REDIS, 'slow-detection', ...withValues(name, '5000', '90000', '5000')).plan).toEqual(
+      set([name, '5000']),
+    )
+  })
+
+  test('is `set` for the sentinels, whether or not the servers were read', () => {
+    const sentinels = [1, 2, 3].map(() => sheetOf({ 'sentinel.quorum': '1' }))
+    const members = [sheetOf({ maxmemory: '0', [UNREAD]: '' }), ...sentinels].map((sheet, at) => ({
+      id: `n${at}`,
+      name: `n${at}`,
+      sheet,
+    }))
+    const groups = [{ leaderId: 'n0', members: members.slice(0, 1) }, { members: members.slice(1) }]
+    const { findings } = judge(REDIS, membersOf(members, groups as unknown as GroupProspect[]))
+    expect(findings).toMatchObject([{ code: 'quorum-of-one', plan: set(['sentinel.quorum', '2']) }])
   })
 
   test('applies everything that awaits a restart', () => {

@@ -17,11 +17,19 @@ function setPlan({ catalogue = [] }: ReadinessRules, settings: readonly Assignme
   return { verb: 'set', input: { settings: [...settings] } }
 }
 
+/** Members of another kind, as servers are to sentinels, have none of the same settings. `set` leaves them alone. */
+function areAlike({ group }: Member, others: readonly Member[]): boolean {
+  const [own, theirs] = [settingNames(group), new Set(settingNames(others))]
+  return own.length === 0 || own.some((name) => theirs.has(name))
+}
+
 /** `set`, if the fix has no other command, and the members that it leaves out have those values already. */
 export function planOfFix(rules: ReadinessRules, fix: Fix, members: readonly Member[]): FindingPlan | undefined {
   const parts = linesOf(fix)
-  if (parts.some((part) => typeof part === 'string') || !areAllRead(members)) return undefined
   const assignments = parts.filter(isAssigned)
+  const fixed = members.filter(({ id }) => assignments.some(({ memberId }) => memberId === id))
+  if (fixed.length === 0 || parts.some((part) => typeof part === 'string')) return undefined
+  if (!areAllRead(members.filter((each) => !fixed.includes(each) && areAlike(each, fixed)))) return undefined
   const settings = [...new Map(assignments.map(({ name, value }) => [name, { name, value }])).values()]
   function endsWith({ id, sheet }: Member, { name, value }: Assignment): boolean {
     const own = assignments.findLast((each) => each.memberId === id && each.name === name)

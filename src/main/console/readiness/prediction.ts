@@ -11,6 +11,8 @@ export interface Evidence {
   readonly unread: readonly string[]
   /** By leader. */
   readonly durations: ReadonlyMap<string, Failover['duration']>
+  /** The ids of the leaders for which `commitsWaitOn` holds. */
+  readonly synchronous?: readonly string[] | undefined
   readonly lag: readonly FollowerLag[]
   /** What the engine's elections lose, if anything. */
   readonly loss: Translations | undefined
@@ -52,10 +54,11 @@ function lossOf({ rule, members, leaderId, effect }: GroupProspect, id: string, 
   if (rule !== 'primary') return evidence.loss ?? nothing
   const lag = evidence.lag.find(({ nodeId }) => nodeId === id)
   const { among = [], count = 0, refusesBy } = members.find((each) => each.id === leaderId)?.group?.waitsFor ?? {}
+  const ifAhead = t`No acknowledged writes, if this member is furthest ahead`
   if (refusesBy === undefined && among.includes(id) && lag?.sync !== 'potential')
-    return lag?.sync === 'sync' || among.length <= count
-      ? nothing
-      : t`No acknowledged writes, if this member is furthest ahead`
+    return lag?.sync === 'sync' || among.length <= count ? nothing : ifAhead
+  if (evidence.synchronous?.some((each) => each === leaderId) && (lag?.sync === 'sync' || lag?.sync === 'quorum'))
+    return lag.sync === 'sync' ? nothing : ifAhead
   const bytes = lag && knownOr(lag.bytes, null) !== null ? knownOr(lag.behind?.flushed ?? lag.bytes, null) : null
   const entries = lag ? knownOr(lag.entries, null) : null
   if (bytes) {

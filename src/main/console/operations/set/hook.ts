@@ -34,7 +34,7 @@ export type Objection =
   | ({ readonly name: string; readonly kind: 'invalid' } & Explanation)
 
 export interface Reading<Facts> {
-  /** One for each assignment. */
+  /** One for each assignment that the member has. */
   readonly settings: readonly SettingState[]
   /** What else the hook needs, such as the file to edit. It is stored with the plan, so it holds no secret. */
   readonly facts: Facts
@@ -70,8 +70,8 @@ export interface SetHook<Control, Facts = unknown> {
   readonly catalogue: Catalogue
   /** Returns why the cluster does not offer the verb, or null. Pure. */
   whyNot?(cluster: ClusterSnapshot): Explanation | null
-  /** The members that have the settings. Default: all but watchers and witnesses, such as sentinels. Pure. */
-  membersOf?(cluster: ClusterSnapshot): readonly string[]
+  /** The members that have these settings. Default: all but watchers and witnesses, such as sentinels. Pure. */
+  membersOf?(cluster: ClusterSnapshot, assignments: readonly Assignment[]): readonly string[]
   /** The engine's spelling of a name, which is given in lower case: `max_connections` for `max-connections`. Pure. */
   spell?(name: string): string
   /** The name under which readiness reads a setting, if that is another. Pure. */

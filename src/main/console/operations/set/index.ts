@@ -65,14 +65,15 @@ const restartRequest = ({ waive, maxPauseMs }: VerbRequest): VerbRequest => ({
 })
 
 export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Control, Inspected<Facts>> {
-  const membersOf = (cluster: ClusterSnapshot): readonly string[] => hook.membersOf?.(cluster) ?? holdersOfData(cluster)
+  const membersOf = ({ cluster, assignments }: Request<Control, Facts>): readonly string[] =>
+    hook.membersOf?.(cluster, assignments) ?? holdersOfData(cluster)
   const requestOf = (cluster: ClusterSnapshot, { settings }: VerbRequest): Request<Control, Facts> => ({
     hook: restoring(hook, cluster.replaced),
     cluster,
     assignments: spelled(hook, settings),
   })
   const whyNotAsk = (asked: Request<Control, Facts>): Refusal | null =>
-    whyNotAccepted(asked.hook, asked.cluster, asked.assignments) ?? whySilent(asked.cluster, membersOf(asked.cluster))
+    whyNotAccepted(asked.hook, asked.cluster, asked.assignments) ?? whySilent(asked.cluster, membersOf(asked))
 
   function restartFor(cluster: ClusterSnapshot, { changes }: Judgement<Control, Facts>) {
     const restarted = changes.filter(needsRestart)
@@ -92,7 +93,7 @@ export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Con
     async inspect(context, cluster, request) {
       const asked = requestOf(cluster, request)
       if (whyNotAsk(asked)) return { readings: {} }
-      const readings = await readMembers(asked, context, membersOf(cluster))
+      const readings = await readMembers(asked, context, membersOf(asked))
       const judgement = judge(asked, readings)
       const restart = judgement.objection ? undefined : restartFor(cluster, judgement)
       if (!restart) return { readings }

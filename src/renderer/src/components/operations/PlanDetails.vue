@@ -30,7 +30,7 @@ const translate = useTranslation()
       </p>
     </div>
     <PlanSettings :plan="plan" />
-    <PlanImpact :plan="plan">
+    <PlanImpact :plan="plan" :offers-settings="offersSetup">
       <PlanConditions
         :conditions="plan.conditions"
         :waived="waived"

@@ -1,11 +1,14 @@
 <script setup lang="ts">
-/** What a plan costs: write pause, data loss and fault tolerance. The slot precedes its warnings. */
+/** What a plan costs: write pause, data loss, fault tolerance and the next failover. The slot precedes its warnings. */
 import { useI18n } from 'vue-i18n'
 import { pauseRollsBack, type Plan } from '#contract/plans'
+import { recommendedBy } from '#core/base'
 import { useFormat, useTranslation } from '../../composables'
 import { Notice } from '../../ui'
+import ApplySettingsButton from './ApplySettingsButton.vue'
+import PlanFailover from './PlanFailover.vue'
 
-defineProps<{ plan: Plan }>()
+defineProps<{ plan: Plan; offersSettings?: boolean }>()
 const PHASES = ['now', 'during', 'after'] as const
 const { t } = useI18n()
 const translate = useTranslation()
@@ -13,6 +16,7 @@ const format = useFormat()
 </script>
 
 <template>
+  <PlanFailover :plan="plan" />
   <dl class="impact">
     <div>
       <dt>{{ t('operate.plan.pause') }}</dt>
@@ -43,7 +47,12 @@ const format = useFormat()
   <slot />
   <Notice v-if="plan.warnings.length > 0" severity="warning">
     <ul class="warnings" :aria-label="t('operate.plan.warnings')">
-      <li v-for="warning of plan.warnings" :key="warning.en">{{ translate(warning) }}</li>
+      <li v-for="warning of plan.warnings" :key="warning.en">
+        {{ translate(warning) }}
+        <p v-if="offersSettings && recommendedBy(warning).length > 0">
+          <ApplySettingsButton :cluster-id="plan.clusterId" :settings="recommendedBy(warning)" />
+        </p>
+      </li>
     </ul>
   </Notice>
 </template>

@@ -4,6 +4,7 @@ import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { remedyOf, type ReviewedFinding } from '#contract/readiness'
+import ApplySettingsButton from '../../components/operations/ApplySettingsButton.vue'
 import CommandText from '../../components/operations/CommandText.vue'
 import {
   useAccess,
@@ -31,18 +32,6 @@ const cluster = computed(() => clusters.byId(props.clusterId))
 const translate = useTranslation()
 const remedy = computed(() => remedyOf(props.finding))
 const operations = useOperations()
-const offer = computed(() => {
-  const { plan } = props.finding
-  if (!plan || !access.can('operate', props.clusterId)) return null
-  if (plan.verb !== 'set') return { ...plan, text: t('readiness.restartAll') }
-  const settings = plan.input.settings.map(({ name, value }) => `${name} = ${value || "''"}`)
-  return {
-    ...plan,
-    text: t('readiness.apply', {
-      settings: settings.length > 1 ? `${settings[0]} +${settings.length - 1}` : settings[0],
-    }),
-  }
-})
 const names = computed(() => [...new Set(props.finding.values.map(({ name }) => name))])
 const byMember = computed(() => Map.groupBy(props.finding.values, ({ member }) => member))
 const format = useFormat()
@@ -109,9 +98,19 @@ async function toggle(): Promise<void> {
       <CommandText v-if="remedy.hasCommand" :command="translate(remedy.text)" />
       <p v-else class="advice">{{ translate(remedy.text) || t('readiness.noCommand') }}</p>
       <div v-if="reason === null" class="q-toolbar">
-        <Button v-if="offer" size="s" variant="primary" @press="operations.plan(clusterId, offer.verb, offer.input)">{{
-          offer.text
-        }}</Button>
+        <ApplySettingsButton
+          v-if="finding.plan?.verb === 'set'"
+          primary
+          :cluster-id="clusterId"
+          :settings="finding.plan.input.settings"
+        />
+        <Button
+          v-else-if="finding.plan && access.can('operate', clusterId)"
+          size="s"
+          variant="primary"
+          @press="operations.plan(clusterId, finding.plan.verb, finding.plan.input)"
+          >{{ t('readiness.restartAll') }}</Button
+        >
         <CopyButton v-if="remedy.hasCommand" :text="translate(remedy.text)" :label="t('readiness.copy')" />
         <Button size="s" v-if="member && finding.source" @press="compare">{{ t('readiness.compare') }}</Button>
         <Button

@@ -54,7 +54,6 @@ export default {
       more: 'and {n} more',
       nothing: 'None',
     },
-    apply: 'Apply {settings}…',
     restartAll: 'Restart all members…',
     parameters: {
       value: 'Value',

@@ -48,7 +48,6 @@ export default {
       more: '另有 {n} 项',
       nothing: '无',
     },
-    apply: '应用 {settings}…',
     restartAll: '重启全部成员…',
     parameters: {
       value: '值',

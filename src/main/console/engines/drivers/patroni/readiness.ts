@@ -29,11 +29,13 @@ import {
   serverChecks,
   STANDBY_LIMITS,
 } from '../postgres/readiness/checks'
-import { CATALOGUE } from '../postgres/operations/set/catalogue'
 import { readCatalog } from '../postgres/readiness/catalog'
 import { readServer } from '../postgres/readiness/read'
 import { isVersionAtLeast } from '../../versions'
+import { commitsWaitOn, foresee, FORESEEN, isOn, NEVER_SYNCHRONOUS, synchronousCandidates } from './foresee'
 import type { PatroniControl } from './operations/control'
+import { CATALOGUE, DEFAULT_LAG_BYTES, TTL_MIN, USABLE_LAG_BYTES } from './operations/own-settings'
+import { isNeverSynchronous } from './promotion'
 
 const page = (name: string): string => `https://patroni.readthedocs.io/en/latest/${name}.html`
 const DYNAMIC = page('dynamic_configuration')
@@ -43,7 +45,7 @@ const DEFAULTS = {
   ttl: 30,
   loop_wait: 10,
   retry_timeout: 10,
-  maximum_lag_on_failover: 1_048_576,
+  maximum_lag_on_failover: DEFAULT_LAG_BYTES,
   failsafe_mode: false,
   check_timeline: false,
   synchronous_mode: false,
@@ -66,7 +68,6 @@ const locally = (it: Member, key: string, value: string): Line[] => [
   t`in its patroni.yml: ${key}: ${value}`,
   patronictl('reload', it, '--force'),
 ]
-const isOn = (value = ''): boolean => /^(true|on|yes|1|quorum)$/i.test(value)
 const isOff = (_: Member, value: string): boolean => !isOn(value)
 /** Such a version has no failsafe mode, and ignores the settings that say `primary`. */
 const isBefore3 = (it: Member): boolean => !isVersionAtLeast(it.get('patroni version') ?? '3', '3')
@@ -75,7 +76,10 @@ const leastTtl = (it: Member): number => it.number('patroni.loop_wait') + 2 * it
 const REMOVES_DATA = t`If a former primary cannot be rewound, Patroni deletes its data directory, including its unreplicated writes`
 
 function assign(name: string, value: string, it: Member): Fix {
-  if (name.startsWith('patroni.')) return edit(`${name.slice('patroni.'.length)}=${value}`)
+  if (name.startsWith('patroni.')) {
+    const own = name.slice('patroni.'.length)
+    return assigned(name, value, it, edit(`${isBefore3(it) ? own.replace(/^primary_/, 'master_') : own}=${value}`))
+  }
   if (name === 'listen_addresses')
     return t`Patroni takes this value from postgresql.listen in patroni.yml. Change it there, and restart the member.`
   const key = `postgresql.parameters.${name}`
@@ -98,6 +102,11 @@ function assign(name: string, value: string, it: Member): Fix {
   return inAll
 }
 
+const enableSynchronousMode = (it: Member): Fix =>
+  synchronousCandidates(it).length > 0
+    ? assign('patroni.synchronous_mode', 'true', it)
+    : t`First add or start a standby that does not have the tag nosync.`
+
 const CHECKS: readonly Check[] = [
   {
     code: 'ttl-too-short',
@@ -106,7 +115,7 @@ const CHECKS: readonly Check[] = [
     when: (it, value) => Number(value) < leastTtl(it),
     title: t`ttl is below loop_wait + 2 × retry_timeout`,
     harm: t`The leader key can expire while the primary is running, unless Patroni lowers loop_wait and retry_timeout`,
-    fix: (it) => edit(`ttl=${leastTtl(it)}`),
+    fix: (it) => assign('patroni.ttl', String(Math.max(TTL_MIN, leastTtl(it))), it),
     source: DYNAMIC,
   },
   {
@@ -171,7 +180,7 @@ const CHECKS: readonly Check[] = [
     when: (_, value) => Number(value) > 60,
     title: t`primary_start_timeout is {value} s`,
     harm: t`If PostgreSQL crashes while Patroni keeps running, a failover can be delayed for the whole timeout`,
-    fix: (it) => edit(`${isBefore3(it) ? 'master' : 'primary'}_start_timeout=60`),
+    fix: '60',
     source: DYNAMIC,
   },
   {
@@ -183,7 +192,7 @@ const CHECKS: readonly Check[] = [
     title: t`Replication is asynchronous`,
     harm: HARMS.asynchronous,
     needs: t`After this change, each commit will wait for a standby, and only that standby can be promoted.`,
-    fix: 'true',
+    fix: enableSynchronousMode,
     source: page('replication_modes'),
   },
   {
@@ -193,7 +202,7 @@ const CHECKS: readonly Check[] = [
     when: (it, value) => value !== '' && !isOn(it.get('patroni.synchronous_mode') ?? 'on'),
     title: t`synchronous_standby_names is set on {members} without synchronous_mode`,
     harm: t`Patroni may promote a standby that lacks acknowledged commits`,
-    fix: () => edit('synchronous_mode=true'),
+    fix: enableSynchronousMode,
     source: page('replication_modes'),
     onPromotion: 'differs',
   },
@@ -202,10 +211,10 @@ const CHECKS: readonly Check[] = [
     area: 'failover',
     of: ['patroni.maximum_lag_on_failover'],
     when: (it, value) =>
-      !isOn(it.get('patroni.synchronous_mode')) && (Number(value) < 8_192 || Number(value) > 2 ** 30),
+      !isOn(it.get('patroni.synchronous_mode')) && (Number(value) < USABLE_LAG_BYTES || Number(value) > 2 ** 30),
     title: t`maximum_lag_on_failover is {value} bytes`,
     harm: t`A failover may lose that much WAL, and standbys with more lag are not promoted`,
-    fix: '1048576',
+    fix: String(DEFAULT_LAG_BYTES),
     source: DYNAMIC,
   },
   {
@@ -249,14 +258,19 @@ export const READINESS: EngineReadiness<PatroniControl> = {
     DERIVED.test(name) || (name === 'synchronous_standby_names' && isOn(get('patroni.synchronous_mode'))),
   comment: (commands) => (commands.some((each) => each.startsWith('patronictl')) ? '#' : '--'),
   assign,
+  foresee,
+  commitsWaitOn,
   // The lease was renewed up to two loops ago. The race and the promotion follow its end.
   duration(leader) {
-    const [ttl, loop] = [leader.number('ttl'), leader.number('patroni.loop_wait')]
+    const ttlMin = isVersionAtLeast(leader.get('patroni version') ?? '', '3.2') ? TTL_MIN : 0
+    const [ttl, loop] = [Math.max(ttlMin, leader.number('patroni.ttl')), leader.number('patroni.loop_wait')]
     const min = Math.max(ttl - 2 * loop, Math.min(7, ttl / 2))
     return between(1_000 * min, 1_000 * Math.min(ttl + 7, min + ttl), `ttl ${ttl}, loop_wait ${loop}`)
   },
   async read({ control, access, observation, ...source }, sheet) {
-    const { tags, pending_restart: isPending, patroni } = await control.status()
+    const status = await control.status()
+    const { tags, pending_restart: isPending, patroni } = status
+    sheet.note(NEVER_SYNCHRONOUS, isNeverSynchronous(status, tags))
     sheet.setAll('tags', tags)
     sheet.prefixes.push('tags.')
     sheet.note('patroni version', patroni.version)
@@ -267,8 +281,7 @@ export const READINESS: EngineReadiness<PatroniControl> = {
       sheet.setAll('patroni', { ...DEFAULTS, primary_start_timeout: config['master_start_timeout'] ?? 300 })
       sheet.setAll('patroni', config)
       sheet.prefixes.push('patroni.')
-      const ttlMin = isVersionAtLeast(patroni.version, '3.2') ? 20 : 0
-      sheet.note('ttl', Math.max(ttlMin, Number(sheet.setting('patroni.ttl')?.value)))
+      for (const name of FORESEEN) sheet.note(`running ${name}`, sheet.setting(name)?.value ?? '')
     })
     const grant = "CREATE ROLE quorate LOGIN PASSWORD '<PASSWORD>' IN ROLE pg_monitor; -- attach with --db-user quorate"
     await sheet.attempt({ ...ALL_SETTINGS, grant: access.dbAuth ? null : grant }, () =>

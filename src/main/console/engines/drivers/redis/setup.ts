@@ -39,6 +39,12 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
   },
   {
     role: 'operator',
+    kinds: ['sentinel'],
+    buys: t`changing the sentinels’ settings`,
+    statements: [`ACL SETUSER ${operator.user} +sentinel|set`],
+  },
+  {
+    role: 'operator',
     kinds: ['data'],
     buys: listed([t`changing settings`, FEATURES.checks, FEATURES.candidate]),
     // Both reach requirepass, which is the password of the default user.

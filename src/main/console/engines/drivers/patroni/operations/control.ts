@@ -187,10 +187,16 @@ export const mayChange = (members: readonly Member[]): Condition<PatroniControl>
   },
 })
 
-const configSchema = v.object({
+const configSchema = v.looseObject({
   postgresql: v.nullish(v.object({ parameters: v.nullish(v.record(v.string(), v.unknown())) })),
 })
 
+export type Config = v.InferOutput<typeof configSchema>
+
+/** The dynamic configuration, which may hold passwords. */
+export const configOf = async (control: PatroniControl): Promise<Config> =>
+  v.parse(configSchema, parseBoundedJson(await control.config()))
+
 /** PostgreSQL's settings in the dynamic configuration. */
 export const parametersOf = async (control: PatroniControl): Promise<Readonly<Record<string, unknown>>> =>
-  v.parse(configSchema, parseBoundedJson(await control.config())).postgresql?.parameters ?? {}
+  (await configOf(control)).postgresql?.parameters ?? {}

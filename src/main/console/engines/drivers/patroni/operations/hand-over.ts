@@ -2,7 +2,7 @@
  * The hand-over that `switchover` and `restart` share. Patroni stops the primary and promotes the candidate on one
  * request, and finishes without the console. So every check comes before that request, the last one immediately.
  */
-import { remedy, t, TextError, type Translations } from '#core/base'
+import { joined, recommending, remedy, t, TextError, type Translations } from '#core/base'
 import type { Explanation } from '#contract/plans'
 import { OperationError } from '#console/operations/verb'
 import type { ClusterSnapshot, Condition, Step, VerbRequest } from '#console/operations/verb'
@@ -14,6 +14,7 @@ import { UNCHECKED } from './casualties'
 import { ask, formatChange, readLog, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'
 import { allOf, canCommit, CHECK_TIMEOUT_MS, haveCaughtUp, isOnTimeline, leads, PLAN_AGAIN } from './members'
+import { SYNCHRONOUS_MODE } from './own-settings'
 import { readCluster, readStore, whyChanged, without, type Topology } from './members'
 
 export const EXPECTED_PAUSE_MS = 2_500
@@ -75,12 +76,20 @@ async function whyPaused(context: PatroniContext, leader: Member): Promise<Expla
 
 export function handOverWarnings({ topology, candidates }: HandOver, casualties = UNCHECKED): Translations[] {
   const { leader, synchronousMode, hasScheduledSwitchover } = topology
+  const asynchronous = t`Replication is asynchronous. If the candidate is cut off just after the last check, Patroni will still promote it.`
+  // A standby cluster ignores the mode.
+  const remedied =
+    leader.timeline === null
+      ? asynchronous
+      : recommending(joined(asynchronous, t`Enabling synchronous_mode prevents that.`), {
+          name: SYNCHRONOUS_MODE,
+          value: 'true',
+        })
   return [
     ...casualtyWarnings(casualties, candidates.map(({ name }) => name).join(' / ')),
     t`Clients of ${leader.name} will be disconnected. Patroni cannot be interrupted once it has begun.`,
     t`Settings outside the dynamic configuration, and slots that are not in its 'slots' section, will not carry over to the new primary.`,
-    synchronousMode === 'off' &&
-      t`Replication is asynchronous. If the candidate is cut off just after the last check, Patroni will still promote it. Enabling synchronous_mode prevents that.`,
+    synchronousMode === 'off' && remedied,
     synchronousMode !== 'strict' &&
       t`If the new primary fails before a standby follows it, the writes that it has accepted will be lost.`,
     synchronousMode === 'on' &&

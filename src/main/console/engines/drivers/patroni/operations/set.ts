@@ -1,37 +1,71 @@
 /** `set` for Patroni: one PATCH of the dynamic configuration, which every member applies in its next cycle. */
+import type { Assignment } from '#contract/plans'
 import { commandLine } from '#contract/receivers'
 import { t, TextError } from '#core/base'
 import { managerOf } from '#core/observation'
-import { named } from '#console/engines/readiness'
-import type { Objection, SetHook, SettingState } from '#console/operations/set/hook'
+import type { MemberChange, Objection, Reading, SetHook, SettingState } from '#console/operations/set/hook'
 import { memberName, OperationError, type ClusterSnapshot, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
-import { CATALOGUE } from '../../postgres/operations/set/catalogue'
-import { loweredOnPrimary, whyNotDirection, type Change } from '../../postgres/operations/set/limits'
+import { loweredOnPrimary, whyNotDirection } from '../../postgres/operations/set/limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from '../../postgres/operations/set/read'
 import { alsoChanged, reviewOf, type Access } from '../../postgres/operations/set/review'
 import { amountOf, canonical, formatAmount, unquoted } from '../../postgres/operations/set/values'
 import { MINIMUMS } from '../pending-restart'
+import { isSynchronousIn, membersOf, readCluster, readStore } from './members'
 import { databaseOf } from './casualties'
-import { formatChange, mayChange, parametersOf, rejection, type PatroniContext, type PatroniControl } from './control'
-import { membersOf, readStore } from './members'
+import {
+  configOf,
+  formatChange,
+  mayChange,
+  parametersOf,
+  rejection,
+  type Change as Request,
+  type PatroniContext,
+  type PatroniControl,
+} from './control'
+import {
+  CATALOGUE,
+  isOwn,
+  jsonOf,
+  ownKeyOf,
+  readinessName,
+  readOwn,
+  reviewOwn,
+  scalarOf,
+  spell,
+  SYNCHRONOUS_MODE,
+  whyNotOwnDirection,
+  withoutPrefix,
+  type OwnFacts,
+} from './own-settings'
 import { restartOf } from './restart'
 
 const POLL_INTERVAL_MS = 500
 /** Several cycles, with the default loop_wait of 10 s. */
 const ARRIVAL_TIMEOUT_MS = 45_000
-const OWN_SETTINGS = named(`patroni.* ttl loop_wait retry_timeout maximum_lag_on_* (primary|master)_st*_timeout
-  synchronous_(mode*|node_count) failsafe_mode check_timeline postgresql.*`)
+/** One for a member to see a change, one to act on it, and one to record that. */
+const ARRIVAL_CYCLES = 3
+
+/** Each part is there only if the request names such a setting. */
+type Facts = Partial<ServerFacts> & { readonly own?: OwnFacts }
+type Change = MemberChange<Facts>
+const NOTHING: Reading<Facts> = { settings: [], facts: {} }
+
+const isOfServer = (setting: Pick<Assignment, 'name'>): boolean => !isOwn(setting)
+const hasServer = (facts: Facts): facts is ServerFacts => facts.rows !== undefined
+
+const serverChanges = (changes: readonly Change[]): MemberChange<ServerFacts>[] =>
+  changes.flatMap(({ facts, ...change }) => {
+    const settings = change.settings.filter(isOfServer)
+    return hasServer(facts) && settings.length > 0 ? { ...change, facts, settings } : []
+  })
 
 type Stored = Readonly<Record<string, unknown>>
 
 /** PostgreSQL ignores the case of a name, but a patch does not. */
 const keyOf = (parameters: Stored, name: string): string =>
   Object.keys(parameters).findLast((key) => key.toLowerCase() === name) ?? name
-function entryOf(parameters: Stored, name: string): string | null {
-  const value = parameters[keyOf(parameters, name)]
-  return ['string', 'number', 'bigint', 'boolean'].includes(typeof value) ? String(value) : null
-}
+const entryOf = (parameters: Stored, name: string): string | null => scalarOf(parameters[keyOf(parameters, name)])
 
 /** Patroni rewrites this file from the dynamic configuration and from the member's own. */
 const isPatronisFile = (file = ''): boolean => file.endsWith('/postgresql.conf')
@@ -77,25 +111,63 @@ function isLocal(row: Row, entry: string | null): boolean {
   return !(row.name in MINIMUMS) && isPatronisFile(row.file) && !row.isPending && !isStored
 }
 
+async function readServer(
+  context: PatroniContext,
+  cluster: ClusterSnapshot,
+  memberId: string,
+  assignments: readonly Assignment[],
+): Promise<Reading<ServerFacts> | Objection> {
+  const [member, parameters] = [
+    memberName(cluster, memberId),
+    await readStore(context, membersOf(cluster), parametersOf),
+  ]
+  if (databaseOf(cluster, memberId) === undefined)
+    throw new OperationError({ message: t`${member} does not report its database address.` })
+  return accessTo(cluster).inDatabase(context, memberId, (control) =>
+    readSettings(control, member, assignments, (row) => {
+      const place = placeOf(row, parameters, member)
+      return 'kind' in place || !isLocal(row, place.entry) || row.running === row.wanted
+        ? place
+        : setLocally(row.name, member)
+    }),
+  )
+}
+
+/** A member serves the copy of the dynamic configuration that it has read last. */
+async function readPatroni(
+  context: PatroniContext,
+  cluster: ClusterSnapshot,
+  id: string,
+  assignments: readonly Assignment[],
+): Promise<Reading<Facts> | Objection> {
+  const [control, name] = [context.control(id), memberName(cluster, id)]
+  const [status, config] = await Promise.all([control.status(), configOf(control)])
+  return readOwn(cluster, { name, status, config }, assignments)
+}
+
 /** Any member may relay it, and the one that failed to start may be unable to. */
 async function patch(
   context: PatroniContext,
   cluster: ClusterSnapshot,
-  { settings }: Change,
+  change: Change,
   side: 'wanted' | 'entry',
 ): Promise<void> {
   const members = membersOf(cluster)
   const [parameters, member] = await Promise.any(
     members.map(async (each) => [await parametersOf(context.control(each.id)), each] as const),
   ).catch((cause: unknown) => Promise.reject(new TextError(t`no member can read the store`, { cause })))
-  const answer = await context
-    .control(member.id)
-    .send(patchOf(settings.map((each) => [keyOf(parameters, each.name), each[side]])))
+  const answer = await context.control(member.id).send(patchOf(change, side, parameters))
   if (answer.status !== 200) throw rejection(member, answer, answer.status < 500)
 }
 
-const patchOf = (entries: readonly (readonly [string, string | null])[]) =>
-  ({ method: 'PATCH', path: '/config', body: { postgresql: { parameters: Object.fromEntries(entries) } } }) as const
+function patchOf({ settings, facts: { own } }: Change, side: 'wanted' | 'entry', stored: Stored = {}): Request {
+  const ofPatroni = settings.flatMap((each) =>
+    own && isOwn(each) ? [[ownKeyOf(each.name, own), jsonOf(each[side])] as const] : [],
+  )
+  const ofServer = settings.filter(isOfServer).map((each) => [keyOf(stored, each.name), each[side]] as const)
+  const server = ofServer.length > 0 && { postgresql: { parameters: Object.fromEntries(ofServer) } }
+  return { method: 'PATCH', path: '/config', body: { ...Object.fromEntries(ofPatroni), ...server } }
+}
 
 /** Patroni answers 200 to any value, so only the servers show whether it has passed one on. */
 async function whyNotArrived(
@@ -104,14 +176,38 @@ async function whyNotArrived(
   { settings }: Change,
 ): Promise<TextError | null> {
   const assignments = settings.map(({ name, wanted }) => ({ name, value: wanted }))
-  for (const { id, name: member } of membersOf(cluster)) {
+  const [ofPatroni, ofServer] = [assignments.filter(isOwn), assignments.filter(isOfServer)]
+  async function lateInPatroni(id: string): Promise<{ readonly name: string } | undefined> {
+    const reading = ofPatroni.length > 0 ? await readPatroni(context, cluster, id, ofPatroni) : NOTHING
+    return 'kind' in reading ? reading : reading.settings.find(({ running, wanted }) => running !== wanted)
+  }
+  async function lateInServer(id: string, member: string): Promise<{ readonly name: string } | undefined> {
+    if (ofServer.length === 0) return undefined
     const reading = await accessTo(cluster).inDatabase(context, id, (control) =>
-      readSettings(control, member, assignments, () => ({ entry: null, isSaved: true })),
+      readSettings(control, member, ofServer, () => ({ entry: null, isSaved: true })),
     )
-    const late = ('kind' in reading ? [reading] : reading.facts.rows.filter((row) => !hasArrived(row)))[0]
+    return 'kind' in reading ? reading : reading.facts.rows.find((row) => !hasArrived(row))
+  }
+  for (const { id, name: member } of membersOf(cluster)) {
+    const late = (await lateInPatroni(id)) ?? (await lateInServer(id, member))
     if (late) return new TextError(t`Patroni on ${member} has not applied ${late.name}.`)
   }
-  return null
+  const mode = settings.find(({ name }) => name === SYNCHRONOUS_MODE)
+  return mode ? whyNotInMode(context, cluster, mode.wanted !== 'false') : null
+}
+
+/** Only the leader acts on synchronous_mode, and until it has chosen a standby, Patroni promotes none. */
+async function whyNotInMode(
+  context: PatroniContext,
+  cluster: ClusterSnapshot,
+  isOn: boolean,
+): Promise<TextError | null> {
+  const members = membersOf(cluster)
+  const stored = await readCluster(context, members)
+  if (members.some((each) => isSynchronousIn(stored, each)) === isOn) return null
+  return new TextError(
+    isOn ? t`Patroni has not chosen a synchronous standby.` : t`Patroni still has a synchronous standby.`,
+  )
 }
 
 function hasArrived(row: Row): boolean {
@@ -121,16 +217,19 @@ function hasArrived(row: Row): boolean {
 }
 
 function writeSteps(cluster: ClusterSnapshot, change: Change): Step<PatroniControl>[] {
-  const { memberId, settings } = change
+  const { memberId, settings, facts } = change
+  const [{ own }, ofServer] = [facts, settings.filter(isOfServer).map(({ name }) => name)]
   return [
     {
       id: 'patch',
       memberId,
       title: t`Write the new values to the dynamic configuration`,
-      command: formatChange(patchOf(settings.map(({ name, wanted }) => [name, wanted]))),
+      command: formatChange(patchOf(change, 'wanted')),
       changesSettings: [
-        ...alsoChanged(settings.map(({ name }) => name)),
-        ...settings.map(({ name }) => `patroni.postgresql.parameters.${name}`),
+        ...alsoChanged(ofServer),
+        ...ofServer.map((name) => `patroni.postgresql.parameters.${name}`),
+        ...(own ? settings.filter(isOwn).map(({ name }) => readinessName(ownKeyOf(name, own))) : []),
+        ...(settings.some(({ name }) => name === SYNCHRONOUS_MODE) ? ['synchronous_standby_names'] : []),
       ],
       arrivesLater: true,
       send: (context) => patch(context, cluster, change, 'wanted'),
@@ -141,7 +240,7 @@ function writeSteps(cluster: ClusterSnapshot, change: Change): Step<PatroniContr
       memberId: null,
       title: t`Wait until Patroni has passed the values to every member`,
       command: '',
-      timeoutMs: ARRIVAL_TIMEOUT_MS,
+      timeoutMs: Math.max(ARRIVAL_TIMEOUT_MS, 1_000 * ARRIVAL_CYCLES * (own?.loopWaitSeconds ?? 0)),
       advice: t`Read the Patroni log on that member. A value under postgresql.parameters in its YAML file overrides the dynamic configuration.`,
       async isDone(context) {
         const late = await whyNotArrived(context, cluster, change)
@@ -153,9 +252,11 @@ function writeSteps(cluster: ClusterSnapshot, change: Change): Step<PatroniContr
   ]
 }
 
-export const SET_HOOK: SetHook<PatroniControl, ServerFacts> = {
+export const SET_HOOK: SetHook<PatroniControl, Facts> = {
   catalogue: CATALOGUE,
-  whyNotDirection,
+  spell,
+  readinessName,
+  whyNotDirection: (move) => (isOwn(move) ? whyNotOwnDirection(move) : whyNotDirection(move)),
   writesOnce: true,
   whyNot({ moment }) {
     const name = managerOf(moment.observations)?.name ?? 'Patroni'
@@ -166,41 +267,41 @@ export const SET_HOOK: SetHook<PatroniControl, ServerFacts> = {
       advice: t`Change the setting in the cluster’s resource or Helm values.`,
     }
   },
-  byHand({ name, value }) {
-    const flag = OWN_SETTINGS.test(name)
-      ? ['-s', `${name.replace(/^patroni\./, '')}=${value}`]
-      : ['-p', `${name}=${unquoted(value)}`]
+  byHand({ name, value }, { moment }) {
+    const scope = moment.observations.flatMap(({ extras }) => extras['scope'] ?? []).slice(0, 1)
+    const edit = (...flag: string[]): string =>
+      commandLine(['patronictl', 'edit-config', ...scope.map(String), '--force', ...flag])
+    if (isOwn({ name })) return [edit('-s', `${withoutPrefix(name)}=${value}`)]
     return [
-      commandLine(['patronictl', 'edit-config', ...flag]),
+      edit('-p', `${name}=${unquoted(value)}`),
       t`# If patronictl list then shows a pending restart, restart the members.`,
     ]
   },
   async read(context, cluster, memberId, assignments) {
-    const [member, parameters] = [
-      memberName(cluster, memberId),
-      await readStore(context, membersOf(cluster), parametersOf),
-    ]
-    if (databaseOf(cluster, memberId) === undefined)
-      throw new OperationError({ message: t`${member} does not report its database address.` })
-    return accessTo(cluster).inDatabase(context, memberId, (control) =>
-      readSettings(control, member, assignments, (row) => {
-        const place = placeOf(row, parameters, member)
-        return 'kind' in place || !isLocal(row, place.entry) || row.running === row.wanted
-          ? place
-          : setLocally(row.name, member)
-      }),
-    )
+    const [ofPatroni, ofServer] = [assignments.filter(isOwn), assignments.filter(isOfServer)]
+    const patroni = ofPatroni.length > 0 ? await readPatroni(context, cluster, memberId, ofPatroni) : NOTHING
+    if ('kind' in patroni) return patroni
+    const server = ofServer.length > 0 ? await readServer(context, cluster, memberId, ofServer) : NOTHING
+    if ('kind' in server) return server
+    return { settings: [...patroni.settings, ...server.settings], facts: { ...patroni.facts, ...server.facts } }
   },
   review(cluster, changes) {
-    const review = reviewOf(accessTo(cluster), cluster, changes)
-    return { ...review, conditions: [mayChange(membersOf(cluster)), ...(review.conditions ?? [])] }
+    const ofServers = serverChanges(changes)
+    const review = ofServers.length > 0 ? reviewOf(accessTo(cluster), cluster, ofServers) : {}
+    const own = reviewOwn(changes)
+    return {
+      ...review,
+      objections: [...own.objections, ...(review.objections ?? [])],
+      conditions: [mayChange(membersOf(cluster)), ...(review.conditions ?? [])],
+      warnings: [...own.warnings, ...(review.warnings ?? [])],
+    }
   },
   write: writeSteps,
   restart: {
     verbFor: (cluster, changes) =>
       restartOf(
         changes.map(({ memberId }) => memberId),
-        loweredOnPrimary(cluster, changes),
+        loweredOnPrimary(cluster, serverChanges(changes)),
       ),
     restore: (context, cluster, change) => patch(context, cluster, change, 'entry'),
   },

@@ -15,6 +15,9 @@ const LOGINS = named('requirepass masterauth masteruser')
 
 export const quoted = (value: string): string => (/^[\w.:/-]+$/.test(value) ? value : JSON.stringify(value))
 
+export const sentinelSet = (master: string, name: string, value: string): string =>
+  `SENTINEL SET ${quoted(master)} ${name} ${quoted(value)}`
+
 /** Without a CONFIG SET, it is the file that has changed. */
 export function isDeliberate(name: string, it: Member): boolean {
   const isLasting = LOGINS.test(name)
@@ -55,7 +58,7 @@ export function save(name: string, it: Member): Fix {
 
 export function assign(name: string, value: string, it: Member): Fix {
   if (name.startsWith('sentinel.'))
-    return `SENTINEL SET ${quoted(it.get('master') ?? '')} ${name.slice('sentinel.'.length)} ${quoted(value)}`
+    return assigned(name, value, it, sentinelSet(it.get('master') ?? '', name.slice('sentinel.'.length), value))
   const lines = linesOf(`CONFIG SET ${name} ${quoted(value)}`, persist(name, value, it))
   return placeOf(name, it) === 'command line' ? lines : assigned(name, value, it, lines)
 }

@@ -22,12 +22,33 @@ const [EVICTION, REPLICATION, SENTINEL] = [
   '../replication/',
   '../sentinel/',
 ]
+const SLOW_DETECTION_MS = 60_000
 const SET_MASTERAUTH = t`Use CONFIG SET to set masterauth to the password that the other members require, and save the configuration.`
 
 const limitOf = (member: Member): number => member.number('maxmemory') || Infinity
 const isSmaller = (it: Member): boolean => it.leader?.get('maxmemory') !== undefined && limitOf(it) < limitOf(it.leader)
 const sentinelsOf = ({ cluster }: Member): Member[] => cluster.filter((each) => each.get('sentinel.quorum'))
 const majorityOf = ({ group }: Member): number => Math.floor(group.length / 2) + 1
+
+/** The value that the other sentinels share, if it is sound, so that all end up with one. */
+function soundValue({ group }: Member, name: string, isSound: (value: number) => boolean, fallback: number): string {
+  const [shared = fallback, another] = new Set(group.map((each) => each.number(name)).filter(isSound))
+  return String(another === undefined ? shared : fallback)
+}
+
+function correctQuorum(it: Member): Fix {
+  const isSound = (quorum: number): boolean => quorum > 1 && quorum < it.group.length
+  return assign('sentinel.quorum', soundValue(it, 'sentinel.quorum', isSound, majorityOf(it)), it)
+}
+
+function shortenDetection(it: Member): Fix {
+  const name = 'sentinel.down-after-milliseconds'
+  return assign(
+    name,
+    soundValue(it, name, (ms) => ms <= SLOW_DETECTION_MS, 30_000),
+    it,
+  )
+}
 
 const raiseMaxmemory = (it: Member): Fix =>
   Math.max(it.leader?.number('maxmemory') ?? 0, it.number('used')) >= it.number('host memory')
@@ -40,8 +61,19 @@ const enableAof = (it: Member): Fix =>
     t`Do not restart the server until INFO persistence shows that the rewrite has finished, with aof_last_bgrewrite_status:ok.`,
   )
 
+/** A failover needs the quorum and a majority. SENTINEL CKQUORUM has judged by the running quorum. */
+function withQuorum({ ineligible = [], ...group }: GroupObservation, sentinel: Member): GroupObservation {
+  const needed = Math.max(sentinel.number('sentinel.quorum'), Math.floor(sentinel.number('known sentinels') / 2) + 1)
+  const isEasier = needed < (group.needed ?? 0)
+  return {
+    ...group,
+    ...(needed > 0 && { needed }),
+    ineligible: ineligible.filter(({ setting }) => !isEasier || setting !== 'NOQUORUM'),
+  }
+}
+
 /** A primary counts the replicas that are online, and have acknowledged within min-replicas-max-lag. */
-function foresee(group: GroupObservation, primary: Member): GroupObservation {
+function withMinReplicas(group: GroupObservation, primary: Member): GroupObservation {
   const [count, lagMax] = [primary.number('min-replicas-to-write'), primary.number('min-replicas-max-lag')]
   if (!primary.isLeader || !(count > 0) || lagMax === 0) return group
   const good = group.peers.filter(
@@ -226,7 +258,7 @@ const CHECKS: readonly Check[] = [
     of: ['sentinel.quorum'],
     when: (it, value) => Number(value) >= it.group.length && Number(value) > majorityOf(it),
     harm: t`This sentinel will not start a failover if another sentinel fails along with the primary`,
-    fix: (it) => assign('sentinel.quorum', String(majorityOf(it)), it),
+    fix: correctQuorum,
     source: SENTINEL,
   },
   {
@@ -235,16 +267,16 @@ const CHECKS: readonly Check[] = [
     of: ['sentinel.quorum'],
     when: (it, value) => value === '1' && it.group.length > 2,
     harm: t`One sentinel with a bad link can trigger a failover of a healthy primary`,
-    fix: (it) => assign('sentinel.quorum', String(majorityOf(it)), it),
+    fix: correctQuorum,
     source: SENTINEL,
   },
   {
     code: 'slow-detection',
     area: 'failover',
     of: ['sentinel.down-after-milliseconds'],
-    when: (_, value) => Number(value) > 60_000,
+    when: (_, value) => Number(value) > SLOW_DETECTION_MS,
     harm: t`The sentinel would take more than a minute to notice a failure`,
-    fix: '30000',
+    fix: shortenDetection,
     source: SENTINEL,
   },
   {
@@ -307,7 +339,7 @@ export const RULES: ReadinessRules = {
   assign,
   isDeliberate,
   save,
-  foresee,
+  foresee: (group, it) => (group.kind === 'watchers' ? withQuorum(group, it) : withMinReplicas(group, it)),
   duration(leader) {
     const timeout = leader.number('cluster-node-timeout')
     if (leader.get('cluster-enabled') === 'yes')

@@ -5,6 +5,7 @@ import { named } from '#console/engines/readiness'
 import { invalid, only, outOfRange, timeoutFrom, WEAKER } from '#console/operations/set/bounds'
 import type { Catalogue } from '#console/operations/set/catalogue'
 import type { Objection } from '#console/operations/set/hook'
+import { SENTINEL_CATALOGUE } from './sentinel'
 
 const [INT_MAX, LONG_MAX, MIB] = [2 ** 31 - 1, Number.MAX_SAFE_INTEGER, 2 ** 20]
 const EVENTS = 'notify-keyspace-events'
@@ -58,6 +59,7 @@ export function canonical({ name, value }: Assignment): string | Objection {
 }
 
 export const CATALOGUE: Catalogue = [
+  ...SENTINEL_CATALOGUE,
   { names: named('requirepass (master|primary)auth tls-*-pass'), refused: 'secret' },
   { names: named('tls-*'), refused: 'tls' },
   { names: named('bind* port unixsocket* replicaof *-announce-*'), refused: 'address' },

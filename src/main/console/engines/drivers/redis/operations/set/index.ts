@@ -1,4 +1,4 @@
-/** `set` for the servers. Sentinels have none of these settings. */
+/** `set` for the servers and the sentinels. Each member gets only the settings of its own kind. */
 import { t } from '#core/base'
 import { isLowered } from '#console/operations/set/bounds'
 import { hostWithFiles, writableCondition } from '#console/operations/set/file-line'
@@ -12,7 +12,23 @@ import { permitted, PROBES } from '../members'
 import { CATALOGUE } from './catalogue'
 import { whyNotDirection } from './harm'
 import { read, type Facts } from './read'
+import {
+  byHandOnSentinels,
+  isOfSentinel,
+  masterOf,
+  readinessName,
+  readSentinel,
+  reviewSentinels,
+  SENTINEL_SET_PROBE,
+  sentinelsOf,
+  withoutPrefix,
+  withoutSentinels,
+  writeSentinel,
+} from './sentinel'
 import { fileOf, write } from './steps'
+
+/** A sentinel's reading has no facts. */
+const isOnServer = (change: MemberChange<Facts | null>): change is MemberChange<Facts> => change.facts !== null
 
 const filesOf = (change: MemberChange<Facts>): string[] => [
   ...new Set(change.settings.flatMap((each) => (each.isSaved ? [] : fileOf(change, each)))),
@@ -34,25 +50,50 @@ function conditionsOf(cluster: ClusterSnapshot, change: MemberChange<Facts>): Co
   ]
 }
 
-export const setHook: SetHook<RedisControl, Facts> = {
+export const setHook: SetHook<RedisControl, Facts | null> = {
   catalogue: CATALOGUE,
-  membersOf: (cluster) => groupsOf(cluster).flatMap(({ servers }) => servers.map(({ id }) => id)),
-  spell: (name) => name.replaceAll('_', '-').replace('slave', 'replica'),
-  byHand({ name, value }) {
+  membersOf(cluster, assignments) {
+    const sentinels = assignments.some(isOfSentinel) ? sentinelsOf(cluster) : []
+    const servers =
+      sentinels.length > 0 && assignments.every(isOfSentinel) ? [] : groupsOf(cluster).flatMap((each) => each.servers)
+    return [...sentinels, ...servers].map(({ id }) => id)
+  },
+  spell: (name) => withoutPrefix(name.replaceAll('_', '-').replace('slave', 'replica')),
+  readinessName,
+  byHand({ name, value }, cluster) {
+    if (isOfSentinel({ name })) return byHandOnSentinels({ name, value }, cluster)
     const line = `${name} ${quoted(value)}`
     return [`CONFIG SET ${line}`, t`in the configuration file of each server: ${line}`]
   },
-  read,
+  async read(context, cluster, id, assignments) {
+    const [sentinels, ofSentinels] = [sentinelsOf(cluster), assignments.filter(isOfSentinel)]
+    if (ofSentinels[0] && sentinels.length === 0) return withoutSentinels(ofSentinels[0])
+    if (sentinels.some((each) => each.id === id)) return readSentinel(context, cluster, id, ofSentinels)
+    return read(
+      context,
+      cluster,
+      id,
+      assignments.filter((each) => !isOfSentinel(each)),
+    )
+  },
   whyNotDirection,
-  review(cluster, changes) {
+  review(cluster, all) {
+    const [changes, sentinels] = [all.filter(isOnServer), reviewSentinels(cluster, all)]
     const hidden = changes.flatMap(({ name, facts }) => (facts.areArgumentsKnown ? [] : name)).join(', ')
     const included = changes.flatMap((each) => filesOf(each).filter((file) => file !== each.facts.mainFile))
     return {
       conditions: [
-        permitted(changes.map((each) => [{ id: each.memberId, name: each.name }, PROBES.configSet])),
+        permitted(
+          all.map((each) => [
+            { id: each.memberId, name: each.name },
+            isOnServer(each) ? PROBES.configSet : SENTINEL_SET_PROBE,
+          ]),
+        ),
+        ...(sentinels.conditions ?? []),
         ...changes.flatMap((each) => conditionsOf(cluster, each)),
       ],
       warnings: [
+        ...(sentinels.warnings ?? []),
         ...(hidden
           ? [t`Quorate cannot see the arguments of ${hidden}. One for the same setting would win at a restart.`]
           : []),
@@ -62,5 +103,6 @@ export const setHook: SetHook<RedisControl, Facts> = {
       ],
     }
   },
-  write,
+  write: (cluster, change) =>
+    isOnServer(change) ? write(cluster, change) : [writeSentinel(masterOf(cluster), change)],
 }
