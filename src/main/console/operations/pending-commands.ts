@@ -53,8 +53,8 @@ export const reachabilityOf = ({ observations }: ClusterMoment, memberId: string
 export interface AttemptTracking extends Tracking {
   /** True if a start command has failed, which says nothing about the safety of another try. */
   hasFailedStart: boolean
-  /** It has sent its member's start command. */
-  hasStarted: boolean
+  /** The last of a service's two commands that it has sent. */
+  lastCommand: 'start' | 'stop' | null
   /** The time since it last sent a command; 0 while one is running. */
   idleMs(): number
   /** False if it is known that no command has left the console. */
@@ -96,7 +96,7 @@ export class PendingCommands {
           throw new TextError(t`The attempt has already ended.`)
         sent.add(command)
         sentAtMs = performance.now()
-        tracking.hasStarted ||= kind === 'start'
+        if (kind === 'start' || kind === 'stop') tracking.lastCommand = kind
         return command
       } catch (error) {
         this.#commands.delete(command)
@@ -105,7 +105,7 @@ export class PendingCommands {
     }
     const tracking: AttemptTracking = {
       hasFailedStart: false,
-      hasStarted: false,
+      lastCommand: null,
       idleMs: () => (this.canAct((each) => sent.has(each)) ? 0 : performance.now() - sentAtMs),
       hasControl: false,
       hasLostHost: false,

@@ -75,7 +75,8 @@ export class Waiting {
     const [whyExited, whyCopyFailed] = [this.#exitCheck(step), this.#copyCheck(run)]
     const succession = new Streak()
     const cause = await repeat(signal, async (ageMs) => {
-      const isStarted = run.tracking?.hasStarted === true || this.#awaitsStarted(index)
+      const lastCommand = run.tracking?.lastCommand
+      const isStarted = lastCommand ? lastCommand === 'start' : this.#awaitsStarted(index)
       const isAwaited = isStarted || step.command === ''
       const server = isAwaited && !run.isHostLost ? await this.#readServer(step, ageMs).catch(() => null) : null
       if (signal.aborted) return null
@@ -91,7 +92,9 @@ export class Waiting {
   watchUndo(step: Step<unknown>, tracking: AttemptTracking, signal: AbortSignal): Promise<Explanation | null> {
     const whyExited = this.#exitCheck(step)
     return repeat(signal, async (ageMs) =>
-      tracking.hasStarted ? whyExited(await this.#readServer(step, ageMs).catch(() => null), tracking) : null,
+      tracking.lastCommand === 'start'
+        ? whyExited(await this.#readServer(step, ageMs).catch(() => null), tracking)
+        : null,
     )
   }
 
@@ -117,7 +120,8 @@ export class Waiting {
     let firstErrors: readonly string[] | undefined
     return (server) => {
       const own = this.#observationOf(step)
-      if (step.command !== '') return null
+      // A step that can send ends a failing copy itself.
+      if (step.send !== undefined) return null
       firstErrors ??= server?.errors
       const error = run.isUnanswered && firstErrors && server ? repeatedError(firstErrors, server.errors) : undefined
       const hasFailed = error !== undefined || (own && isCopyLooping(cluster.view().moment, own.nodeId, beganAtMs))
