@@ -4,7 +4,9 @@ import { listed, listedNames, remedy, t, TextError, type Translations } from '#c
 import { namesOf } from '#console/operations/members'
 import type { ListedMember, RemoveHook, Retirement } from '#console/operations/remove/hook'
 import { readHost } from '#console/operations/repair/host'
+import { leaderFor } from '#console/operations/repair/leader'
 import { repairOf } from '#console/operations/repair/request'
+import { responds } from '#console/operations/restart/readiness'
 import { argumentFor, OperationError } from '#console/operations/verb'
 import { DEFAULT_APPLICATION_NAME, noteOf } from '../identity'
 import type { PostgresControl } from './control'
@@ -141,7 +143,7 @@ const slotCondition = ({ member }: Retirement, slot: string, owners: readonly Me
   },
 })
 
-function dropStep(owner: Member, slot: string): PgStep {
+function dropStep({ member, leader }: Retirement, owner: Member, slot: string): PgStep {
   const drop = dropSlotsStep(owner, [slot])
   const isFree = async (context: PgContext): Promise<boolean> =>
     !(await readStatus(context.control(owner.id))).slots.some(({ name, isActive }) => name === slot && isActive)
@@ -152,6 +154,14 @@ function dropStep(owner: Member, slot: string): PgStep {
     advice: t`Find out what is connected to the slot in pg_stat_replication on ${owner.name}.`,
     // Nothing is sent while this throws.
     async isDone(context) {
+      const view = await context.observe()
+      const isReplaced = owner.id === leader.id && (leaderFor(view, member.id) ?? leader).id !== leader.id
+      if (isReplaced && !responds(view.moment, owner.id)) {
+        context.report(
+          t`${owner.name} was replaced as the primary, and is not responding. If it returns with the slot ${slot}, drop that.`,
+        )
+        return true
+      }
       if (!(await isFree(context))) throw new TextError(t`A consumer is connected to ${slot} on ${owner.name}.`)
       return (await drop.isDone?.(context)) === true
     },
@@ -246,7 +256,7 @@ export const removeHook: RemoveHook<PostgresControl, Facts> = {
         after: value,
       })),
       beforeStop: edits.map(({ each, value }) => syncNamesStep(each, value)),
-      afterStop: slot === null ? [] : owners.map((owner) => dropStep(owner, slot)),
+      afterStop: slot === null ? [] : owners.map((owner) => dropStep(retirement, owner, slot)),
       leftOver: leftOver.filter((each) => each !== false),
     }
   },
