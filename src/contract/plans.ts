@@ -4,6 +4,7 @@ import type { Translations } from '#core/base'
 import type { PlannedEffect } from '#core/observe'
 import { groupId, nodeId, RECORDING_ID, SITE_NAME } from './fields'
 import type { FoundWrites } from './lost-writes'
+import type { MemberActivity } from './member-activity'
 import { marked } from './marks'
 import type { Failover } from './readiness'
 import type { ResultCheck } from './result-check'
@@ -364,6 +365,8 @@ export interface Run {
   readonly savedWrites?: FoundWrites
   /** Of a copy in progress. The total is an estimate. */
   readonly copied?: { readonly bytes: number; readonly totalBytes: number }
+  /** What the member of a waiting step is doing. */
+  readonly activity?: MemberActivity
   /** Omitted if nothing is left to do unasked. */
   readonly recovery?: Recovery
   /** With `recovery`: whether a running console attends to it. */

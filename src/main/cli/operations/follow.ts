@@ -1,5 +1,6 @@
 /** Follows a run to its end, and maps runs and refusals to exit codes. */
 import { entryText, failedStepQuery, lastOwnLines } from '#contract/logs'
+import { describeActivity } from '#contract/member-activity'
 import type { Refusal } from '#contract/operations'
 import { isRunning, type Run, type RunState } from '#contract/plans'
 import { oneLine, type Failure } from '#core/base'
@@ -90,12 +91,13 @@ export async function follow(client: ConsoleClient, first: Run, options: FollowO
   for (const signal of options.cancelOn) process.once(signal, cancel)
   let shown: Run['steps'] = []
   const statusLine = openStepStatus(terminal)
-  const show = ({ plan, steps, copied }: Run): void => {
+  const show = ({ plan, steps, copied, activity }: Run): void => {
     if (options.isQuiet) return
     for (const [i, status] of steps.entries())
       if (status !== shown[i] && status !== 'pending' && status !== 'sent')
         terminal.printLine(wrapped(formatStep(plan, i, status), 16).join('\n'))
-    statusLine.show(steps.includes('sent') ? stepTitle(plan, steps.lastIndexOf('sent')) : null, copied)
+    const at = activity?.step ?? steps.lastIndexOf('sent')
+    statusLine.show(at < 0 ? null : stepTitle(plan, at), copied, activity && describeActivity(activity).en)
     shown = steps
   }
   const last = isRunning(first) ? await untilEnded(client, id, show) : first

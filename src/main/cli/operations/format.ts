@@ -1,4 +1,5 @@
 /** Plans and runs as text, in English. */
+import { describeActivity } from '#contract/member-activity'
 import {
   commandsOf,
   isRunning,
@@ -293,6 +294,7 @@ export function formatOutcome(run: Run): string {
       ? []
       : [`The operation paused writes at ${localTime(pausedSinceMs)}, and has not resumed them.`]),
     ...(pausedSinceMs !== null || pausedForMs === null ? [] : [`Writes paused for ${formatPause(run)}.`]),
+    ...(run.activity ? [oneLine(describeActivity(run.activity).en)] : []),
     ...(run.copied ? [formatCopied(run.copied)] : []),
     ...results.map(({ en }) => oneLine(en)),
     ...(failure === null ? [] : explanationLines(failure)),

@@ -30,25 +30,31 @@ export function createProgressBar(): (copied: NonNullable<Run['copied']>, nowMs:
 
 interface StepStatusLine {
   /** Null between steps. */
-  readonly show: (step: string | null, copied?: Run['copied']) => void
+  readonly show: (step: string | null, copied?: Run['copied'], activity?: string) => void
   readonly close: () => void
 }
 
-/** Shows the running step with the time waited for it, or its copy. It also advances while nothing is reported. */
+/**
+ * Shows the time waited for the running step, with what its member is doing or else its title; or its copy. It also
+ * advances while nothing is reported.
+ */
 export function openStepStatus(terminal: Pick<TerminalIo, 'showStatus'>): StepStatusLine {
   const bar = createProgressBar()
-  let current: { step: string | null; sinceMs: number; copied?: Run['copied'] } = { step: null, sinceMs: 0 }
+  let current: { step: string | null; sinceMs: number; copied?: Run['copied']; activity?: string | undefined } = {
+    step: null,
+    sinceMs: 0,
+  }
   const draw = (): void => {
-    const { step, sinceMs, copied } = current
+    const { step, sinceMs, copied, activity } = current
     const nowMs = performance.now()
     const seconds = Math.floor((nowMs - sinceMs) / 1_000)
     const waited = seconds === 0 ? 'sent' : formatDuration(seconds * 1_000)
-    terminal.showStatus(copied ? bar(copied, nowMs) : step && `  … ${waited.padEnd(7)}  ${step}`)
+    terminal.showStatus(copied ? bar(copied, nowMs) : step && `  … ${waited.padEnd(7)}  ${activity ?? step}`)
   }
   const timer = setInterval(draw, 1_000).unref()
   return {
-    show(step, copied) {
-      current = { step, copied, sinceMs: step === current.step ? current.sinceMs : performance.now() }
+    show(step, copied, activity) {
+      current = { step, copied, activity, sinceMs: step === current.step ? current.sinceMs : performance.now() }
       draw()
     },
     close() {

@@ -47,7 +47,7 @@ export class Runner {
     this.execution = execution
     this.#gate = gate
     this.#result = new ResultChecker(execution)
-    this.#waiting = new Waiting(execution, gate.bystanders.fleet)
+    this.#waiting = new Waiting(execution, gate.fleet)
     this.#participants = participants
     this.#procedure = execution.procedure
     this.#progress = execution.progress

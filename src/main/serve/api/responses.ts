@@ -312,6 +312,10 @@ export const RESOURCES = {
     endedAtMs: optionalTime,
     pausedForMs: described(optionalNumber, 'The upper bound of the longest write pause.'),
     pausedAtLeastMs: described(v.exactOptional(v.number()), 'Its lower bound; only if polls have proved one.'),
+    activity: described(
+      v.exactOptional(object),
+      'While a step waits, what its member is doing: `step` (an index), `member` and `state`, and where known `reported`, `program`, `copiedBytes` and `lag`.',
+    ),
     failure: described(v.nullable(object), 'Why it did not complete.'),
     results: described(v.array(text), 'What its steps reported.'),
     check: described(

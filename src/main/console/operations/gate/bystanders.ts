@@ -28,10 +28,6 @@ export class Bystanders {
     this.#ports = ports
   }
 
-  get fleet(): BystanderPorts['fleet'] {
-    return this.#ports.fleet
-  }
-
   /** Right before a stop command. */
   note(clusterId: string, memberId: string): void {
     const { fleet } = this.#ports

@@ -150,6 +150,10 @@ export class Gate {
     }
   }
 
+  get fleet(): GatePorts['fleet'] {
+    return this.#ports.fleet
+  }
+
   /** It restores writes, so nothing that is unknown or beside it may hold it up. */
   get isEmergency(): boolean {
     return this.#verb === 'failover'

@@ -2,6 +2,7 @@
 /** The steps of a plan with their commands; with `statuses`, those of its run. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { describeActivity, type MemberActivity } from '#contract/member-activity'
 import type { Plan, StepStatus } from '#contract/plans'
 import { useTranslation } from '../../composables'
 import { memberNameIn } from '../../composables/operations/runs'
@@ -9,7 +10,7 @@ import { Badge } from '../../ui'
 import StatusMark from './StatusMark.vue'
 import StepCommands from './StepCommands.vue'
 
-const props = defineProps<{ plan: Plan; statuses?: readonly StepStatus[] }>()
+const props = defineProps<{ plan: Plan; statuses?: readonly StepStatus[]; activity?: MemberActivity | undefined }>()
 const { t } = useI18n()
 const translate = useTranslation()
 /** In a plan for all members, by step: the member whose steps begin there. */
@@ -44,6 +45,7 @@ const headings = computed(() =>
             <Badge v-if="step.resumesWrites" tone="ok">{{ t('operate.plan.resumesWrites') }}</Badge>
             <Badge v-if="step.onFailure">{{ t(`operate.plan.onFailure.${step.onFailure}`) }}</Badge>
           </p>
+          <p v-if="activity?.step === at" class="activity tabular">{{ translate(describeActivity(activity)) }}</p>
           <StepCommands
             :step="step"
             :can-copy="statuses?.[at] === 'sent'"
@@ -79,6 +81,9 @@ h4 {
   color: var(--text-3);
   text-align: center;
   white-space: nowrap;
+}
+.activity {
+  color: var(--text-2);
 }
 .title {
   display: flex;

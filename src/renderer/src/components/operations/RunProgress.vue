@@ -83,7 +83,7 @@ const facts = computed(() => {
       <p class="tabular">{{ copied }}</p>
       <Progress :label="copied" :value="run.copied.bytes" :max="run.copied.totalBytes" />
     </div>
-    <PlanSteps :plan="plan" :statuses="run.steps" />
+    <PlanSteps :plan="plan" :statuses="run.steps" :activity="isStale ? undefined : run.activity" />
     <section v-if="run.state === 'done'">
       <h3>{{ t('operate.plan.undo') }}</h3>
       <p>{{ translate(plan.undo) }}</p>
