@@ -25,6 +25,25 @@ export interface AuditEntry extends AuditRecord {
   readonly hash: string
 }
 
+/** A detail that is a member's id is followed by one with this suffix, which has the member's name at that time. */
+export const MEMBER_NAME = '.name'
+
+export const isMemberDetail = (path: string): boolean => /(^|\.)(nodeId|member|to|from)$/.test(path)
+
+/** With names in place of ids. `nameOf` serves for the entries of earlier releases, which have only ids. */
+export function namedDetails(
+  { details }: Pick<AuditRecord, 'details'>,
+  nameOf: (memberId: string) => string | undefined = () => undefined,
+): [path: string, value: AuditRecord['details'][string]][] {
+  const isName = (path: string): boolean => path.endsWith(MEMBER_NAME) && path.slice(0, -MEMBER_NAME.length) in details
+  return Object.entries(details)
+    .filter(([path]) => !isName(path))
+    .map(([path, value]) => [
+      path,
+      isMemberDetail(path) ? (details[path + MEMBER_NAME] ?? nameOf(String(value)) ?? value) : value,
+    ])
+}
+
 export interface AuditVerdict {
   readonly entries: number
   readonly head: string | null

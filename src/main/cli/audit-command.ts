@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { InvalidArgumentError, type Command } from 'commander'
-import type { AuditEntry, AuditVerdict } from '#contract/audit'
+import { namedDetails, type AuditEntry, type AuditVerdict } from '#contract/audit'
 import { fail, lookUpCluster, type Result } from '#core/base'
 import { listEntries, verifyLog } from '#console/access/audit/read'
 import type { Context } from './context'
@@ -22,7 +22,7 @@ function entriesOutcome(entries: readonly AuditEntry[]): Outcome {
     entry.clusterName ?? entry.clusterId ?? '-',
     entry.action,
     entry.outcome,
-    Object.entries(entry.details)
+    namedDetails(entry)
       .map(([name, value]) => `${name}=${String(value)}`)
       .join(' '),
   ])

@@ -15,6 +15,7 @@ export function openGuard(modules: Modules): Guard {
   return createGuard({
     configFile: options.config?.file,
     cluster: registry.get,
+    membersOf: (clusterId) => (registry.get(clusterId) ? modules.clusters.placements.membersOf(clusterId) : []),
     clusters: () => [...registry.list(), ...registry.detached()],
     nameOf: (clusterId) => {
       const cluster = registry.get(clusterId) ?? sites.cluster(clusterId) ?? registry.former(clusterId)

@@ -1,5 +1,5 @@
 /** What the audit log records of a request's input. */
-import type { AuditRecord } from '#contract/audit'
+import { isMemberDetail, MEMBER_NAME, type AuditRecord } from '#contract/audit'
 import { fieldsOf, type Field } from '#contract/marks'
 import { KUBERNETES_SCHEME } from '#core/base'
 import type { Request } from '#wire/handlers'
@@ -52,3 +52,16 @@ export function detailsOf({ definition, input }: Pick<Request, 'definition' | 'i
   }
   return Object.fromEntries([...details].slice(0, DETAILS_MAX))
 }
+
+/** Adds the name of each member that the details have by its id. The member may be gone when they are read. */
+export const withMemberNames = (
+  details: AuditRecord['details'],
+  members: readonly { readonly id: string; readonly name: string }[],
+): AuditRecord['details'] =>
+  Object.fromEntries(
+    Object.entries(details).flatMap(([path, value]): [string, typeof value][] => {
+      const name = isMemberDetail(path) ? members.find(({ id }) => id === value)?.name : undefined
+      const own: [string, typeof value] = [path, value]
+      return name && name !== value ? [own, [path + MEMBER_NAME, name]] : [own]
+    }),
+  )

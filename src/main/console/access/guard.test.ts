@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { namedDetails } from '#contract/audit'
 import { consoleContract } from '#contract/console'
 import { ok } from '#core/base'
 import { createGuard } from './guard'
@@ -10,6 +11,7 @@ async function request(name, input, { access = 'admin', mode = 'operate', value 
     cluster: (id) => (id === 'c1' ? { id, name: 'orders', isManaged: true } : null),
     nameOf: () => 'orders',
     inUse: () => [],
+    membersOf: () => [{ id: '8e9e05c5', name: 'db2' }],
     modeOf: () => mode,
     clusterOfPlan: () => 'c1',
     audit: (record) => records.push(record),
@@ -39,6 +41,12 @@ test('a read-only managed cluster allows only the calls that do not change it', 
     if (/^(sandbox|shards)\./.test(name) && access !== 'read')
       if ((await request(name, { clusterId: 'c1' }, { mode: 'read-only' })).hasRun) allowed.push(name)
   expect(allowed).toEqual(['sandbox.create', 'sandbox.attach', 'sandbox.reach', 'sandbox.ensure'])
+})
+
+test('records the name of a member beside its id, and shows the name', async () => {
+  const { records } = await request('engines.forget', { clusterId: 'c1', nodeId: '8e9e05c5' })
+  expect(records[0].details).toEqual({ nodeId: '8e9e05c5', 'nodeId.name': 'db2' })
+  expect(namedDetails(records[0])).toEqual([['nodeId', 'db2']])
 })
 
 test('records a refused apply under the cluster of its plan', async () => {

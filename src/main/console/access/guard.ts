@@ -14,7 +14,7 @@ import { recordingIdOf } from '#contract/recordings'
 import { bySurface, fail, ok, redactFields, t, type Result } from '#core/base'
 import { isLocalUser, type Guard, type Narrowing, type Request } from '#wire/handlers'
 import { idsOfInput } from '../platform/routing/ids'
-import { detailsOf, isObject, textAt } from './details'
+import { detailsOf, isObject, textAt, withMemberNames } from './details'
 import { whyOutOfReach } from './reach'
 import { clustersNamedBy, runInScope, scopeRefusal, type ScopePorts } from './scope'
 import { siteRefusal, withoutOtherSites, type SitePorts } from './site-access'
@@ -25,6 +25,7 @@ export interface GuardPorts extends ScopePorts, SitePorts {
   readonly cluster: (clusterId: string) => Cluster | null | undefined
   readonly configFile: string | undefined
   readonly modeOf: (clusterId: string) => Mode
+  readonly membersOf: (clusterId: string) => readonly { readonly id: string; readonly name: string }[]
   /** The local paths and SSH hosts that a cluster uses. */
   readonly inUse: (clusterId: string) => readonly unknown[]
   /** Uses up the approval of a request, or fails. */
@@ -118,6 +119,7 @@ export const createGuard =
     const namedId =
       textAt(input, 'clusterId') ?? clustersNamedBy(input, ports).find((id) => id && ports.nameOf(id)) ?? null
     const nameBefore = ports.cluster(namedId ?? '')?.name
+    const details = withMemberNames(detailsOf(request), ports.membersOf(namedId ?? ''))
     const result = await runChecked()
     const value = result.ok ? result.value : null
     const [createdId, planId] = [textAt(value, 'id'), textAt(value, 'plan.id')]
@@ -126,7 +128,7 @@ export const createGuard =
         caller: caller.name,
         action: name,
         clusterId: namedId ?? (createdId !== undefined && ports.cluster(createdId) ? createdId : null),
-        details: { ...(planId !== undefined && { id: planId }), ...detailsOf(request) },
+        details: { ...(planId !== undefined && { id: planId }), ...details },
         outcome: result.ok ? (textAt(value, 'refusal.code') ?? 'ok') : result.error.code,
       },
       nameBefore,

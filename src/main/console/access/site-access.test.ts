@@ -9,6 +9,7 @@ const AT_SITE = ['orders', 'vault'].map((name) => ({ id: `eu~${name}`, name }))
 
 const request = (name, input, run, caller = {}, site = {}) =>
   createGuard({
+    membersOf: () => [],
     siteOfInput: ({ clusterId, incidentId }) => ok(siteOf(clusterId ?? incidentId ?? '')),
     site: () => ({ url: 'https://eu.example/', ...site }),
     cluster: () => null,

@@ -2,7 +2,7 @@
 /** The audit log, of this cluster or of the whole console. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AuditEntry } from '#contract/audit'
+import { namedDetails, type AuditEntry } from '#contract/audit'
 import {
   useAccess,
   useConnection,
@@ -20,7 +20,8 @@ const props = defineProps<{ clusterId: string }>()
 const PAGE_ENTRIES = 100
 const ENTRIES_MAX = 10_000
 const FIELD_LABELS = ['auditLog.fields', 'resources.labels.any', 'operate.form.labels', 'resources.labels.cluster']
-const MEMBER_FIELDS = ['nodeId', 'member', 'input.member', 'input.to']
+/** The details whose values are codes, and the messages that word them. */
+const VALUE_LABELS: Readonly<Record<string, string>> = { verb: 'auditLog.verbs', mode: 'operations.modes' }
 const derivation = useDerivation(() => props.clusterId)
 const access = useAccess()
 const i18n = useI18n()
@@ -77,20 +78,27 @@ function actionOf({ action }: AuditEntry): string {
     : labelOf(action, `auditLog.actions.${action}`)
 }
 const outcomeOf = ({ outcome }: AuditEntry): string =>
-  outcome === 'ok' ? t('auditLog.ok') : labelOf(outcome, `operate.states.${outcome}`, `failures.${outcome}.text`)
+  outcome === 'ok'
+    ? t('auditLog.ok')
+    : labelOf(outcome, `operate.states.${outcome}`, `auditLog.refusals.${outcome}`, `failures.${outcome}.text`)
 /** Leaves out the parts of a field's path that only wrap others. */
-const fieldLabelOf = (path: string): string =>
+const fieldLabelOf = ({ action }: AuditEntry, path: string): string =>
   path
+    .replace(/^id$/, action.startsWith('operations.') ? 'planId' : 'id')
     .replace(/^input\.settings\.\d+\.name$/, 'parameter')
+    .replace(/^services\.\d+\./, '')
     .replace(/^((input|target|auth|service|settings|spec)\.)+/, '')
     .split('.')
     .map((part) => labelOf(part, ...FIELD_LABELS.map((table) => `${table}.${part}`)))
     .join(' › ')
-function valueText({ details, clusterId }: AuditEntry, path: string): string {
-  const value = details[path]
+function detailsOf(entry: AuditEntry) {
+  const members = entry.clusterId === props.clusterId ? derivation.value?.topology.nodes : []
+  return namedDetails(entry, (memberId) => members?.find(({ id }) => id === memberId)?.name)
+}
+function valueText(path: string, value: AuditEntry['details'][string]): string {
   if (typeof value === 'boolean') return t(`auditLog.${String(value)}`)
-  const members = clusterId === props.clusterId && MEMBER_FIELDS.includes(path) ? derivation.value?.topology.nodes : []
-  return members?.find(({ id }) => id === value)?.name ?? String(value)
+  const table = VALUE_LABELS[path]
+  return table === undefined ? String(value) : labelOf(String(value), `${table}.${String(value)}`)
 }
 </script>
 
@@ -114,9 +122,9 @@ function valueText({ details, clusterId }: AuditEntry, path: string): string {
       <template #cell-caller="{ row }"><span class="caller" translate="no">{{ row.caller }}</span></template>
       <template #cell-details="{ row }">
         <span class="details">
-          <template v-for="(path, at) of Object.keys(row.details)" :key="path"
-            >{{ at > 0 ? ' · ' : '' }}{{ fieldLabelOf(path) }}:
-            <span translate="no">{{ valueText(row, path) }}</span></template
+          <template v-for="([path, value], at) of detailsOf(row)" :key="path"
+            >{{ at > 0 ? ' · ' : '' }}{{ fieldLabelOf(row, path) }}:
+            <span translate="no">{{ valueText(path, value) }}</span></template
           >
         </span>
       </template>
