@@ -5,7 +5,7 @@ import { RedisSentinel } from '../integration/engines/support/redis-sentinel'
 import { ADMIN_PASSWORD, MONITOR, redisInstalled } from '../integration/engines/support/redis-servers'
 import { expect, test } from './support'
 import { command } from './support/command'
-import { accessibilityOf, goTo, inBothThemes, openCluster } from './support/story'
+import { accessibilityOf, goTo, inBothThemes, openCluster, operate } from './support/story'
 
 test('a switchover is planned, allowed, applied and audited', async ({ quorate }) => {
   test.skip(!redisInstalled())
@@ -48,10 +48,19 @@ test('a switchover is planned, allowed, applied and audited', async ({ quorate }
     expect(await redis.primary()).toBe(candidate)
     await page.keyboard.press('Escape')
 
+    await operate(page, 'Retire')
+    const retirable = page.getByRole('dialog').getByLabel('Member').getByRole('option')
+    await expect(retirable).toHaveText([/^Choose/, /Replica$/, /Replica$/])
+    await page.keyboard.press('Escape')
+
     await goTo(page, 'Operations')
     await expect(page.getByRole('row', { name: /Done.*kernel update/ })).toBeVisible()
     await goTo(page, 'Audit log')
-    for (const entry of [/Change mode/, /Apply plan.*kernel update/, /Operation ended.*Done/])
+    for (const entry of [
+      /Change mode.*Operations allowed/,
+      /Apply plan.*kernel update/,
+      /Operation ended.*Operation: Switch over.*Done/,
+    ])
       await expect(page.getByRole('row', { name: entry })).toBeVisible()
     await expect(page.getByRole('main')).not.toContainText(ADMIN_PASSWORD)
     await page.getByRole('button', { name: 'Verify' }).click()

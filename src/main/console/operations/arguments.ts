@@ -1,8 +1,9 @@
 /** Checks the arguments of a verb, and resolves the members that they name. Pure. */
+import { isSubjectOf } from '#contract/verb-subjects'
 import { filterByName, remedy, t, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import type { InputName, VerbDescription, VerbInput } from '#contract/plans'
-import type { ExpectedMember } from '#core/observation'
+import type { ClusterSnapshot } from './verb'
 
 /** As the command line spells them. */
 const SPELLINGS: Readonly<Record<InputName, string>> = {
@@ -46,7 +47,7 @@ export const formatArguments = ({ inputs }: Pick<VerbDescription, 'inputs'>): st
 export function resolveArguments(
   verb: VerbDescription,
   input: VerbInput,
-  members: readonly ExpectedMember[],
+  { moment: { expected: members }, derivation }: Pick<ClusterSnapshot, 'moment' | 'derivation'>,
 ): { readonly input: VerbInput } | Refusal {
   const { id, inputs } = verb
   const usage = `${id} ${formatArguments(verb)}`.trim()
@@ -62,17 +63,19 @@ export function resolveArguments(
   if (inputs.member !== undefined && inputs.all !== undefined && isGiven('member') === isGiven('all'))
     return badArgument(t`${id} needs either a member or ${remedy.flag('--all')}.`, advice)
   const resolved = { ...input }
+  const roleOf = (memberId: string) => derivation.topology.nodes.find((node) => node.id === memberId)?.role
   for (const name of ['member', 'to'] as const) {
     const given = input[name]
     if (given === undefined) continue
     const [found, another] = filterByName(members, given, (each) => [each.id, each.name, each.endpoint])
     const names = members
+      .filter((each) => name === 'to' || isSubjectOf(id, roleOf(each.id)))
       .map((each) => (each.name === each.endpoint ? each.name : `${each.name} (${each.endpoint})`))
       .join(', ')
     if (found === undefined || another !== undefined)
       return badArgument(
         found === undefined ? t`There is no member ${given}.` : t`Several members are called ${given}.`,
-        t`Specify one of: ${names}.`,
+        names === '' ? undefined : t`Specify one of: ${names}.`,
       )
     resolved[name] = found.id
   }

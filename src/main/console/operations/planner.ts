@@ -178,7 +178,7 @@ export async function makePlan(
 ): Promise<Draft | Refusal> {
   const fresh = await freshSnapshot(cluster, ports, verb)
   if ('code' in fresh) return fresh
-  const resolved = resolveArguments(verb, given, fresh.moment.expected)
+  const resolved = resolveArguments(verb, given, fresh)
   if ('code' in resolved) return resolved
   const foreign = whyNotItsMember(fresh, resolved.input)
   if (foreign !== null) return foreign

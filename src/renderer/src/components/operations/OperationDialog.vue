@@ -119,6 +119,7 @@ function openSettings(): void {
         <VerbForm
           v-model="planning.draft"
           :cluster-id="clusterId"
+          :verb-id="verb.id"
           :inputs="verb.inputs"
           :view="view"
           :plan="planning.plan"

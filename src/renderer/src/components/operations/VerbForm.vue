@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { ClusterView } from '#contract/clusters'
 import type { Plan, VerbDescription } from '#contract/plans'
 import { siteOf } from '#contract/sites'
+import { isSubjectOf } from '#contract/verb-subjects'
 import type { TopologyNode } from '#core/observe/types'
 import { roleTextOf } from '../../composables/drawing/drawing'
 import {
@@ -25,6 +26,7 @@ import SettingFields from './SettingFields.vue'
 const draft = defineModel<Draft>({ required: true })
 const props = defineProps<{
   clusterId: string
+  verbId: string
   inputs: VerbDescription['inputs']
   /** Without it, members and groups are typed. */
   view: ClusterView | null
@@ -47,10 +49,13 @@ const groups = computed(() => {
   return [...ids].sort().map((id) => ({ value: id, text: id }))
 })
 
+const subjects = computed(() => members.value?.filter(({ role }) => isSubjectOf(props.verbId, role)))
 const successors = computed(() => members.value?.filter((node) => canTakeOver(node, groups.value?.length === 1)))
 
+const nameOf = (value: string): string => members.value?.find(({ id }) => id === value)?.name ?? value
+
 function optionsOf(name: TextName) {
-  const nodes = name === 'member' ? members.value : name === 'to' ? successors.value : undefined
+  const nodes = name === 'member' ? subjects.value : name === 'to' ? successors.value : undefined
   const choices = name === 'group' ? groups.value : nodes?.map(optionOf)
   if (!choices) return undefined
   const value = draft.value[name] ?? ''
@@ -58,7 +63,7 @@ function optionsOf(name: TextName) {
   return [
     { value: '', text: t(isNeeded ? 'operate.form.choose' : `operate.form.any.${name}`), disabled: isNeeded },
     ...(name === 'member' && props.inputs.all ? [{ value: ALL, text: t('operate.form.all') }] : []),
-    ...(value === '' || choices.some((each) => each.value === value) ? [] : [{ value, text: value }]),
+    ...(value === '' || choices.some((each) => each.value === value) ? [] : [{ value, text: nameOf(value) }]),
     ...choices,
   ]
 }

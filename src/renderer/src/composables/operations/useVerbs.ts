@@ -1,6 +1,7 @@
 import { computed, watch, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { OfferedVerb } from '#contract/plans'
+import { isSubjectOf } from '#contract/verb-subjects'
 import type { MenuEntry } from '../../ui'
 import { useConnection } from '../connection/connection'
 import { useConsole } from '../connection/console'
@@ -54,6 +55,7 @@ export function useVerbMenu(clusterId: string, memberId: () => string | null) {
   const choices = computed(() => {
     const id = memberId()
     return verbs.value.flatMap((verb) => {
+      if (!isSubjectOf(verb.id, role.value)) return []
       const preset = id === null ? {} : presetForMember(verb.inputs, { id, role: role.value })
       return preset === null ? [] : [{ verb, preset }]
     })
