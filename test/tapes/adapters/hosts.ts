@@ -4,6 +4,7 @@ import type { Service } from '#contract/operation-settings'
 import { fail, ok, type Result } from '#core/base'
 import { BOUND_PORTS } from '#console/hosts/detection/probe'
 import type { Selection } from '#console/hosts/places/log-source'
+import { ON_DISK } from '#console/readiness/on-disk/scripts'
 import { runScript, shellQuote, type Connection, type ScriptResult } from '#main/ssh'
 import type { Deck } from '../deck'
 
@@ -23,7 +24,7 @@ const REWORDINGS = [
 const WITHHOLDING = /print_settings\(\) \(\n([^]*)\n\)\nlines=[^]*? && exit \$code/
 const asRecorded = (text: string): string =>
   REWORDINGS.reduce((rest, [now, then]) => rest.replace(now, () => then), text.replace(WITHHOLDING, '$1'))
-/** The script that compares the members' settings is newer than most tapes. */
+/** The script that compares the members' settings is newer than most tapes, as are those with `ON_DISK`. */
 const COMPARISON = 'settings_in() {'
 const NOT_RECORDED = fail('unsupported', 'not recorded')
 const METRICS_TIMEOUT_MS = 30_000
@@ -54,7 +55,7 @@ export function hostScript(deck: Deck, subject: { host: string; script: string; 
           : text,
       ),
     unavailable: () => NOT_RECORDED,
-    ifNeverSent: script.includes(COMPARISON) ? NOT_RECORDED : undefined,
+    ifNeverSent: [COMPARISON, ON_DISK].some((mark) => script.includes(mark)) ? NOT_RECORDED : undefined,
   })
 }
 

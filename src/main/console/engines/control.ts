@@ -3,11 +3,13 @@ import { t, TextError } from '#core/base'
 import type { Logins } from '../operations/ports'
 import type { Attachment } from './attach/attachment'
 import { DriverError, untrustedHostError } from './connection/errors'
-import type { ControlConfig, EngineOperations } from './engine'
+import type { ControlConfig, EngineOperations, PresentedCertificate } from './engine'
 
 export interface MemberAccess {
   readonly endpoint: string
   readonly access: ControlConfig
+  /** What the first TLS handshake of this connection has shown, if there was one. */
+  readonly certificate: () => PresentedCertificate | undefined
 }
 
 /** `Control` is that of the member's driver. */
@@ -30,14 +32,16 @@ function openAt(
   if (config === null) throw new DriverError(untrustedHostError(endpoint))
   const logins = { auth, dbAuth: target?.dbAuth, monitoringAuth, replication }
   const needsTrust = mayChange || operator !== null || replication !== null
-  const access = { ...config, ...logins, mayChange, needsTrust, readsInBulk: true }
+  let presented: PresentedCertificate | undefined
+  const onCertificate = (certificate: PresentedCertificate): void => void (presented ??= certificate)
+  const access = { ...config, ...logins, mayChange, needsTrust, readsInBulk: true, onCertificate }
   const control = operations.openControl(endpoint, access)
   const close = control.close.bind(control)
   control.close = () => {
     close()
     access.tunnel?.close()
   }
-  return { control, endpoint, access }
+  return { control, endpoint, access, certificate: () => presented }
 }
 
 export function openControl(

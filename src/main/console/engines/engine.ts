@@ -142,6 +142,8 @@ export interface ConnectionConfig {
    * Call it when the member closes a connection that was to stay open between polls. The member is then polled at once.
    */
   readonly onClosed?: () => void
+  /** Is called after each TLS handshake on a socket of a `MemberConnection`. */
+  readonly onCertificate?: (certificate: PresentedCertificate) => void
   /** How often the member is polled at present, for `polling/side-requests.ts`. */
   readonly pace?: (() => Pace | undefined) | undefined
 }
@@ -290,6 +292,12 @@ export interface Driver {
 }
 
 /** `auth` is the login for changes, or else the monitoring login. */
+export interface PresentedCertificate {
+  /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it. */
+  readonly fingerprint: string
+  readonly validFromMs: number
+}
+
 export interface ControlConfig extends ConnectionConfig, Pick<Logins, 'replication'> {
   readonly monitoringAuth: Target['auth']
 }
@@ -325,6 +333,8 @@ export interface EngineOperations<Control extends { close(): void } = { close():
 }
 
 export interface EngineReadiness<Control = unknown> extends ReadinessRules {
+  /** The settings that name the PEM file of the certificate that clients see, and the base of a relative path. */
+  readonly certificate?: { readonly file: string; readonly directory?: string }
   /** Throws if nothing can be read. */
   read(source: MemberSource<Control, ControlConfig>, sheet: Sheet): Promise<void>
   /**

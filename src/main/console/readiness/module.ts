@@ -26,6 +26,7 @@ import { acceptanceResource } from './acceptance-resource'
 import { ClusterBackups } from './backups/handlers'
 import { Checker, type FindingSource } from './checker'
 import { issuesOf, planParticipant } from './consumers'
+import { FilesOnDisk } from './on-disk'
 import { Schedule, TICK_MS } from './schedule'
 
 interface Needs {
@@ -50,6 +51,7 @@ export class ReadinessModule implements Module {
   readonly backups: ClusterBackups
   readonly participant: Participant
   readonly #modules: Needs
+  readonly #onDisk: FilesOnDisk
   readonly #schedule = new Schedule()
   /** The clusters in which a member rejects the login. */
   readonly #rejecting = new Set<string>()
@@ -61,7 +63,8 @@ export class ReadinessModule implements Module {
     const [{ nowMs, mode }, acceptances] = [platform.options, platform.resources.of(acceptanceResource)]
     this.#modules = modules
     this.backups = new ClusterBackups(modules, (clusterId) => this.#onNews(clusterId))
-    this.sources.push(this.backups)
+    this.#onDisk = new FilesOnDisk({ hosts: hosts.members, processes: hosts.processes, nowMs })
+    this.sources.push(this.backups, this.#onDisk)
     this.checker = new Checker({
       nowMs,
       acceptances,
@@ -109,10 +112,12 @@ export class ReadinessModule implements Module {
   /** Returns the last check, or makes one if there is none or `isFresh`. */
   async get(clusterId: string, isFresh = false): Promise<Readiness> {
     const isCurrent = this.checker.has(clusterId) && !this.checker.outdated.has(clusterId)
+    const checkNow = async (): Promise<unknown> => {
+      const { surveyed } = await this.#checkNow(clusterId)
+      return Promise.all([this.#renewFingerprint(surveyed), this.#compareFiles(surveyed, true)])
+    }
     await Promise.all([
-      ...(isFresh || !isCurrent
-        ? [this.#checkNow(clusterId).then(({ surveyed }) => this.#renewFingerprint(surveyed))]
-        : []),
+      ...(isFresh || !isCurrent ? [checkNow()] : []),
       ...(isFresh ? this.sources.map(async (each) => each.refresh?.(clusterId)) : []),
     ])
     return this.checker.readiness(clusterId)
@@ -143,6 +148,7 @@ export class ReadinessModule implements Module {
     this.#schedule.forget(clusterId)
     this.checker.forget(clusterId)
     this.backups.forget(clusterId)
+    this.#onDisk.forget(clusterId)
   }
 
   stop(): void {
@@ -174,6 +180,7 @@ export class ReadinessModule implements Module {
     this.checker.outdated.add(clusterId)
     this.#schedule.expire(clusterId)
     this.backups.expire(clusterId)
+    this.#onDisk.forget(clusterId)
     this.#modules.diagnosis.changes.expire(clusterId)
   }
 
@@ -187,9 +194,17 @@ export class ReadinessModule implements Module {
     const id = this.#schedule.next(performance.now(), isBusy)
     if (id !== undefined) this.backups.refreshIfDue(id)
     if (id !== undefined)
-      void runInBackground(platform.options.log, 'the readiness check', async () =>
-        diagnosis.changes.readDetails((await this.checker.check(id, false)).surveyed),
-      )
+      void runInBackground(platform.options.log, 'the readiness check', async () => {
+        const { surveyed } = await this.checker.check(id, false)
+        await Promise.all([diagnosis.changes.readDetails(surveyed), this.#compareFiles(surveyed, false)])
+      })
+  }
+
+  async #compareFiles(surveyed: Surveyed, isFresh: boolean): Promise<void> {
+    const { clusterId } = surveyed.moment
+    await this.#onDisk.compare(surveyed, isFresh)
+    if (this.checker.has(clusterId)) this.#onNews(clusterId)
+    else this.#onDisk.forget(clusterId)
   }
 
   async #checkNow(clusterId: string): ReturnType<Checker['check']> {

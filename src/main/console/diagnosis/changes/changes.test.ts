@@ -55,7 +55,7 @@ class Scene {
     },
     onParameterChanged: () => undefined,
     operatorUserOf: () => null,
-    inspect: (_cluster, _node, _signal, read) => read(null, {} as never),
+    inspect: (_cluster, _node, _signal, read) => read(null, { certificate: () => undefined } as never),
     hosts: {
       serviceOf: () => ({ host: 'h' }),
       read: async () => {

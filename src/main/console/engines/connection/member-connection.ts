@@ -4,7 +4,7 @@
  */
 import { connect, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
+import { connect as connectTls, TLSSocket, type ConnectionOptions } from 'node:tls'
 import { resetOnDestroy } from '#main/ssh/reset'
 import type { UntestedProduct } from '#core/observation'
 import type { ConnectionConfig } from '../engine'
@@ -105,6 +105,10 @@ export class MemberConnection {
     })
     socket.once('secureConnect', () => {
       ;[this.certificateExpiresAtMs, this.lastHandshakeAtMs] = [certificateChainExpiryMs(socket), performance.now()]
+      if (!(socket instanceof TLSSocket) || !this.access.onCertificate) return
+      // A resumed session shows no certificate.
+      const { fingerprint256: fingerprint, valid_from: validFrom } = socket.getPeerCertificate()
+      if (fingerprint) this.access.onCertificate({ fingerprint, validFromMs: Date.parse(validFrom) })
     })
     const pollsBefore = this.#completedPolls
     const onLost = (): void => {

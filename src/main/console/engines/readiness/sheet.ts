@@ -14,6 +14,7 @@ import {
   type Translations,
 } from '#core/base'
 import { isDenial } from '../connection/denial'
+import type { PresentedCertificate } from '../engine'
 import type { Listing } from './catalog'
 import { withoutChecksum } from './withheld'
 
@@ -66,6 +67,8 @@ export class Sheet {
   readonly catalog = new Map<string, Listing>()
   /** By administrative command: a number that rises whenever the member runs it. */
   readonly commands = new Map<string, number>()
+  /** What the member presented to the connection that has read it. */
+  certificate: PresentedCertificate | undefined
   readonly #denied: readonly Gap[]
 
   /** What was denied in `earlier` is not asked again: denials fill logs, and can lock an account. */

@@ -74,9 +74,10 @@ export async function readMember(
     // Polls may go on over an old session after the password has changed.
     const done = await sheet.attempt({ ...ALL_SETTINGS, code: 'member', grant: null }, async () => {
       if (rules)
-        await ports.inspect(moment.clusterId, id, signal, (control, member) =>
-          rules.read({ ...about, ...member, control }, sheet),
-        )
+        await ports.inspect(moment.clusterId, id, signal, async (control, member) => {
+          await rules.read({ ...about, ...member, control }, sheet)
+          sheet.certificate = member.certificate()
+        })
       return sheet
     })
     // A read that has timed out may still write to its sheet.
@@ -110,7 +111,7 @@ export async function readMembers(ports: SurveyPorts, survey: Survey): Promise<M
   return membersOf(read, survey.rules?.isUniform ? [] : survey.groups)
 }
 
-export function uncheckedOf(members: readonly Member[]): Unchecked[] {
+export function uncheckedOf(members: readonly Pick<Member, 'name' | 'sheet'>[]): Unchecked[] {
   const merged = new Map<string, Unchecked>()
   for (const { name, sheet } of members)
     for (const { isDenied: _isDenied, ...gap } of sheet.gaps) {

@@ -174,6 +174,7 @@ const CHECKS: readonly Check[] = [
 
 export const READINESS: EngineReadiness<MongoControl> = {
   checks: CHECKS,
+  certificate: { file: 'options.net.tls.certificateKeyFile' },
   docs: 'https://www.mongodb.com/docs/manual/reference/parameters/',
   comment: '//',
   expected: named(`rs.* member.* defaultWriteConcern.* oplogSizeMB saslHostName *Path options.(config|*File|*Password)

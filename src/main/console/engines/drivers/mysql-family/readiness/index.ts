@@ -8,6 +8,7 @@ import { readServer } from './read'
 export const READINESS: EngineReadiness<SqlControl> = {
   ...RULES,
   catalogue: CATALOGUE,
+  certificate: { file: 'ssl_cert', directory: 'datadir' },
   configFiles: [
     'mysqld-auto.cnf',
     '/etc/my.cnf',
