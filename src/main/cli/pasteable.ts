@@ -42,6 +42,9 @@ export function repeatedWith(command: Command, flag: string): string {
 const LAST_COMMAND =
   /(?<=: )quorate (?:plan|apply|operations|maintenance|resolve|cluster|sessions|logs) (?:'[^'\n]*'|[^'\n,.;]|[,.](?=\S))*$/
 
+/** The lines after one that ends in a colon. */
+const LINES_TO_PASTE = /(?<=:\n)[^]+/
+
 /** For advice from a console, which does not know how it was reached. Pipes and JSON get it unchanged. */
 export const endingPasteably = (advice: string): string =>
-  isFitted() ? advice.replace(LAST_COMMAND, pasteable) : advice
+  isFitted() ? advice.replace(LAST_COMMAND, pasteable).replace(LINES_TO_PASTE, verbatim) : advice

@@ -18,7 +18,7 @@ describe.runIf(canRun(postgres))('set on PostgreSQL', () => {
       ['max_connections=3', /at least/],
       ['statement_timeout=1', /at least 1s/],
       ['shared_buffers=10001kB', /multiple of 8kB/],
-      ['timezone=Mars/Olympus', /pg_timezone_names/],
+      ['log_timezone=Mars/Olympus', /pg_timezone_names/],
       ['synchronous_commit=off', /weaker/],
       ['shared_buffers=8192kB', /nothing to change/],
       ['track_counts=on', /nothing to change/],
@@ -54,7 +54,7 @@ describe.runIf(canRun(postgres))('set on PostgreSQL', () => {
       'work_mem=8192kb',
       'random_page_cost=2.0',
       `log_line_prefix=${prefix}`,
-      'TimeZone=asia/tokyo',
+      'Log_TimeZone=asia/tokyo',
       'statement_timeout=120s',
     )
     expect(run.plan.undo.en).toContain('work_mem=4MB')

@@ -16,6 +16,7 @@ import type { FactSources } from '../hosts/reported-files'
 import type { LaunchReader } from '../operations/deployment'
 import type { FilesReader, RestartHook, StartReader, StartReading } from '../operations/restart/hook'
 import type { SetHook } from '../operations/set/hook'
+import type { LookUp } from '../operations/set/look-up'
 import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
@@ -326,6 +327,7 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   readonly removeHook?: RemoveHook<Control>
   /** With it, the engine gets the verb `set`. */
   readonly setHook?: SetHook<Control>
+  lookUpSetting?(this: void, ...args: Parameters<LookUp<Control>>): ReturnType<LookUp<Control>>
   /** For engines with a rejoin, so that the checklist can tell beforehand whether it would be refused. */
   locate?(this: void, ...args: Parameters<Locator<Control>>): ReturnType<Locator<Control>>
   /** What must hold, beyond what polls show, before the host of these members goes into maintenance. */

@@ -8,6 +8,7 @@ import { startVerb, withStartChecks } from '../operations/repair/start'
 import { stopVerb } from '../operations/repair/stop'
 import { restartVerb } from '../operations/restart'
 import { setVerb } from '../operations/set'
+import { withLookUp } from '../operations/set/look-up'
 import type { Attachment } from './attach/attachment'
 import { openControl, openNewcomer } from './control'
 import { knownMembersOf } from './polling/membership'
@@ -37,13 +38,13 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
   const operations = (await engine.loadOperations?.())?.OPERATIONS
   const own = operations?.verbs ?? []
   const find = (verbId: string) => own.find(({ id }) => id === verbId)
-  const { restartHook, repairHook, readStart, readFiles, readLaunch, locate, facts } = operations ?? {}
+  const { restartHook, repairHook, setHook, readStart, readFiles, readLaunch, locate, facts } = operations ?? {}
   const start = startVerb(restartHook, repairHook)
   const shared = [
     withStartChecks(restartVerb(find('switchover'), restartHook), repairHook),
     start,
     stopVerb(find('switchover'), restartHook),
-    ...(operations?.setHook ? [setVerb(operations.setHook)] : []),
+    ...(setHook ? [withLookUp(setVerb(setHook), setHook, operations?.lookUpSetting)] : []),
     ...(operations?.removeHook ? [removeVerb(operations.removeHook, rosterOf(current, source))] : []),
     ...(repairHook?.rejoin ? [rejoinVerb(repairHook.rejoin, start)] : []),
   ]

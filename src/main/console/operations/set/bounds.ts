@@ -37,12 +37,6 @@ export const outOfRange = (name: string, least: string, most: string): Objection
   message: t`${name} must be a number from ${least} to ${most}.`,
 })
 
-export const unknownTo = (member: string, name: string): Objection => ({
-  name,
-  kind: 'invalid',
-  message: t`${member} has no setting ${name}.`,
-})
-
 export const isLowered = ({ running, wanted }: Move): boolean => Number(wanted) < Number(running)
 
 /** For a limit on what clients may already send or hold. */

@@ -2,24 +2,62 @@
 import type { Refusal } from '#contract/operations'
 import type { Assignment } from '#contract/plans'
 import { commandLine } from '#contract/receivers'
-import { asTranslations, joined, listed, t, type Translations } from '#core/base'
-import { argumentFor, type ClusterSnapshot } from '../verb'
-import { isSettable, reasonFor, whyRefused, type RefusalKind } from './catalogue'
+import { closestName, joined, listed, redactParameter, remedy, t, type Text, type Translations } from '#core/base'
+import { argumentFor, memberName, type ClusterSnapshot } from '../verb'
+import { entryFor, reasonFor, whyRefused, type RefusalKind } from './catalogue'
 import type { MemberChange, Objection, SetHook } from './hook'
 
 type Hook = Pick<SetHook<unknown>, 'catalogue' | 'spell' | 'byHand' | 'whyNotDirection'>
 
 const PLACEHOLDER = 'VALUE'
-/** The catalogue knows the settings that it refuses like this, and their values are no secrets. */
-const PLAIN_KINDS: readonly RefusalKind[] = ['durability', 'irreversible', 'restart']
+
+/** What `byHand` gets. */
+export interface Change extends Assignment {
+  /** It takes a restart. Undefined if that is unknown. */
+  readonly isStatic?: boolean | undefined
+}
 
 export const spelled = (hook: Hook, settings: readonly Assignment[] = []): Assignment[] =>
   settings.map(({ name, value }) => ({ name: hook.spell?.(name.toLowerCase()) ?? name.toLowerCase(), value }))
 
-/** One to a line, so that each can be pasted. */
-function commandsFor(hook: Hook, cluster: ClusterSnapshot, assignments: readonly Assignment[]): Translations {
-  const [first = '', ...others] = assignments.flatMap((each) => hook.byHand(each, cluster))
-  return others.reduce<Translations>((above, line) => t`${above}\n${line}`, asTranslations(first))
+export function noSuchSetting(member: string, name: string, names: Iterable<string>): Objection {
+  const closest = closestName(name, names)
+  return {
+    name,
+    kind: 'invalid',
+    message: t`${member} has no setting ${name}.`,
+    ...(closest !== undefined && { advice: t`Did you mean ${closest}?` }),
+  }
+}
+
+export const cannotChange = (name: string): Objection => ({
+  name,
+  kind: 'invalid',
+  message: t`The server reports ${name}, but no setting changes it.`,
+})
+
+/** For an engine that cannot save a value by itself. Null if Quorate may edit the member's files. */
+export function whyNoFileAccess(cluster: ClusterSnapshot, memberId: string, name: string): Objection | null {
+  if (memberId in cluster.services) return null
+  const detail = joined(
+    t`The value would last only if it were also saved in the configuration file of ${memberName(cluster, memberId)}.`,
+    t`To let Quorate edit that file, set up host access with stop and start commands ${remedy.with('cluster service', argumentFor(cluster.info), '--detect')}`,
+  )
+  return { name, kind: 'overridden', detail }
+}
+
+/** Replaces a value that may be a secret. */
+export function quotable({ name, value }: Assignment, kind: RefusalKind): Assignment {
+  const isPlain = kind !== 'secret' && redactParameter(name, value) === value
+  return { name, value: isPlain ? value : PLACEHOLDER }
+}
+
+/** One command to a line, so that each can be pasted. */
+export function byHandAdvice({ value }: Assignment, lines: readonly Text[]): Translations {
+  const commands = listed(lines, 'lines')
+  return value === PLACEHOLDER
+    ? t`To change it by hand, put the value, which may be a secret, in place of VALUE:\n${commands}`
+    : t`To change it by hand:\n${commands}`
 }
 
 export function refusalOf(
@@ -31,28 +69,40 @@ export function refusalOf(
   const { name, advice } = objection
   if (objection.kind === 'invalid')
     return { code: 'bad-argument', message: objection.message, ...(advice && { advice }) }
-  const isPlain = isSettable(hook.catalogue, name) || PLAIN_KINDS.includes(objection.kind)
-  const value = (isPlain ? assignments.find((each) => each.name === name)?.value : undefined) ?? PLACEHOLDER
+  // A name that neither the catalogue nor a member has confirmed may be a misspelt password's.
+  const typed = entryFor(hook.catalogue, name) && assignments.find((each) => each.name === name)
+  const change: Change = {
+    ...(typed ? quotable(typed, objection.kind) : { name, value: PLACEHOLDER }),
+    ...(objection.kind === 'restart' && { isStatic: true }),
+  }
   return {
     code: 'bad-argument',
     message: joined(t`Quorate will not change ${name}.`, reasonFor(objection)),
-    advice: advice ?? t`To change it by hand:\n${commandsFor(hook, cluster, [{ name, value }])}`,
+    advice: advice ?? byHandAdvice(change, hook.byHand(change, cluster)),
   }
 }
 
-/** What can be refused without asking a member. Nothing else sees a value before this has accepted it. */
+export function whyMalformed(assignments: readonly Assignment[]): Refusal | null {
+  const refuse = (message: Translations): Refusal => ({ code: 'bad-argument', message })
+  for (const [index, { name, value }] of assignments.entries()) {
+    if (assignments.findIndex((each) => each.name === name) < index) return refuse(t`${name} is given more than once.`)
+    if (/\p{Cc}/u.test(value))
+      return refuse(t`The value of ${name} contains a line break or another control character.`)
+  }
+  return null
+}
+
+/** What can be refused without asking a member. No member sees a value before this has accepted it. */
 export function whyNotAccepted(
   hook: Hook,
   cluster: ClusterSnapshot,
   assignments: readonly Assignment[],
 ): Refusal | null {
-  for (const [index, { name, value }] of assignments.entries()) {
-    const refuse = (message: Translations): Refusal => ({ code: 'bad-argument', message })
-    if (assignments.findIndex((each) => each.name === name) < index) return refuse(t`${name} is given more than once.`)
-    if (/\p{Cc}/u.test(value))
-      return refuse(t`The value of ${name} contains a line break or another control character.`)
-    const refused = whyRefused(hook.catalogue, { name, value })
-    if (refused !== null) return refusalOf(hook, cluster, assignments, { name, ...refused })
+  const malformed = whyMalformed(assignments)
+  if (malformed !== null) return malformed
+  for (const assignment of assignments) {
+    const refused = whyRefused(hook.catalogue, assignment)
+    if (refused !== null) return refusalOf(hook, cluster, assignments, { name: assignment.name, ...refused })
   }
   return null
 }
@@ -75,6 +125,10 @@ export function reversalOf(
   const accepted = uniform.filter((each) => !each.isOneWay && whyRefused(hook.catalogue, each) === null)
   const others = uniform.filter((each) => !accepted.includes(each))
   const words = accepted.map(({ name, value }) => `${name}=${value}`)
+  const byHand = listed(
+    others.flatMap((each) => hook.byHand(each, cluster)),
+    'lines',
+  )
   const command = commandLine(['quorate', 'plan', argumentFor(cluster.info), 'set', ...words])
   return joined(
     old.length === 0 ? t`No running value changes, so there is nothing to reverse.` : undefined,
@@ -82,7 +136,7 @@ export function reversalOf(
       ? t`The members have different values of ${listed(mixed.map(({ name }) => name))}, which can be restored only by hand.`
       : undefined,
     others.length > 0
-      ? t`Quorate would refuse the old value of ${listed(others.map(({ name }) => name))}. To restore it by hand: ${commandsFor(hook, cluster, others)}`
+      ? t`Quorate would refuse the old value of ${listed(others.map(({ name }) => name))}. To restore it by hand:\n${byHand}\n`
       : undefined,
     accepted.length > 0 ? t`To reverse the change: ${command}` : undefined,
   )

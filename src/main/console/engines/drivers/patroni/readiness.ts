@@ -19,7 +19,8 @@ import {
   type Line,
   type Member,
 } from '../../readiness'
-import { fileOf, isAltered, RELOAD } from '../postgres/readiness/assign'
+import { RELOAD } from '../postgres/alter-system'
+import { fileOf, isAltered } from '../postgres/readiness/assign'
 import {
   DERIVED,
   EXPECTED,
@@ -248,6 +249,7 @@ const CHECKS: readonly Check[] = [
 export const READINESS: EngineReadiness<PatroniControl> = {
   ...RULES,
   catalogue: CATALOGUE,
+  certificate: { file: 'ssl_cert_file', directory: 'data_directory' },
   checks: [...serverChecks(assign), ...CHECKS],
   expected: named(`${EXPECTED} patroni.* tags.*`),
   // Patroni writes its recovery_conf only on standbys.

@@ -14,7 +14,7 @@ import { removeHookOf } from '../../mysql-family/operations/remove'
 import { repairHookOf } from '../../mysql-family/operations/repair'
 import { mayBeFailedPrimary, restartHookOf, restartReplica } from '../../mysql-family/operations/restart'
 import { readContainerLaunch } from '../../mysql-family/operations/start-options'
-import { setHook } from './set'
+import { lookUpSetting, setHook } from './set'
 import { startReaderOf } from '../../mysql-family/operations/start-reading'
 import { switchoverOf } from '../../mysql-family/operations/switchover'
 
@@ -25,6 +25,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   repairHook: withUnpolledMembers(MARIADB_REPAIR, (dialect) => repairHookOf(dialect, MARIADB_COPIER)),
   removeHook: removeHookOf(MARIADB_REPLICATION),
   setHook,
+  lookUpSetting,
   locate: locatorOf(MARIADB_REPAIR),
   readFiles: filesReaderOf(MARIADB_REPAIR),
   readLaunch: readContainerLaunch,

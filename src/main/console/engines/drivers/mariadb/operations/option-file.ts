@@ -7,6 +7,7 @@ import { fieldsOf } from '#console/operations/repair/host'
 import { HAS_ADDRESS } from '#console/operations/repair/shell'
 import { hostWithFiles, notOnHost, runOn, whyNotOwnFile, type LineEdit } from '#console/operations/set/file-line'
 import type { Objection } from '#console/operations/set/hook'
+import { whyNoFileAccess } from '#console/operations/set/refusals'
 import { addressOf } from '#console/operations/repair/address'
 import { unknownConfiguration } from '#console/operations/repair/start-role'
 import { TRY } from '../../mysql-family/operations/installation'
@@ -57,6 +58,8 @@ for file in ${paths.map(shellQuote).join(' ')}; do
 done`
 
 export const readSaved: SetDialect<OptionFile>['readSaved'] = async (context, cluster, member, server, requests) => {
+  const unreached = whyNoFileAccess(cluster, member.id, requests[0]?.definition.name ?? '')
+  if (unreached !== null) return unreached
   const onHost = hostWithFiles(cluster, member.id)
   const { service } = onHost
   const run = runnerOf(context, member, besideServer(service, TRY))

@@ -8,8 +8,8 @@ import { HOST_TIMEOUT_MS } from '#console/operations/repair/steps'
 import { editLine, hostWithFiles, runOn, writableCondition } from '#console/operations/set/file-line'
 import type { ClusterSnapshot, Condition } from '#console/operations/verb'
 import { quote, type SqlControl } from '../../mysql-family/operations/control'
-import { findProcess, literalOf, readRows, setHookOf, type Change } from '../../mysql-family/operations/set'
-import { optionOf } from '../../mysql-family/readiness/assign'
+import { findProcess, readRows, setHookOf, type Change } from '../../mysql-family/operations/set'
+import { byHand, lookUpOf } from '../../mysql-family/operations/set/by-hand'
 import { editOf, lineFor, readSaved, type OptionFile } from './option-file'
 
 /** The others need SUPER. */
@@ -86,9 +86,15 @@ export const setHook = setHookOf<OptionFile>({
       },
     }
   },
-  byHand: ({ name, value }) => [
-    `SET GLOBAL ${name} = ${literalOf(value)};`,
-    t`in the option file: ${`${optionOf(name)} = ${literalOf(value)}`}`,
-    t`If the variable is read-only, restart each member instead of the statement.`,
-  ],
+  byHand: (change) => byHand(change, { canPersist: false }),
+})
+
+export const lookUpSetting = lookUpOf({
+  canPersist: false,
+  async describe(control, name) {
+    const sql = `SELECT READ_ONLY, GLOBAL_VALUE_ORIGIN
+      FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_NAME = ${quote(name.toUpperCase())}`
+    const [[isReadOnly, source] = []] = await readRows(control, sql)
+    return { isStatic: isReadOnly === 'YES', source }
+  },
 })

@@ -25,6 +25,10 @@ export const COPYABLE = named(`sql_mode time_zone (tx|transaction)_isolation div
 export const RAISABLE = named('max_(connections|user_connections|allowed_packet|prepared_stmt_count)')
 const SIZES = named('innodb_(buffer_pool_size|io_capacity) binlog_expire_logs_seconds')
 
+/** MySQL rejects a new binlog_format while it replicates. */
+export const needsRestart = (name: string, { isMysql }: { readonly isMysql: boolean }): boolean =>
+  STATIC.test(name) || (isMysql && name === 'binlog_format')
+
 export const canPersist = (member: Member): boolean => member.get('persisted_globals_load') !== undefined
 
 export const optionOf = (name: string): string =>
@@ -61,7 +65,8 @@ export function assign(name: string, value: string, member: Member): Fix {
     return [t`among its other wsrep_provider_options: ${option}`, RESTART]
   }
   const { isStatic, value: running } = member.sheet.setting(name) ?? {}
-  if (isStatic || STATIC.test(name)) return [atStart(name, value, member), ...(running === value ? [] : [RESTART])]
+  if (isStatic || needsRestart(name, { isMysql: canPersist(member) }))
+    return [atStart(name, value, member), ...(running === value ? [] : [RESTART])]
   const place = placeOf(name, member)
   if (place === 'persisted') return assigned(name, value, member, `SET PERSIST ${name} = ${literalOf(value)};`)
   const lines = [`SET GLOBAL ${name} = ${literalOf(value)};`, atStart(name, value, member)]

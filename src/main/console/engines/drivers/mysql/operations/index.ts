@@ -13,7 +13,7 @@ import { BOOTSTRAP } from './group-bootstrap'
 import { withUnpolledMembers } from '../../mysql-family/unpolled-member'
 import { MYSQL_REPAIR } from './repair'
 import { restartHook } from './restart'
-import { setHook } from './set'
+import { lookUpSetting, setHook } from './set'
 import { FAILOVER, SWITCHOVER } from './verbs'
 
 export const OPERATIONS: EngineOperations<SqlControl> = {
@@ -24,6 +24,7 @@ export const OPERATIONS: EngineOperations<SqlControl> = {
   restartHook,
   removeHook: removeHookOf(MYSQL_REPAIR.replication),
   setHook,
+  lookUpSetting,
   locate: locatorOf(MYSQL_REPAIR),
   readFiles: filesReaderOf(MYSQL_REPAIR),
   readLaunch: readContainerLaunch,

@@ -1,10 +1,14 @@
 /** `set` with SET PERSIST, which overrides the option files and the command line. */
 import { t } from '#core/base'
 import { named } from '#console/engines/readiness'
+import { isSettable } from '#console/operations/set/catalogue'
 import type { SettingState } from '#console/operations/set/hook'
 import { quote } from '../../mysql-family/operations/control'
 import { literalOf, readRows, setHookOf } from '../../mysql-family/operations/set'
+import { byHand, lookUpOf } from '../../mysql-family/operations/set/by-hand'
+import { CATALOGUE } from '../../mysql-family/operations/set/catalogue'
 import { canonical, reported, type Server } from '../../mysql-family/operations/set/values'
+import { needsRestart } from '../../mysql-family/readiness/assign'
 import { readStartMode } from './persistence'
 
 const [KIB, MIB] = [1_024n, 1_024n ** 2n]
@@ -87,8 +91,18 @@ export const setHook = setHookOf<null>({
       undo: (context) => context.control(memberId).change(context, ...unsaved.toReversed().map(restore)),
     }
   },
-  byHand: ({ name, value }) => [
-    `SET PERSIST ${name} = ${literalOf(value)};`,
-    t`If the variable is read-only, use SET PERSIST_ONLY, and restart each member.`,
-  ],
+  // Whatever `set` takes can be persisted, which overrides every other place.
+  byHand: (change) =>
+    byHand(isSettable(CATALOGUE, change.name) ? { ...change, source: 'PERSISTED' } : change, { canPersist: true }),
+})
+
+export const lookUpSetting = lookUpOf({
+  canPersist: true,
+  async describe(control, name) {
+    // The source of a persisted value is DYNAMIC until the next start.
+    const sql = `SELECT IF(p.VARIABLE_NAME IS NULL, VARIABLE_SOURCE, 'PERSISTED') FROM performance_schema.variables_info
+      LEFT JOIN performance_schema.persisted_variables p USING (VARIABLE_NAME) WHERE VARIABLE_NAME = ${quote(name)}`
+    const [[source] = []] = await readRows(control, sql)
+    return { isStatic: needsRestart(name, { isMysql: true }), source }
+  },
 })

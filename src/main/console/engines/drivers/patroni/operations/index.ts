@@ -11,7 +11,7 @@ import { REINITIALIZE } from './reinitialize'
 import { removeHook } from './remove'
 import { repairHook } from './repair'
 import { RESTART } from './restart'
-import { SET_HOOK } from './set'
+import { lookUpSetting, SET_HOOK } from './set'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<PatroniControl> = {
@@ -21,6 +21,7 @@ export const OPERATIONS: EngineOperations<PatroniControl> = {
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
   repairHook,
   setHook: SET_HOOK,
+  lookUpSetting,
   removeHook,
   locate: async (context, repair) => targetOf(repair, (await locate(context, repair)).identity),
   readFiles: filesReaderOf({ findDirectory: configuredDirectory, portTest, isUnderPatroni: true }),

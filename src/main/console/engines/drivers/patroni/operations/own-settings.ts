@@ -39,6 +39,7 @@ const DEFINITIONS: Readonly<Record<string, Definition>> = {
   synchronous_mode: { fallback: false, words: ['true', 'false', 'quorum'] },
   failsafe_mode: { fallback: false, words: ['true', 'false'] },
 }
+export const SETTABLE_NAMES = Object.keys(DEFINITIONS)
 /** The first version that knows a setting or value. Earlier ones take it for "off". */
 const SINCE: Readonly<Record<string, string>> = { 'failsafe_mode=true': '3.0', 'synchronous_mode=quorum': '4.0' }
 
@@ -70,7 +71,7 @@ export const CATALOGUE: Catalogue = [
     names: spellings(START_TIMEOUT),
     warning: t`A crashed primary that is not back within primary_start_timeout is replaced, and loses its unreplicated writes.`,
   },
-  { names: spellings(Object.keys(DEFINITIONS).join(' ')) },
+  { names: spellings(SETTABLE_NAMES.join(' ')) },
   {
     names: spellings('synchronous_(mode_strict|node_count) maximum_lag_on_syncnode check_timeline'),
     refused: 'durability',

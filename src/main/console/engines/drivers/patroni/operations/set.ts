@@ -4,12 +4,14 @@ import { commandLine } from '#contract/receivers'
 import { t, TextError } from '#core/base'
 import { managerOf } from '#core/observation'
 import type { MemberChange, Objection, Reading, SetHook, SettingState } from '#console/operations/set/hook'
+import type { LookUp } from '#console/operations/set/look-up'
 import { memberName, OperationError, type ClusterSnapshot, type Step } from '#console/operations/verb'
 import { sleep } from '#console/platform/time/wait'
+import { describeChange } from '../../postgres/operations/set/by-hand'
 import { loweredOnPrimary, whyNotDirection } from '../../postgres/operations/set/limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from '../../postgres/operations/set/read'
 import { alsoChanged, reviewOf, type Access } from '../../postgres/operations/set/review'
-import { amountOf, canonical, formatAmount, unquoted } from '../../postgres/operations/set/values'
+import { amountOf, canonical, formatAmount, unquoted, withExactUnit } from '../../postgres/operations/set/values'
 import { MINIMUMS } from '../pending-restart'
 import { isSynchronousIn, membersOf, readCluster, readStore } from './members'
 import { databaseOf } from './casualties'
@@ -32,6 +34,7 @@ import {
   readOwn,
   reviewOwn,
   scalarOf,
+  SETTABLE_NAMES,
   spell,
   SYNCHRONOUS_MODE,
   whyNotOwnDirection,
@@ -273,7 +276,7 @@ export const SET_HOOK: SetHook<PatroniControl, Facts> = {
       commandLine(['patronictl', 'edit-config', ...scope.map(String), '--force', ...flag])
     if (isOwn({ name })) return [edit('-s', `${withoutPrefix(name)}=${value}`)]
     return [
-      edit('-p', `${name}=${unquoted(value)}`),
+      edit('-p', `${name}=${withExactUnit(unquoted(value))}`),
       t`# If patronictl list then shows a pending restart, restart the members.`,
     ]
   },
@@ -305,4 +308,12 @@ export const SET_HOOK: SetHook<PatroniControl, Facts> = {
       ),
     restore: (context, cluster, change) => patch(context, cluster, change, 'entry'),
   },
+}
+
+export const lookUpSetting: LookUp<PatroniControl> = async (context, cluster, memberId, assignment) => {
+  if (isOwn(assignment)) return null
+  const change = await accessTo(cluster).inDatabase(context, memberId, (control) =>
+    describeChange(control, memberName(cluster, memberId), assignment, SETTABLE_NAMES),
+  )
+  return 'kind' in change ? change : null
 }

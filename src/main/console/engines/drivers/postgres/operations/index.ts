@@ -10,6 +10,7 @@ import { removeHook } from './remove'
 import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
 import { SET_HOOK } from './set'
+import { lookUpSetting } from './set/by-hand'
 import { SWITCHOVER } from './switchover'
 import { adaptVerbs } from '../cloudnativepg/verbs'
 
@@ -22,6 +23,7 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   restartHook,
   repairHook,
   setHook: SET_HOOK,
+  lookUpSetting,
   removeHook,
   locate,
   readFiles,

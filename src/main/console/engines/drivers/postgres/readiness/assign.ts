@@ -1,22 +1,9 @@
 /** Spells the change of a setting for the place where a server has it. */
 import { commandLine } from '#contract/receivers'
 import { t } from '#core/base'
-import { assigned, named, onCommandLine, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
+import { assigned, onCommandLine, RESTART, type Fix, type Line, type Member } from '#console/engines/readiness'
+import { alterStatement, inFile, RELOAD } from '../alter-system'
 import { patchSetting, referenceOf } from '../cloudnativepg/fixes'
-
-export const RELOAD = 'SELECT pg_reload_conf();'
-/** ALTER SYSTEM takes their elements one by one. */
-const LISTS = named('search_path *_preload_libraries temp_tablespaces unix_socket_directories')
-/** It folds the unquoted elements of these to lower case. */
-const IDENTIFIERS = named('search_path temp_tablespaces')
-
-const inFile = (value: string): string => `'${value.replace(/['\\]/g, '$&$&')}'`
-const literal = (value: string): string => (value.includes('\\') ? 'E' : '') + inFile(value)
-
-const elementsOf = (name: string, value: string): string[] =>
-  [...value.matchAll(/"((?:""|[^"])*)"|[^\s,][^,]*/g)].map(
-    ([bare, quoted]) => quoted?.replaceAll('""', '"') ?? (IDENTIFIERS.test(name) ? bare.toLowerCase() : bare).trim(),
-  )
 
 /** The file whose line decides a setting at the next start; undefined if none has one. */
 export const fileOf = (member: Member, name: string): string | undefined => member.sheet.facts.get(`file.${name}`)
@@ -25,11 +12,9 @@ export const isAltered = (member: Member, name: string): boolean =>
   fileOf(member, name)?.endsWith('/postgresql.auto.conf') === true
 
 function written(name: string, value: string, member: Member): Line {
-  const parts = LISTS.test(name) ? elementsOf(name, value) : [value]
   const file = isAltered(member, name) ? undefined : fileOf(member, name)
-  // ALTER SYSTEM cannot write an empty list: an empty element would name a library, and keep the server from starting.
-  if (file === undefined && parts.length > 0 && member.get('allow_alter_system') !== 'off')
-    return `ALTER SYSTEM SET ${name} = ${parts.map(literal).join(', ')};`
+  const statement = alterStatement(name, value)
+  if (file === undefined && statement !== null && member.get('allow_alter_system') !== 'off') return statement
   const place = fileOf(member, name) ?? 'postgresql.conf'
   return t`in ${place}: ${name} = ${inFile(value)}`
 }

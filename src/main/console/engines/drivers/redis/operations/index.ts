@@ -9,6 +9,7 @@ import { removeHook } from './remove'
 import { locate, repairHook } from './repair'
 import { restartHook } from './restart'
 import { setHook } from './set'
+import { lookUpSetting } from './set/by-hand'
 import { readStart } from './start-reading'
 import { SWITCHOVER } from './switchover'
 
@@ -21,6 +22,7 @@ export const OPERATIONS: EngineOperations<RedisControl> = {
   repairHook,
   removeHook,
   setHook,
+  lookUpSetting,
   locate,
   readStart,
   readFiles,

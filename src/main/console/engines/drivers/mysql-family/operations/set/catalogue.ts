@@ -29,20 +29,22 @@ const DIVERGES: Refused = { kind: 'irreversible', detail: t`Replicas could come 
 const NEW_SESSIONS = t`Open sessions keep the old value until they reconnect.`
 
 export const CATALOGUE: Catalogue = [
-  { names: named('*password* wsrep_sst_auth'), refused: 'secret' },
+  { names: named('disconnect_on_expired_password'), refused: 'login' },
+  { names: named('*_password *_pwd wsrep_sst_auth'), refused: 'secret' },
   { names: named('ssl_* *_ssl_* tls_* require_secure_transport'), refused: 'tls' },
   { names: named('init_(connect|slave|replica|file) wsrep_notify_cmd'), refused: 'command' },
   { names: named('*_address port report_* socket group_replication_group_seeds'), refused: 'address' },
   { names: named('*dir *_file *_path log_error secure_file_priv'), refused: 'path' },
   { names: named('plugin_* wsrep_provider'), refused: 'library' },
-  { names: named('skip_name_resolve secure_auth authentication_* offline_mode'), refused: 'login' },
+  { names: named('*password* skip_name_resolve secure_auth authentication_* offline_mode'), refused: 'login' },
   {
     names: named('read_only super_read_only'),
     refused: { kind: 'unlisted', detail: t`It follows the member’s role, so it cannot have one value on all members.` },
   },
   {
     names: named(`sql_mode *time_zone (tx|transaction)_isolation character_set_* collation_* event_scheduler
-      auto_increment_* foreign_key_checks unique_checks`),
+      auto_increment_* foreign_key_checks unique_checks explicit_defaults_for_timestamp div_precision_increment
+      default_week_format lc_time_names old_mode`),
     refused: { kind: 'irreversible', detail: t`It changes what applications write, which a revert would not undo.` },
   },
   {

@@ -3,9 +3,10 @@ import * as v from 'valibot'
 import type { Assignment } from '#contract/plans'
 import { t, type Translations } from '#core/base'
 import { shellQuote } from '#main/ssh/shell'
-import { isLowered, unknownTo } from '#console/operations/set/bounds'
+import { isLowered } from '#console/operations/set/bounds'
 import type { MemberChange, Objection, SetHook, SettingState } from '#console/operations/set/hook'
 import { memoryCondition } from '#console/operations/set/memory'
+import { noSuchSetting } from '#console/operations/set/refusals'
 import type { ClusterSnapshot, Condition, Step } from '#console/operations/verb'
 import { permitted } from '../accounts'
 import { quote, type SqlContext, type SqlControl } from '../control'
@@ -142,7 +143,7 @@ export const setHookOf = <Saved>(dialect: SetDialect<Saved>): SetHook<SqlControl
     const requests: (Request & SettingState)[] = []
     for (const assignment of assignments) {
       const [{ name }, definition] = [assignment, await dialect.define(control, server, assignment)]
-      if (definition === undefined) return unknownTo(member.name, name)
+      if (definition === undefined) return noSuchSetting(member.name, name, server.variables.keys())
       if (definition.isStatic) return { name, kind: 'restart' }
       if (requests.some((each) => namesOf(name).includes(each.name)))
         return { name, kind: 'invalid', message: t`${name} is given more than once.` }

@@ -35,7 +35,7 @@ const FRACTION = /^\d+\.\d+$/
 export const reported = (value: string): string => (FRACTION.test(value) ? String(Number(value)) : value.toUpperCase())
 
 /** Takes the suffixes of option files, which SET does not. Null unless it is a whole number. */
-function amountOf(value: string): bigint | null {
+export function amountOf(value: string): bigint | null {
   const [, digits, unit] = /^(\d{1,20})(?:([KMGT])B?)?$/i.exec(value) ?? []
   if (digits === undefined) return null
   return BigInt(digits) * 1_024n ** BigInt(unit ? 'KMGT'.indexOf(unit.toUpperCase()) + 1 : 0)

@@ -25,10 +25,10 @@ const TUNING = words(`shared_buffers wal_buffers huge_pages effective_cache_size
   wal_sender_timeout wal_receiver_timeout deadlock_timeout tcp_keepalives_idle tcp_keepalives_interval
   tcp_keepalives_count log_min_duration_statement log_autovacuum_min_duration log_checkpoints log_connections
   log_disconnections log_lock_waits log_temp_files log_statement log_line_prefix track_io_timing track_functions
-  track_activity_query_size timezone synchronous_commit`)
+  track_activity_query_size synchronous_commit`)
 /** Rarer ones, and those that not every version has. The setup does not grant them. */
 const FURTHER = `enable_* cpu_*_cost parallel_*_cost *_collapse_limit jit_*_cost plan_cache_mode bgwriter_lru_multiplier
-  autovacuum_vacuum_insert_* vacuum_cost_* track_wal_io_timing log_timezone transaction_timeout
+  autovacuum_vacuum_insert_* autovacuum_worker_slots vacuum_cost_* track_wal_io_timing log_timezone transaction_timeout
   auto_explain.log_min_duration pg_stat_statements.(track|max)`
 const PROTECTIONS = words('fsync full_page_writes wal_log_hints')
 
@@ -74,6 +74,12 @@ export const CATALOGUE: Catalogue = [
       detail: t`A lower level breaks logical slots or standbys, and raising it again does not repair them.`,
     }),
   },
+  {
+    names: named(`timezone timezone_abbreviations datestyle intervalstyle lc_monetary client_encoding array_nulls
+      standard_conforming_strings default_text_search_config default_transaction_isolation session_replication_role`),
+    refused: { kind: 'irreversible', detail: t`It changes what applications write, which a revert would not undo.` },
+  },
+  { names: named('password_encryption'), refused: 'login' },
   { names: named('primary_conninfo *password* *passphrase* *secret* *token* *.*key*'), refused: 'secret' },
   { names: named('ssl ssl_*'), refused: 'tls' },
   { names: named('*_command'), refused: 'command' },

@@ -14,28 +14,27 @@ import type { Objection, Restarts, SetHook } from '#console/operations/set/hook'
 import { needsRestart } from '#console/operations/set/judgement'
 import type { ClusterSnapshot } from '#console/operations/verb'
 import { memberName } from '#console/operations/verb'
+import { inFile, literal } from '../../alter-system'
 import type { PostgresControl } from '../control'
 import { alterSystem, privilegesCondition, RELOAD } from '../privileges'
 import type { PgStep } from '../promotion-steps'
 import { restartHook } from '../restart'
 import type { PgContext } from '../server'
 import { SWITCHOVER } from '../switchover'
+import { byHand } from './by-hand'
 import { CATALOGUE } from './catalogue'
 import { onHost } from './fits'
 import { isHalfRaised, loweredOnPrimary, whyNotDirection, type Change } from './limits'
 import { alteredValue, readSettings, type Row, type ServerFacts } from './read'
 import { alsoChanged, reviewOf } from './review'
-import { canonical, unquoted } from './values'
+import { canonical } from './values'
 
 const RELOAD_STATEMENT = 'SELECT pg_reload_conf()'
 /** These leave the configuration to the server. Any other manager writes its own. */
 const KEEPS_SETTINGS = ['repmgrd', 'Bitnami’s Helm chart']
 
-const inFile = (value: string): string => `'${value.replace(/['\\]/g, '$&$&')}'`
 const statementFor = (name: string, value: string | null): string =>
-  value === null
-    ? `ALTER SYSTEM RESET ${name}`
-    : `ALTER SYSTEM SET ${name} = ${value.includes('\\') ? 'E' : ''}${inFile(value)}`
+  value === null ? `ALTER SYSTEM RESET ${name}` : `ALTER SYSTEM SET ${name} = ${literal(value)}`
 
 function whyManaged({ moment }: ClusterSnapshot): Explanation | null {
   const manager = managerOf(moment.observations)
@@ -130,11 +129,7 @@ export const SET_HOOK: SetHook<PostgresControl, ServerFacts> = {
   catalogue: CATALOGUE,
   whyNotDirection,
   whyNot: whyManaged,
-  byHand: ({ name, value }) => [
-    `${statementFor(name, unquoted(value))};`,
-    `${RELOAD_STATEMENT};`,
-    t`-- Run this on each member. If pg_settings then shows pending_restart, restart the member.`,
-  ],
+  byHand,
   read: (context, cluster, memberId, assignments) =>
     readSettings(
       context.control(memberId),

@@ -5,6 +5,7 @@ import { t } from '#core/base'
 import type { Objection, Reading, SettingState } from '#console/operations/set/hook'
 import { json, rowsAsJson } from '../../columns'
 import type { PostgresControl } from '../control'
+import { whyNoSuchSetting } from './by-hand'
 import { canonical, unquoted, whyInvalid, type Definition } from './values'
 
 export type Reader = Pick<PostgresControl, 'read' | 'readIn'>
@@ -42,6 +43,7 @@ const serverQuery = (names: string, values: string): string =>
   ${names.includes('timezone') ? `array(select name from pg_timezone_names where lower(name) in (${values}))` : `'{}'::text[]`} as zones,
   current_setting('server_version_num')::int as version, current_setting('data_directory') as directory,
   coalesce(current_setting('allow_alter_system', true), 'on') = 'on' as "mayAlter",
+  current_setting('autovacuum_max_workers') as workers, current_setting('autovacuum_worker_slots', true) as "workerSlots",
   current_setting('synchronous_standby_names') as "syncNames",
   array(select application_name from pg_stat_replication where state = 'streaming') as senders,
   (select count(*) from pg_stat_activity where backend_type = 'client backend')
@@ -65,6 +67,9 @@ const serverSchema = v.object({
   /** Set with ALTER ROLE or ALTER DATABASE. The role `-` stands for all. `isOwn`: it applies to this session. */
   scoped: rowsOf(v.object({ name: v.string(), role: v.string(), database: text, isOwn: v.boolean() })),
   zones: v.array(v.string()),
+  workers: v.string(),
+  /** Null before PostgreSQL 18. */
+  workerSlots: v.nullable(v.string()),
   directory: v.string(),
   mayAlter: v.boolean(),
   syncNames: v.string(),
@@ -81,7 +86,7 @@ export type Row = Definition &
     readonly lines: readonly { readonly value: string; readonly file: string }[] | null
   }
 
-export interface ServerFacts extends Omit<Server, 'rows' | 'zones'> {
+export interface ServerFacts extends Omit<Server, 'rows' | 'zones' | 'workers' | 'workerSlots'> {
   readonly rows: readonly Row[]
 }
 
@@ -90,6 +95,22 @@ export const isAutoFile = (file: string): boolean => file.endsWith('/postgresql.
 /** Its value in postgresql.auto.conf; null if it has none. */
 export const alteredValue = ({ lines, file, running }: Row): string | null =>
   lines ? (lines.findLast((each) => isAutoFile(each.file))?.value ?? null) : isAutoFile(file) ? running : null
+
+/** The server accepts more workers than it has slots, and only logs that it will not start them. */
+function whyTooFewSlots(member: string, server: Server, rows: readonly Row[]): Objection | null {
+  const [own, ownSlots] = ['autovacuum_max_workers', 'autovacuum_worker_slots'].map((name) =>
+    rows.find((each) => each.name === name),
+  )
+  const [workers, slots] = [own?.wanted ?? server.workers, ownSlots?.wanted ?? server.workerSlots]
+  const name = (own ?? ownSlots)?.name
+  if (name === undefined || slots === null || Number(workers) <= Number(slots)) return null
+  return {
+    name,
+    kind: 'invalid',
+    message: t`autovacuum_worker_slots would limit ${member} to ${slots} workers, not the ${workers} of autovacuum_max_workers.`,
+    advice: t`Set both in one plan. A change of autovacuum_worker_slots needs a restart.`,
+  }
+}
 
 /** `place` tells where the server's manager, or ALTER SYSTEM, has saved a setting, or why a write would not apply. */
 export async function readSettings(
@@ -106,7 +127,7 @@ export async function readSettings(
   const [settings, rows]: [SettingState[], Row[]] = [[], []]
   for (const { name, value } of assignments) {
     const found = server.rows.find((each) => each.name === name)
-    if (found === undefined) return { name, kind: 'invalid', message: t`${member} has no setting ${name}.` }
+    if (found === undefined) return whyNoSuchSetting(control, member, name)
     const message = whyInvalid(found, value)
     if (message !== null) return { name, kind: 'invalid', message }
     const wanted = name.endsWith('timezone')
@@ -129,8 +150,8 @@ export async function readSettings(
     rows.push(row)
     settings.push({ name, running, wanted, ...saved, needsRestart: row.isStatic })
   }
-  const { zones: _zones, ...facts } = server
-  return { settings, facts: { ...facts, rows } }
+  const { zones: _zones, workers: _workers, workerSlots: _slots, ...facts } = server
+  return whyTooFewSlots(member, server, rows) ?? { settings, facts: { ...facts, rows } }
 }
 
 export function resetStatement({ name, role, database }: Server['scoped'][number]): string {

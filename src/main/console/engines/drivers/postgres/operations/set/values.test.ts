@@ -12,6 +12,7 @@ const of = (type: string, unit = '', min = '-1', choices: string[] = []): Defini
   choices,
 })
 const PAGES = of('integer', '8kB', '16')
+const CONNECTIONS = { ...of('string'), name: 'log_connections' }
 
 test.each([
   [PAGES, '1024MB', '1GB'],
@@ -24,6 +25,9 @@ test.each([
   [of('real', 'ms'), '0.5', '500us'],
   [of('real'), '1.10', '1.1'],
   [of('bool'), 'TRUE', 'on'],
+  [CONNECTIONS, `'Receipt', 'authorization'`, 'receipt,authorization'],
+  [CONNECTIONS, 'true', 'on'],
+  [CONNECTIONS, '', ''],
   [of('enum', '', '', ['try', 'on', 'off']), 'no', 'off'],
 ])('spells case %# as SHOW does', (definition, written, shown) => {
   expect([whyInvalid(definition, written), canonical(definition, written)]).toEqual([null, shown])
@@ -39,6 +43,8 @@ test.each([
   [of('integer'), '1.5'],
   [of('integer', 'ms'), '100us'],
   [of('bool'), 'maybe'],
+  [CONNECTIONS, 'on,receipt'],
+  [{ ...CONNECTIONS, type: 'bool' }, 'all'],
 ])('rejects case %#', (definition, written) => {
   expect(whyInvalid(definition, written)).not.toBeNull()
 })
@@ -47,6 +53,8 @@ test.each([
   ['fsync', 'on', undefined],
   ['fsync', 'false', 'durability'],
   ['wal_level', 'minimal', 'irreversible'],
+  ['timezone', 'Asia/Tokyo', 'irreversible'],
+  ['log_timezone', 'Asia/Tokyo', undefined],
   ['app.jwt_secret', 'x', 'secret'],
   ['session_preload_libraries', 'x', 'library'],
   ['archive_command', 'x', 'command'],

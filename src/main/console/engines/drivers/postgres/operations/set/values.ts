@@ -16,13 +16,30 @@ const UNITS: readonly Readonly<Record<string, number>>[] = [
   { TB: 2 ** 40, GB: 2 ** 30, MB: 2 ** 20, kB: 2 ** 10, B: 1 },
   { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000, ms: 1, us: 0.001 },
 ]
-const FREE_TEXT = /^(log_line_prefix|(log_)?timezone)$/
+const FREE_TEXT = /^log_(line_prefix|timezone)$/
+/** From PostgreSQL 18, log_connections is a string with a list of these, or with a Boolean value. */
+const CONNECTION_STAGES = ['receipt', 'authentication', 'authorization', 'setup_durations', 'all']
+
+const takesStages = ({ name, type }: Definition): boolean => name === 'log_connections' && type === 'string'
+
+function stagesIn(value: string): string | undefined {
+  const stages =
+    value.trim() === '' ? [] : value.split(',').map((each) => each.replaceAll("'", '').trim().toLowerCase())
+  return stages.every((each) => CONNECTION_STAGES.includes(each)) ? stages.join(',') : undefined
+}
 
 export const unquoted = (value: string): string => /^\s*'(.*)'\s*$/.exec(value)?.[1] ?? value
 
 export function booleanOf(value: string): 'on' | 'off' | undefined {
   const word = unquoted(value).trim().toLowerCase()
   return /^(on|true|t|yes|y|1)$/.test(word) ? 'on' : /^(off|false|f|no|n|0)$/.test(word) ? 'off' : undefined
+}
+
+/** The server takes a unit only in its own case. */
+export function withExactUnit(value: string): string {
+  const [, amount, suffix] = /^([\d.]+) *([a-z]+)$/i.exec(value) ?? []
+  const unit = UNITS.flatMap(Object.keys).find((each) => each.toLowerCase() === suffix?.toLowerCase())
+  return unit === undefined ? value : `${amount}${unit}`
 }
 
 /** The units of a setting's kind, and the size of its own, such as `8kB`. */
@@ -60,6 +77,7 @@ export function canonical(definition: Definition, written: string): string | und
     return Number.isFinite(number) ? formatAmount(definition, amountOf(definition, String(number))) : undefined
   }
   if (type === 'string' && FREE_TEXT.test(name)) return /^[ -~]*$/.test(value) ? value : undefined
+  if (takesStages(definition)) return booleanOf(value) ?? stagesIn(value)
   if (type !== 'enum') return booleanOf(value)
   const choice = choices.find((each) => [value.trim().toLowerCase(), booleanOf(value)].includes(each.toLowerCase()))
   return name === 'wal_compression' && choice === 'on' ? 'pglz' : choice
@@ -72,6 +90,8 @@ export function whyInvalid(definition: Definition, written: string): Translation
   if (type !== 'integer' && type !== 'real') {
     if (isValid) return null
     if (FREE_TEXT.test(name)) return t`${name} takes only ASCII characters.`
+    if (takesStages(definition))
+      return t`${name} takes on, off, or a list of these values: ${listed(CONNECTION_STAGES)}.`
     return t`${name} takes one of these values: ${listed(choices.length > 0 ? choices : ['on', 'off'])}.`
   }
   const symbols = unitsOf(definition).units.map(([symbol]) => symbol)

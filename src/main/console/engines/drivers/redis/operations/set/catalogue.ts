@@ -60,11 +60,11 @@ export function canonical({ name, value }: Assignment): string | Objection {
 
 export const CATALOGUE: Catalogue = [
   ...SENTINEL_CATALOGUE,
-  { names: named('requirepass (master|primary)auth tls-*-pass'), refused: 'secret' },
+  { names: named('requirepass (master|primary)auth tls-*-pass user rename-command'), refused: 'secret' },
   { names: named('tls-*'), refused: 'tls' },
   { names: named('bind* port unixsocket* replicaof *-announce-*'), refused: 'address' },
   { names: named('dir *file *filename appenddirname include'), refused: 'path' },
-  { names: named('(master|primary)user protected-mode acl* user enable-*'), refused: 'login' },
+  { names: named('(master|primary)user protected-mode acl* enable-*'), refused: 'login' },
   { names: named('loadmodule'), refused: 'library' },
   { names: named('databases io-threads* tcp-backlog cluster-enabled daemonize supervised'), refused: 'restart' },
   {

@@ -5,10 +5,10 @@ import { hostWithFiles, writableCondition } from '#console/operations/set/file-l
 import type { MemberChange, SetHook } from '#console/operations/set/hook'
 import { memoryCondition } from '#console/operations/set/memory'
 import type { ClusterSnapshot, Condition } from '#console/operations/verb'
-import { quoted } from '../../readiness/assign'
 import type { RedisControl } from '../control'
 import { groupsOf } from '../group'
 import { permitted, PROBES } from '../members'
+import { byHand, spell } from './by-hand'
 import { CATALOGUE } from './catalogue'
 import { whyNotDirection } from './harm'
 import { read, type Facts } from './read'
@@ -58,13 +58,9 @@ export const setHook: SetHook<RedisControl, Facts | null> = {
       sentinels.length > 0 && assignments.every(isOfSentinel) ? [] : groupsOf(cluster).flatMap((each) => each.servers)
     return [...sentinels, ...servers].map(({ id }) => id)
   },
-  spell: (name) => withoutPrefix(name.replaceAll('_', '-').replace('slave', 'replica')),
+  spell: (name) => withoutPrefix(spell(name)),
   readinessName,
-  byHand({ name, value }, cluster) {
-    if (isOfSentinel({ name })) return byHandOnSentinels({ name, value }, cluster)
-    const line = `${name} ${quoted(value)}`
-    return [`CONFIG SET ${line}`, t`in the configuration file of each server: ${line}`]
-  },
+  byHand: (change, cluster) => (isOfSentinel(change) ? byHandOnSentinels(change, cluster) : byHand(change)),
   async read(context, cluster, id, assignments) {
     const [sentinels, ofSentinels] = [sentinelsOf(cluster), assignments.filter(isOfSentinel)]
     if (ofSentinels[0] && sentinels.length === 0) return withoutSentinels(ofSentinels[0])

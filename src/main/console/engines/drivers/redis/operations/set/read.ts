@@ -2,15 +2,16 @@
 import type { Assignment } from '#contract/plans'
 import { joined, t, type Translations } from '#core/base'
 import { fieldsOf } from '#console/operations/repair/host'
-import { unknownTo } from '#console/operations/set/bounds'
 import { hostWithFiles, notOnHost, runOn, whyNotOwnFile, type OnHost } from '#console/operations/set/file-line'
 import type { Objection, Reading, SettingState } from '#console/operations/set/hook'
+import { noSuchSetting, whyNoFileAccess } from '#console/operations/set/refusals'
 import { memberName, type ClusterSnapshot } from '#console/operations/verb'
 import { numericField, parseFields, parsePairs, parseString, type Fields } from '../../fields'
 import { quoted } from '../../readiness/assign'
 import { DEFAULTS } from '../../readiness/saved'
 import { readLines, spellingsOf, valueIn, type SavedLines } from '../config-line'
 import type { RedisContext, RedisControl } from '../control'
+import { namesOn } from './by-hand'
 import { canonical } from './catalogue'
 import { RELATED, whyHarmful, type Server } from './harm'
 
@@ -91,11 +92,11 @@ export async function read(
     const [{ name }, wanted] = [assignment, canonical(assignment)]
     if (typeof wanted !== 'string') return wanted
     const running = await readRunning(control, name)
-    if (running === undefined) return unknownTo(own, name)
+    if (running === undefined) return noSuchSetting(own, name, await namesOn(control))
     states.push({ name, running, wanted, entry: null, isSaved: false })
   }
-  const harm = whyHarmful(server, states)
-  if (harm !== null) return harm
+  const objection = whyHarmful(server, states) ?? whyNoFileAccess(cluster, id, states[0]?.name ?? '')
+  if (objection !== null) return objection
   const member = hostWithFiles(cluster, id)
   const file = info.get('config_file') ?? ''
   const given = await readArguments(context, member, info)
