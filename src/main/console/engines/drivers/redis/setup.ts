@@ -41,6 +41,7 @@ const grants: EngineSetup['grants'] = ({ monitoring, canary, operator }) => [
     role: 'operator',
     kinds: ['sentinel'],
     buys: t`changing the sentinels’ settings`,
+    continuesBlock: true,
     statements: [`ACL SETUSER ${operator.user} +sentinel|set`],
   },
   {
