@@ -79,6 +79,10 @@ test.each([
   expect((await plan({}, `size=${value}`)).made).toHaveProperty('warnings.length', count)
 })
 
+test('finds no factor between values that are no amounts', async () => {
+  expect((await plan({ n1: 'off', n2: 'off', n3: 'off' }, 'size=on')).made).toHaveProperty('warnings', [])
+})
+
 test.each([['password=hunter2'], ['unknown=hunter2'], ['size=hunter2', 'Size=2'], ['size=hunter2\n'], ['size=1']])(
   'refuses %j without quoting the value',
   async (...texts) => {
