@@ -87,8 +87,8 @@ describe('the settings of failover', { timeout: 400_000 }, () => {
 
     expect.soft(await dynamic.obstacles(site, 'quorum=4')).toMatch(/could never start a failover/)
     expect.soft(await dynamic.obstacles(site, 'parallel-syncs=4294967296')).toMatch(/from 1 to 2147483647/)
-    const { id } = await dynamic.planOf(site, 'parallel-syncs=2')
-    expect.soft(JSON.stringify(await site.quorate.call('operations.apply', { id }))).toContain('+sentinel|set')
+    const { failure } = await apply(site, await dynamic.planOf(site, 'parallel-syncs=2'))
+    expect.soft(failure?.advice?.en).toContain('+sentinel|set')
     await onSentinels(SET_GRANT)
 
     const byHand = /^SENTINEL .*/m.exec(await dynamic.obstacles(site, 'failover-timeout=2500'))?.[0] ?? ''
