@@ -50,7 +50,7 @@ describe.concurrent('retiring a replica', () => {
       expect(await db.query('n1', 'select slot_name from pg_replication_slots order by 1')).toBe(`archive\n${kept}`)
       expect(bed.host(retired).runs('patroni')).toBe(false)
       await expectSettled(site, 2)
-      expect(await obstaclesOf(site, kept)).toContain('patroni-can-spare')
+      expect(await obstaclesOf(site, kept)).toContain('no-new-risk')
       expect(await writers.finish()).toMatchObject(WHOLE)
       expect(pagedRules(site)).toEqual([])
       await bed.host(kept).kill('patroni')

@@ -34,7 +34,6 @@ export interface CatalogueEntry {
   readonly refused?: RefusalKind | Refused | ((value: string) => Refused | null)
   /** Shown in the plan. */
   readonly warning?: Translations
-  readonly changesTolerance?: true
 }
 
 /** The first entry that matches a name decides. A name without one is refused as `unlisted`. */

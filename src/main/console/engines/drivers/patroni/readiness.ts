@@ -11,6 +11,7 @@ import {
   between,
   HARMS,
   isShared,
+  listOf,
   named,
   NEEDS,
   spelledOut,
@@ -35,6 +36,7 @@ import { readServer } from '../postgres/readiness/read'
 import { isVersionAtLeast } from '../../versions'
 import { commitsWaitOn, foresee, FORESEEN, isOn, NEVER_SYNCHRONOUS, synchronousCandidates } from './foresee'
 import type { PatroniControl } from './operations/control'
+import { APPLICATION_NAME_MAX } from './operations/members'
 import { CATALOGUE, DEFAULT_LAG_BYTES, TTL_MIN, USABLE_LAG_BYTES } from './operations/own-settings'
 import { isNeverSynchronous } from './promotion'
 
@@ -107,6 +109,14 @@ const enableSynchronousMode = (it: Member): Fix =>
   synchronousCandidates(it).length > 0
     ? assign('patroni.synchronous_mode', 'true', it)
     : t`First add or start a standby that does not have the tag nosync.`
+
+/** The standbys that stream from the leader, and that Patroni would both make synchronous and promote. */
+const confirming = (leader: Member): Member[] =>
+  synchronousCandidates(leader).filter(
+    (each) =>
+      !isOn(each.get('tags.nofailover')) &&
+      listOf(leader.get('streaming')).includes(each.name.slice(0, APPLICATION_NAME_MAX)),
+  )
 
 const CHECKS: readonly Check[] = [
   {
@@ -208,6 +218,17 @@ const CHECKS: readonly Check[] = [
     onPromotion: 'differs',
   },
   {
+    code: 'synchronous-unconfirmed',
+    area: 'durability',
+    of: ['patroni.synchronous_mode', 'patroni.synchronous_node_count'],
+    when: (it, value) =>
+      it.isLeader && isOn(value) && confirming(it).length < (it.number('patroni.synchronous_node_count') || 1),
+    title: t`{members} has fewer synchronous standbys than synchronous_mode needs`,
+    harm: t`Commits are confirmed by fewer standbys, or hang with synchronous_mode_strict`,
+    fix: t`First add or start a standby that does not have the tag nosync.`,
+    source: page('replication_modes'),
+  },
+  {
     code: 'lag-limit',
     area: 'failover',
     of: ['patroni.maximum_lag_on_failover'],
@@ -273,6 +294,8 @@ export const READINESS: EngineReadiness<PatroniControl> = {
     const status = await control.status()
     const { tags, pending_restart: isPending, patroni } = status
     sheet.note(NEVER_SYNCHRONOUS, isNeverSynchronous(status, tags))
+    const streaming = status.replication.filter(({ state }) => state === 'streaming')
+    sheet.note('streaming', streaming.map((each) => each.application_name).join(', '))
     sheet.setAll('tags', tags)
     sheet.prefixes.push('tags.')
     sheet.note('patroni version', patroni.version)

@@ -12,7 +12,7 @@ import { acceptsWrites, lockHolderOf, walEndOf, type Cluster, type MemberStatus 
 import { ask, type Member, type PatroniContext, type PatroniControl } from './control'
 
 /** PostgreSQL truncates application_name. */
-const APPLICATION_NAME_MAX = 63
+export const APPLICATION_NAME_MAX = 63
 export const CATCH_UP = { timeoutMs: 3_000, intervalMs: 50 }
 /** Covers the timeouts of the reads in one check. */
 export const CHECK_TIMEOUT_MS = 15_000

@@ -9,9 +9,8 @@ import type { RemoveHook, Retirement } from '#console/operations/remove/hook'
 import { leaderFor } from '#console/operations/repair/leader'
 import { observationOf, responds } from '#console/operations/restart/readiness'
 import { argumentFor, type Condition, type Step } from '#console/operations/verb'
-import { isNeverSynchronous } from '../promotion'
 import { ask, formatChange, rejection, type Change, type PatroniContext, type PatroniControl } from './control'
-import { CHECK_TIMEOUT_MS, inspectTopology, membersOf, readCluster, streamsFrom, without } from './members'
+import { CHECK_TIMEOUT_MS, inspectTopology, membersOf, readCluster, without } from './members'
 import { lacksPatroni } from './repair'
 
 /** Covers the lease of a dead member, and the WAL sender that holds its slot. */
@@ -65,10 +64,9 @@ async function inspect(context: PatroniContext, { cluster, member, leader }: Ret
   }
 }
 
-/** Without its last candidate, strict mode stops commits, and otherwise Patroni silently stops waiting for one. */
 const readyCondition = ({ cluster, member, leader }: Retirement): Condition<PatroniControl> => ({
   code: 'patroni-can-spare',
-  text: t`Patroni is not paused, plans no switchover, and keeps enough synchronous standbys`,
+  text: t`Patroni is not paused, and plans no switchover`,
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     const { topology, statuses } = await inspectTopology(context, cluster)
@@ -78,26 +76,10 @@ const readyCondition = ({ cluster, member, leader }: Retirement): Condition<Patr
         message: t`A switchover is scheduled or under way.`,
         advice: t`Wait until it is over, or cancel it with patronictl flush. Then make a new plan.`,
       }
-    if (leading.pause)
-      return {
-        message: t`Patroni is paused, so it would neither stop PostgreSQL on ${member.name} nor drop its slot.`,
-        advice: t`Resume it first${remedy.by('plan', argumentFor(cluster.info), 'resume')}`,
-      }
-    const { synchronousMode, synchronousCount = 1, standbys } = topology
-    const candidates = standbys.filter((each) => {
-      const status = statuses.get(each.id)
-      return status && streamsFrom(leading, each) && !status.tags.nofailover && !isNeverSynchronous(status, status.tags)
-    })
-    const left = without(candidates, member).length
-    const isNeeded =
-      (left < candidates.length && left < synchronousCount) || (synchronousMode === 'strict' && left === 0)
-    if (synchronousMode === 'off' || !isNeeded) return null
+    if (!leading.pause) return null
     return {
-      message:
-        synchronousMode === 'strict' && left === 0
-          ? t`Without ${member.name}, commits would hang: synchronous_mode_strict is on, and no other standby can confirm them.`
-          : t`Without ${member.name}, commits would be confirmed by fewer standbys than synchronous_node_count requires.`,
-      advice: t`First add a standby, or change the synchronous settings with patronictl edit-config.`,
+      message: t`Patroni is paused, so it would neither stop PostgreSQL on ${member.name} nor drop its slot.`,
+      advice: t`Resume it first${remedy.by('plan', argumentFor(cluster.info), 'resume')}`,
     }
   },
 })

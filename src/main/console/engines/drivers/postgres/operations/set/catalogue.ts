@@ -42,7 +42,6 @@ const only =
     (booleanOf(value) ?? unquoted(value).toLowerCase()) === safe ? null : refused
 
 export const CATALOGUE: Catalogue = [
-  { names: named('synchronous_commit'), changesTolerance: true },
   { names: named([...SESSION_MEMORY, ...TUNING, FURTHER].join(' ')) },
   { names: named(DISK.join(' ')), warning: t`Quorate has not checked that the volumes have room for this much WAL.` },
   {

@@ -99,7 +99,6 @@ export const CATALOGUE: Catalogue = [
   },
   {
     names: named('min-replicas-to-write'),
-    changesTolerance: true,
     warning: t`A primary with fewer replicas rejects writes, also during a restart of a replica or after a failover.`,
   },
   { names: named(EVENTS), warning: t`Subscribers get only the classes of events that the new value lists.` },
