@@ -1,6 +1,6 @@
 /** What the tests of `set` on engines with dynamic settings share. */
 import { expect } from 'vitest'
-import { parseAssignment, type Plan } from '#contract/plans'
+import { isSatisfied, parseAssignment, type Plan } from '#contract/plans'
 import { PATIENCE_MS, type Site } from '../../bed'
 import { MEMBERS } from '../../bed/engine'
 import { until } from '../../integration/support/until'
@@ -16,7 +16,9 @@ async function request({ quorate }: Site, texts: readonly string[]) {
     waive: [],
   })
   if ('refusal' in reply) return { obstacles: `${reply.refusal.message.en} ${reply.refusal.advice?.en}` }
-  const reasons = reply.plan.conditions.flatMap(({ code, reason }) => (reason ? `${code}: ${reason.message.en}` : []))
+  const reasons = reply.plan.conditions.flatMap((each) =>
+    isSatisfied(each) ? [] : `${each.code}: ${each.reason?.message.en}`,
+  )
   return { plan: reply.plan, obstacles: reasons.join('\n') }
 }
 

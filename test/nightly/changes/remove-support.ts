@@ -1,7 +1,7 @@
 /** For any engine: plans of `remove`, and what must hold once a member is retired. */
 import { isDeepStrictEqual } from 'node:util'
 import { expect } from 'vitest'
-import type { Plan, VerbInput } from '#contract/plans'
+import { isSatisfied, type Plan, type VerbInput } from '#contract/plans'
 import { PATIENCE_MS, type Layout, type Site } from '../../bed'
 import { pagesOf } from '../../bed/pages'
 import { until } from '../../integration/support/until'
@@ -20,7 +20,7 @@ export async function planRemoval({ quorate }: Site, member: string, input: Verb
 export async function obstaclesOf(...args: Parameters<typeof planRemoval>): Promise<string[]> {
   const reply = await planRemoval(...args)
   if (!('plan' in reply)) return [reply.refusal.code]
-  return reply.plan.conditions.flatMap(({ code, status, isWaived }) => (status === 'met' || isWaived ? [] : code))
+  return reply.plan.conditions.flatMap((each) => (isSatisfied(each) ? [] : each.code))
 }
 
 export async function readyRemoval(...args: Parameters<typeof planRemoval>): Promise<Plan> {

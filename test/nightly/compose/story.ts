@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { TestContext } from 'vitest'
 import type { Judgement } from '#contract/judgement'
-import type { Run, VerbId, VerbInput } from '#contract/plans'
+import { isSatisfied, type Run, type VerbId, type VerbInput } from '#contract/plans'
 import { present, toJson } from '#core/base'
 import { inRoot } from '#scripts/setup/places.mjs'
 import type { BedConsole } from '#test/bed'
@@ -235,7 +235,7 @@ export class Story {
 function obstaclesOf(made: Awaited<ReturnType<Story['plan']>>): string {
   if (!('plan' in made)) return `${made.refusal.message.en} ${made.refusal.advice?.en}`
   return made.plan.conditions
-    .filter(({ status, isWaived }) => status !== 'met' && !isWaived)
+    .filter((each) => !isSatisfied(each))
     .map(({ code, reason }) => `${code}: ${reason?.message.en} ${reason?.advice?.en}`)
     .join('\n')
 }

@@ -1,7 +1,7 @@
 /** Asks Quorate for a change, as a patient person or script does, and keeps all that it answers. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Refusable } from '#contract/operations'
-import { isRunning, needsDecision, type Plan, type Run, type VerbInput } from '#contract/plans'
+import { isRunning, isSatisfied, needsDecision, type Plan, type Run, type VerbInput } from '#contract/plans'
 import type { BedConsole } from '../../console'
 import { allow } from '../pace'
 import type { Attempt } from './history'
@@ -25,7 +25,7 @@ export interface Wish {
 
 function obstaclesOf(reply: Refusable<{ readonly plan: AnyPlan }>): string {
   if ('refusal' in reply) return `${reply.refusal.code}: ${reply.refusal.message.en}`
-  const unmet = reply.plan.conditions.filter(({ status, isWaived }) => status !== 'met' && !isWaived)
+  const unmet = reply.plan.conditions.filter((each) => !isSatisfied(each))
   return unmet.map(({ code, reason }) => `${code}: ${reason?.message.en}`).join(' ')
 }
 

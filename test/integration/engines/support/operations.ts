@@ -54,8 +54,8 @@ export const outputOf = ({ stdout, stderr }: Ended): string => stdout + stderr
 
 /** The conditions that block a plan, as `code: status`. */
 export const blockersOf = (plan: Plan | undefined): string[] =>
-  present(plan, 'a plan was printed').conditions.flatMap(({ code, status, isWaived }) =>
-    status === 'met' || isWaived ? [] : `${code}: ${status}`,
+  present(plan, 'a plan was printed').conditions.flatMap(({ code, status, isWaived, onlyWarns }) =>
+    status === 'met' || isWaived || onlyWarns ? [] : `${code}: ${status}`,
   )
 
 /** The commands that operate one cluster. */
