@@ -1,11 +1,14 @@
 import { describe, test } from 'vitest'
 import { canRun, type Site } from '../../bed'
 import { REPAIRABLE } from '../../bed/engines/repairable'
-import { DATA } from '../../bed/host'
+import { MEMBERS } from '../../bed/engine'
+import { DATA, type Host } from '../../bed/host'
 import { PATIENCE_MS } from '../../bed/database'
 import { until } from '../../integration/support/until'
-import { apply, deployWithSpare, install } from './add-support'
+import { programsOf } from '../../integration/engines/support/versions'
+import { addition, apply, deployWithSpare, install, refusalOf } from './add-support'
 
+const APPLICATION = 'user shop on >shop-sesame ~* +@all'
 const FILE = `${DATA}/redis-server.conf`
 
 /** Installs an empty server on n4. Returns its configuration. */
@@ -22,6 +25,31 @@ async function start({ bed, db }: Site): Promise<void> {
 }
 
 describe.runIf(canRun(REPAIRABLE.redis))('redis', () => {
+  const [redis8, valkey] = [programsOf('redis-server'), programsOf('valkey-server')]
+
+  test.runIf(redis8 && valkey)('Valkey gets no copy of Redis 8, whether it runs or is stopped', async ({ expect }) => {
+    await using site = await deployWithSpare(REPAIRABLE.redis)
+    const [{ bed, db }, n4, script] = [site, site.bed.host('n4'), '/run/services/redis-server.sh']
+    const run = (host: Host, program: string) =>
+      host.write(script, host.read(script).replace(/exec .*redis-server'? /, `exec ${program} `))
+    for (const host of MEMBERS.toReversed().map((name) => bed.host(name))) {
+      await host.stop('redis-server')
+      run(host, `${redis8}/redis-server`)
+      await host.start('redis-server')
+    }
+    await db.until('n1', 'info replication', /connected_slaves:2/)
+    await installSpare(site)
+    run(n4, `${valkey}/valkey-server`)
+
+    expect((await (await apply(site)).ended).run).toMatchObject({
+      state: 'rolled-back',
+      failure: { message: expect.stringContaining('Valkey 9') },
+    })
+    expect(n4.runs('redis-server')).toBe(false)
+    await start(site)
+    expect(await refusalOf(site)).toContain('Valkey 9')
+  })
+
   test('an admin’s token adds a replica only on a host that has approved commands', async ({ expect }) => {
     await using site = await deployWithSpare(REPAIRABLE.redis)
     const [{ quorate, db }, n4] = [site, site.bed.host('n4')]
@@ -77,6 +105,65 @@ describe.runIf(canRun(REPAIRABLE.redis))('redis', () => {
 })
 
 describe.runIf(canRun(REPAIRABLE.sentinel))('sentinel', () => {
+  test.for(['documented', 'full'])(
+    'with the %s grants, a server that loses data or weakens access is refused',
+    async (grants, { expect }) => {
+      await using site = await deployWithSpare(REPAIRABLE.sentinel, { settings: () => [APPLICATION] })
+      const [{ db, quorate }, n4] = [site, site.bed.host('n4')]
+      const more = grants === 'full' ? ' +config|get +acl|list' : ''
+      for (const member of grants === 'full' ? MEMBERS : []) await db.query(member, `acl setuser quorate${more}`)
+      await quorate.cli('readiness', 'db')
+      const right = (await installSpare(site)).replace(/^user quorate .*/m, `$&${more}`)
+      const plans = async (text: string, isRunning: boolean) => {
+        await n4.stop('redis-server')
+        await n4.run('rm -rf appendonlydir')
+        n4.write(FILE, text)
+        if (isRunning)
+          await n4
+            .start('redis-server')
+            .then(() =>
+              until(
+                'its port',
+                PATIENCE_MS,
+                async () => (await n4.run('redis-cli ping 2>&1 || :')).match(/PONG|NOAUTH/) !== null,
+              ),
+            )
+        return (await quorate.plan(...addition(site))).plan
+      }
+      for (const [wrong, reason] of [
+        [`${right}\nsave ""\nappendonly no\nmaxmemory-policy allkeys-lru\n`, 'Persistence is off'],
+        [`${right}\nmaxmemory 100kb\nmaxmemory-policy allkeys-lru\n`, 'exceeds maxmemory'],
+        [`${right.replace(/^(requirepass|user default) .*$/gm, '')}\nprotected-mode no\n`, 'without a password'],
+        [right.replace(/^user shop .*$/m, ''), 'user.shop'],
+        [`${right}\nuser guest on nopass ~* +get\n`, 'user.guest'],
+      ] as const)
+        for (const isRunning of [false, true])
+          expect
+            .soft(await plans(wrong, isRunning), reason)
+            .toMatchObject({
+              canApply: false,
+              conditions: expect.arrayContaining([
+                expect.objectContaining({
+                  code: 'no-new-risk',
+                  status: 'not-met',
+                  reason: expect.objectContaining({ message: expect.stringContaining(reason) }),
+                }),
+              ]),
+            })
+
+      const plan = await plans(`${right}\nmaxmemory-policy allkeys-lru\n`, true)
+      expect(plan?.conditions.find(({ code }) => code === 'no-new-risk')?.status).toBe(more ? 'met' : 'unknown')
+      expect(plan).toMatchObject({
+        canApply: true,
+        warnings: expect.arrayContaining([expect.stringContaining('maxmemory-policy')]),
+      })
+      await db.query('n4', 'config set appendonly no')
+      expect((await quorate.cli('apply', plan?.id ?? '', '--yes')).json).toMatchObject({
+        error: { code: 'conditions-not-met' },
+      })
+    },
+  )
+
   test('a replica that cannot load its copy is stopped, and its log is quoted', async ({ expect }) => {
     await using site = await deployWithSpare(REPAIRABLE.sentinel)
     const n4 = site.bed.host('n4')

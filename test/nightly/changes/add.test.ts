@@ -92,6 +92,15 @@ describe.runIf(canRun(postgres))('postgres', () => {
     await n4.run('mkdir -p /run/etc/pg')
     await install(site, 'postgres', ...['postgresql', 'pg_hba', 'pg_ident'].map((name) => `/run/etc/pg/${name}.conf`))
     const writer = await site.startWriter()
+    for (const [name, line, reason] of [
+      ['pg_hba', 'host all all all trust', 'pg_hba.conf'],
+      ['postgresql', 'full_page_writes = off', 'full_page_writes'],
+    ]) {
+      const [file, right] = [`/run/etc/pg/${name}.conf`, n4.read(`/run/etc/pg/${name}.conf`)]
+      n4.write(file, `${right}\n${line}\n`)
+      expect.soft(await refusalOf(site)).toContain(reason)
+      n4.write(file, right)
+    }
     for (const stepId of ['create-slot', 'copy', 'configure']) {
       const id = await killAfter(site, stepId)
       await quorate.cli('operations', 'undo', id)
@@ -120,6 +129,7 @@ describe.runIf(canRun(patroni))('patroni', () => {
       [right.replace('"n4"', '"n3"'), 'a name that no other has'],
       [right.replace('scope: "', 'scope: "x'), 'has the scope'],
       [`${right}namespace: other\n`, 'same-store'],
+      [right.replace('local all all trust', 'host all all all trust'), 'pg_hba.conf'],
       [right.replaceAll('bed-sesame', 'wrong'), 'password authentication failed'],
     ] as const) {
       n4.write(file, wrong)
@@ -165,7 +175,7 @@ describe.runIf(canRun(REPAIRABLE.sentinel)).each([REPAIRABLE.redis, REPAIRABLE.s
 
     await start()
     await db.query('n4', 'config set maxmemory 100kb')
-    expect.soft(await refusalOf(site)).toContain('Once promoted')
+    expect.soft(await refusalOf(site)).toContain('exceeds maxmemory')
     await db.query('n4', 'config set maxmemory 0')
     quorate.atStep({ phase: 'before', stepId: 'follow' }, () => db.query('n4', 'set late 1'))
     expect.soft((await (await apply(site)).ended).run).toMatchObject({ state: 'rolled-back' })

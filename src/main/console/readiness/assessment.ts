@@ -1,11 +1,14 @@
-/** Judges the cluster that an operation would leave, as a running one is judged. Pure. */
+/** Judges the cluster that an operation would leave, as a running one is judged. */
 import type { ReadinessFinding } from '#contract/readiness'
+import { t, TextError } from '#core/base'
 import type { ClusterMoment, GroupObservation } from '#core/observation'
 import { derive, prospectsOf, type ImpactSubject } from '#core/observe'
 import { translateMessage } from '../engines/messages'
 import { Sheet, type Member, type ReadinessRules } from '../engines/readiness'
 import { membersOf } from '../engines/readiness/members'
-import type { Assessment, Comparison, Harm, Outcome } from '../operations/afterwards/outcome'
+import type { Assessment, Comparison, Foreseen, Harm, Joiner, Outcome } from '../operations/afterwards/outcome'
+import type { Context } from '../operations/verb'
+import { attributed, withReplica } from './joining'
 import { judge } from './judge'
 import { judgeLayout } from './layout'
 import { predict } from './prediction'
@@ -26,6 +29,9 @@ function harmOf(rules: ReadinessRules, { code, area, severity, onPromotion }: Re
 }
 
 const isUnread = ({ sheet }: Read): boolean => sheet.gaps.some((gap) => gap.isUnread)
+
+const responds = ({ moment }: ImpactSubject, { id }: Read): boolean =>
+  moment.observations.some(({ nodeId, reachability }) => nodeId === id && reachability === 'ok')
 
 /** The polls, with what follows from the members' settings. */
 function foreseen(rules: ReadinessRules, moment: ClusterMoment, members: readonly Member[]): ClusterMoment {
@@ -107,11 +113,37 @@ export function compare(rules: ReadinessRules, { subject, members }: Description
   const changed = { subject, members: members.map((each) => withSettings(each, outcome, 'after')) }
   const after = retiredId === undefined ? changed : without(changed, retiredId)
   const configured = members.flatMap(({ id, name }) => (settings.some((each) => each.memberId === id) ? name : []))
-  const responds = ({ id }: Read): boolean =>
-    subject.moment.observations.some(({ nodeId, reachability }) => nodeId === id && reachability === 'ok')
   return {
     now: assess(rules, now, []),
     after: assess(rules, after, configured),
-    unread: after.members.filter((each) => responds(each) && isUnread(each)).map(({ name }) => name),
+    unread: after.members.filter((each) => responds(subject, each) && isUnread(each)).map(({ name }) => name),
+  }
+}
+
+/** Like `compare`, for a new replica. Only its driver can say what that will be like. */
+export async function compareJoined(
+  rules: ReadinessRules,
+  described: Description,
+  joiner: Joiner,
+  context: Context<unknown>,
+): Promise<Comparison> {
+  const { subject } = described
+  const found = described.members.find(({ id }) => id === joiner.idIn(subject.moment))
+  const now = found ? without(described, found.id) : described
+  const leader = membersOf(now.members, prospectsOf(now.subject).groups).find(({ id }) => id === joiner.leaderId)
+  if (!leader?.isLeader) throw new TextError(t`The primary has changed, or is not responding.`)
+  const replicas = leader.group.filter((each) => each !== leader && responds(subject, each))
+  const { sheet, doubt, ...standing } = (
+    found ? { sheet: found.sheet } : await joiner.foresee(context, { leader, replicas })
+  ) as Foreseen<Sheet>
+  const own = found ?? { ...joiner.member, sheet }
+  const moment = found ? subject.moment : withReplica(subject.moment, { ...joiner, ...standing })
+  const after = assess(rules, { subject: { ...subject, moment }, members: [...now.members, own] }, [])
+  const names = { own: own.name, leader: leader.name, replicas: replicas.map(({ name }) => name) }
+  return {
+    now: assess(rules, now, []),
+    after: { ...after, findings: after.findings.map((each) => attributed(each, names)) },
+    unread: [leader, own].filter(isUnread).map(({ name }) => name),
+    ...(doubt && { doubt }),
   }
 }

@@ -20,7 +20,7 @@ import type { Assessor } from '../operations/afterwards/outcome'
 import type { SettingsReader } from '../operations/result/settings'
 import type { Collection } from '../platform/resources'
 import { acceptanceId, fingerprintOf, type Acceptance } from './acceptance-resource'
-import { compare } from './assessment'
+import { compare, compareJoined } from './assessment'
 import { judge } from './judge'
 import { judgeLayout, sharedDomains } from './layout'
 import { settingsReader } from './parameters/reader'
@@ -210,7 +210,8 @@ export class Checker {
         earlier: this.#gapsOf(clusterId),
         signal,
       })
-      return compare(rules, { subject, members }, outcome)
+      const [described, { joiner }] = [{ subject, members }, outcome]
+      return joiner ? compareJoined(rules, described, joiner, context) : compare(rules, described, outcome)
     }
   }
 

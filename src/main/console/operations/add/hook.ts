@@ -3,6 +3,7 @@ import type { ReportedFiles, Service } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import type { Explanation, VerbDescription } from '#contract/plans'
 import type { Translations } from '#core/base'
+import type { Foreseen, Joined } from '../afterwards/outcome'
 import type { Rejoin, Target } from '../repair/hook'
 import type { ClusterSnapshot, Condition, Context, Step } from '../verb'
 
@@ -27,7 +28,8 @@ export interface Join extends Rejoin {
   readonly registrar: Registrar
 }
 
-export interface AddPart<Control> {
+/** `Sheet` is that of the readiness checks. */
+export interface AddPart<Control, Sheet = unknown> {
   readonly summary: Translations
   /** What a rollback removes. */
   readonly undo: Translations
@@ -35,6 +37,10 @@ export interface AddPart<Control> {
   readonly conditions: readonly Condition<Control>[]
   /** The wait until it has caught up, and its entry in the console's records, are added. */
   readonly steps: readonly Step<Control>[]
+  /** Describes it for the judgement of the cluster afterwards. It may complete the sheets of the members. */
+  foresee(context: Context<Control>, joined: Joined<Sheet>): Promise<Foreseen<Sheet>>
+  /** It runs only once it has its copy, so it is judged again before it is listed, while a rollback can remove it. */
+  readonly isJudgedLast?: true
   /** They are saved with its host commands. */
   readonly files: MemberFiles
   /** True once it has applied a position read from the leader during this call. Throws while it makes no progress. */

@@ -1,7 +1,7 @@
 /** What `add` proves on the newcomer's host, whatever its engine. */
 import { isLoopbackHost } from '#contract/loopback'
-import { remedy, t } from '#core/base'
-import { shellQuote } from '#main/ssh/shell'
+import { remedy, t, TextError } from '#core/base'
+import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { commandFailure } from '../command-failure'
 import { factsOf } from '../member-facts'
 import { addressOf } from '../repair/address'
@@ -12,6 +12,19 @@ import { OperationError, type Context } from '../verb'
 
 /** `listens PORT` succeeds if a server on this host does. */
 export const LISTENS = `listens() { cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -qE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$1") [0-9A-F:]+ 0A "; }`
+
+/** Whether any server listens on the newcomer's port. */
+export async function isListening(context: Context<unknown>, { cluster, member }: Repair): Promise<boolean> {
+  const script = `${LISTENS}\nlistens ${addressOf(cluster, member.id).port} || echo idle`
+  return !/^idle$/m.test((await context.shell(member.id, script)).output)
+}
+
+/** Runs a script that only reads, on the host of the newcomer or a member. A failure's output may hold passwords. */
+export async function outputOn(context: Context<unknown>, memberId: string, script: string): Promise<string> {
+  const { exitCode, output } = await context.shell(memberId, `export LC_ALL=C; cd /\n${PRIVILEGES}\n${script}`)
+  if (exitCode !== 0) throw new TextError(t`A file on the host cannot be read.`)
+  return output
+}
 
 /** The members, each with a shell test that holds on its host. Every host has a loopback address. */
 function neighboursOf({ cluster, member, service }: Repair) {

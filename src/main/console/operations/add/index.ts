@@ -12,7 +12,7 @@ import { HOST_TIMEOUT_MS } from '../repair/steps'
 import { OperationError, type ClusterSnapshot, type Verb, type VerbRequest } from '../verb'
 import type { AddHook, Join, Registrar } from './hook'
 import { identifyHost } from './host'
-import { newcomerOf, usualFiles, withNewcomer } from './newcomer'
+import { foundIn, newcomerOf, usualFiles, withNewcomer } from './newcomer'
 import { catchUpStep, declareByHand, enlistStep } from './steps'
 
 interface Facts {
@@ -57,6 +57,16 @@ function whyContained(cluster: ClusterSnapshot, hook: AddHook<unknown>): Explana
   }
 }
 
+function whyForeign({ cluster, member, addresses, registrar }: Join): Explanation | null {
+  const { port } = addressOf(cluster, member.id)
+  const other = registrar.otherClusterAt([member.name, ...addresses.map((each) => `${each}:${port}`)])
+  if (other === undefined) return null
+  return {
+    message: t`${member.name} is a member of the cluster ${other}.`,
+    advice: t`Check the address, or remove the member from that cluster first.`,
+  }
+}
+
 export function addVerb(
   hook: AddHook<unknown>,
   registrar: Registrar,
@@ -94,13 +104,9 @@ export function addVerb(
       if ('code' in join) return null
       assertNotContained(join)
       const addresses = await identifyHost(context, join)
-      const { port } = addressOf(join.cluster, join.member.id)
-      const other = registrar.otherClusterAt([join.member.name, ...addresses.map((each) => `${each}:${port}`)])
-      if (other !== undefined)
-        throw new OperationError({
-          message: t`${join.member.name} is a member of the cluster ${other}.`,
-          advice: t`Check the address, or remove the member from that cluster first.`,
-        })
+      // Planning would send the logins there.
+      const foreign = whyForeign({ ...join, addresses })
+      if (foreign !== null) throw new OperationError(foreign)
       return { addresses, own: await hook.inspect(context, { ...join, addresses }) }
     },
     plan(cluster, request, facts) {
@@ -112,11 +118,25 @@ export function addVerb(
       const byHand = cluster.info.isDeclared ? [declareByHand(member.name, { ...service, ...part.files })] : []
       return {
         summary: part.summary,
-        // What the new replica adds depends on the engine's rules for a promotion, which only its polls show.
         tolerates: { during: cluster.derivation.margin.canLose, after: null },
         undo: joined(part.undo, t`Afterwards, retire the member with the remove operation.`),
         warnings: [...part.warnings, ...byHand],
-        conditions: part.conditions,
+        outcome: {
+          joiner: {
+            member: { id: member.id, name: member.name, endpoint: member.name },
+            leaderId: join.leader.id,
+            idIn: (moment) => foundIn(moment, join)?.id,
+            foresee: (context, members) => part.foresee(context, members),
+          },
+        },
+        conditions: [
+          {
+            code: 'in-no-other-cluster',
+            text: t`${member.name} is in no other cluster`,
+            check: () => whyForeign(join),
+          },
+          ...part.conditions,
+        ],
         steps: [...part.steps, catchUpStep(join, part), enlistStep(join, part)],
       }
     },

@@ -23,7 +23,7 @@ const STOPPING = { timeoutMs: 90_000, intervalMs: 500 }
 /** Patroni lists a member until its key has expired. */
 const FORGETTING = { timeoutMs: 75_000, intervalMs: 500 }
 /** Sentinels list a member until they are reset, so the end of a failed run does not wait for that. */
-const FORGETTING_BRIEFLY = { ...FORGETTING, timeoutMs: 5_000 }
+const FORGETTING_BRIEFLY = { ...FORGETTING, timeoutMs: 1_000 }
 const WATCHING = { timeoutMs: CATCH_UP_TIMEOUT_MS, intervalMs: 500 }
 
 /** It may have been promoted, or given a follower, while the console was away. */
@@ -152,7 +152,7 @@ export const declareByHand = (endpoint: string, service: Service): Translations 
     .join(', ')}`
 
 /** Makes the newcomer an ordinary member. */
-export function enlistStep<Control>(join: Join, { files, cleanUp }: AddPart<Control>): Step<Control> {
+export function enlistStep<Control>(join: Join, { files, cleanUp, isJudgedLast }: AddPart<Control>): Step<Control> {
   const { cluster, member, registrar } = join
   const service = { ...join.service, ...files }
   return {
@@ -161,6 +161,7 @@ export function enlistStep<Control>(join: Join, { files, cleanUp }: AddPart<Cont
     title: t`List ${member.name} as a member, with its host commands`,
     command: '',
     timeoutMs: ENLIST_TIMEOUT_MS,
+    ...(isJudgedLast && { rechecks: [] }),
     isPointOfNoReturn: true,
     advice: t`The replica is running. Check that Quorate can log in to it, and continue the operation.`,
     async send(context) {

@@ -45,14 +45,15 @@ export function whyHarmed(comparison: Comparison, outcome: Outcome, harms: reado
   return found.length > 0 ? { message: describe(...found) } : null
 }
 
-export const whyUnread = ({ unread }: Comparison): Verdict =>
-  unread.length > 0
-    ? {
-        message: t`The settings of ${listedNames(unread.join(', '))} cannot be read.`,
-        advice: t`The cluster’s readiness check shows the grant that is missing.`,
-        isUnknown: true,
-      }
-    : null
+export function whyUnread({ unread, doubt }: Comparison): Verdict {
+  if (doubt !== undefined) return { ...doubt, isUnknown: true }
+  if (unread.length === 0) return null
+  return {
+    message: t`The settings of ${listedNames(unread.join(', '))} cannot be read.`,
+    advice: t`The cluster’s readiness check shows the grant that is missing.`,
+    isUnknown: true,
+  }
+}
 
 export function warningsOf(comparison: Comparison, outcome: Outcome): Translations[] {
   const { now, after } = comparison

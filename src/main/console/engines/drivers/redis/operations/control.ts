@@ -74,6 +74,18 @@ export class RedisControl {
     return this.#access.replication
   }
 
+  /** That of the monitoring login. */
+  get access(): ControlConfig {
+    return { ...this.#access, auth: this.#access.monitoringAuth }
+  }
+
+  /** Whether the server takes commands from a client that has not logged in. */
+  async admitsAnyone(): Promise<boolean> {
+    const link = new Link(this.#endpoint, { ...this.#access, auth: null })
+    const failure = await errorReplyOf(link.call('ping')).finally(() => link.close())
+    return failure?.code !== 'NOAUTH'
+  }
+
   /** Repeats the command once if the connection breaks. */
   read(...command: Command): Promise<unknown> {
     return this.#reads.call(...command).catch((error: unknown) => {

@@ -16,6 +16,7 @@ import {
 } from '#console/engines/readiness'
 import { assign, COPYABLE, isDeliberate, quoted, RAISABLE, save } from './assign'
 import { ACCEPTED, needsLogin, SENT } from './passwords'
+import { hasPartedFormat, isOlder, RELEASE } from './releases'
 
 const [EVICTION, REPLICATION, SENTINEL] = [
   '/docs/latest/develop/reference/eviction/',
@@ -152,6 +153,50 @@ const CHECKS: readonly Check[] = [
     fix: 'everysec',
     source: '../persistence/',
     onPromotion: 'differs',
+  },
+  {
+    code: 'other-format',
+    severity: 'critical',
+    area: 'versions',
+    of: [RELEASE],
+    when: hasPartedFormat,
+    title: t`{value} on {members} has another data format than the primary`,
+    harm: t`Since Redis 7.4, Redis and its forks cannot load each other’s copies`,
+    fix: t`Run the same product on all members.`,
+    source: REPLICATION,
+    losesData: true,
+  },
+  {
+    code: 'older-release',
+    area: 'versions',
+    of: [RELEASE],
+    when: isOlder,
+    title: t`{value} on {members} is older than the primary`,
+    harm: t`This member may be unable to load a full copy`,
+    fix: t`Upgrade this member.`,
+    source: REPLICATION,
+    losesData: true,
+  },
+  {
+    code: 'too-few-databases',
+    area: 'durability',
+    of: ['databases'],
+    when: (it, value) => Number(value) < (it.leader?.number('databases') ?? 0),
+    harm: t`This member cannot hold the keys of the primary’s other databases`,
+    fix: t`Raise databases to the primary’s value in the configuration file, and restart the member.`,
+    source: '',
+    onPromotion: 'differs',
+  },
+  {
+    code: 'open-access',
+    severity: 'critical',
+    area: 'logins',
+    of: ['user.default'],
+    when: ({ sheet, leader }) => leader !== undefined && needsLogin(leader.sheet) && !needsLogin(sheet),
+    title: t`Clients get in without a password on {members}, unlike on the primary`,
+    harm: t`Anyone who reaches this member can read the data`,
+    fix: t`Give the member the primary’s requirepass and ACL users.`,
+    source: '../security/acl/',
   },
   {
     code: 'no-masterauth',

@@ -11,6 +11,7 @@ import type { RedisControl } from '../operations/control'
 import { CATALOGUE } from '../operations/set/catalogue'
 import { RULES } from './checks'
 import { ACCEPTED, ALL_BUT_PASSWORDS, needsLogin, unknownMasterauth } from './passwords'
+import { noteRelease } from './releases'
 import { canonicalName, compareWithFile } from './saved'
 
 const OF_SENTINEL =
@@ -36,6 +37,7 @@ export const READINESS: EngineReadiness<RedisControl> = {
     const file = info.get('config_file') ?? ''
     for (const [name, field] of Object.entries(IN_INFO)) if (info.has(field)) sheet.set(name, info.get(field) ?? '')
     sheet.set('appendonly', info.get('aof_enabled') === '1' ? 'yes' : 'no')
+    noteRelease(info, sheet)
     sheet.note('config_file', file)
     sheet.note('used', maxmemoryUsedBytes(info))
     sheet.note('host memory', info.get('total_system_memory') ?? '')

@@ -33,7 +33,7 @@ export const canonicalName = (name: string): string =>
     .replace('ziplist', 'listpack')
     .replace(/^primary(auth|user)/, 'master$1')
 
-function normalized(name: string, value: string): string {
+export function normalized(name: string, value: string): string {
   if (name === 'notify-keyspace-events') return [...new Set(value.replace('A', 'g$lshzxetd'))].sort().join('')
   if (/pass|auth/.test(name)) return value
   const [, amount, unit = '', isBinary] = /^(\d+)([kmg])(b)?$/i.exec(value) ?? []
@@ -51,37 +51,62 @@ interface Server {
   readonly onHost: (script: string) => Promise<string>
 }
 
-export async function compareWithFile(
-  { file, running, start, isReplicating, hasRun, onHost }: Server,
-  sheet: Sheet,
-): Promise<void> {
-  const saved = new Map<string, string>()
-  const places = new Map<string, string>()
-  const users = new Set<string>()
-  const renamed: string[] = []
+interface Files {
+  readonly saved: Map<string, string>
+  /** By setting: the file that has it. */
+  readonly places: Map<string, string>
+  /** All of them, in their order. */
+  readonly directives: [name: string, value: string][]
+}
+
+interface FileOptions {
+  /** The running values, which name the ACL file in place of the saved ones. */
+  readonly running?: ReadonlyMap<string, string>
+  /** A command that rewrites the lines on the host, before their secrets are withheld. */
+  readonly filter?: string
+}
+
+/** Reads a configuration file, the files that it includes, and the ACL file. */
+export async function readFiles(
+  file: string,
+  onHost: Server['onHost'],
+  { running, filter }: FileOptions,
+): Promise<Files> {
+  const { saved, places, directives }: Files = { saved: new Map(), places: new Map(), directives: [] }
   let files = 0
   async function load(path: string): Promise<void> {
     if (++files > FILES_MAX || !path.startsWith('/')) throw new TextError(t`A file on the host cannot be read.`)
     const quoted = shellQuote(path)
-    const script = `as_reader ${quoted} sed -n '/^[[:space:]]*[A-Za-z]/p' ${quoted}`
+    const print = `as_reader ${quoted} sed -n '/^[[:space:]]*[A-Za-z]/p' ${quoted}`
+    const script = filter ? `all=$(${print}) && printf '%s\\n' "$all" | ${filter}` : print
     const content = await onHost(withholdingOnHost(script, SECRET_DIRECTIVE))
     for (const line of content.split('\n')) {
       const [key = '', ...words] = (line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g) ?? []).map((word) =>
         /^["']/.test(word) ? word.slice(1, -1).replace(/\\(["\\])/g, '$1') : word,
       )
       const [name, value] = [canonicalName(key), words.join(' ')]
+      directives.push([name, value])
       if (name === 'include') await load(value)
-      else if (name === 'rename-command') renamed.push(words[0]?.toUpperCase() ?? '')
-      else if (name === 'user') users.add(words[0] ?? '')
-      else {
+      else if (name !== 'rename-command' && name !== 'user') {
         saved.set(name, name === 'save' && value ? `${saved.get(name) ?? ''} ${value}`.trim() : value)
         places.set(name, path)
       }
     }
   }
   await load(file)
-  const aclFile = running.get('aclfile')
-  if (aclFile) await load(aclFile.startsWith('/') ? aclFile : `${running.get('dir')}/${aclFile}`)
+  const [aclFile, directory] = ['aclfile', 'dir'].map((name) => (running ?? saved).get(name))
+  if (aclFile) await load(aclFile.startsWith('/') ? aclFile : `${directory}/${aclFile}`)
+  return { saved, places, directives }
+}
+
+export async function compareWithFile(
+  { file, running, start, isReplicating, hasRun, onHost }: Server,
+  sheet: Sheet,
+): Promise<void> {
+  const { saved, places, directives } = await readFiles(file, onHost, { running })
+  const subjectsOf = (directive: string): string[] =>
+    directives.flatMap(([name, value]) => (name === directive ? value.replace(/ .*/s, '') : []))
+  const [users, renamed] = [new Set(subjectsOf('user')), subjectsOf('rename-command').map((it) => it.toUpperCase())]
   for (const [name, path] of places)
     if (path !== file && !sheet.facts.has(`place.${name}`)) sheet.note(`place.${name}`, path)
   enterPasswords({ saved, users, start, isReplicating, isChanged: hasRun('config|set') }, sheet)

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { remedy, t } from '#core/base'
 import { PRIVILEGES, shellQuote } from '#main/ssh/shell'
 import { OperationError, type Context, type Reason } from '#console/operations/verb'
+import { JUDGED_SETTINGS } from '#console/engines/drivers/postgres/operations/add/foreseen'
 
 const text = v.pipe(v.string(), v.maxLength(4_096))
 const schema = v.object({
@@ -16,6 +17,11 @@ const schema = v.object({
   database: text,
   dataDir: text,
   binDir: text,
+  /** Those of `JUDGED_SETTINGS` that it has. */
+  settings: v.record(text, text),
+  /** Null without postgresql.pg_hba. An option can hold a password, and is left out. */
+  rules: v.nullable(v.array(text)),
+  isExcluded: v.boolean(),
 })
 export type Configuration = v.InferOutput<typeof schema>
 
@@ -26,7 +32,12 @@ found = [(own.get(store) or {}).get(key) for key in "hosts host url proxy srv pa
 hosts = [host for each in found if each for host in (each if isinstance(each, list) else str(each).split(","))]
 fields = dict(scope=own.get("scope"), name=own.get("name"), store=store, api=api.get("listen"), database=pg.get("listen"),
   namespace=str(own.get("namespace") or "service").strip("/"), dataDir=pg.get("data_dir"), binDir=pg.get("bin_dir"))
+given, tags, hba = pg.get("parameters") or {}, own.get("tags") or {}, pg.get("pg_hba")
+spelled = lambda value: {"true": "on", "false": "off"}.get(str(value).lower(), str(value).lower())
 print("configuration=" + json.dumps(dict({key: str(value or "") for key, value in fields.items()},
+  settings={name: spelled(given[name]) for name in ${JSON.stringify(JUDGED_SETTINGS)} if name in given},
+  rules=[*filter(None, (" ".join(re.sub(r"#.*|\\S*=.*", "", str(line)).split()) for line in hba))] if hba else None,
+  isExcluded=bool(tags.get("nofailover", str(tags.get("failover_priority")) == "0")),
   storeHosts=[re.sub(r"^(\\w+://)?(.*@)?", "", str(host).strip()) for host in hosts])))`
 
 /** Null if the file cannot be read or parsed. */

@@ -1,4 +1,5 @@
 /** Adds a replica. Patroni copies by itself, so its configuration is checked, and then it is started and watched. */
+import { isDeepStrictEqual } from 'node:util'
 import { remedy, t, TextError, truncate, type Translations } from '#core/base'
 import type { AddHook, AddPart, Join } from '#console/operations/add/hook'
 import { logLines, quotingLog } from '#console/operations/add/log'
@@ -16,9 +17,10 @@ import {
   emptyCondition,
   newTarget,
   removeWork,
-  whyUnfit,
   type Site,
 } from '#console/engines/drivers/postgres/operations/add/directory'
+import { copyOf, withRules } from '#console/engines/drivers/postgres/operations/add/foreseen'
+import type { Sheet } from '#console/engines/readiness'
 import { copySize, type Sizes } from '#console/engines/drivers/postgres/operations/repair/basebackup'
 import { identifyLeader, readLeaderSizes } from '../basebackup'
 import type { PatroniContext, PatroniControl } from '../control'
@@ -42,8 +44,10 @@ const ATTEMPTS_MAX = 3
 const PROGRESS = `sleep 1; echo "size=$(du -sk "$dir" | cut -f1)"
 echo "copier=$(grep -alF -- "--pgdata=" $(grep -lx pg_basebackup /proc/[0-9]*/comm | sed 's/comm$/cmdline/') /dev/null | head -n 1)"`
 
-const refuse = (message: Translations): OperationError =>
-  new OperationError({ message, advice: t`Correct the new member’s configuration, and make a new plan.` })
+const unfit = (message: Translations): Reason => ({
+  message,
+  advice: t`Correct the new member’s configuration, and make a new plan.`,
+})
 
 const targetOf = (join: Join, { file, own, site }: Pick<Facts, 'file' | 'own' | 'site'>): Target =>
   newTarget(
@@ -78,34 +82,35 @@ async function inspect(context: PatroniContext, join: Join): Promise<Facts> {
     })
   const { topology, statuses } = await inspectTopology(context, members)
   const status = statuses.get(topology.leader.id)
-  const [scope = '', systemId, port] = [
-    status?.patroni.scope,
-    status?.database_system_identifier,
-    addressOf(cluster, member.id).port,
-  ]
-  const listed = (await context.control(topology.leader.id).cluster()).members
+  const [scope = '', systemId] = [status?.patroni.scope, status?.database_system_identifier]
   if (!systemId) throw new TextError(t`${topology.leader.name} is not responding.`)
-  if (status?.pause)
-    throw new OperationError({
-      message: t`Patroni is paused, so it would not start PostgreSQL.`,
-      advice: t`Resume Patroni first.`,
-    })
-  if (own.scope !== scope) throw refuse(t`${file} has the scope "${own.scope}", but the cluster’s is "${scope}".`)
-  if (own.name === '' || [...listed, ...membersOf(members)].some(({ name }) => name === own.name))
-    throw refuse(t`${file} must give the member a name that no other has, but has "${own.name}".`)
-  if (portOf(own.api, PORTS.api) !== Number(port))
-    throw refuse(t`${file} has the REST API on ${own.api}, not on port ${port}.`)
-  if (!own.dataDir.startsWith('/')) throw refuse(t`${file} has no absolute path in postgresql.data_dir.`)
+  if (!own.dataDir.startsWith('/'))
+    throw new OperationError(unfit(t`${file} has no absolute path in postgresql.data_dir.`))
   const site = {
     directory: directoryOf(join, own.dataDir),
-    ports: [Number(port), portOf(own.database, PORTS.database)],
+    ports: [Number(addressOf(cluster, member.id).port), portOf(own.database, PORTS.database)],
     systemId,
     major: Math.floor((status?.server_version ?? 0) / 10_000),
   }
-  const unfit = await whyUnfit(context, targetOf(join, { file, own, site }), site)
-  if (unfit !== null) throw new OperationError(unfit)
   const [model, sizes] = await Promise.all([readModel(context, join, file, scope), readLeaderSizes(context, join)])
   return { file, own, model, site, topology, sizes }
+}
+
+async function whyMisconfigured(
+  context: PatroniContext,
+  { cluster, member }: Join,
+  { file, own, topology }: Facts,
+): Promise<Reason | null> {
+  if (!isDeepStrictEqual(await readConfiguration(context, member.id, file), own))
+    return { message: t`${file} has changed since the plan was made.` }
+  const [control, { port }] = [context.control(topology.leader.id), addressOf(cluster, member.id)]
+  const [{ scope }, { members }] = [(await control.status()).patroni, await control.cluster()]
+  if (own.scope !== scope) return unfit(t`${file} has the scope "${own.scope}", but the cluster’s is "${scope}".`)
+  if (own.name === '' || [...members, ...membersOf(cluster)].some(({ name }) => name === own.name))
+    return unfit(t`${file} must give the member a name that no other has, but has "${own.name}".`)
+  return portOf(own.api, PORTS.api) === Number(port)
+    ? null
+    : unfit(t`${file} has the REST API on ${own.api}, not on port ${port}.`)
 }
 
 async function whyNotAdmitted(
@@ -167,7 +172,7 @@ function catchingUp(
   }
 }
 
-function plan(join: Join, facts: Facts): AddPart<PatroniControl> {
+function plan(join: Join, facts: Facts): AddPart<PatroniControl, Sheet> {
   const [{ member, leader }, { file, own, model, site, topology, sizes }] = [join, facts]
   const target = targetOf(join, facts)
   const isBare = `[ -z "$(ls -A "$dir" 2>/dev/null)" ] || fail "Patroni cannot copy into $dir while it holds $(ls -A "$dir" | head -n 1)."`
@@ -176,10 +181,15 @@ function plan(join: Join, facts: Facts): AddPart<PatroniControl> {
       code: 'configuration-unchanged',
       text: t`${file} has the cluster’s scope, and the unused name ${own.name}`,
       timeoutMs: HOST_TIMEOUT_MS,
+      check: (context) => whyMisconfigured(context, join, facts),
+    },
+    {
+      code: 'not-paused',
+      text: t`Patroni is not paused`,
       check: async (context) =>
-        JSON.stringify(await readConfiguration(context, member.id, file)) === JSON.stringify(own)
-          ? null
-          : { message: t`${file} has changed since the plan was made.` },
+        (await context.control(topology.leader.id).status()).pause
+          ? { message: t`Patroni is paused, so it would not start PostgreSQL.`, advice: t`Resume Patroni first.` }
+          : null,
     },
     {
       code: SAME_STORE,
@@ -216,6 +226,13 @@ function plan(join: Join, facts: Facts): AddPart<PatroniControl> {
     warnings: sizes ? [] : [t`Without a database login, Quorate cannot tell whether the copy fits on its volume.`],
     conditions: [emptyCondition(target, site), provenCondition(target), leaderUnchanged(topology), ...conditions],
     steps: [start],
+    isJudgedLast: true,
+    async foresee(context, members) {
+      const given = { cluster_name: own.scope, 'standby name': own.name, 'tags.nofailover': String(own.isExcluded) }
+      const sheet = copyOf(members.leader.sheet, own.settings, given)
+      const foreseen = await withRules(context, sheet, own.rules, members, model?.dataDir ?? site.directory)
+      return { ...foreseen, ...(own.isExcluded && { ineligible: { reason: 'tag', setting: 'nofailover' } }) }
+    },
     files: { configFile: file },
     hasCaughtUp: catchingUp(join, target, facts),
     whyStalled: async (context) => (await whyNotAdmitted(context, target, facts)) ?? lastError(context, target),

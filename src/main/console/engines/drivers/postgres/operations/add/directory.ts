@@ -53,7 +53,7 @@ ${portsFree(site)}
 for program in postgres pg_basebackup; do echo "$program=$($program -V 2>/dev/null | sed -E 's/[^0-9]*([0-9]+).*/\\1/')"; done`
 
 /** Resolves to why the directory or the programs are unfit, or null. */
-export async function whyUnfit(context: Shell, target: Target, site: Site): Promise<Reason | null> {
+async function whyUnfit(context: Shell, target: Target, site: Site): Promise<Reason | null> {
   const [{ directory, major }, { host }] = [site, target.service]
   const found = fieldsOf(await readHost(context, target, describe(target, site)))
   const { holds, systemId } = found

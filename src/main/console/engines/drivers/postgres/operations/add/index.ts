@@ -1,10 +1,11 @@
 /** Adds a standby: a slot, a base backup into an empty directory, its own settings, and a start. */
 import * as v from 'valibot'
-import type { Refusal } from '#contract/operations'
 import { joined, remedy, t } from '#core/base'
 import { formatBytes } from '#core/observe'
 import { shellQuote } from '#main/ssh/shell'
+import { Sheet } from '#console/engines/readiness'
 import type { AddHook, AddPart, Join } from '#console/operations/add/hook'
+import { isListening } from '#console/operations/add/host'
 import { startNewcomer } from '#console/operations/add/steps'
 import { addressOf } from '#console/operations/repair/address'
 import type { Target } from '#console/operations/repair/hook'
@@ -15,6 +16,7 @@ import { OperationError, type Condition } from '#console/operations/verb'
 import { waitUntil } from '#console/platform/time/wait'
 import { json } from '../../columns'
 import { formatConninfo, type Conninfo } from '../../conninfo'
+import { readServer as readSettings } from '../../readiness/read'
 import type { PostgresControl } from '../control'
 import { directoriesInCommands } from '../data-directory'
 import { privilegesCondition, REPLICATION } from '../privileges'
@@ -40,9 +42,9 @@ import {
   portsFree,
   removeWork,
   unknownDirectory,
-  whyUnfit,
   type Site,
 } from './directory'
+import { copyOf, readOwnFiles, withRules } from './foreseen'
 import { ownSettingsScript, type OwnSettings } from './settings'
 
 interface Facts {
@@ -50,7 +52,7 @@ interface Facts {
   readonly site: Site
   readonly source: Source
   readonly own: OwnSettings
-  readonly found: Survey
+  readonly found: Survey | null
   readonly sizes: Sizes
   readonly hasPassword: boolean
 }
@@ -72,26 +74,17 @@ function nameOf({ cluster, member, leader, request }: Join): string {
 }
 
 /** A configuration outside the data directory, as on Debian, does not come with the copy. */
-async function ownConfigFile(
-  context: PgContext,
-  join: Join,
-  target: Target,
-  leader: Member,
-): Promise<string | undefined> {
+function ownConfigFile({ service }: Join, target: Target, leader: Member): string | undefined {
   const { config_file: primarys = '', data_directory: directory = '' } = leader.server.settings
-  const inside = `${target.directory.replace(/\/+$/, '')}/`
-  const file = join.service.configFile ?? (primarys.startsWith(`${directory}/`) ? undefined : primarys)
-  if (!file || file.startsWith(inside)) return undefined
-  const script = `file=${shellQuote(file)}; [ -r "$file" ] || exit 0
-named=$(postgres -D "$(dirname "$file")" -c config_file="$file" -C data_directory) || exit
-[ "$named" = "$(dirname "$file")" ] || [ "$(readlink -m "$named")" = "$dir" ] || fail "$file names the data directory $named."
-echo found`
-  if ((await readHost(context, target, script)).includes('found')) return file
-  throw new OperationError({
-    message: t`The configuration is outside the data directory, so it does not come with the copy, and ${file} on ${join.service.host} cannot be read.`,
-    advice: t`Create the new server’s configuration files, and specify postgresql.conf with ${remedy.flag('--config-file')}.`,
-  })
+  const file = service.configFile ?? (primarys.startsWith(`${directory}/`) ? undefined : primarys)
+  return !file || file.startsWith(`${target.directory.replace(/\/+$/, '')}/`) ? undefined : file
 }
+
+const readOthers = (context: PgContext, { cluster, member, leader }: Join): Promise<Member[]> =>
+  readResponding(
+    context,
+    allMembers(cluster).filter(({ id }) => id !== member.id && id !== leader.id),
+  )
 
 async function inspect(context: PgContext, join: Join): Promise<Facts> {
   const { cluster, member, service, usual } = join
@@ -100,21 +93,13 @@ async function inspect(context: PgContext, join: Join): Promise<Facts> {
     context.control(join.leader.id),
     nameOf(join),
   ]
-  const others = await readResponding(
-    context,
-    allMembers(cluster).filter(({ id }) => id !== member.id && id !== leader.id),
-  )
-  const servers = [leader, ...others].map(({ server }) => server)
-  const taken = [
-    ...servers.map(applicationNameOf),
-    ...allMembers(cluster).map((each) => each.name),
-    ...leader.server.consumers,
-  ]
-  if (!NAME.test(name) || taken.some((each) => each.toLowerCase() === name.toLowerCase()))
+  if (!NAME.test(name))
     throw new OperationError({
-      message: t`The name ${name} is taken, or has other characters than letters, digits, dots, hyphens and underscores.`,
+      message: t`The name ${name} has other characters than letters, digits, dots, hyphens and underscores.`,
       advice: t`Choose another with ${remedy.flag('--name')}.`,
     })
+  const others = await readOthers(context, join)
+  const servers = [leader, ...others].map(({ server }) => server)
   const named = service.dataDir ?? directoriesInCommands(service)[0] ?? usual.dataDir
   if (named === undefined) throw unknownDirectory(join)
   const { host, port } = addressOf(cluster, member.id)
@@ -126,18 +111,14 @@ async function inspect(context: PgContext, join: Join): Promise<Facts> {
     major: Math.floor(versionNumber / 10_000),
   }
   const target = newTarget(join, site)
-  const [unfit, primary] = await Promise.all([whyUnfit(context, target, site), control.read(PRIMARY, primarySchema)])
-  if (unfit !== null) throw new OperationError(unfit)
-  if (primary.hasTablespaces)
-    throw new OperationError({
-      message: t`${leader.name} has tablespaces, which a copy would write outside the data directory.`,
-      advice: t`Run pg_basebackup --write-recovery-conf on the new host yourself, and start the server. Quorate finds the new member by itself.`,
-    })
-  const [usualSource, found, sizes, configFile] = await Promise.all([
-    findSource(context, target, leader),
-    survey(context, target),
+  const configFile = ownConfigFile(join, target, leader)
+  // A condition says why the directory is unfit. Until then, nothing in it counts as the standby's own.
+  const unproven = { ...target, proof: 'is_empty || setting() { :; }' }
+  const [primary, usualSource, found, sizes] = await Promise.all([
+    control.read(PRIMARY, primarySchema),
+    findSource(context, unproven, leader),
+    survey(context, target).catch(() => null),
     readSizes(control),
-    ownConfigFile(context, join, target, leader),
   ])
   const slot = name.toLowerCase().replace(/\W/g, '_')
   const source = { ...usualSource, conninfo: { ...usualSource.conninfo, application_name: name }, slot }
@@ -156,9 +137,54 @@ async function inspect(context: PgContext, join: Join): Promise<Facts> {
     own,
     found,
     sizes,
-    hasPassword: (await exportPassword(context, target, source)) !== '',
+    hasPassword: (await exportPassword(context, unproven, source)) !== '',
   }
 }
+
+const configurationCondition = (target: Target, file: string): Condition<PostgresControl> => ({
+  code: 'configuration-found',
+  text: t`${file} on ${target.service.host} configures a server in ${target.directory}`,
+  timeoutMs: HOST_TIMEOUT_MS,
+  async check(context) {
+    const script = `file=${shellQuote(file)}; [ -r "$file" ] || exit 0
+named=$(postgres -D "$(dirname "$file")" -c config_file="$file" -C data_directory) || exit
+[ "$named" = "$(dirname "$file")" ] || [ "$(readlink -m "$named")" = "$dir" ] || fail "$file names the data directory $named."
+echo found`
+    if ((await readHost(context, target, script)).includes('found')) return null
+    return {
+      message: t`The configuration is outside the data directory, so it does not come with the copy, and ${file} on ${target.service.host} cannot be read.`,
+      advice: t`Create the new server’s configuration files, and specify postgresql.conf with ${remedy.flag('--config-file')}.`,
+    }
+  },
+})
+
+const nameCondition = (join: Join, name: string): Condition<PostgresControl> => ({
+  code: 'name-free',
+  text: t`No other standby is named ${name}`,
+  timeoutMs: HOST_TIMEOUT_MS,
+  async check(context) {
+    const [leader, others] = await Promise.all([readMember(context, join.leader), readOthers(context, join)])
+    const taken = [
+      ...[leader, ...others].map(({ server }) => applicationNameOf(server)),
+      ...allMembers(join.cluster).map((each) => each.name),
+      ...leader.server.consumers,
+    ]
+    if (!taken.some((each) => each.toLowerCase() === name.toLowerCase())) return null
+    return { message: t`The name ${name} is taken.`, advice: t`Choose another with ${remedy.flag('--name')}.` }
+  },
+})
+
+const tablespacesCondition = (leader: Member): Condition<PostgresControl> => ({
+  code: 'no-tablespaces',
+  text: t`${leader.name} has no tablespaces`,
+  async check(context) {
+    if (!(await context.control(leader.id).read(PRIMARY, primarySchema)).hasTablespaces) return null
+    return {
+      message: t`${leader.name} has tablespaces, which a copy would write outside the data directory.`,
+      advice: t`Run pg_basebackup --write-recovery-conf on the new host yourself, and start the server. Quorate finds the new member by itself.`,
+    }
+  },
+})
 
 const roomCondition = ({ leader, source: { slot } }: Facts): Condition<PostgresControl> => ({
   code: 'room-for-standby',
@@ -229,7 +255,7 @@ sync -f "$dir"; mv "$new/PG_VERSION" "$dir"; rm -rf "$new"; sync -f "$dir"`
   })
 }
 
-function plan(join: Join, facts: Facts): AddPart<PostgresControl> | Refusal {
+function plan(join: Join, facts: Facts): AddPart<PostgresControl, Sheet> {
   const [{ member, request }, { leader, site, source, found, sizes, own }] = [join, facts]
   const [target, { bytes }, name] = [newTarget(join, site), copySize(sizes), nameOf(join)]
   const { settings, timeline, versionNumber } = leader.server
@@ -249,7 +275,7 @@ function plan(join: Join, facts: Facts): AddPart<PostgresControl> | Refusal {
   return {
     summary: joined(
       t`${member.name} becomes a standby of ${leader.name}, named ${name}, with a copy of about ${formatBytes(sizes.data)} in ${site.directory}.`,
-      describeSpace(found, bytes),
+      found ? describeSpace(found, bytes) : undefined,
     ),
     undo: t`Until the standby has caught up, a rollback stops it, and removes its copy and its slot.`,
     warnings: [
@@ -264,6 +290,9 @@ function plan(join: Join, facts: Facts): AddPart<PostgresControl> | Refusal {
     conditions: [
       emptyCondition(target, site),
       provenCondition(target),
+      ...(own.configFile === undefined ? [] : [configurationCondition(target, own.configFile)]),
+      nameCondition(join, name),
+      tablespacesCondition(leader),
       roomCondition(facts),
       admitsCondition(target, facts),
       privilegesCondition([leader], [REPLICATION], versionNumber),
@@ -280,6 +309,22 @@ function plan(join: Join, facts: Facts): AddPart<PostgresControl> | Refusal {
       installStep(target, facts),
       startNewcomer(join, target, { isUp }),
     ],
+    isJudgedLast: true,
+    async foresee(context, members) {
+      if (await isListening(context, join)) {
+        const sheet = new Sheet()
+        await readSettings(context.control(member.id), sheet, { isLeader: false, operatorUser: null })
+        return { sheet }
+      }
+      const files = own.configFile === undefined ? null : await readOwnFiles(context, target, own.configFile)
+      const sheet = copyOf(members.leader.sheet, files?.settings ?? {}, {
+        'standby name': name,
+        cluster_name: own.clusterName,
+        primary_slot_name: own.slot,
+        synchronous_standby_names: own.syncNames,
+      })
+      return withRules(context, sheet, files?.rules ?? null, members, settings.data_directory ?? '')
+    },
     files: { dataDir: site.directory, ...(own.configFile && { configFile: own.configFile }) },
     async hasCaughtUp(context) {
       // It admits nobody until it has replayed the WAL of its copy.
