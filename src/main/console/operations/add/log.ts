@@ -9,7 +9,7 @@ import type { Context } from '../verb'
 const LINES_MAX = 200
 const QUOTE_CHARACTERS_MAX = 300
 
-/** Returns the last lines. `reported` is the file that the server names, which is read only as the owner of the data. */
+/** Returns the last lines. `reported`, the file that the server names, is read only as the owner of the data. */
 export async function logLines(context: Context<unknown>, target: Target, reported?: string): Promise<string[]> {
   const [{ logFiles = [] }, unit] = [target.service, unitOf(target.service)]
   const journal = `journalctl --no-pager -o cat -n ${LINES_MAX} -u ${shellQuote(unit ?? '')}`
