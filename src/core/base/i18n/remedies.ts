@@ -89,7 +89,7 @@ export const hasRemedy = (
 
 type Settings = NonNullable<Remedy['settings']>
 
-/** Marks a text as recommending these values. The window offers a button for their plan, and the terminal its command. */
+/** Marks a text as recommending these values. The window offers their plan, and the terminal its command. */
 export const recommending = (text: Translations, ...settings: Settings): Translations =>
   bySurface(text, text, { kind: 'command', name: 'plan', settings })
 

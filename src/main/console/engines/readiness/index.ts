@@ -121,7 +121,7 @@ export interface ReadinessRules {
    * commits wait for. It is asked for the cluster before and after a plan. Pure.
    */
   foresee?(group: GroupObservation, member: Member, moment: ClusterMoment): GroupObservation
-  /** Whether commits wait for the synchronous standbys. Only for a manager that replaces them, so that polls have no `waitsFor`. */
+  /** Whether commits wait for synchronous standbys that a manager replaces, so that polls have no `waitsFor`. */
   commitsWaitOn?(leader: Member): boolean
   duration?(leader: Member): Failover['duration']
   /** What an election loses, if that can be acknowledged writes. */

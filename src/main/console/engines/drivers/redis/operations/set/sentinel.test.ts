@@ -81,8 +81,9 @@ describe('the settings of Sentinel', () => {
   })
 
   test('a value that a sentinel takes but cannot save fails the step, and is taken back', async () => {
-    const { made, context, values } = await plan('parallel-syncs=2', { cannotSave: true })
-    const step = made?.steps.find(({ command }) => command !== '')
+    const { context, values } = await plan('parallel-syncs=2', { cannotSave: true })
+    const settings = [{ name: 'parallel-syncs', running: '1', wanted: '2', entry: '1', isSaved: false }]
+    const [step] = setHook.write(clusterWith(SENTINELS), { memberId: 's1', name: 's1', settings, facts: null })
     await expect(step?.send?.(context)).rejects.toMatchObject({ hadNoEffect: false })
     await step?.undo?.(context)
     expect(values.get('s1')?.get('parallel-syncs')).toBe('1')
