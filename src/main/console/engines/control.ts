@@ -2,8 +2,9 @@
 import { t, TextError } from '#core/base'
 import type { Logins } from '../operations/ports'
 import type { Attachment } from './attach/attachment'
+import type { PresentedCertificate } from './connection/certificate'
 import { DriverError, untrustedHostError } from './connection/errors'
-import type { ControlConfig, EngineOperations, PresentedCertificate } from './engine'
+import type { ControlConfig, EngineOperations } from './engine'
 
 export interface MemberAccess {
   readonly endpoint: string

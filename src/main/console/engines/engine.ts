@@ -18,6 +18,7 @@ import type { FilesReader, RestartHook, StartReader, StartReading } from '../ope
 import type { SetHook } from '../operations/set/hook'
 import type { LookUp } from '../operations/set/look-up'
 import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
+import type { PresentedCertificate } from './connection/certificate'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
 import type { Formation } from './formation'
@@ -293,12 +294,6 @@ export interface Driver {
 }
 
 /** `auth` is the login for changes, or else the monitoring login. */
-export interface PresentedCertificate {
-  /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it. */
-  readonly fingerprint: string
-  readonly validFromMs: number
-}
-
 export interface ControlConfig extends ConnectionConfig, Pick<Logins, 'replication'> {
   readonly monitoringAuth: Target['auth']
 }

@@ -28,6 +28,12 @@ export const certificateSchema = v.object({
 })
 export type Certificate = v.InferOutput<typeof certificateSchema>
 
+export interface PresentedCertificate {
+  /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it. */
+  readonly fingerprint: string
+  readonly validFromMs: number
+}
+
 export interface Handshake {
   /** The leaf, and then the issuers that the member claims. */
   readonly chain: readonly [X509Certificate, ...X509Certificate[]]

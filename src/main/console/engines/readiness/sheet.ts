@@ -13,8 +13,8 @@ import {
   type Text,
   type Translations,
 } from '#core/base'
+import type { PresentedCertificate } from '../connection/certificate'
 import { isDenial } from '../connection/denial'
-import type { PresentedCertificate } from '../engine'
 import type { Listing } from './catalog'
 import { withoutChecksum } from './withheld'
 

@@ -1,7 +1,7 @@
 /** Compares a server's program and certificate with the files that its next start would load. Pure. */
 import { X509Certificate } from 'node:crypto'
 import { NO_PERMISSION, shellQuote } from '#main/ssh/shell'
-import type { PresentedCertificate } from '../../engines/engine'
+import type { PresentedCertificate } from '../../engines/connection/certificate'
 
 export interface NewerFile {
   readonly kind: 'program' | 'certificate'
