@@ -24,6 +24,7 @@ const ADMINISTRATIVE = 'config|set acl|setuser acl|deluser acl|load script|flush
 export const READINESS: EngineReadiness<RedisControl> = {
   ...RULES,
   catalogue: CATALOGUE,
+  certificate: { file: 'tls-cert-file', directory: 'dir' },
   async read({ control, access, observation, start, onHost }, sheet) {
     const info = await control.info()
     if (modeOf(info) === 'sentinel') {
