@@ -9,8 +9,8 @@ export const memberActivitySchema = v.object({
   step: v.number(),
   member: v.string(),
   /**
-   * `host-lost`: its host is out of reach. `starting`: its process runs, but does not serve yet. `preparing`: the source
-   * of its copy makes a checkpoint or a snapshot. `behind`: it replicates, with `lag`.
+   * `host-lost`: its host is out of reach. `starting`: its process runs, but does not serve yet. `preparing`: the
+   * source of its copy makes a checkpoint or a snapshot. `behind`: it replicates, with `lag`.
    */
   state: v.picklist(['host-lost', 'silent', 'starting', 'preparing', 'copying', 'loading', 'behind', 'responding']),
   /** Its state in the engine's spelling, such as `creating replica`. */

@@ -27,7 +27,7 @@ export const SSH_LIMITS = {
   requestsMax: 1_000,
   /** Timeout for the liveness check after sleep or a network change. */
   checkTimeoutMs: 3_000,
-  /** While an operation waits for a script: the interval of pings, and the silence after which the liveness check begins. */
+  /** While an operation waits for a script: the interval of pings, and the silence before a liveness check. */
   probeEveryMs: 1_000,
   probeTimeoutMs: 5_000,
   keepaliveEveryMs: 15_000,

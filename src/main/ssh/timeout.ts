@@ -20,8 +20,8 @@ export const isUnresponsive = async (ping: Promise<boolean>): Promise<boolean> =
   (await awaitWithin(ping, SSH_LIMITS.checkTimeoutMs)) === undefined
 
 /**
- * Pings the host until `work` has ended. Otherwise a connection that the host has reset would be noticed only by the next
- * keepalive, and one that has lost packets would stay silent until TCP's backoff is over.
+ * Pings the host until `work` has ended. Otherwise a connection that the host has reset would be noticed only by the
+ * next keepalive, and one that has lost packets would stay silent until TCP's backoff is over.
  */
 export async function probeWhile<Value>(
   connection: Partial<Pick<Connection, 'ping' | 'check'>>,

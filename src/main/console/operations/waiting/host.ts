@@ -9,7 +9,7 @@ import { unitOf } from '../restart/transition'
 const LINES_MAX = 40
 const LINE_CHARACTERS_MAX = 300
 /** They say nothing about what a server does. */
-const PLUMBING = /^(sh|bash|dash|sleep|python.*|postgres|postmaster|patroni)$/
+const PLUMBING = /^(sh|bash|dash|sleep|python.*)$/
 
 export interface ServerReading {
   /** `absent`: the host shows its processes, and each of the engine's belongs to another member. */
@@ -52,8 +52,12 @@ export const serverScript = (
 export function parseServer(output: string, question: Question, others: readonly Server[]): ServerReading {
   const { addresses, unattached } = parseProbe(output, question, others)
   const servers = Array.from(output.matchAll(/^server (\d+) (\S+)/gm), ([, pid, name]) => ({ pid, name }))
+  // A manager's own server is no news.
+  const managed = [...question.signatures.values()].flatMap(({ layout }) => layout?.server?.programs ?? [])
   const [program] = Array.from(output.matchAll(/^child (\d+) ([\w.-]{1,15})$/gm)).flatMap(([, parent, name = '']) =>
-    servers.some((each) => each.pid === parent && each.name !== name) && !PLUMBING.test(name) ? name : [],
+    servers.some((each) => each.pid === parent && each.name !== name) && !PLUMBING.test(name) && !managed.includes(name)
+      ? name
+      : [],
   )
   const isKnown = unattached !== null && addresses.length > 0 && question.signatures.size > 0
   return {

@@ -65,7 +65,7 @@ export const isCopyLooping = ({ observations }: ClusterMoment, memberId: string,
 /** Times and process ids differ between the attempts. */
 const gistOf = (line: string): string => line.replace(/\d+/g, '')
 
-/** Returns a program's error that the log has repeated since it showed `first`. A server's "FATAL" only ends a session. */
+/** Returns a program's error that the log has repeated since it showed `first`. A "FATAL" may only end a session. */
 export function repeatedError(first: readonly string[], now: readonly string[]): string | undefined {
   const countIn = (lines: readonly string[], line: string): number =>
     lines.filter((each) => gistOf(each) === gistOf(line)).length

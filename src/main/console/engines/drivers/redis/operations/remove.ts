@@ -77,7 +77,7 @@ function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts)
 
   const others = servers.filter(({ id }) => id !== member.id)
 
-  /** Returns the INFO of the present primary. Throws during a failover, and until a former primary follows the new one. */
+  /** Returns the present primary's INFO. Throws during a failover, and while a former primary claims the role. */
   async function readPrimary(context: RedisContext): Promise<Fields> {
     const infos = await Promise.all(others.map((each) => askOrNull(context, each, (control) => control.info())))
     const [primary, rival] = infos.filter((info) => info !== null && isPrimary(info))
