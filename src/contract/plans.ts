@@ -6,7 +6,6 @@ import { groupId, nodeId, RECORDING_ID, SITE_NAME } from './fields'
 import type { FoundWrites } from './lost-writes'
 import type { MemberActivity } from './member-activity'
 import { marked } from './marks'
-import type { Failover } from './readiness'
 import type { ResultCheck } from './result-check'
 
 /** A plan runs once, and only this long after it was made. */
@@ -250,7 +249,12 @@ export interface PlannedSetting {
   readonly needsRestart: boolean
 }
 
-export interface PredictedFailover extends Pick<Failover, 'outcome' | 'headline' | 'duration'> {
+/** What would happen if a leader failed. */
+export interface PredictedFailover {
+  readonly outcome: 'works' | 'unsafe' | 'manual' | 'fails' | 'unknown'
+  readonly headline: Translations
+  /** From the failure until a successor leads. Null if it is unknown, or depends on an operator. */
+  readonly duration: { readonly minMs: number; readonly maxMs: number; readonly basis: string } | null
   /** What the likeliest successor lacks; null without one. */
   readonly loss: Translations | null
 }

@@ -4,7 +4,7 @@ import type { Severity } from '#core/observe'
 import { call, visibleEntries } from './define'
 import { asTranslations, type Language, type Localized, type Translations } from '#core/base'
 import { clusterId } from './fields'
-import type { Assignment } from './plans'
+import type { Assignment, PredictedFailover } from './plans'
 
 export type FindingArea =
   | 'durability'
@@ -107,12 +107,8 @@ export interface Candidate {
 }
 
 /** What would happen if the leader of one group failed now. */
-export interface Failover {
+export interface Failover extends Omit<PredictedFailover, 'loss'> {
   readonly leader: string
-  readonly outcome: 'works' | 'unsafe' | 'manual' | 'fails' | 'unknown'
-  readonly headline: Translations
-  /** From the failure until a successor leads. Null if it is unknown, or depends on an operator. */
-  readonly duration: { readonly minMs: number; readonly maxMs: number; readonly basis: string } | null
   readonly candidates: readonly Candidate[]
 }
 

@@ -12,6 +12,7 @@ import type { NodeObservation } from '#core/observation'
 import type { Succession } from '../clusters/resolver/cluster-resolutions'
 import type { Participation } from './added-step'
 import type { Outcome } from './afterwards/outcome'
+import type { Context, ShellResult } from './context'
 import type { Effect } from './effects'
 
 /** A server that a plan is about to make a member. Its id is its address. */
@@ -48,41 +49,7 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly newcomer?: Newcomer
 }
 
-export interface ShellResult {
-  readonly exitCode: number
-  /** The end of standard output and standard error. */
-  readonly output: string
-}
-
-/** The access of conditions and steps to the cluster. */
-export interface Context<Control> {
-  /** Returns the connection to a member of the snapshot. It is the same until an attempt times out or the run ends. */
-  control(memberId: string): Control
-  /** Closes that connection, so that the next use opens a new one. */
-  reconnect?(memberId: string): void
-  /** Polls all members. A member that hangs delays it by seconds, so it must not be used while writes are paused. */
-  observe(): Promise<ClusterView>
-  /** Runs a POSIX shell script on the member's host. Throws if the host is unreachable or the connection is lost. */
-  shell(memberId: string, script: string): Promise<ShellResult>
-  /** Only for a condition: the members' host access, with which `shell` also reads where no commands are configured. */
-  readonly readable?: ClusterSnapshot['services']
-  /** Journals a value for later steps, their undo and the next console. Never a secret. */
-  remember(key: string, value: string): void
-  recall(key: string): string | undefined
-  /** Adds a sentence to the run's results. */
-  report(result: Translations): void
-  /** What is left of the write pause's budget; all of it before the pause. */
-  pauseLeftMs(): number
-  /**
-   * Starts the timeout of the step or its undo anew, because its work is seen to go on. The budget of a write pause
-   * still holds. Throws if the run is cancelled.
-   */
-  keepWaiting(): void
-  /** Given by a verb that has changed how a member starts. If the start fails, it reverts that for a second try. */
-  rescue?(this: void, memberId: string): Promise<void>
-  /** Aborts when the attempt times out. */
-  readonly signal: AbortSignal
-}
+export type { Context, ShellResult }
 
 /** Why a condition is not met. */
 export interface Reason extends Explanation {
@@ -149,7 +116,7 @@ export interface Step<Control> extends PlanStep {
   readonly leaves?: Explanation
   /** The gate judges them when planning, right before the step, and while a copy runs. */
   readonly effects?: readonly Effect[]
-  /** A member's turn begins with it. These conditions, and those of the `outcome`, are asked right before it is sent. */
+  /** It begins a member's turn. These conditions and those of the `outcome` are asked right before it is sent. */
   readonly rechecks?: readonly Condition<Control>[]
   /** It stops its member, which is back by the next safe point. */
   readonly stopsMember?: true

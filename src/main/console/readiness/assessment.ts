@@ -38,7 +38,9 @@ function foreseen(rules: ReadinessRules, moment: ClusterMoment, members: readonl
   const observations = moment.observations.map((observation) => {
     const member = members.find(({ id }) => id === observation.nodeId)
     const groups = observation.groups.map((group) => (member && rules.foresee?.(group, member, moment)) ?? group)
-    return { ...observation, groups }
+    // A slow console casts doubt on failures, but not on what a member has said.
+    const { isUntimed: _isUntimed, ...said } = observation
+    return { ...(observation.reachability === 'ok' ? said : observation), groups }
   })
   return { ...moment, observations }
 }

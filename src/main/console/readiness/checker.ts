@@ -200,7 +200,6 @@ export class Checker {
     const rules = await this.#ports.rulesOf(clusterId)
     if (rules === undefined) return undefined
     return async (outcome, context) => {
-      await context.observe()
       const subject = this.#ports.subjectOf(clusterId)
       const [{ moment }, { groups }, { signal }] = [subject, prospectsOf(subject), context]
       const members = await readMembers(this.#ports, {

@@ -3,7 +3,7 @@ import type { Explanation, PlannedSetting } from '#contract/plans'
 import type { Failover, ReadinessFinding } from '#contract/readiness'
 import type { Translations } from '#core/base'
 import type { ClusterMoment, ExpectedMember, Ineligibility, Writes } from '#core/observation'
-import type { Context } from '../verb'
+import type { Context } from '../context'
 
 /** The members that a new replica joins, and that respond. `Sheet` is what readiness has read from one. */
 export interface Joined<Sheet = unknown> {

@@ -163,8 +163,11 @@ export class Gate {
   async #recheck({ rechecks }: Step<unknown>, signal: AbortSignal): Promise<PlanCondition | undefined> {
     if (rechecks === undefined) return undefined
     const asked = [...this.afterwards.conditions(), ...rechecks]
-    const unmet = async (): Promise<PlanCondition | undefined> =>
-      (await checkConditions(this.#session, asked, this.#waive, this.#verb)).conditions.find((it) => !isSatisfied(it))
+    const unmet = async (): Promise<PlanCondition | undefined> => {
+      await this.#session.cluster.observe()
+      const { conditions } = await checkConditions(this.#session, asked, this.#waive, this.#verb)
+      return conditions.find((each) => !isSatisfied(each))
+    }
     return retry(unmet, (found) => found?.status === 'unknown', { ...RECHECKS, signal })
   }
 

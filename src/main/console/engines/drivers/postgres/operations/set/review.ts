@@ -31,7 +31,7 @@ export interface Access<Control> {
 
 /** The further names under which the result of a run would report the change. */
 export const alsoChanged = (names: readonly string[]): string[] =>
-  names.flatMap((name) => (name === 'shared_buffers' ? SIZED_BY_BUFFERS : name === 'timezone' ? 'TimeZone' : []))
+  names.flatMap((name) => (name === 'shared_buffers' ? SIZED_BY_BUFFERS : []))
 
 /** A member that definitely fails comes before one that is unknown, and so could be waived. */
 async function firstOf(checks: readonly Promise<Reason | null>[]): Promise<Reason | null> {
