@@ -308,6 +308,9 @@ export const PARTS = {
       files: [OPERATING, drivers('postgres', 'patroni', 'redis', 'mariadb', 'mysql')],
       gate: [OPERATING, drivers('postgres', 'mariadb', 'mysql')],
       hosts: [HOSTS, DATABASES, drivers('etcd')],
+      'interrupted-add': [OPERATING, MANAGED],
+      'lost-contact': [OPERATING, HOSTS, drivers('postgres')],
+      'vain-waits': [OPERATING, drivers('postgres', 'patroni')],
       'incident-activity': [
         core('activity'),
         modules('alerting', 'diagnosis'),

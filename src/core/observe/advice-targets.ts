@@ -32,7 +32,7 @@ export const ADVICE_TARGETS = {
   consumers: [],
   consensus: ['advice.compare-matrix'],
   readiness: ['advice.runs-out', 'advice.backup-overdue', 'advice.not-ready'],
-  operations: ['advice.operation'],
+  operations: ['advice.operation', 'advice.unfinished'],
   lab: ['advice.undo', 'advice.free-disk-and-start'],
   shards: ['advice.continue-move', 'advice.balance'],
   transactions: ['advice.await-coordinator', 'advice.allow-undo'],

@@ -20,7 +20,7 @@ export function withUnfinishedOperation(
   const [what, wayOut] = [message(`issue.operation.${state}`, { id, verb }), message(`operation.next.${next}`, { id })]
   // Somebody else has ended the pause, so only the run's failure tells whether it can go on.
   const isOvertaken = next === 'decide' && state === 'paused' && derived.writes === 'accepted'
-  const guidance = { cause: 'cause.operation', advice: `advice.operation.${isOvertaken ? 'overtaken' : next}` }
+  const guidance = { cause: 'cause.operation', advice: `advice.unfinished.${isOvertaken ? 'overtaken' : next}` }
   const issue: HealthIssue = {
     key: `operation-unfinished:${id}`,
     code: 'operation-unfinished',

@@ -161,28 +161,28 @@ export const CLIENT_RULES = [
       'cause.operation': t`A Quorate operation could not be completed.`,
       // In the alerts of earlier releases.
       'advice.operation': t`Continue, undo or cancel the operation.`,
-      'advice.operation.wait': bySurface(
+      'advice.unfinished.wait': bySurface(
         t`Leave the cluster to the operation, and wait for its end: quorate operations wait {id}`,
         t`Leave the cluster to the operation, and wait for its end.`,
       ),
-      'advice.operation.auto-continue': bySurface(
+      'advice.unfinished.auto-continue': bySurface(
         t`Change nothing by hand: the console is trying to finish the operation. To try now, and see what is in the way: quorate operations continue {id}`,
         t`Change nothing by hand: the console is trying to finish operation {id}. Continue it to see what is in the way.`,
       ),
-      'advice.operation.auto-undo': bySurface(
+      'advice.unfinished.auto-undo': bySurface(
         t`Change nothing by hand: the console is trying to undo the operation. To try now, and see what is in the way: quorate operations undo {id}`,
         t`Change nothing by hand: the console is trying to undo operation {id}. Undo it to see what is in the way.`,
       ),
-      'advice.operation.continue': bySurface(
+      'advice.unfinished.continue': bySurface(
         t`Finish the operation: quorate operations continue {id}`,
         t`Continue operation {id}.`,
       ),
-      'advice.operation.undo': bySurface(t`Undo the operation: quorate operations undo {id}`, t`Undo operation {id}.`),
-      'advice.operation.decide': bySurface(
+      'advice.unfinished.undo': bySurface(t`Undo the operation: quorate operations undo {id}`, t`Undo operation {id}.`),
+      'advice.unfinished.decide': bySurface(
         t`Read why the operation stopped (quorate operations show {id}), and finish it: quorate operations continue {id}`,
         t`Read why operation {id} stopped, and continue it.`,
       ),
-      'advice.operation.overtaken': bySurface(
+      'advice.unfinished.overtaken': bySurface(
         t`Writes have resumed without the operation. If the member that it chose leads, finish it (quorate operations continue {id}). Otherwise close it (quorate operations cancel {id}).`,
         t`Writes have resumed without operation {id}. Continue it if the member that it chose leads, and cancel it otherwise.`,
       ),

@@ -34,7 +34,7 @@ test('an outage names the way out of a run that stopped after it had resumed wri
   const outage = issues.find(({ code }) => code === 'no-leader')
   expect(issues[0]).toMatchObject({ code: 'operation-unfinished', severity: 'warning' })
   expect(renderMessage(outage.sentence, CONSOLE_MESSAGES)).toMatch(/stopped partway.*operations show 0000000a/)
-  expect(outage.advice).not.toContain('advice.operation')
+  expect(outage.advice).not.toContain('advice.unfinished')
 })
 
 test.each([

@@ -147,7 +147,10 @@ export const RESOURCES = {
           command: described(optionalText, 'For a POSIX shell.'),
           clusterId: text,
           member: v.nullable(object),
-          action: described(object, 'Its `kind` is `operation`, `open`, `acknowledge` or `wait`.'),
+          action: described(
+            object,
+            'Its `kind` is `operation`, `open`, `acknowledge` or `wait`. `run` names an unfinished run by `id`, and the `request` to make of it.',
+          ),
           wayOut: v.exactOptional(
             described(object, 'A step of the same form, for when this one cannot be followed. It may give up writes.'),
           ),

@@ -296,13 +296,13 @@ function subjectIdOf({ facts }: BaseIncidentRecord, { code, nodeIds }: SymptomFa
 }
 
 const RUN_REQUESTS: Readonly<Record<string, 'continue' | 'undo' | 'show' | 'wait'>> = {
-  'advice.operation.wait': 'wait',
-  'advice.operation.auto-continue': 'continue',
-  'advice.operation.continue': 'continue',
-  'advice.operation.decide': 'continue',
-  'advice.operation.auto-undo': 'undo',
-  'advice.operation.undo': 'undo',
-  'advice.operation.overtaken': 'show',
+  'advice.unfinished.wait': 'wait',
+  'advice.unfinished.auto-continue': 'continue',
+  'advice.unfinished.continue': 'continue',
+  'advice.unfinished.decide': 'continue',
+  'advice.unfinished.auto-undo': 'undo',
+  'advice.unfinished.undo': 'undo',
+  'advice.unfinished.overtaken': 'show',
 }
 
 /** Null unless the symptom's advice is about an unfinished operation. */

@@ -3,13 +3,14 @@
  * replica, which erases its data.
  */
 import type { Explanation } from '#contract/plans'
-import { remedy, t, TextError, type Translations } from '#core/base'
+import { listedNames, t, TextError, type Translations } from '#core/base'
 import { isWatcher } from '#core/leadership'
-import { askOrFail, askOrNull, bystandersCondition, silentAmong } from '#console/operations/members'
+import { askOrFail, askOrNull, bystandersCondition, namesOf, silentAmong } from '#console/operations/members'
 import { forgetCommand } from '#console/operations/remove/absence'
 import type { ListedMember, RemoveHook, RemovePart, Retirement } from '#console/operations/remove/hook'
 import { addressOf as endpointOf } from '#console/operations/repair/address'
-import { argumentFor, type Condition, type Step } from '#console/operations/verb'
+import { responds } from '#console/operations/restart/readiness'
+import { OperationError, type Condition, type Step } from '#console/operations/verb'
 import { errorReplyOf } from '../connection'
 import { addressOf, numericField, parseRecords, type Fields } from '../fields'
 import { isPrimary } from '../info'
@@ -25,7 +26,6 @@ const DISCONNECT_TIMEOUT_MS = 180_000
 /** A sentinel finds the others within 2 s, and the replicas within 10 s. */
 const RELEARN_TIMEOUT_MS = 60_000
 const CHECK_TIMEOUT_MS = 15_000
-const FORGOTTEN = 'former-primary-forgotten'
 
 interface Facts {
   readonly isWritable: boolean
@@ -106,13 +106,15 @@ function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts)
       return views.map(whyNotReset).find(Boolean) ?? null
     },
   }
-  /** A reset makes the sentinels forget a primary that they have replaced meanwhile, unless that is back. */
-  async function reportFormerPrimary(context: RedisContext): Promise<void> {
-    if (context.recall(FORGOTTEN) || (await askOrNull(context, leader, (control) => control.info())) !== null) return
-    context.remember(FORGOTTEN, 'yes')
-    context.report(
-      t`The sentinels have replaced ${leader.name}, and no longer know it. Do not just start it, or it will run as a second primary. Rejoin it${remedy.by('plan', argumentFor(cluster.info), 'rejoin', leader.name)}`,
-    )
+  /** The plan's waiver covers only the servers that were down already. */
+  async function assertNoneFell(context: RedisContext): Promise<void> {
+    const known = others.filter(({ id }) => responds(cluster.moment, id))
+    const names = namesOf(await silentAmong(known, (each) => askOrNull(context, each, (control) => control.info())))
+    if (names === '') return
+    throw new OperationError({
+      message: t`A reset would make the sentinels forget ${listedNames(names)}, which failed during the operation and could return as a second primary.`,
+      advice: t`Bring those members back. Then continue the operation, or plan it again.`,
+    })
   }
   const disconnected: Step<RedisControl> = {
     id: 'await-disconnected',
@@ -136,12 +138,10 @@ function sentinelPart(retirement: Retirement, { addresses, sentinelIds }: Facts)
         // A failover only delays the reset.
         const reason = await settled.check(context)
         if (reason !== null) throw new TextError(reason.message)
+        await assertNoneFell(context)
         return false
       },
-      async send(context) {
-        await context.control(sentinel.id).send('sentinel', 'reset', pattern)
-        await reportFormerPrimary(context)
-      },
+      send: async (context) => void (await context.control(sentinel.id).send('sentinel', 'reset', pattern)),
     },
     {
       id: `relearn-${sentinel.id}`,
