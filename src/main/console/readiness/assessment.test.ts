@@ -10,7 +10,7 @@ import { Sheet, type ReadinessRules } from '../engines/readiness'
 import { membersOf } from '../engines/readiness/members'
 import type { Outcome } from '../operations/afterwards/outcome'
 import { warningsOf, whyHarmed, whyWritesStop } from '../operations/afterwards/verdict'
-import { compare } from './assessment'
+import { compare, compareJoined } from './assessment'
 import { judge } from './judge'
 
 type Settings = Record<string, string>
@@ -117,17 +117,20 @@ function plan(engine: Engine, servers: Servers, change: Change, isRestoring = fa
   }
 }
 
+const settingsOf = ({ values }: Engine, names: readonly string[]) =>
+  Object.fromEntries(names.map((name) => [name, fc.constantFrom(...values[name]!)]))
 const numbered = (all: readonly Settings[]): Servers => all.map((settings, at) => ({ id: `n${at + 1}`, settings }))
 
 test.each([
   ['PostgreSQL', postgres, ['synchronous_commit', 'fsync']],
   ['Redis', redis, ['min-replicas-to-write', 'appendonly', 'appendfsync', 'replica-read-only']],
 ])('%s: no accepted plan stops writes, or puts data at a new risk', async (_, engine, settable) => {
-  const valuesOf = (names: readonly string[]) =>
-    Object.fromEntries(names.map((name) => [name, fc.constantFrom(...engine.values[name]!)]))
-  const installations = fc.array(fc.record(valuesOf(Object.keys(engine.values))), { minLength: 2, maxLength: 4 })
+  const installations = fc.array(fc.record(settingsOf(engine, Object.keys(engine.values))), {
+    minLength: 2,
+    maxLength: 4,
+  })
   const changes = fc.oneof(
-    { arbitrary: fc.record({ set: fc.record(valuesOf(settable), { requiredKeys: [] }) }), weight: 3 },
+    { arbitrary: fc.record({ set: fc.record(settingsOf(engine, settable), { requiredKeys: [] }) }), weight: 3 },
     { arbitrary: fc.record({ retire: fc.nat(5) }), weight: 1 },
   )
   const seen = { accepted: 0, stops: 0, risks: 0 }
@@ -142,9 +145,38 @@ test.each([
       seen.stops += Number(stops)
       seen.risks += Number(risks.length > 0)
     }),
-    { seed: 117, numRuns: 400 },
+    { seed: 1, numRuns: 400 },
   )
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(20)
+})
+
+test.each([
+  ['PostgreSQL', postgres],
+  ['Redis', redis],
+])('%s: no accepted replica brings a risk that the cluster does not have', async (_, engine) => {
+  const settings = settingsOf(engine, Object.keys(engine.values))
+  const codesIn = (risks: readonly string[]) => new Set(risks.map((each) => each.split(' ')[0]))
+  const seen = { accepted: 0, risks: 0 }
+  await fc.assert(
+    fc.asyncProperty(fc.array(fc.record(settings), { minLength: 2, maxLength: 4 }).map(numbered), async (all) => {
+      const [before, after] = [observed(engine, all.slice(0, -1)), observed(engine, all)]
+      const { id, name, sheet } = after.members.at(-1)!
+      const joiner = {
+        member: { id, name, endpoint: `${id}:1` },
+        leaderId: 'n1',
+        idIn: () => undefined,
+        foresee: () => Promise.resolve({ sheet }),
+      }
+      const comparison = await compareJoined(engine.rules, before, joiner, {} as never)
+      const refusal = whyHarmed(comparison, { joiner }, ['data', 'access', 'writes'])
+      const risks = [...codesIn(after.risks).difference(codesIn(before.risks))]
+      if (refusal === null) expect(risks).toEqual([])
+      seen.accepted += Number(refusal === null)
+      seen.risks += Number(risks.length > 0)
+    }),
+    { seed: 1, numRuns: 200 },
+  )
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(10)
 })
 
 const SYNCHRONOUS = { fsync: 'on', recovery_min_apply_delay: '0', synchronous_standby_names: 'FIRST 1 (n2, n3)' }
