@@ -183,8 +183,8 @@ export const CLIENT_RULES = [
         t`Read why operation {id} stopped, and continue it.`,
       ),
       'advice.unfinished.overtaken': bySurface(
-        t`Writes have resumed without the operation. If the member that it chose leads, finish it (quorate operations continue {id}). Otherwise close it (quorate operations cancel {id}).`,
-        t`Writes have resumed without operation {id}. Continue it if the member that it chose leads, and cancel it otherwise.`,
+        t`Writes have resumed without the operation. See what it has left undone, and then continue or cancel it: quorate operations show {id}`,
+        t`Writes have resumed without operation {id}. See what it has left undone, and then continue or cancel it.`,
       ),
     },
   },
