@@ -1,7 +1,8 @@
 /** The condition `data-complete`, in a real shell of an ordinary user whom sudo refuses. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { checkConditions, isSatisfied } from '#console/operations/preflight'
+import { isSatisfied } from '#contract/plans'
+import { checkConditions } from '#console/operations/preflight'
 import { wholeConditions } from '#console/operations/repair/start-role'
 import { Session } from '#console/operations/session'
 import { temporaryFolder } from './support/folders'

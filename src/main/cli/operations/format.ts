@@ -228,7 +228,7 @@ export function formatPlan(plan: Plan, isVerbose?: boolean): string {
       'Tolerates',
       `${count(tolerates.now)} ${tolerates.now === 1 ? 'failure' : 'failures'} now, ${count(tolerates.during)} during, ${count(tolerates.after)} after`,
     ],
-    ['Undo', plan.undo.en],
+    ...plan.undo.en.split('\n').flatMap((line, at) => (line.trim() ? [[at === 0 ? 'Undo' : '', line.trim()]] : [])),
     ...(candidate?.why ? [['Candidate', candidate.why.en]] : []),
   ]
   return formatPlanned(`Plan ${plan.id} for ${plan.clusterName}: ${plan.summary.en}`, costs, plan, isVerbose)

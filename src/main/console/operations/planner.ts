@@ -5,7 +5,7 @@ import { messageWithHint } from '#contract/failure'
 import { additionWords } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
 import { LOCKED } from '#contract/secrets'
-import { asTranslations, bySurface, joined, remedy, t, textOf, type Translations } from '#core/base'
+import { asTranslations, bySurface, remedy, t, textOf, type Translations } from '#core/base'
 import type { Refusal } from '#contract/operations'
 import {
   isDecision,
@@ -255,9 +255,6 @@ export async function makePlan(
       }
     }
     const { conditions, passing } = await checkConditions(session, asked, waive, verb.id)
-    const unchecked = conditions.flatMap(({ onlyWarns, reason, text: title }) =>
-      onlyWarns ? joined(t`Could not be checked: "${title}".`, reason?.message) : [],
-    )
     const unwaivable = conditions
       .filter(({ code, status }) => status === 'not-met' && waive.includes(code))
       .map(
@@ -266,7 +263,7 @@ export async function makePlan(
     const described = gate.afterwards.describe({
       ...procedure,
       ...statedLoss(procedure, [...losses, ...forfeits], promotionLosses(procedure, verb.id, basis)),
-      warnings: [...(procedure.warnings ?? []), ...unchecked, ...unwaivable],
+      warnings: [...(procedure.warnings ?? []), ...unwaivable],
     })
     const plan = describePlan(basis, verb, described, { conditions, author, createdAtMs: ports.nowMs() })
     return { header: headerOf(plan, procedure), basis, passing }

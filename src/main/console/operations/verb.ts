@@ -81,7 +81,7 @@ export interface Condition<Control> {
   readonly command?: string
   /** Omitted if it guards against data loss. */
   readonly canWaive?: true
-  /** If it is unknown, it needs no waiver, and the plan warns of it. */
+  /** If it is unknown, the plan shows that, and needs no waiver. */
   readonly onlyWarns?: true
   /** Default: 5 s. */
   readonly timeoutMs?: number

@@ -66,7 +66,7 @@ function assess(rules: ReadinessRules, described: Description, configured: reado
     lacksStandbys: moment.observations.some(({ groups }) =>
       groups.some(({ waitsFor }) => waitsFor && !waitsFor.isLoweredByManager && waitsFor.among.length < waitsFor.count),
     ),
-    summary: translateMessage(derivation.sentence),
+    summary: translateMessage((derivation.issues.find(({ code }) => code === 'quorum-lost') ?? derivation).sentence),
     canLose: derivation.margin.canLose,
     failover,
     findings: findings.map((finding) => ({
@@ -109,15 +109,25 @@ function without({ subject, members }: Description, id: string): Description {
   }
 }
 
+/** The setting that decides whether commits need this member, if its value is unknown. */
+function hiddenCountOn({ moment }: ImpactSubject, memberId = ''): string | undefined {
+  const requirements = moment.observations.flatMap(({ groups }) => groups.flatMap(({ waitsFor }) => waitsFor ?? []))
+  return requirements.find(({ isCountHidden, among }) => isCountHidden && among.includes(memberId))?.refusesBy
+}
+
 export function compare(rules: ReadinessRules, { subject, members }: Description, outcome: Outcome): Comparison {
   const { retiredId, settings = [] } = outcome
   const now = { subject, members: members.map((each) => withSettings(each, outcome, 'before')) }
   const changed = { subject, members: members.map((each) => withSettings(each, outcome, 'after')) }
   const after = retiredId === undefined ? changed : without(changed, retiredId)
   const configured = members.flatMap(({ id, name }) => (settings.some((each) => each.memberId === id) ? name : []))
+  const judged = assess(rules, after, configured)
+  const hidden = judged.writes === 'accepted' ? hiddenCountOn(subject, retiredId) : undefined
   return {
     now: assess(rules, now, []),
-    after: assess(rules, after, configured),
+    after: hidden
+      ? { ...judged, writes: 'unknown', canLose: null, summary: t`The monitoring login may not read ${hidden}.` }
+      : judged,
     unread: after.members.filter((each) => responds(subject, each) && isUnread(each)).map(({ name }) => name),
   }
 }

@@ -35,11 +35,7 @@ export class Afterwards {
     })
     return [
       {
-        ...condition(
-          'writes-go-on',
-          t`Writes will go on afterwards`,
-          (it) => whyHarmed(it, outcome, ['writes']) ?? whyWritesStop(it, outcome),
-        ),
+        ...condition('writes-go-on', t`Writes will go on afterwards`, (it) => whyWritesStop(it, outcome)),
         canWaive: true,
       },
       {

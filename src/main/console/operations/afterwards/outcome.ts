@@ -54,7 +54,7 @@ export interface Assessment {
   readonly writes: Writes
   /** Fewer standbys can confirm a commit than it needs. */
   readonly lacksStandbys: boolean
-  /** The summary's sentence, which says why writes fail. */
+  /** Says why writes fail, or why that is unknown. */
   readonly summary: Translations
   /** Null if it is unknown. */
   readonly canLose: number | null

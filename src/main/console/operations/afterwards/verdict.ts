@@ -30,13 +30,20 @@ function refuses({ harm, isOwn, severity }: JudgedFinding, { isRestoring }: Outc
  * A plan may be the repair of a cluster that takes no writes, so only a change for the worse counts. It is one to give
  * up a member while standbys are lacking.
  */
-export function whyWritesStop(comparison: Comparison, { retiredId }: Outcome): Verdict {
+export function whyWritesStop(comparison: Comparison, outcome: Outcome): Verdict {
   const { now, after } = comparison
   const isWorse = after.writes !== 'accepted' && after.writes !== now.writes && now.writes !== 'refused'
-  if (!isWorse && !(retiredId !== undefined && after.lacksStandbys)) return null
+  const ofSuccessor = whyHarmed(comparison, outcome, ['writes'])
+  if (!isWorse && !(outcome.retiredId !== undefined && after.lacksStandbys)) return ofSuccessor
   if (after.writes === 'unknown')
-    return { message: t`Quorate cannot tell whether writes would go on.`, advice: after.summary, isUnknown: true }
-  const causes = newFindings(comparison).filter(({ isOwn }) => isOwn)
+    return (
+      ofSuccessor ?? {
+        message: joined(t`Quorate cannot tell whether writes would go on.`, after.summary),
+        isUnknown: true,
+      }
+    )
+  // The findings of the layout only repeat that writes have stopped.
+  const causes = newFindings(comparison).filter(({ isOwn, source }) => isOwn && source !== null)
   return { message: joined(t`After this operation:`, after.summary, ...causes.map(sentenceOf)) }
 }
 
@@ -57,6 +64,7 @@ export function whyUnread({ unread, doubt }: Comparison): Verdict {
 
 export function warningsOf(comparison: Comparison, outcome: Outcome): Translations[] {
   const { now, after } = comparison
+  if (after.writes === 'refused' && now.writes !== 'refused') return []
   const losesLastSpare = after.writes === 'accepted' && after.canLose === 0 && (now.canLose ?? 0) > 0
   return [
     ...(losesLastSpare ? [t`After this operation, the cluster will not be able to tolerate any failure.`] : []),
@@ -70,8 +78,9 @@ function predictionIn({ failover }: Assessment): PredictedFailover | null {
   return { outcome, headline, duration, loss: candidates.find(({ mayBeChosen }) => mayBeChosen)?.loss ?? null }
 }
 
-/** Undefined if the plan changes nothing about it. */
+/** Undefined if the plan changes nothing about it, or if no writes go on afterwards. */
 export function failoverChange(comparison: Comparison): Plan['failover'] {
   const [now, after] = [predictionIn(comparison.now), predictionIn(comparison.after)]
+  if (comparison.after.writes === 'refused') return undefined
   return now && after && !isDeepStrictEqual(now, after) ? { now, after } : undefined
 }

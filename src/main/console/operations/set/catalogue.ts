@@ -34,6 +34,8 @@ export interface CatalogueEntry {
   readonly refused?: RefusalKind | Refused | ((value: string) => Refused | null)
   /** Shown in the plan. */
   readonly warning?: Translations
+  /** The same, unless the value turns the setting off. */
+  readonly warningIfOn?: Translations
 }
 
 /** The first entry that matches a name decides. A name without one is refused as `unlisted`. */
@@ -53,6 +55,11 @@ export function whyRefused(catalogue: Catalogue, { name, value }: Assignment): R
   const { refused } = entryFor(catalogue, name) ?? { refused: 'unlisted' }
   if (typeof refused === 'function') return refused(value)
   return typeof refused === 'string' ? { kind: refused } : (refused ?? null)
+}
+
+export function warningsFor(catalogue: Catalogue, { name, value }: Assignment): Translations[] {
+  const { warning = [], warningIfOn = [] } = entryFor(catalogue, name) ?? {}
+  return [warning, /^(0|off|no|false)$/i.test(value) ? [] : warningIfOn].flat()
 }
 
 export const reasonFor = ({ kind, detail }: Refused): Translations => detail ?? REASONS[kind]

@@ -6,7 +6,7 @@ import { namesOf } from '../members'
 import { mergeConditions } from '../restart/hand-over'
 import { observationOf, responds } from '../restart/readiness'
 import { memberName, type ClusterSnapshot, type Verb, type VerbRequest } from '../verb'
-import { entryFor } from './catalogue'
+import { warningsFor } from './catalogue'
 import type { SetHook } from './hook'
 import {
   factorWarnings,
@@ -118,7 +118,6 @@ export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Con
       const reversal = reversalOf(restoring(asked.hook, replacedIn(table)), cluster, changes)
       const change = { ...asked, reversal, changes: review.isLeaderFirst ? changes.toReversed() : changes }
       const { canLose } = cluster.derivation.margin
-      const entries = assignments.flatMap(({ name }) => entryFor(hook.catalogue, name) ?? [])
       const names = namesOf(changes.map(({ memberId, name }) => ({ id: memberId, name })))
       return {
         risk: 'none',
@@ -141,7 +140,7 @@ export function setVerb<Control, Facts>(hook: SetHook<Control, Facts>): Verb<Con
         ),
         warnings: [
           ...factorWarnings(judgement),
-          ...new Set(entries.flatMap(({ warning }) => warning ?? [])),
+          ...new Set(table.flatMap(({ name, after }) => warningsFor(hook.catalogue, { name, value: after }))),
           ...(review.warnings ?? []),
           ...(restarts?.warnings ?? []),
         ],

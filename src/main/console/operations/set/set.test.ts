@@ -14,7 +14,12 @@ const plan = (running: Readonly<Record<string, string>>, ...texts: string[]) => 
 
 async function planOn(cluster: ClusterSnapshot, running: Readonly<Record<string, string>>, ...texts: string[]) {
   const hook: SetHook<unknown, null> = {
-    catalogue: [{ names: /^size$/ }, { names: /^copies$/ }, { names: /^password$/, refused: 'secret' }],
+    catalogue: [
+      { names: /^size$/ },
+      { names: /^limit$/, warningIfOn: asTranslations('It applies.') },
+      { names: /^copies$/ },
+      { names: /^password$/, refused: 'secret' },
+    ],
     whyNotDirection: ({ name, running: from, wanted }) =>
       name === 'copies' && wanted < from ? { name, kind: 'durability' } : null,
     byHand: ({ name, value }) => [`SET ${name} ${value}`],
@@ -81,6 +86,11 @@ test.each([
 
 test('finds no factor between values that are no amounts', async () => {
   expect((await plan({ n1: 'off', n2: 'off', n3: 'off' }, 'size=on')).made).toHaveProperty('warnings', [])
+})
+
+test('says what a setting does only if the value leaves it on', async () => {
+  expect((await plan({}, 'limit=2')).made).toHaveProperty('warnings.length', 1)
+  expect((await plan({}, 'limit=0')).made).toHaveProperty('warnings.length', 0)
 })
 
 test.each([['password=hunter2'], ['unknown=hunter2'], ['size=hunter2', 'Size=2'], ['size=hunter2\n'], ['size=1']])(

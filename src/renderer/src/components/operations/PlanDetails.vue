@@ -42,7 +42,7 @@ const translate = useTranslation()
     <PlanSteps :plan="plan" />
     <section>
       <h3>{{ t('operate.plan.undo') }}</h3>
-      <p>{{ translate(plan.undo) }}</p>
+      <p class="undo">{{ translate(plan.undo) }}</p>
     </section>
   </div>
 </template>
@@ -52,6 +52,9 @@ const translate = useTranslation()
   display: grid;
   gap: var(--space-3);
   overflow-wrap: anywhere;
+}
+.undo {
+  white-space: pre-line;
 }
 .why {
   color: var(--text-2);

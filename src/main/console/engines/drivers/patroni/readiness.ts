@@ -210,7 +210,11 @@ const CHECKS: readonly Check[] = [
     code: 'unmanaged-synchronous',
     area: 'durability',
     of: ['synchronous_standby_names', 'patroni.synchronous_mode'],
-    when: (it, value) => value !== '' && !isOn(it.get('patroni.synchronous_mode') ?? 'on'),
+    // Patroni clears its own list when a plan turns the mode off.
+    when: (it, value) =>
+      value !== '' &&
+      !isOn(it.get('patroni.synchronous_mode') ?? 'on') &&
+      !isOn(it.get('running patroni.synchronous_mode')),
     title: t`synchronous_standby_names is set on {members} without synchronous_mode`,
     harm: t`Patroni may promote a standby that lacks acknowledged commits`,
     fix: enableSynchronousMode,

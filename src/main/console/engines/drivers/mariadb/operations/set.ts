@@ -60,7 +60,14 @@ export const setHook = setHookOf<OptionFile>({
     const step = BigInt(Number(hasChunks ? variables.get('innodb_buffer_pool_chunk_size') : block) || 1)
     return { name, value, least, most, step, isStatic: isReadOnly === 'YES' }
   },
-  readSaved,
+  async readSaved(...args) {
+    const [, , , { variables }, requests] = args
+    const name = 'max_user_connections'
+    // A server that started without the limit counts no connections, and rejects any other value.
+    const isFixed =
+      variables.get(name) === '0' && requests.some((it) => it.definition.name === name && it.wanted !== '0')
+    return isFixed ? { name, kind: 'restart' } : readSaved(...args)
+  },
   privileges: ({ name, running, wanted }) =>
     running === wanted ? [] : [PRIVILEGES.find(([, names]) => names.test(name))?.[0] ?? 'SUPER'],
   conditions: (cluster, change) =>

@@ -65,7 +65,7 @@ export const CATALOGUE: Catalogue = [
   },
   {
     names: spellings(SYNCHRONOUS_MODE),
-    warning: t`In synchronous mode, each commit waits for a standby, and Patroni promotes only a synchronous standby.`,
+    warningIfOn: t`In synchronous mode, each commit waits for a standby, and Patroni promotes only a synchronous standby.`,
   },
   {
     names: spellings(START_TIMEOUT),

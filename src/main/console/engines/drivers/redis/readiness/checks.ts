@@ -76,7 +76,9 @@ function withQuorum({ ineligible = [], ...group }: GroupObservation, sentinel: M
 /** A primary counts the replicas that are online, and have acknowledged within min-replicas-max-lag. */
 function withMinReplicas(group: GroupObservation, primary: Member): GroupObservation {
   const [count, lagMax] = [primary.number('min-replicas-to-write'), primary.number('min-replicas-max-lag')]
-  if (!primary.isLeader || !(count > 0) || lagMax === 0) return group
+  if (!primary.isLeader || Number.isNaN(count)) return group
+  const { waitsFor: _waitsFor, ...unlimited } = group
+  if (count === 0 || lagMax === 0) return unlimited
   const good = group.peers.filter(
     ({ flow, lag }) => flow === 'online' && !(knownOr(lag.silentForMs, 0) > 1_000 * lagMax),
   )

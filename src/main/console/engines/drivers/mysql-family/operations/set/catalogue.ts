@@ -59,7 +59,7 @@ export const CATALOGUE: Catalogue = [
   {
     names: named('innodb_flush_log_at_trx_commit sync_binlog'),
     refused: only(/^1$/, WEAKER),
-    warning: t`Each commit waits for the disk, so writes may slow down.`,
+    warningIfOn: t`Each commit waits for the disk, so writes may slow down.`,
   },
   { names: named('rpl_semi_sync_(master|source)_wait_point'), refused: only(/^after_sync$/i, WEAKER) },
   { names: named('rpl_semi_sync_* innodb_doublewrite'), refused: 'durability' },
@@ -89,7 +89,7 @@ export const CATALOGUE: Catalogue = [
   ...Object.entries({ max_statement_time: 10, max_execution_time: 10_000 }).map(([name, least]) => ({
     names: named(name),
     refused: timeoutFrom(least, { mayBeOff: true }),
-    warning: t`Statements that take longer are aborted, which may include those of backups.`,
+    warningIfOn: t`Statements that take longer are aborted, which may include those of backups.`,
   })),
   { names: named('innodb_buffer_pool_size'), warning: t`While a server resizes its buffer pool, queries may wait.` },
   {

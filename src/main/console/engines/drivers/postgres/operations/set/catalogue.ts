@@ -46,12 +46,12 @@ export const CATALOGUE: Catalogue = [
   { names: named(DISK.join(' ')), warning: t`Quorate has not checked that the volumes have room for this much WAL.` },
   {
     names: named(LIMITING.join(' ')),
-    warning: t`The limit applies to every session without its own value, including those of backups and migrations.`,
+    warningIfOn: t`The limit applies to every session without its own value, including those of backups and migrations.`,
   },
   {
     names: named('fsync'),
     refused: only('on', { kind: 'durability' }),
-    warning: t`Earlier writes are not durable until you run sync on each host.`,
+    warningIfOn: t`Earlier writes are not durable until you run sync on each host.`,
   },
   { names: named(PROTECTIONS.join(' ')), refused: only('on', { kind: 'durability' }) },
   {

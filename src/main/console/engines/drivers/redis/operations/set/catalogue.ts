@@ -78,7 +78,7 @@ export const CATALOGUE: Catalogue = [
   {
     names: named('appendonly'),
     refused: only(/^yes$/i, WEAKER),
-    warning: t`Each server forks to write its first AOF. Its file is changed only once that AOF is complete.`,
+    warningIfOn: t`Each server forks to write its first AOF. Its file is changed only once that AOF is complete.`,
   },
   { names: named('appendfsync'), refused: only(/^(?!no$)/i, WEAKER) },
   {
@@ -88,18 +88,18 @@ export const CATALOGUE: Catalogue = [
   {
     names: named('timeout'),
     refused: timeoutFrom(30, { mayBeOff: true }),
-    warning: t`Clients that are idle for longer than the timeout are disconnected, including those in pools.`,
+    warningIfOn: t`Clients that are idle for longer than the timeout are disconnected, including those in pools.`,
   },
   { names: named('repl-timeout'), refused: timeoutFrom(30) },
   { names: named('cluster-node-timeout'), refused: timeoutFrom(5_000) },
   { names: named('busy-reply-threshold lua-time-limit'), refused: timeoutFrom(1_000) },
   {
     names: named('maxmemory maxmemory-policy'),
-    warning: t`Once a server reaches maxmemory, its policy evicts keys or rejects writes. Evicted keys do not come back.`,
+    warningIfOn: t`Once a server reaches maxmemory, its policy evicts keys or rejects writes. Evicted keys do not come back.`,
   },
   {
     names: named('min-replicas-to-write'),
-    warning: t`A primary with fewer replicas rejects writes, also during a restart of a replica or after a failover.`,
+    warningIfOn: t`A primary with fewer replicas rejects writes, also during a restart of a replica or after a failover.`,
   },
   { names: named(EVENTS), warning: t`Subscribers get only the classes of events that the new value lists.` },
   ...VALUES.map(({ names }) => ({ names })),
