@@ -1,9 +1,7 @@
-// Chooses the entries that the command line asks for, and prints or runs them.
+// Runs the entries that the command line asks for.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { AGREEMENT_REPORT, printAgreement } from './agreement.mjs'
-import { dueEntries } from './due.mjs'
-import { requireCleanTree, runGate } from './gate.mjs'
-import { formatDue, formatLedger, LEDGER, readLedger } from './ledger.mjs'
+import { requireCleanCommit, runGate } from './gate.mjs'
 import { listParts, parseOptions, USAGE } from './options.mjs'
 import { ENTRIES } from './parts.mjs'
 import { runEntries } from './run.mjs'
@@ -21,23 +19,15 @@ function readOptions() {
 }
 
 export async function runCommand() {
-  const { help, ledger, mode, seed, entries, budgetSeconds, narrowedBy } = readOptions()
-  if (help) return console.log(`${USAGE}\n\nThe parts and their engines:\n${listParts(ENTRIES)}`)
-  const isGate = mode === 'gate'
-  const due = isGate || mode === 'changed' ? dueEntries(entries, inRoot(), { isGate }) : null
-  const results = readLedger(inRoot(LEDGER))
-  if (ledger) return console.log(due ? formatDue(due, results) : formatLedger(entries, results))
-  if (isGate) requireCleanTree(inRoot())
-  if (due?.length === 0) return console.log(isGate ? 'The gate has passed.' : formatDue(due, results))
+  const { help, gate, seed, entries, narrowedBy } = readOptions()
+  if (help) return console.log(`${USAGE}\n\nThe parts and their entries:\n${listParts(ENTRIES)}`)
+  const commit = gate ? requireCleanCommit(inRoot()) : null
   await wishFor(NEEDS.tests, 'Some tests cannot run')
   await ensureCurrentEngines(CI_ENGINES)
   if (seed !== undefined) process.env.NEMESIS_SEEDS = seed
-  const hasAgreement = (due ?? entries).some(({ env }) => 'AGREEMENT_REPORT' in env)
+  const hasAgreement = entries.some(({ env }) => 'AGREEMENT_REPORT' in env)
   mkdirSync(inRoot('test-results'), { recursive: true })
   if (hasAgreement) writeFileSync(AGREEMENT_REPORT, '')
-  const secondsLeft = budgetSeconds === null ? null : budgetSeconds - process.uptime()
-  process.exitCode = isGate
-    ? await runGate({ entries, budgetSeconds: secondsLeft }, inRoot())
-    : await runEntries({ entries: due ?? entries, narrowedBy, budgetSeconds: secondsLeft }, inRoot())
+  process.exitCode = await (gate ? runGate(entries, inRoot(), commit) : runEntries(entries, inRoot(), narrowedBy))
   if (hasAgreement) printAgreement()
 }

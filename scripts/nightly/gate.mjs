@@ -1,10 +1,7 @@
 // The release gate: the entries that must all pass before a release. Their seeds are fixed, so a rerun asks nothing new.
-import path from 'node:path'
 import { SetupFailure } from '../setup/failure.mjs'
 import { say } from '../setup/say.mjs'
-import { checkoutOf } from './checkout.mjs'
-import { dueEntries } from './due.mjs'
-import { formatDue, LEDGER, readLedger } from './ledger.mjs'
+import { cleanCommitOf, readRuns } from './results.mjs'
 import { runEntries } from './run.mjs'
 
 export const GATE = [
@@ -40,28 +37,33 @@ export const GATE = [
   'kills',
 ]
 
-/** The exit code when nothing failed, but entries are still due. */
+/** The exit code when nothing failed, but not every entry has a pass that counts. */
 const INCOMPLETE = 3
 
-export function requireCleanTree(root) {
-  const { commit, isDirty } = checkoutOf(root)
-  if (commit === null)
-    throw new SetupFailure('The gate vouches for a commit, and git finds none here.', 'run it in a clone.')
-  if (isDirty)
-    throw new SetupFailure(
-      'The gate vouches for a commit, and the tree has uncommitted changes.',
-      'commit or stash what git status lists. Only the ledger may differ.',
-    )
+export function requireCleanCommit(root) {
+  const commit = cleanCommitOf(root)
+  if (commit !== null) return commit
+  throw new SetupFailure(
+    'The gate vouches for a commit, and this is no clean checkout of one.',
+    'run it in a clone, and commit what git status lists.',
+  )
 }
 
-/** Runs the entries that are due. Returns the exit code, which is 0 only if none is due afterwards. */
-export async function runGate({ entries, budgetSeconds }, root) {
-  const findDue = () => dueEntries(entries, root, { isGate: true })
-  requireCleanTree(root)
-  const code = await runEntries({ entries: findDue(), budgetSeconds, narrowedBy: [] }, root)
-  const due = findDue()
-  say.note(`The gate on ${checkoutOf(root).commit}: ${entries.length - due.length} of ${entries.length} have passed.`)
-  if (due.length === 0) return code
-  console.log(formatDue(due, readLedger(path.join(root, LEDGER))))
+/** The entries whose last whole run on the commit is missing, failed, or skipped a test. */
+function remaining(entries, root, commit) {
+  const runs = readRuns(root).filter((run) => run.commit === commit && run.narrowedBy.length === 0)
+  return entries.filter(({ name }) => {
+    const last = runs.findLast((run) => run.name === name)
+    return last?.result !== 'passed' || last.tests?.skipped !== 0
+  })
+}
+
+/** Runs what has not yet passed on the commit. Returns the exit code, which is 0 only if everything has. */
+export async function runGate(entries, root, commit) {
+  const code = await runEntries(remaining(entries, root, commit), root)
+  const left = remaining(entries, root, commit).map(({ name }) => name)
+  say.note(`The gate on ${commit.slice(0, 9)}: ${entries.length - left.length} of ${entries.length} have passed.`)
+  if (left.length === 0) return code
+  say.done(`Left: ${left.join(', ')}`)
   return code || INCOMPLETE
 }

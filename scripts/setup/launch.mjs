@@ -15,12 +15,12 @@ function passSignal(child, signal) {
  * was asked to ends well; with `isCommand` that too counts as the signal, since a command that did not finish has no
  * answer. `isPatient`: every signal is passed on as it is, and however long the program takes to end, it is waited for.
  * `reloads`: only SIGHUP is passed on in that way.
- * The AbortSignal `stop` acts like a SIGTERM. `onStopping` gets each signal and the program's pid beforehand.
+ * `onStopping` gets each signal and the program's pid beforehand.
  */
 export function runInForeground(
   command,
   args,
-  { cwd, env = process.env, isCommand = false, isPatient = false, reloads = false, stop, onStopping } = {},
+  { cwd, env = process.env, isCommand = false, isPatient = false, reloads = false, onStopping } = {},
 ) {
   return new Promise((resolve) => {
     const child = spawn(command, args, { cwd, env, stdio: 'inherit' })
@@ -39,15 +39,12 @@ export function runInForeground(
     for (const signal of signals) process.on(signal, onSignal)
     // Ctrl+Break is for the program, which may reload on it.
     if (process.platform === 'win32') process.on('SIGBREAK', () => {})
-    const onStop = () => onSignal('SIGTERM')
-    stop?.addEventListener('abort', onStop)
     // npm that is ended takes its shell along and leaves us behind: what nobody waits for any more is stopped as well.
     const parent = process.ppid
     const watch = setInterval(() => process.ppid !== parent && !asked && onSignal('SIGTERM'), PARENT_POLL_MS)
     if (process.env.npm_lifecycle_event === undefined) clearInterval(watch)
     const end = (code) => {
       clearInterval(watch)
-      stop?.removeEventListener('abort', onStop)
       for (const signal of signals) process.off(signal, onSignal)
       resolve(code)
     }
