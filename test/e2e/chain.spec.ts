@@ -11,7 +11,7 @@ test('a chain loses its head, and goes on in a new configuration', { tag: '@vari
   test.setTimeout(240_000)
   const { page } = quorate
   page.setDefaultTimeout(PATIENT.timeout)
-  await command(quorate, 'cluster', 'create', 'prices', '--protocol', 'chain', '--nodes', '3')
+  await command(quorate, 'cluster', 'up', 'prices', '--protocol', 'chain', '--nodes', '3')
   await openCluster(page, 'prices')
   await goTo(page, 'Replication')
   const chain = page.getByRole('region', { name: 'The chain' })

@@ -11,7 +11,7 @@ test('siblings are shown and merged, and one that comes meanwhile is not replace
   page.setDefaultTimeout(PATIENT.timeout)
   const data = (member: string, ...argv: string[]) =>
     command(quorate, 'data', ...argv, '--member', member, '--consistency', 'eventual', '--timeout', '60')
-  await command(quorate, 'cluster', 'create', 'carts', '--protocol', 'multi-primary')
+  await command(quorate, 'cluster', 'up', 'carts', '--protocol', 'multi-primary')
   await openCluster(page, 'carts')
   await goTo(page, 'Conflicts')
   await command(quorate, 'cluster', 'fault', 'partition', 'n1,n2/n3')

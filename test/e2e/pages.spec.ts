@@ -54,7 +54,7 @@ async function createClusters(quorate: Quorate): Promise<Scene> {
   const { page } = quorate
   const ids = new Map<string, string>()
   for (const [name, flags] of Object.entries(CLUSTERS)) {
-    await command(quorate, 'cluster', 'create', name, ...flags)
+    await command(quorate, 'cluster', 'up', name, ...flags)
     await openCluster(page, name)
     await expect(page.getByRole('heading', { level: 1 })).toHaveText(name)
     await expect(sentence(page)).toContainText('Writes go on')

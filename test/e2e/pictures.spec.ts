@@ -115,7 +115,7 @@ for (const [kind, flags, fault] of KINDS) {
     test.setTimeout(300_000)
     const { page } = quorate
     page.setDefaultTimeout(60_000)
-    await command(quorate, 'cluster', 'create', 'prices', '--protocol', kind, ...flags)
+    await command(quorate, 'cluster', 'up', 'prices', '--protocol', kind, ...flags)
     await openCluster(page, 'prices')
     await goTo(page, 'Lab')
     await startLoad(page)

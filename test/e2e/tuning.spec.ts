@@ -6,7 +6,7 @@ import { accessibilityOf, goTo, openCluster } from './support/story'
 test('advice on the election timeout opens its plan', { tag: '@variant' }, async ({ quorate }) => {
   test.setTimeout(120_000)
   const { page } = quorate
-  await command(quorate, 'cluster', 'create', 'shop', '--shards', '3')
+  await command(quorate, 'cluster', 'up', 'shop', '--shards', '3')
   await command(quorate, 'cluster', 'fault', 'slow', 'n1', 'n2', '--latency', '30ms')
   await openCluster(page, 'shop')
   await goTo(page, 'Readiness')

@@ -53,7 +53,7 @@ describe('quorate', () => {
   })
 
   test('no console on a data directory', async () => {
-    const { code, stderr } = await run('sandbox', 'status', '--data', path.join(built.directory, 'nothing'))
+    const { code, stderr } = await run('cluster', 'status', '--data', path.join(built.directory, 'nothing'))
     expect(code).toBe(3)
     expect(stderr).toContain('No console is running on')
   })
@@ -168,7 +168,7 @@ describe('quorate cluster', () => {
   test('up, observe, faults, heal, down, and Ctrl-C leaves no process behind', async () => {
     const data = fs.mkdtempSync(path.join(built.directory, 'data-'))
     const at = ['--data', data]
-    const console = quorate(['sandbox', 'up', '--name', 'demo', '--nodes', '3', ...at])
+    const console = quorate(['cluster', 'up', 'demo', '--nodes', '3', ...at])
     try {
       await until(
         'the cluster is up',
@@ -183,7 +183,7 @@ describe('quorate cluster', () => {
       expect(quorate.nodes).toHaveLength(3)
       expect(quorate.summary.quorumMargin).toMatchObject({ voters: 3, canLose: 1 })
       const leader = String(quorate.summary.leaderId)
-      expect(await run('sandbox', 'fault', 'kill', leader, ...at)).toMatchObject({ code: 0 })
+      expect(await run('cluster', 'fault', 'kill', leader, ...at)).toMatchObject({ code: 0 })
       const next = await until('another leads', 30_000, async () => {
         const ended = await run('observe', 'demo', '--json', ...at)
         const told = ended.code === 1 ? parse(ended.stdout) : undefined
@@ -192,7 +192,7 @@ describe('quorate cluster', () => {
       expect(next.summary.leaderId).not.toBe(leader)
       const others = quorate.nodes.map((node) => node.id).filter((id) => id !== leader)
       const slow = await run(
-        'sandbox',
+        'cluster',
         'fault',
         'slow',
         others[0] ?? '',
@@ -205,19 +205,19 @@ describe('quorate cluster', () => {
       )
       expect(slow).toMatchObject({ code: 0, stderr: '' })
       expect(slow.stdout).toContain('latency 5 ms, loss 1 %')
-      const status = await run('sandbox', 'status', '--json', ...at)
+      const status = await run('cluster', 'status', '--json', ...at)
       const { clusters } = JSON.parse(status.stdout) as {
         clusters: { name: string; nodes: { pid: number | null }[]; faults: unknown[] }[]
       }
       expect(clusters).toMatchObject([{ name: 'demo' }])
       expect(clusters[0]?.faults).toHaveLength(2)
-      expect(await run('sandbox', 'fault', 'kill', 'n9', ...at)).toMatchObject({
+      expect(await run('cluster', 'fault', 'kill', 'n9', ...at)).toMatchObject({
         code: 2,
         stderr: expect.stringContaining('has no node n9') as unknown,
       })
-      expect(await run('sandbox', 'fault', 'heal', ...at)).toMatchObject({ code: 0 })
+      expect(await run('cluster', 'fault', 'heal', ...at)).toMatchObject({ code: 0 })
       await until('all is well again', 30_000, async () => (await run('observe', 'demo', ...at)).code === 0)
-      const healed = JSON.parse((await run('sandbox', 'status', '--json', ...at)).stdout) as {
+      const healed = JSON.parse((await run('cluster', 'status', '--json', ...at)).stdout) as {
         clusters: { nodes: { pid: number | null }[] }[]
       }
       const pids = healed.clusters.flatMap((cluster) => cluster.nodes.map((node) => node.pid ?? 0))
@@ -248,7 +248,7 @@ describe('quorate serve', () => {
         code: 6,
         stderr: expect.stringContaining('What to do:') as unknown,
       })
-      const made = await run('sandbox', 'up', '--name', 'one', '--nodes', '1', ...at)
+      const made = await run('cluster', 'up', 'one', '--nodes', '1', ...at)
       expect(made).toMatchObject({ code: 0, stderr: '' })
       await until('the cluster leads itself', 30_000, async () => {
         const told = parse((await run('observe', 'one', '--json', ...at)).stdout)
@@ -258,9 +258,9 @@ describe('quorate serve', () => {
         code: 6,
         stderr: expect.stringContaining('Specify one of: one.') as unknown,
       })
-      expect(await run('sandbox', 'down', ...at)).toMatchObject({ code: 0 })
-      expect(await run('sandbox', 'down', 'one', '--delete', ...at)).toMatchObject({ code: 0 })
-      expect((await run('sandbox', 'status', ...at)).stdout).toContain('There is no managed cluster')
+      expect(await run('cluster', 'stop', ...at)).toMatchObject({ code: 0 })
+      expect(await run('cluster', 'stop', 'one', '--delete', ...at)).toMatchObject({ code: 0 })
+      expect((await run('cluster', 'status', ...at)).stdout).toContain('There is no managed cluster')
       console.child.kill('SIGTERM')
       expect(await console.ended).toMatchObject({ code: 0 })
     } finally {

@@ -143,9 +143,9 @@ test('a script keeps its state in a Raft cluster', async () => {
 
 test('of a PBFT cluster no single member is believed, and it does the same', async () => {
   expect(await pbft('put', 'greeting', 'hello').ended).toMatchObject({ code: 0 })
-  expect(await runHere('sandbox', 'lie', 'generals', 'n2', 'forge', '--data', data)).toMatchObject({ code: 0 })
+  expect(await runHere('cluster', 'lie', 'generals', 'n2', 'forge', '--data', data)).toMatchObject({ code: 0 })
   expect(await pbft('get', 'greeting').ended).toMatchObject({ code: 0, stdout: 'hello\n' })
-  expect(await runHere('sandbox', 'lie', 'generals', 'n2', 'honest', '--data', data)).toMatchObject({ code: 0 })
+  expect(await runHere('cluster', 'lie', 'generals', 'n2', 'honest', '--data', data)).toMatchObject({ code: 0 })
 })
 
 test('a lock is passed on at the end of the command, and every signal reaches the command first', async () => {
@@ -168,7 +168,7 @@ test('a holder whose session the cluster has ended is told, and its command is e
   const holder = raft('lock', 'leased', '--', ...FOREVER)
   await held(holder)
   const { holder: clientId } = await holderOf(raft, 'leased')
-  const { clusters } = JSON.parse((await runHere('sandbox', 'status', 'demo', '--json', '--data', data)).stdout) as {
+  const { clusters } = JSON.parse((await runHere('cluster', 'status', 'demo', '--json', '--data', data)).stdout) as {
     clusters: readonly { credentialsFile: string; nodes: readonly { id: string; port: number }[] }[]
   }
   const client = createClient({
@@ -209,7 +209,7 @@ test('what cannot be reached is neither refused nor unknown', async () => {
     code: 2,
     stderr: expect.stringContaining('--cluster NAME') as string,
   })
-  expect(await runHere('sandbox', 'down', 'demo', '--data', data)).toMatchObject({ code: 0 })
+  expect(await runHere('cluster', 'stop', 'demo', '--data', data)).toMatchObject({ code: 0 })
   expect(await raftSays('put', 'k', 'v')).toMatchObject({
     code: 6,
     stderr: expect.stringContaining('quorate cluster up "demo"') as string,

@@ -324,7 +324,7 @@ test('quorum: while W members are damaged or being filled, a refill has to give 
 
 test('impossible settings start nothing, and a cluster of an unknown kind is named and left alone', async () => {
   const folder = temporaryFolder()
-  expect(await run('cluster', 'create', '--protocol', 'quorum', '--read', '4', '--data', folder)).toMatchObject({
+  expect(await run('cluster', 'up', '--protocol', 'quorum', '--read', '4', '--data', folder)).toMatchObject({
     code: 2,
     stderr: expect.stringMatching(/1 to 3/) as string,
   })

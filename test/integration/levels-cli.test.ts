@@ -18,7 +18,7 @@ interface Told {
 
 async function clusterOf(protocol: string) {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-levels-'))
-  const console = quorate(['cluster', 'create', 'demo', '--protocol', protocol, '--nodes', '3', '--data', folder])
+  const console = quorate(['cluster', 'up', 'demo', '--protocol', protocol, '--nodes', '3', '--data', folder])
   onTestFinished(async () => {
     console.child.kill('SIGINT')
     await console.ended

@@ -1,8 +1,8 @@
 /**
- * Nothing of the public interface disappears. `data/interface/` has a file per release, with what that release added.
- * Never remove a line. To record a release, or a built checkout of an earlier one:
+ * Nothing of the documented interface disappears by accident. `data/interface/` has that of 0.7.0, and what each later
+ * release adds. Remove a line only with an upgrade step in the changelog. To record a release:
  *
- *     RECORD_INTERFACE=0.7.0 [CHECKOUT=DIR] npx vitest run --project integration public-interface
+ *     RECORD_INTERFACE=0.7.0 npx vitest run --project integration public-interface
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
@@ -11,8 +11,7 @@ import { etcdInstalled } from './support/etcd-cluster'
 import { describeBehaviour, describeCommands, describeSchemas } from './support/public-interface'
 
 const SNAPSHOTS = path.join(import.meta.dirname, 'data', 'interface')
-const { RECORD_INTERFACE: release, CHECKOUT: checkout } = process.env
-const sources = checkout ?? path.join(import.meta.dirname, '..', '..')
+const release = process.env['RECORD_INTERFACE']
 
 const promisedOf = (kind: string): ReadonlySet<string> =>
   new Set(
@@ -34,13 +33,13 @@ function compare(kind: string, lines: readonly string[]): void {
 }
 
 test('every command and flag remains', async () => {
-  compare('commands', await describeCommands(sources))
+  compare('commands', await describeCommands())
 })
 
 test('every key of the configuration file and route of the API remains', () => {
-  compare('schemas', describeSchemas(sources))
+  compare('schemas', describeSchemas())
 })
 
 test.skipIf(!etcdInstalled())('every exit code, JSON key, HTTP route and metric remains', async () => {
-  compare('behaviour', await describeBehaviour(promisedOf('behaviour'), checkout))
+  compare('behaviour', await describeBehaviour(promisedOf('behaviour')))
 })

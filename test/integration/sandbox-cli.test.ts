@@ -12,7 +12,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   const data = temporaryFolder()
   await startCalmConsole(data)
   const create = (...argv: readonly string[]): Promise<Ended> =>
-    quorate(['sandbox', 'create', ...argv, '--data', data]).ended
+    quorate(['cluster', 'up', ...argv, '--data', data]).ended
   expect((await create('generals', '--protocol', 'pbft')).stdout).toMatch(/generals \(sandbox-\w+, PBFT\): running/)
   const run = (...argv: readonly string[]): Promise<Ended> => runHere(...argv, '--data', data)
   const observed = async (name: string) =>
@@ -46,28 +46,28 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect((await run('observe', 'generals')).stdout).toContain('view 0')
   expect((await run('observe', 'redis-cli -a hunter2')).stderr).toMatch(/^(?!.*hunter2).*is no cluster of that name/s)
   const keyFileOf = async (name: string): Promise<string | null> => {
-    const { clusters } = JSON.parse((await run('sandbox', 'status', name, '--json')).stdout) as {
+    const { clusters } = JSON.parse((await run('cluster', 'status', name, '--json')).stdout) as {
       clusters: readonly { readonly clientKeyFile: string | null }[]
     }
     return present(clusters[0], 'the cluster').clientKeyFile
   }
   expect(readPrivateKey((await keyFileOf('generals')) ?? '')).toMatchObject({ ok: true })
 
-  const lied = await run('sandbox', 'lie', 'generals', 'n1', 'silent')
+  const lied = await run('cluster', 'lie', 'generals', 'n1', 'silent')
   expect(lied).toMatchObject({ code: 0, stdout: expect.stringContaining('lie:n1: n1 lies: silent') as string })
   await until('the others miss it', 30_000, async () =>
     (await observed('generals')).summary.sentence.endsWith(
       'n1 is sending nothing to the others; losing one more stops writes.',
     ),
   )
-  expect(await run('sandbox', 'lie', 'generals', 'n9', 'forge')).toMatchObject({ code: 2 })
-  expect(await run('sandbox', 'fault', 'heal', 'lie:n1', '--cluster', 'generals')).toMatchObject({ code: 0 })
+  expect(await run('cluster', 'lie', 'generals', 'n9', 'forge')).toMatchObject({ code: 2 })
+  expect(await run('cluster', 'fault', 'heal', 'lie:n1', '--cluster', 'generals')).toMatchObject({ code: 0 })
   await until('it is whole again', 30_000, async () => (await observed('generals')).summary.state === 'quorate')
-  expect(await run('sandbox', 'trust', 'generals', 'n1')).toMatchObject({
+  expect(await run('cluster', 'trust', 'generals', 'n1')).toMatchObject({
     code: 6,
     stderr: expect.stringContaining('There is no evidence against n1') as string,
   })
-  expect(await run('sandbox', 'member', 'add', '--cluster', 'generals')).toMatchObject({
+  expect(await run('cluster', 'member', 'add', '--cluster', 'generals')).toMatchObject({
     code: 6,
     stderr: expect.stringContaining('fixed when it is created') as string,
   })
@@ -76,72 +76,72 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
     await create('--name', 'demo', '--reads', 'lease', '--forwarding', '--snapshot-after', '5000', '--prefer', 'n1'),
   ).toMatchObject({ code: 0, stdout: expect.stringContaining('Raft') as string })
   await until('it is quorate', 30_000, async () => (await observed('demo')).summary.state === 'quorate')
-  expect((await run('sandbox', 'options', 'demo')).stdout).toMatch(
+  expect((await run('cluster', 'options', 'demo')).stdout).toMatch(
     /snapshot-after +5000 entries +5000 entries +100000 entries +members are restarted one at a time/,
   )
   expect(
-    await run('sandbox', 'options', 'demo', '--set', 'snapshot-after=2000', 'forwarding=off', '--dry-run'),
+    await run('cluster', 'options', 'demo', '--set', 'snapshot-after=2000', 'forwarding=off', '--dry-run'),
   ).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
       /forwarding: on → off\nsnapshot-after: 5000 → 2000\nMembers will be restarted one at a time: n\d, n\d, n\d \(transfers leadership first\)/,
     ) as string,
   })
-  expect(await run('sandbox', 'options', 'demo', '--set', 'reads=index')).toMatchObject({
+  expect(await run('cluster', 'options', 'demo', '--set', 'reads=index')).toMatchObject({
     code: 6,
     stderr: expect.stringContaining('Stop the cluster') as string,
   })
-  expect(await run('sandbox', 'options', 'demo', '--set', 'snapshot-after=2000', 'forwarding=off')).toMatchObject({
+  expect(await run('cluster', 'options', 'demo', '--set', 'snapshot-after=2000', 'forwarding=off')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
       /snapshot-after +2000 entries +2000 entries[^]*The last change is done: n\d done, n\d done, n\d done/,
     ) as string,
   })
-  expect(await run('sandbox', 'options', 'demo', '--cancel')).toMatchObject({ code: 6 })
-  expect((await run('sandbox', 'options', 'generals')).stdout).toMatch(/tentative +off +off +off/)
+  expect(await run('cluster', 'options', 'demo', '--cancel')).toMatchObject({ code: 6 })
+  expect((await run('cluster', 'options', 'generals')).stdout).toMatch(/tentative +off +off +off/)
   await until('n1, which is preferred, leads', 30_000, async () =>
     /n1 (is the|has been) leader .*3 of 3 voters agree/.test((await observed('demo')).summary.sentence),
   )
   expect(await keyFileOf('demo')).toBeNull()
-  expect((await run('sandbox', 'options', 'demo')).stdout).toMatch(/prefer +n1 +n1 +nobody/)
-  expect(await run('sandbox', 'member', 'add', '--cluster', 'demo')).toMatchObject({
+  expect((await run('cluster', 'options', 'demo')).stdout).toMatch(/prefer +n1 +n1 +nobody/)
+  expect(await run('cluster', 'member', 'add', '--cluster', 'demo')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('n4') as string,
   })
   await until('n4 votes', 30_000, async () => (await observed('demo')).summary.quorumMargin.voters === 4)
   // A member votes before the change that lets it is committed; a later write is committed after it.
   expect(await run('data', 'put', 'k', 'v', '--cluster', 'demo', '--timeout', '60')).toMatchObject({ code: 0 })
-  expect(await run('sandbox', 'member', 'remove', 'n4', '--cluster', 'demo')).toMatchObject({ code: 0 })
-  expect(await run('sandbox', 'transfer', 'n2', '--cluster', 'demo')).toMatchObject({ code: 0 })
+  expect(await run('cluster', 'member', 'remove', 'n4', '--cluster', 'demo')).toMatchObject({ code: 0 })
+  expect(await run('cluster', 'transfer', 'n2', '--cluster', 'demo')).toMatchObject({ code: 0 })
   await until('n2 leads', 30_000, async () =>
     /n2 (is the|has been) leader .*3 of 3 voters agree/.test((await observed('demo')).summary.sentence),
   )
-  expect(await run('sandbox', 'member', 'add', '--witness', '--cluster', 'demo')).toMatchObject({
+  expect(await run('cluster', 'member', 'add', '--witness', '--cluster', 'demo')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/n5\s+witness/) as string,
   })
   await until('n5 says that it is a witness', 30_000, async () =>
     (await observed('demo')).nodes.some(({ groups }) => groups[0]?.role === 'witness'),
   )
-  expect((await run('sandbox', 'status', 'demo')).stdout).toMatch(/n5\s+witness/)
-  expect(await run('sandbox', 'member', 'replace', 'n3', '--cluster', 'demo')).toMatchObject({
+  expect((await run('cluster', 'status', 'demo')).stdout).toMatch(/n5\s+witness/)
+  expect(await run('cluster', 'member', 'replace', 'n3', '--cluster', 'demo')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/^n6 replaced n3\.\n[^]*n6 +running/) as string,
   })
   await until('it is quorate', 30_000, async () => (await observed('demo')).summary.state === 'quorate')
-  expect(await run('sandbox', 'recover', 'demo')).toMatchObject({
+  expect(await run('cluster', 'recover', 'demo')).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('needs no recovery') as string,
   })
-  expect(await run('sandbox', 'recover', 'demo', '--accept-loss')).toMatchObject({ code: 6 })
-  expect(await run('sandbox', 'lie', 'demo', 'n1', 'forge')).toMatchObject({
+  expect(await run('cluster', 'recover', 'demo', '--accept-loss')).toMatchObject({ code: 6 })
+  expect(await run('cluster', 'lie', 'demo', 'n1', 'forge')).toMatchObject({
     code: 6,
     stderr: expect.stringContaining('PBFT') as string,
   })
   for (const nodeId of ['n1', 'n2', 'n6'])
-    expect(await run('sandbox', 'fault', 'kill', nodeId, '--cluster', 'demo')).toMatchObject({ code: 0 })
+    expect(await run('cluster', 'fault', 'kill', nodeId, '--cluster', 'demo')).toMatchObject({ code: 0 })
   await until('the quorum is lost', 30_000, async () => (await observed('demo')).summary.state === 'no-quorum')
-  expect(await run('sandbox', 'recover', 'demo')).toMatchObject({
+  expect(await run('cluster', 'recover', 'demo')).toMatchObject({
     code: 2,
     stderr: expect.stringMatching(/copy their directories.*--accept-loss/) as string,
   })

@@ -40,7 +40,7 @@ const quorate = (...words: string[]) => trial.start(words).ended
 const printed = (running: Running, text: string) =>
   expect.poll(() => running.said.stdout + running.said.stderr, PATIENCE).toContain(text)
 const threeRun = { clusters: [{ nodes: Array(3).fill({ state: 'running' }) as unknown }] }
-const status = async (): Promise<unknown> => JSON.parse((await quorate('sandbox', 'status', '--json')).stdout)
+const status = async (): Promise<unknown> => JSON.parse((await quorate('cluster', 'status', '--json')).stdout)
 
 async function endsWhole({ child, ended }: Running, signal: NodeJS.Signals): Promise<void> {
   const family = familyOf(child.pid).map(({ id }) => id)
@@ -146,7 +146,7 @@ it('keeps the page in the sandbox of Chromium', ({ skip }) => {
 
 it('quits, and leaves no process', async () => {
   await endsWhole(window, 'SIGTERM')
-  expect(await quorate('sandbox', 'status')).toMatchObject({ code: 3, stdout: '' })
+  expect(await quorate('cluster', 'status')).toMatchObject({ code: 3, stdout: '' })
 })
 
 it('runs the same cluster without a display, takes a value from standard input, fails over, and ends with Ctrl-C', async () => {
@@ -255,7 +255,7 @@ it.skipIf(!mayHaveHosts())('runs a member on a host over SSH, and sends it the N
   writeFileSync(nodeFile, value(await readNode(wanted, () => {})))
   const words = [
     'cluster',
-    'create',
+    'up',
     'west',
     '--hosts',
     'host1',

@@ -9,7 +9,7 @@ import {
   SHARDS_MAX,
   THREE_PHASE_WARNING,
 } from '#contract/shards'
-import { isContainerAddress, isSameName, present, splitAddresses } from '#core/base'
+import { isContainerAddress, present, splitAddresses } from '#core/base'
 import {
   checkShape,
   OPTION_NAMES,
@@ -21,7 +21,7 @@ import {
 import { attachAddress, detach, forgetMember, type AttachFlags } from './attached-clusters'
 import { attachedSettingCommands } from './attached-settings-commands'
 import type { Context } from './context'
-import { execute, defineCommand } from './define-command'
+import { defineCommand } from './define-command'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { faultCommand } from './managed/fault-command'
 import type { HelpGroup } from './help'
@@ -57,8 +57,8 @@ const NODE_COUNTS = [...new Set(PROTOCOL_NAMES.flatMap((name) => PROTOCOLS[name]
 )
 const LOCAL_CLUSTER = 'Local cluster'
 
-/** In the order of the help. Hidden subcommands are old spellings. */
-const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
+/** In the order of the help. */
+const SUBCOMMANDS: Readonly<Record<HelpGroup, readonly string[]>> = {
   'Observe:': [
     'list',
     'status',
@@ -92,7 +92,6 @@ const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
     'service',
   ],
   'Learn:': ['fault', 'lie'],
-  hidden: ['replace'],
 }
 
 export interface ClusterCommandOptions {
@@ -111,7 +110,6 @@ interface CreateFlags extends Flags, ProtocolFlags {
   readonly witnesses?: string
   readonly shards?: string
   readonly commit?: (typeof COMMIT_PROTOCOLS)[number]
-  readonly name?: string
   readonly hosts?: string
   readonly port?: string
 }
@@ -133,14 +131,13 @@ function upCommand(options: ClusterCommandOptions): Command {
     description:
       'create a managed cluster, or start an existing one; if the cluster is local and no console is running, also run a console in the foreground',
     options: hostOptions,
-    async run({ flags }: Context<CreateFlags>, name?: string) {
+    async run({ flags }: Context<CreateFlags>, name: string = LOCAL_CLUSTER) {
       const outcome = await createFromFlags(name, flags, options)
       return flags.json === true && flags.commit === 'three-phase' && outcome.stderr === undefined
         ? { ...outcome, stderr: `Warning: ${THREE_PHASE_WARNING}\n` }
         : outcome
     },
   })
-    .alias('create')
     .argument('[cluster]', `name of the cluster (default: "${LOCAL_CLUSTER}")`)
     .addOption(new Option('--protocol <protocol>', 'replication protocol (default: raft)').choices(PROTOCOL_NAMES))
     .option(
@@ -170,7 +167,6 @@ function upCommand(options: ClusterCommandOptions): Command {
       '--witnesses <count>',
       'for primary-backup and chain clusters: the number of additional members that only vote on membership (default: 0)',
     )
-    .addOption(new Option('--name <name>').hideHelp())
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
   return command
 }
@@ -186,19 +182,8 @@ function defaultNodeCount(hosts: number | undefined, witnesses: number, sizes: P
   return hosts - witnesses >= sizes[1] ? hosts - witnesses : hosts
 }
 
-async function createFromFlags(
-  nameArgument: string | undefined,
-  flags: CreateFlags,
-  options: ClusterCommandOptions,
-): Promise<Outcome> {
+async function createFromFlags(name: string, flags: CreateFlags, options: ClusterCommandOptions): Promise<Outcome> {
   const { protocol = 'raft', commit } = flags
-  if (nameArgument !== undefined && flags.name !== undefined && !isSameName(nameArgument, flags.name))
-    return failed({
-      code: 'usage',
-      message: `The cluster is specified twice: ${nameArgument} and ${flags.name}.`,
-      hint: 'Specify the cluster only once.',
-    })
-  const name = nameArgument ?? flags.name ?? LOCAL_CLUSTER
   if (name.trim() === '') return failed({ code: 'usage', message: 'The name of the cluster is empty.' })
   const { title, sizes } = PROTOCOLS[protocol]
   const hosts = flags.hosts === undefined ? undefined : splitAddresses(flags.hosts).map(parseHostArgument)
@@ -253,7 +238,6 @@ const lifeCycleCommands = (): Command[] => [
       (context.flags.delete ? removeCluster : stopCluster)(context),
   })
     .argument('[cluster]')
-    .alias('down')
     .option('--delete', "also delete the cluster's directories and history"),
   defineCommand({
     name: 'start',
@@ -305,10 +289,14 @@ const attachCommands = (environment: NodeJS.ProcessEnv): Command[] => [
         const detected = await withDetectedEngine(typed, flags, flags.data, environment)
         if (!detected.ok && flags.allowDown) return failed({ ...detected.error, hint: NAME_THE_ENGINE })
         const text = detected.ok ? detected.value : typed
-        const { sshConfig: _ofHost, ...ofAddress } = flags
-        const target = must(await readTarget(text, text.includes('://') ? flags : ofAddress, environment))
-        // `attach HOST` is the old spelling of `adopt`.
-        return target.kind === 'address' ? attachAddress(context, target, name, flags) : execute(ADOPT, context.command)
+        const target = must(await readTarget(text, flags, environment))
+        return target.kind === 'address'
+          ? attachAddress(context, target, name, flags)
+          : abort(
+              'usage',
+              `${target.name} is not an address.`,
+              `Specify HOST:PORT, or an address like ${EXAMPLE_ADDRESS}.`,
+            )
       },
     }),
   )
@@ -337,9 +325,7 @@ const attachCommands = (environment: NodeJS.ProcessEnv): Command[] => [
 ]
 
 export function clusterCommand(options: ClusterCommandOptions): Command {
-  const cluster = new Command('cluster')
-    .alias('sandbox')
-    .description('attach clusters, or create and manage them, locally or over SSH')
+  const cluster = new Command('cluster').description('attach clusters, or create and manage them, locally or over SSH')
   const { environment } = options
   const subcommands = [
     upCommand(options),
@@ -363,7 +349,6 @@ export function clusterCommand(options: ClusterCommandOptions): Command {
           subcommands.find((each) => each.name() === name),
           'every listed subcommand exists',
         ).helpGroup(group),
-        { hidden: group === 'hidden' },
       )
   return cluster.addHelpText(
     'after',

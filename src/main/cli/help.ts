@@ -103,9 +103,7 @@ export function helpCommand(program: Command, finish: Finish): Command {
       if (all && words.length === 0) return finish(printed(fullHelp(program)))
       let command = program
       for (const word of words)
-        command =
-          command.commands.find((each) => [each.name(), ...each.aliases()].includes(word)) ??
-          command.error(`unknown command '${word}'`)
+        command = command.commands.find((each) => each.name() === word) ?? command.error(`unknown command '${word}'`)
       return command.help()
     })
 }

@@ -7,7 +7,7 @@ import { inertProgram } from '#test/docs/program'
 import { runHere } from '#test/integration/support/command-here'
 
 test('--help is everywhere, with examples and exit codes', async () => {
-  for (const argv of [['serve'], ['observe'], ['sandbox'], ['sandbox', 'fault']]) {
+  for (const argv of [['serve'], ['observe'], ['cluster'], ['cluster', 'fault']]) {
     const { code, stdout } = await runHere(...argv, '--help')
     expect(code, argv.join(' ')).toBe(0)
     expect(stdout).toContain('Examples:')
@@ -28,7 +28,7 @@ test.each([
   [['config', 'poll-interval', 'fast'], 'fast is not a valid duration. Specify auto, or'],
   [['serve', '--port', '99999'], '99999 is not a valid port'],
   [['cluster', 'up', ' '], 'name of the cluster is empty'],
-  [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],
+  [['cluster', 'up', '--nodes', '2'], "'2' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stdout, stderr } = await runHere(...argv)
   expect(code).toBe(2)
@@ -72,27 +72,27 @@ test.each([
 })
 
 test.each([
-  [['sandbox', 'create', '--protocol', 'pbft', '--nodes', '3'], 'PBFT cluster cannot have 3 nodes'],
-  [['sandbox', 'create', '--protocol', 'raft', '--nodes', '4'], 'Raft cluster cannot have 4 nodes'],
-  [['sandbox', 'create', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster does not support --forwarding'],
-  [['sandbox', 'create', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster does not support --prefer'],
-  [['sandbox', 'create', '--snapshot-after', '5'], 'not a valid number of entries'],
-  [['sandbox', 'options', 'c', '--set', 'speed=11'], 'does not set an option'],
-  [['sandbox', 'options', 'c', '--set', 'reads=index', '--cancel'], 'cannot be used with'],
-  [['sandbox', 'member', 'add', '--learner', '--witness'], 'cannot be used with'],
-  [['sandbox', 'create', 'one', '--name', 'other'], 'specified twice: one and other'],
-  [['sandbox', 'create', '--protocol', 'zab'], "'zab' is invalid"],
-  [['sandbox', 'lie', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
+  [['cluster', 'up', '--protocol', 'pbft', '--nodes', '3'], 'PBFT cluster cannot have 3 nodes'],
+  [['cluster', 'up', '--protocol', 'raft', '--nodes', '4'], 'Raft cluster cannot have 4 nodes'],
+  [['cluster', 'up', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster does not support --forwarding'],
+  [['cluster', 'up', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster does not support --prefer'],
+  [['cluster', 'up', '--snapshot-after', '5'], 'not a valid number of entries'],
+  [['cluster', 'options', 'c', '--set', 'speed=11'], 'does not set an option'],
+  [['cluster', 'options', 'c', '--set', 'reads=index', '--cancel'], 'cannot be used with'],
+  [['cluster', 'member', 'add', '--learner', '--witness'], 'cannot be used with'],
+  [['cluster', 'attach', 'db1'], 'db1 is not an address'],
+  [['cluster', 'up', '--protocol', 'zab'], "'zab' is invalid"],
+  [['cluster', 'lie', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stderr } = await runHere(...argv)
   expect(code).toBe(2)
   expect(stderr).toContain(words)
 })
 
-test.each([['lie'], ['options'], ['member'], ['transfer'], ['recover'], ['create']])(
-  'sandbox %s has its own help, with examples',
+test.each([['lie'], ['options'], ['member'], ['transfer'], ['recover'], ['up']])(
+  'cluster %s has its own help, with examples',
   async (command) => {
-    const { code, stdout } = await runHere('sandbox', command, '--help')
+    const { code, stdout } = await runHere('cluster', command, '--help')
     expect(code).toBe(0)
     expect(stdout).toContain('Usage')
   },
@@ -159,14 +159,7 @@ test('site add confuses neither token with the other', async () => {
 test('the help groups the commands, and leaves out old spellings', async () => {
   for (const argv of [['--all'], ['cluster']])
     expect((await runHere('help', ...argv)).stdout).toMatch(/\nObserve:\n[^]*\nOperate:\n[^]*\nLearn:\n/)
-  for (const argv of [
-    ['help', '--all'],
-    ['help', 'sandbox'],
-    ['help', 'cluster', 'member'],
-    ['completion', 'bash'],
-  ])
-    expect((await runHere(...argv)).stdout).not.toMatch(/[ |/]sandbox|[|/]refill|^ +refill|\|create|\|down/m)
-  expect(await runHere('help', 'cluster', 'member', 'refill')).toEqual(
+  expect(await runHere('help', 'cluster', 'member', 'rebuild')).toEqual(
     await runHere('cluster', 'member', 'rebuild', '-h'),
   )
 })

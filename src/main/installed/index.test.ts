@@ -26,7 +26,7 @@ it('a command gets every word that was meant for it, so that a misplaced --data 
     ['--data'],
     ['--dta=x'],
     ['--data', 'x', '--no-sandbox-clster'],
-    ['sandbox', 'status'],
+    ['cluster', 'status'],
     ['--data', 'x', 'cluster', 'delete'],
     ['data', 'lock', 'a', '--', 'b', '--no-sandbox', '--agent'],
   ]) {

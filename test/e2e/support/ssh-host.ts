@@ -126,7 +126,7 @@ export async function createWithOlderRelease(host: SshHost, name: string): Promi
   await promisify(execFile)(process.execPath, [
     at('out/main/cli.js'),
     'cluster',
-    'create',
+    'up',
     name,
     '--nodes',
     '3',

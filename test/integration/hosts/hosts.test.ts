@@ -34,7 +34,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     const data = temporaryFolder()
     const created = await run(
       'cluster',
-      'create',
+      'up',
       'west',
       '--hosts',
       HOSTS.join(','),
@@ -242,7 +242,7 @@ it.runIf(ALL_VARIANTS && mayHaveHosts())(
     expect(
       await run(
         'cluster',
-        'create',
+        'up',
         'west',
         '--protocol',
         'pbft',
@@ -263,7 +263,7 @@ it.runIf(ALL_VARIANTS && mayHaveHosts())(
     const known = path.join(hosts.folder, 'known_hosts')
     writeFileSync(known, `${readFileSync(known, 'utf8').split('\n').slice(0, 2).join('\n')}\n`)
     expect(
-      await run('cluster', 'attach', 'host2', '--accept-new', '--ssh-config', hosts.config, '--data', data),
+      await run('cluster', 'adopt', 'host2', '--accept-new', '--ssh-config', hosts.config, '--data', data),
     ).toMatchObject({ stdout: expect.stringContaining('west') as string })
     expect(agents()).toEqual(before)
     hosts.act('start', 'host1')
@@ -365,7 +365,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
       return stdout
     }
     const port = String(hosts.port + 1)
-    await quorate('cluster', 'create', 'west', '--hosts', HOSTS.join(','), '--port', port, '--ssh-config', hosts.config)
+    await quorate('cluster', 'up', 'west', '--hosts', HOSTS.join(','), '--port', port, '--ssh-config', hosts.config)
     await expect.poll(() => quorate('observe', 'west'), { timeout: 90_000 }).toContain('3 of 3 voters agree')
     await quorate('data', 'put', 'greeting', 'hello', '--timeout', '60')
     expect(JSON.parse(await quorate('cluster', 'stop', 'west', '--json'))).toMatchObject({
@@ -387,7 +387,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     })
     await quorate('cluster', 'start', 'west', '--ssh-config', moved, '--accept-new')
     expect(await quorate('data', 'get', 'greeting', '--timeout', '60')).toBe('hello\n')
-    const replace = ['cluster', 'replace', 'west', 'n2', '--host', 'host4']
+    const replace = ['cluster', 'member', 'replace', 'west', 'n2', '--host', 'host4']
     const refused = await run(...replace, '--json', '--data', data)
     expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([5, { error: { code: 'host-unknown' } }])
     expect(await quorate(...replace, '--accept-new')).toMatch(
@@ -405,7 +405,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     const hosts = startHosts(2, 0)
     const created = await run(
       'cluster',
-      'create',
+      'up',
       'west',
       '--nodes',
       '3',
@@ -426,19 +426,7 @@ it.runIf(ALL_VARIANTS && mayHaveHosts())('a host that has no Node gets one, and 
   const data = temporaryFolder()
   hosts.inside('host1', 'for each in $(which -a node); do mount --bind /dev/null "$(readlink -f "$each")"; done')
   expect(
-    await run(
-      'cluster',
-      'create',
-      'one',
-      '--nodes',
-      '1',
-      '--hosts',
-      'host1',
-      '--ssh-config',
-      hosts.config,
-      '--data',
-      data,
-    ),
+    await run('cluster', 'up', 'one', '--nodes', '1', '--hosts', 'host1', '--ssh-config', hosts.config, '--data', data),
   ).toMatchObject({
     code: 0,
     stderr: expect.stringMatching(/^host1: .* downloaded\.\nhost1: .* uploading \d+ MB\.\n$/) as string,
@@ -460,7 +448,7 @@ it.runIf(ALL_VARIANTS && mayHaveHosts())('a host that has no Node gets one, and 
   expect(
     await run(
       'cluster',
-      'create',
+      'up',
       'two',
       '--nodes',
       '1',
@@ -484,7 +472,7 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     const create = () =>
       run(
         'cluster',
-        'create',
+        'up',
         'one',
         '--nodes',
         '1',
@@ -508,7 +496,7 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     const create = () =>
       run(
         'cluster',
-        'create',
+        'up',
         'one',
         '--nodes',
         '1',
@@ -560,7 +548,7 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     const create = (host: string) =>
       run(
         'cluster',
-        'create',
+        'up',
         host,
         '--nodes',
         '1',

@@ -23,7 +23,7 @@ it.runIf(ALL_VARIANTS && mayHaveHosts()).each(KINDS)(
     }
     await done(
       first,
-      `cluster create west --protocol ${protocol} --witnesses ${hasConfigurationGroup(protocol) ? 2 : 0} --hosts host1,host2,host3 --ssh-config ${config}`,
+      `cluster up west --protocol ${protocol} --witnesses ${hasConfigurationGroup(protocol) ? 2 : 0} --hosts host1,host2,host3 --ssh-config ${config}`,
     )
     await done(second, `cluster attach host2 --ssh-config ${config}`)
     await done(second, 'cluster fault kill n1')

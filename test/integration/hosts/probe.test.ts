@@ -17,7 +17,7 @@ it.runIf(process.env['PROBE_SECONDS'] !== undefined && mayHaveHosts())(
     const { config } = startHosts(3, 0)
     const command = (...argv: string[]) => quorate([...argv, '--data', data])
     expect(
-      await command('cluster', 'create', 'west', '--hosts', 'host1,host2,host3', '--ssh-config', config).ended,
+      await command('cluster', 'up', 'west', '--hosts', 'host1,host2,host3', '--ssh-config', config).ended,
     ).toMatchObject({ code: 0 })
     expect(probed(await command('probe', 'west', '--json').ended)).toMatchObject({
       code: 6,

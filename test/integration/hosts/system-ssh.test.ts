@@ -139,7 +139,7 @@ describe.skipIf(!mayHaveHosts())("the system's ssh", () => {
     const config = certified(hosts)
     const data = temporaryFolder()
     expect(
-      await run('cluster', 'create', 'one', '--nodes', '1', '--hosts', 'host1', '--ssh-config', config, '--data', data),
+      await run('cluster', 'up', 'one', '--nodes', '1', '--hosts', 'host1', '--ssh-config', config, '--data', data),
     ).toMatchObject({ code: 0, stderr: '' })
     const serve = await startServe(['--data', data])
     const client = clientOf(serve.url)

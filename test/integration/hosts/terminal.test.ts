@@ -105,7 +105,7 @@ it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
     const config = await startServer()
     const { screen, type, ended } = atTerminal(
       'cluster',
-      'create',
+      'up',
       'one',
       '--nodes',
       '1',
@@ -121,7 +121,7 @@ it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
     expect(await ended).toBe(130)
     const refused = await run(
       'cluster',
-      'create',
+      'up',
       'one',
       '--nodes',
       '1',

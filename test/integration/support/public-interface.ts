@@ -1,14 +1,12 @@
-/**
- * Describes the public interface of a build as lines of text: commands, flags, exit codes, JSON keys and HTTP routes.
- * It uses only what every release has, so that it also runs on a checkout of an earlier one.
- */
+/** Describes the public interface as lines of text: commands, flags, exit codes, JSON keys and HTTP routes. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import path from 'node:path'
 import type { Command } from 'commander'
 import { onTestFinished, vi } from 'vitest'
+import { inRoot } from '#scripts/setup/places.mjs'
+import { inertProgram } from '#test/docs/program'
 import { built } from './built'
 import { runHere } from './command-here'
 import { EtcdTestCluster } from './etcd-cluster'
@@ -17,15 +15,8 @@ import { FULL_DISK_LOG } from './full-disk-log'
 import { freePorts } from './ports'
 import { until } from './until'
 
-/** Lists commands under all their names, with flags and choices. Hidden ones are included. */
-export async function describeCommands(checkout: string): Promise<string[]> {
-  const { runProgram } = (await import(path.join(checkout, 'src/main/cli/program.ts'))) as {
-    runProgram: (argv: string[], options: object) => Promise<number>
-  }
-  // Another checkout may have its own copy.
-  const commander = createRequire(path.join(checkout, 'package.json'))('commander') as { Command: typeof Command }
-  const parse = vi.spyOn(commander.Command.prototype, 'parseAsync').mockResolvedValue(new commander.Command())
-  await runProgram(['help'], { version: '0', dataDirectory: '', environment: {}, write: {}, simulator: {} })
+/** Lists the commands, with their flags and choices. */
+export async function describeCommands(): Promise<string[]> {
   const describe = (command: Command, name: string): string[] => [
     `command ${name}`,
     ...command.options.flatMap(({ short, long, argChoices = [] }) =>
@@ -33,13 +24,9 @@ export async function describeCommands(checkout: string): Promise<string[]> {
         flag === undefined ? [] : `command ${name} ${flag}`,
       ),
     ),
-    ...command.commands.flatMap((sub) =>
-      [sub.name(), ...sub.aliases()].flatMap((as) => describe(sub, `${name} ${as}`)),
-    ),
+    ...command.commands.flatMap((sub) => describe(sub, `${name} ${sub.name()}`)),
   ]
-  const lines = describe(parse.mock.contexts[0] as Command, 'quorate')
-  parse.mockRestore()
-  return lines
+  return describe(await inertProgram(), 'quorate')
 }
 
 /** Lists the fields and enumerated values of a JSON Schema, however its alternatives and references are arranged. */
@@ -63,8 +50,8 @@ function fieldsOf(schema: unknown, at: string, root: unknown, seen: readonly str
 }
 
 /** Lists the keys of the configuration file, and the routes of the HTTP API with their parameters and bodies. */
-export function describeSchemas(checkout: string): string[] {
-  const read = (file: string): unknown => JSON.parse(readFileSync(path.join(checkout, file), 'utf8'))
+export function describeSchemas(): string[] {
+  const read = (file: string): unknown => JSON.parse(readFileSync(inRoot(file), 'utf8'))
   const config = read('resources/quorate.schema.json')
   const api = read('docs/reference/openapi.json') as { paths: Record<string, Record<string, Record<string, unknown>>> }
   const routes = Object.entries(api.paths).flatMap(([route, methods]) =>
@@ -89,9 +76,9 @@ const WITHOUT_CONSOLE = steps(`
   observe ETCD_URL --json
   observe ETCD_URL --ca MISSING
   serve --port 99999 DATA
-  sandbox status --json DATA
-  sandbox up --nodes 2 DATA
-  sandbox fault kill n1 DATA
+  cluster status --json DATA
+  cluster up --nodes 2 DATA
+  cluster fault kill n1 DATA
   data get k DATA
   check LINEARIZABLE --model register --json
   check STALE --model register --json
@@ -115,26 +102,26 @@ const WITHOUT_CONSOLE = steps(`
 
 /** These run with --data. */
 const WITH_CONSOLE = steps(`
-  sandbox up demo --nodes 3
-  sandbox up demo --nodes 3 --json
+  cluster up demo --nodes 3
+  cluster up demo --nodes 3 --json
   observe demo --json => "quorate"
   observe nonsense --json
-  sandbox status --json
-  sandbox status nonsense
-  sandbox recover demo
-  sandbox recover demo --accept-loss
-  sandbox recover nonsense
-  sandbox options demo
-  sandbox options demo --set nonsense=1
-  sandbox options demo --cancel
-  sandbox lie demo n1 forge
-  sandbox transfer n9
-  sandbox member remove n9
-  sandbox member promote n1
-  sandbox fault kill n9
-  sandbox fault cut n1 n1
-  sandbox fault slow n1 n2 --loss nonsense
-  sandbox fault heal nonsense
+  cluster status --json
+  cluster status nonsense
+  cluster recover demo
+  cluster recover demo --accept-loss
+  cluster recover nonsense
+  cluster options demo
+  cluster options demo --set nonsense=1
+  cluster options demo --cancel
+  cluster lie demo n1 forge
+  cluster transfer n9
+  cluster member remove n9
+  cluster member promote n1
+  cluster fault kill n9
+  cluster fault cut n1 n1
+  cluster fault slow n1 n2 --loss nonsense
+  cluster fault heal nonsense
   data put k v --json
   data get k --json
   data get nonsense --json
@@ -167,9 +154,9 @@ const WITH_CONSOLE = steps(`
   operations show PLAN --json
   operations demo --json
   apply 00000000 --yes --json
-  sandbox member add --learner --json
-  sandbox member remove n4 --json
-  sandbox fault kill n1
+  cluster member add --learner --json
+  cluster member remove n4 --json
+  cluster fault kill n1
   observe demo --json => "at-risk"
   alerts --json => "firing"
   incidents --json => "untilMs"
@@ -177,14 +164,14 @@ const WITH_CONSOLE = steps(`
   alerts silence --for 1h --reason test --json
   alerts silences --json
   alerts unsilence nonsense --json
-  sandbox fault kill n2
+  cluster fault kill n2
   observe demo --json => "no-quorum"
   data put k v --timeout 1
-  sandbox stop demo --json
-  sandbox attach ETCD_URL orders --json
+  cluster stop demo --json
+  cluster attach ETCD_URL orders --json
   observe orders --json => "leader"
   status --json
-  sandbox list --json
+  cluster list --json
   cluster mode orders --json
   cluster mode orders nonsense
   cluster operator orders --json
@@ -225,9 +212,9 @@ const WITH_CONSOLE = steps(`
   approve --json
   audit verify --json
   cluster setup orders --yes --skip-hosts --json
-  sandbox detach orders --json
-  sandbox remove demo
-  sandbox remove demo --yes --json
+  cluster detach orders --json
+  cluster remove demo
+  cluster remove demo --yes --json
 `)
 
 /** Keys that depend on the moment: which metric has a value yet, and which messages went to which member. */
@@ -243,8 +230,8 @@ function keysOf(value: unknown, at = ''): string[] {
   })
 }
 
-function start(cliEntry: string, argv: readonly string[]) {
-  const child = spawn(process.execPath, [cliEntry, ...argv], { stdio: ['ignore', 'pipe', 'pipe'] })
+function start(argv: readonly string[]) {
+  const child = spawn(process.execPath, [built.cliEntry, ...argv], { stdio: ['ignore', 'pipe', 'pipe'] })
   const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (part) => (output[name] += String(part)))
   return { child, output, ended: once(child, 'close').then(([code]) => ({ code: code as number, ...output })) }
@@ -277,8 +264,8 @@ async function describeRoutes(url: string, data: string): Promise<string[]> {
   return [...lines, ...Array.from(metrics.matchAll(/^# TYPE (.*)$/gm), ([, family]) => `route GET /metrics ${family}`)]
 }
 
-/** These start threads or processes of the build. Other commands of today's build run in this process. */
-const NEEDS_PROCESS = /^(sim|probe|diagnose|sandbox up|data lock) /
+/** These start threads or processes of the build. Other commands run in this process. */
+const NEEDS_PROCESS = /^(sim|probe|diagnose|cluster up|data lock) /
 /**
  * Repeated like the steps with `=>`. The outcome of a write is unknown while the last member still leads, and the
  * console has a fault only once a delivery has failed.
@@ -287,12 +274,8 @@ const SETTLING = ['data put k v --timeout 1', 'status --json']
 /** How long a step with `=>` is repeated for keys that appear later than its text. */
 const SETTLE_MS = 20_000
 
-/**
- * Runs every step. Those with a command or flag that the build does not know yield no line. `checkout` is a built
- * checkout to run instead of today's build.
- */
-export async function describeBehaviour(promised: ReadonlySet<string>, checkout?: string): Promise<string[]> {
-  const cliEntry = checkout === undefined ? built.cliEntry : path.join(checkout, 'out', 'main', 'cli.js')
+/** Runs every step. */
+export async function describeBehaviour(promised: ReadonlySet<string>): Promise<string[]> {
   const data = temporaryFolder()
   // Which positions are unknown depends on etcd's version, so this is Debian's, as in the recordings.
   vi.stubEnv('PATH', `/usr/bin${path.delimiter}${process.env['PATH']}`)
@@ -311,9 +294,7 @@ export async function describeBehaviour(promised: ReadonlySet<string>, checkout?
     const expected = [...promised].filter((line) => /^(exit|key) (.*?)( = \d+| \.\S+)$/.exec(line)?.[2] === label)
     const endMs = performance.now() + SETTLE_MS
     const found = await until(step, 60_000, async () => {
-      const isHere = checkout === undefined && !NEEDS_PROCESS.test(command)
-      const { code, stdout, stderr } = await (isHere ? runHere(...argv) : start(cliEntry, argv).ended)
-      if (/unknown (command|option)/.test(stderr) && !command.endsWith('nonsense')) return []
+      const { code, stdout } = await (NEEDS_PROCESS.test(command) ? start(argv).ended : runHere(...argv))
       const keys = stdout.startsWith('{') ? keysOf(JSON.parse(stdout)) : []
       if (keys.includes('.plan.id')) placeholders['PLAN'] = [(JSON.parse(stdout) as { plan: { id: string } }).plan.id]
       const own = [`exit ${label} = ${code}`, ...keys.map((key) => `key ${label} ${key}`)]
@@ -324,7 +305,7 @@ export async function describeBehaviour(promised: ReadonlySet<string>, checkout?
     lines.push(...found)
   }
   for (const step of WITHOUT_CONSOLE) await perform(step)
-  const serve = start(cliEntry, ['serve', '--no-sandbox-cluster', '--data', data])
+  const serve = start(['serve', '--no-sandbox-cluster', '--data', data])
   onTestFinished(async () => {
     serve.child.kill()
     await serve.ended
@@ -337,20 +318,20 @@ export async function describeBehaviour(promised: ReadonlySet<string>, checkout?
       [...promised].filter((line) => line.startsWith('route ')),
     ]
     await until('the metrics', 120_000, async () => {
-      await start(cliEntry, ['data', 'put', 'measured', 'v', '--data', data]).ended
+      await start(['data', 'put', 'measured', 'v', '--data', data]).ended
       lines.push(...(await describeRoutes(url, data)))
-      return performance.now() > endMs || (checkout === undefined && expected.every((line) => lines.includes(line)))
+      return performance.now() > endMs || expected.every((line) => lines.includes(line))
     })
   }
   /** The lag of a killed leader has no trend, whereas that of a killed follower has one. */
   const makeVictimLead = () =>
     until('n1 to lead', 60_000, async () => {
-      await start(cliEntry, ['sandbox', 'transfer', 'n1', '--data', data]).ended
-      const { stdout } = await start(cliEntry, ['observe', 'demo', '--json', '--data', data]).ended
+      await start(['cluster', 'transfer', 'n1', '--data', data]).ended
+      const { stdout } = await start(['observe', 'demo', '--json', '--data', data]).ended
       return JSON.parse(stdout).summary.leaderId === 'n1'
     })
   for (const step of WITH_CONSOLE) {
-    if (step === 'sandbox fault kill n1') await makeVictimLead()
+    if (step === 'cluster fault kill n1') await makeVictimLead()
     await perform(step.includes('DATA') ? step : step.replace(/( =>|$)/, ' DATA$1'), step)
     if (step.startsWith('data count')) await scrapeWhileWriting()
   }

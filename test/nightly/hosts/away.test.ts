@@ -19,9 +19,9 @@ it.skipIf(!mayHaveHosts())(
       HOSTS.filter((name) => hosts.processes(name).some((each) => each.endsWith('agent.js')))
     const config = readFileSync(hosts.config, 'utf8')
     const cut = (host: string): void => writeFileSync(hosts.config, `Host ${host}\n  Port 1\n${config}`)
-    expect(
-      await quorate('cluster', 'create', 'west', '--hosts', HOSTS.join(), '--ssh-config', hosts.config),
-    ).toMatchObject({ code: 0 })
+    expect(await quorate('cluster', 'up', 'west', '--hosts', HOSTS.join(), '--ssh-config', hosts.config)).toMatchObject(
+      { code: 0 },
+    )
 
     // Members that run keep their keys though the authority's is lost. Two commands at once share a console.
     const authority = path.join(data, 'sandboxes', readdirSync(path.join(data, 'sandboxes')).join(), 'authority.pem')
@@ -53,7 +53,7 @@ it.skipIf(!mayHaveHosts())(
 
     // Another console starts it, which this one does not know.
     const other = ['--ssh-config', hosts.config, '--data', temporaryFolder()]
-    await run('cluster', 'attach', 'host1', ...other)
+    await run('cluster', 'adopt', 'host1', ...other)
     expect(await run('cluster', 'start', 'west', ...other)).toMatchObject({ code: 0 })
     await expect.poll(() => quorate('data', 'get', 'k'), { timeout: 90_000 }).toMatchObject({ code: 0, stdout: 'v\n' })
 

@@ -111,9 +111,9 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
     const hosts = startHosts(3, 1)
     const data = temporaryFolder()
     const command = (...argv: string[]) => run(...argv, '--data', data)
-    expect(
-      await command('cluster', 'create', 'west', '--hosts', HOSTS.join(), '--ssh-config', hosts.config),
-    ).toMatchObject({ code: 0 })
+    expect(await command('cluster', 'up', 'west', '--hosts', HOSTS.join(), '--ssh-config', hosts.config)).toMatchObject(
+      { code: 0 },
+    )
     const fromMs = Date.now()
     await expect.poll(async () => (await command('observe', 'west')).code, { timeout: 90_000 }).toBe(0)
 

@@ -35,7 +35,7 @@ it('nodes are added, balanced, restarted with new options, replaced and removed 
   expect((await shop.status()).nodes.map(({ restarts }) => restarts)).toEqual([1, 1, 1, 1, 1])
   await writer.stop()
   await shop.must('fault', 'kill', 'n2')
-  await shop.must('replace', 'shop', 'n2')
+  await shop.must('member', 'replace', 'shop', 'n2')
   await shop.must('member', 'remove', 'n1')
   expect([await holdersIn(shop), await votersIn(shop)]).toEqual([['n3', 'n4', 'n5', 'n6'], 3])
   const [{ members = [], leaderId = null } = {}] = (await shop.shards()).groups

@@ -13,7 +13,7 @@ import { CountingWriter } from '../../integration/support/writers'
 import { keysOf, ownerIn, Shop, TIMEOUT_MS } from './shop'
 
 const KEYS = keysOf(400)
-const CREATE = ['create', 'shop', '--shards', '1']
+const CREATE = ['up', 'shop', '--shards', '1']
 
 it('the leaders of the configuration group, of the source and of the target are killed, each in a move; one move is cancelled', async () => {
   const shop = new Shop(temporaryFolder())
@@ -123,7 +123,7 @@ it.skipIf(!mayHaveHosts())('on hosts a move needs no console, and another consol
   await shop.must('shards', 'shop', 'move', '0-1023', '--to', '2')
 
   const other = new Shop(temporaryFolder(), run)
-  await other.must('attach', 'host2', '--ssh-config', hosts.config)
+  await other.must('adopt', 'host2', '--ssh-config', hosts.config)
   await other.must('shards', 'shop', 'remove', '1')
   expect([await other.shards(), await other.lacks(KEYS)]).toMatchObject([
     { groups: [{ id: 2, slots: ['0-1023'] }] },

@@ -32,7 +32,7 @@ test.skipIf(!mayHaveHosts())('on SSH hosts: without a running console, and an up
     expect(ended.code, `${argv.join(' ')}: ${outputOf(ended)}`).toBe(0)
     return JSON.parse(ended.stdout) as { plan: Plan }
   }
-  await quorate('cluster', 'create', CLUSTER, '--hosts', 'host1,host2,host3', '--ssh-config', hosts.config)
+  await quorate('cluster', 'up', CLUSTER, '--hosts', 'host1,host2,host3', '--ssh-config', hosts.config)
   await quorate('data', 'put', 'key', 'value', '--timeout', '60')
   for (const argv of [['switchover'], ['restart', '--all'], ['replace', 'n1', '--host', 'host4']])
     await quorate('apply', (await quorate('plan', CLUSTER, ...argv)).plan.id, '--yes')

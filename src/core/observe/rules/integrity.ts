@@ -65,7 +65,7 @@ export const INTEGRITY_RULES = [
       'issue.member-damaged': t`The data on {name} is damaged. The member will not vote until it is rebuilt.`,
       'cause.damaged': CAUSE_NOT_SHOWN,
       'advice.refill': bySurface(
-        t`Rebuild the member from the others, under Operate or with the command quorate cluster member refill. If too few members are left for a rebuild, see the options with quorate cluster recover.`,
+        t`Rebuild the member from the others, under Operate or with the command quorate cluster member rebuild. If too few members are left for a rebuild, see the options with quorate cluster recover.`,
         t`Rebuild the member from the others. If too few members are left for a rebuild, see the recovery plan for your options.`,
       ),
     },

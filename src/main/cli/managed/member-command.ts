@@ -18,7 +18,7 @@ import { hostOptions, parseHostArgument, sshOptions, type CommonOptions } from '
 import { trustCertificates } from '../trust-certificates'
 
 export function memberCommands(): readonly Command[] {
-  return [lieCommand(), trustCommand(), memberCommand(), replaceCommand(), transferCommand(), recoverCommand()]
+  return [lieCommand(), trustCommand(), memberCommand(), transferCommand(), recoverCommand()]
 }
 
 function lieCommand(): Command {
@@ -150,7 +150,6 @@ function memberCommand(): Command {
     run: (context: Context<MemberOptions>, nodeId: string) =>
       changeMember(context, { kind: 'refill', nodeId, ...acceptLossField(context.flags) }),
   })
-    .alias('refill')
     .addArgument(nodeArgument())
     .addOption(lossOption())
   subcommand({
@@ -195,33 +194,6 @@ const hostOption = (): Option =>
     'run the new node on this host from your SSH configuration; db4=10.0.0.8 sets the address that the other hosts connect to',
   )
 const hostField = ({ host }: HostFlags) => (host === undefined ? {} : { host: parseHostArgument(host) })
-
-/** `quorate cluster replace NAME MEMBER --host HOST` */
-function replaceCommand(): Command {
-  return defineCommand({
-    name: 'replace',
-    description: 'replace a member, which may be down; the same as `member replace`',
-    ...ON_HOSTS,
-    run: (context: Context<HostFlags>, _cluster: string, nodeId: string) =>
-      changeMember(context, {
-        kind: 'replace',
-        nodeId,
-        ...acceptLossField(context.flags),
-        ...hostField(context.flags),
-      }),
-  })
-    .argument('<cluster>', 'cluster name or id')
-    .addArgument(nodeArgument('<node>', 'for example n2'))
-    .addOption(lossOption())
-    .addOption(hostOption())
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ quorate cluster replace west n2 --host db4
-${EXIT_CODES_HELP}`,
-    )
-}
 
 type Change = ManagedMemberChange | { readonly kind: 'cancel' }
 

@@ -69,7 +69,7 @@ Examples:
   $ quorate cluster options demo --set snapshot-after=5000 forwarding=on --dry-run
   $ quorate cluster options demo --set snapshot-after=5000 forwarding=on
   $ quorate cluster options demo --set prefer=n2,n1
-  $ quorate cluster down demo && quorate cluster options demo --set reads=lease
+  $ quorate cluster stop demo && quorate cluster options demo --set reads=lease
 ${EXIT_CODES_HELP}`,
     )
 }

@@ -141,7 +141,7 @@ export function addKindCommands(program: Command): void {
     const command =
       program.commands.find((each) => each.name() === resource.kind) ??
       program.command(resource.kind).description(`list and change ${resource.plural}`).helpGroup(RESOURCES_GROUP)
-    const taken = command.commands.flatMap((each) => [each.name(), ...each.aliases()])
+    const taken = command.commands.map((each) => each.name())
     const group = command.commands[0]?.helpGroup() ?? ''
     for (const each of verbs(resource)) if (!taken.includes(each.name())) command.addCommand(each.helpGroup(group))
   }
