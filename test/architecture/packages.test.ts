@@ -4,7 +4,6 @@ import { files, importsOf, read } from './project'
 interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>
   readonly devDependencies: Readonly<Record<string, string>>
-  readonly optionalDependencies: Readonly<Record<string, string>>
   readonly allowScripts: Readonly<Record<string, boolean>>
 }
 interface Lockfile {
@@ -15,7 +14,7 @@ interface Lockfile {
 
 const manifest = JSON.parse(read('package.json')) as Manifest
 const lockfile = JSON.parse(read('package-lock.json')) as Lockfile
-const all = { ...manifest.dependencies, ...manifest.devDependencies, ...manifest.optionalDependencies }
+const all = { ...manifest.dependencies, ...manifest.devDependencies }
 
 describe('packages', () => {
   it('are pinned exactly', () => {

@@ -15,7 +15,7 @@ const root = path.resolve(import.meta.dirname, '../..')
 const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-npm-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }))
 
-/** The path without the checkout's own commands: its Node is the system's. */
+/** The path without the checkout's own commands. */
 const SYSTEM_PATH = (process.env['PATH'] ?? '')
   .split(path.delimiter)
   .filter((entry) => !entry.includes('node_modules'))
@@ -99,15 +99,15 @@ async function expectMainJob(prefix: string, command: string, PATH: string): Pro
 }
 
 describe.skipIf(process.platform === 'win32')('the npm package', () => {
-  it.runIf(ALL_VARIANTS)("installs globally from a git URL, and does the main job on the system's Node", async () => {
+  it.runIf(ALL_VARIANTS)('installs globally from a git URL, and does the main job', async () => {
     const prefix = emptyFolder('global')
     await install(prefix, SYSTEM_PATH, '--global', '--ignore-scripts=false', `git+file://${await commitSource()}`)
     await expectMainJob(prefix, path.join(prefix, 'bin/quorate'), SYSTEM_PATH)
   })
 
-  it('installs locally from its tarball, without scripts or a bundled Node, and does the main job', async () => {
+  it('installs locally from its tarball, without scripts, and does the main job', async () => {
     const prefix = emptyFolder('local')
-    await install(prefix, SYSTEM_PATH, '--ignore-scripts', '--omit=optional', await pack())
+    await install(prefix, SYSTEM_PATH, '--ignore-scripts', await pack())
     const command = path.join(prefix, 'node_modules/.bin/quorate')
     await expectMainJob(prefix, command, SYSTEM_PATH)
     expect(existsSync(path.join(prefix, 'node_modules/quorate/resources/linux/quorate.service'))).toBe(true)

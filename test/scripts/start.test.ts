@@ -32,6 +32,16 @@ describe('a Node that is too old', () => {
     expect(stderr).toMatch(new RegExp(`^.*${engines.node.replace('>=', '')}.*${version}.*\n$`))
   })
 
+  test('gets the same line from the npm package', () => {
+    const root = temporaryFolder()
+    cpSync(inRoot('bin'), path.join(root, 'bin'), { recursive: true })
+    const pretence = `Object.defineProperty(process.versions, 'node', { value: '24.21.0' })`
+    expect(run(root, pretence, ['bin/quorate.mjs', 'serve'])).toMatchObject({
+      status: 6,
+      stderr: run(inRoot(), pretence, ['scripts/start.mjs']).stderr,
+    })
+  })
+
   test('is refused by the first import of every script', () => {
     const commands = Object.values(scripts).join(' ')
     const entries = readdirSync(inRoot('scripts')).filter((name) => commands.includes(`scripts/${name} `))
