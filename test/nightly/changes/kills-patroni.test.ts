@@ -59,7 +59,11 @@ describe.runIf(canRun(patroni)).concurrent('kills of the console under Patroni',
       points: during('start'),
       meanwhile: () => db.until('n1', 'select application_name from pg_stat_replication', /n4/),
     })
-    expect([n4.runs('patroni'), await n4.run('find pg -mindepth 1'), await isListed(site)]).toEqual([false, '', false])
+    expect([n4.runs('patroni'), await n4.run('find . -mindepth 1 -type d'), await isListed(site)]).toEqual([
+      false,
+      '',
+      false,
+    ])
 
     const points = during('start', 'catch-up', 'enlist')
     await runWithKills(site, writer, await planAddition(), { direction: 'continue', points })

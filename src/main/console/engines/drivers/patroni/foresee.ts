@@ -72,11 +72,13 @@ function withFailsafe({ hasFailsafe: _had, ...group }: GroupObservation, leader:
   return { ...group, ...(isOn(leader.get(FAILSAFE_MODE)) && { hasFailsafe: true }) }
 }
 
-/** In synchronous mode Patroni replaces a failed standby, so PostgreSQL's list counts only while it is too short. */
+/** In synchronous mode Patroni replaces a standby that is gone, but not one that streams and cannot acknowledge. */
 function withCommits(group: GroupObservation, leader: Member, moment: ClusterMoment): GroupObservation {
   const ofServer = foreseeCommits(group, leader, moment)
   const { count = 0, among = [] } = ofServer.waitsFor ?? {}
-  return isOn(leader.get(SYNCHRONOUS_MODE)) && among.length >= count ? group : ofServer
+  const listed = group.peers.filter(({ sync = 'async' }) => sync !== 'async')
+  const isBlocked = among.length < Math.min(count, listed.length)
+  return isOn(leader.get(SYNCHRONOUS_MODE)) && !isBlocked ? group : ofServer
 }
 
 export function foresee(observed: GroupObservation, it: Member, moment: ClusterMoment): GroupObservation {
