@@ -1,4 +1,5 @@
 /** Turns CSV with a header into JSON Lines, as it is read. PostgreSQL's `csvlog` has no header, and stays as it is. */
+import { readCsvRow } from '../../base'
 import { timeOf } from '../stamps'
 import { beginsDated } from './frames'
 import { holdsEntry, TEXT_KEY } from './records'
@@ -9,35 +10,29 @@ const ROW_CHARACTERS_MAX = 1_000_000
 
 export class TableSplitter {
   readonly #delimiter: string
-  readonly #cell: RegExp
   #headings: string[] | undefined
   #rest = ''
 
   constructor(delimiter: string) {
     this.#delimiter = delimiter
-    this.#cell = new RegExp(
-      ` *(?:"([^"]*(?:""[^"]*)*)"|(?![ "])([^${delimiter}\\r\\n]*))(${delimiter}|\\r\\n?|\\n)`,
-      'y',
-    )
   }
 
   /** Returns the rows that are complete. */
   rowsOf(chunk: string): string[][] {
     const text = this.#rest + chunk
     const rows: string[][] = []
-    let [row, end] = [[] as string[], 0]
-    this.#cell.lastIndex = 0
+    let end = 0
     for (;;) {
-      const [, quoted, bare = '', separator] = this.#cell.exec(text) ?? []
-      if (separator === undefined) {
-        // A row with a stray quote is given up, once no more text could complete it.
-        const next = text.length - end > ROW_CHARACTERS_MAX || chunk === '\n' ? text.indexOf('\n', end) + 1 : 0
-        if (next === 0) break
-        this.#cell.lastIndex = next
-      } else row.push(quoted?.replaceAll('""', '"') ?? bare)
-      if (separator === this.#delimiter) continue
-      if (row.length > 1 && separator) rows.push(row)
-      ;[row, end] = [[], this.#cell.lastIndex]
+      const row = readCsvRow(text, end, this.#delimiter)
+      if (row.flaw === null && row.end <= text.length) {
+        if (row.cells.length > 1) rows.push(row.cells)
+        end = row.end
+        continue
+      }
+      // A row with a stray quote is given up, once no more text could complete it.
+      const next = text.length - end > ROW_CHARACTERS_MAX || chunk === '\n' ? text.indexOf('\n', end) + 1 : 0
+      if (next === 0) break
+      end = next
     }
     this.#rest = text.slice(end, end + 2 * ROW_CHARACTERS_MAX)
     return rows

@@ -1,4 +1,5 @@
 /** Splits CSV text into rows, one at a time, so that a file of millions of them needs no memory beside its text. */
+import { readCsvRow, type CsvRow } from '#core/base'
 
 export interface Row {
   readonly line: number
@@ -21,38 +22,35 @@ export class Unreadable extends Error {
   }
 }
 
-const COLUMNS_MAX = 20_000
-const CELL_CHARACTERS_MAX = 1024 * 1024
+const LIMITS = { cellsMax: 20_000, quotedCharactersMax: 1024 * 1024 } as const
+const REST_OF_LINE = /[^\r\n]*(?:\r\n?|\n)?/y
 /** The line under the header, as psql, mysql and Markdown draw it. */
 const RULE = /^[-+=: ]*$/
 
 export const quoted = (cell: string): string => `"${cell.slice(0, 60)}"`
 
-/** RFC 4180 with any line ends. A quote is special only at the start of a cell. Empty rows are left out. */
+/** A comment is split like a row, since it may be the header, but has no quoted cells. */
+function readComment(text: string, start: number, delimiter: string): CsvRow {
+  REST_OF_LINE.lastIndex = start
+  const [line = ''] = REST_OF_LINE.exec(text) ?? []
+  const cells = line.slice(1).split(delimiter, LIMITS.cellsMax + 1)
+  const flaw = cells.length > LIMITS.cellsMax ? 'too-many-cells' : null
+  return { cells, end: start + line.length, lineCount: 1, flaw }
+}
+
+/** Empty rows are left out. */
 export function* rowsOf(text: string, delimiter: string): Generator<Row> {
-  const unquoted = new RegExp(`[^${delimiter}\r\n]*`, 'y')
-  for (let at = 0, line = 1; at < text.length; line++) {
-    const row = { line, cells: [] as string[], isComment: text[at] === '#' }
-    if (row.isComment) at++
-    do {
-      while (text[at] === ' ') at++
-      let cell = ''
-      if (text[at] === '"' && !row.isComment) {
-        let end = text.indexOf('"', at + 1)
-        while (end >= 0 && text[end + 1] === '"') end = text.indexOf('"', end + 2)
-        if (end < 0 || end - at > CELL_CHARACTERS_MAX)
-          throw new Unreadable(`The input is not valid CSV: a quote in line ${line} is not closed.`)
-        cell = text.slice(at + 1, end).replaceAll('""', '"')
-        line += cell.match(/\r\n?|\n/g)?.length ?? 0
-        at = end + 1
-      }
-      unquoted.lastIndex = at
-      unquoted.test(text)
-      if (row.cells.push((cell + text.slice(at, unquoted.lastIndex)).trim()) > COLUMNS_MAX)
-        throw new Unreadable(`Line ${line} has more than ${COLUMNS_MAX} columns.`)
-      at = unquoted.lastIndex
-    } while (text[at++] === delimiter)
-    if (text[at - 1] === '\r' && text[at] === '\n') at++
-    if (!row.cells.every((cell) => RULE.test(cell))) yield row
+  for (let at = 0, line = 1; at < text.length;) {
+    const isComment = text[at] === '#'
+    const row = isComment ? readComment(text, at, delimiter) : readCsvRow(text, at, delimiter, LIMITS)
+    const lastLine = line + row.lineCount - 1
+    if (row.flaw === 'open-quote')
+      throw new Unreadable(`The input is not valid CSV: a quote in line ${lastLine} is not closed.`)
+    if (row.flaw === 'too-many-cells')
+      throw new Unreadable(`Line ${lastLine} has more than ${LIMITS.cellsMax} columns.`)
+    const cells = row.cells.map((cell) => cell.trim())
+    if (!cells.every((cell) => RULE.test(cell))) yield { line, cells, isComment }
+    at = row.end
+    line = lastLine + 1
   }
 }

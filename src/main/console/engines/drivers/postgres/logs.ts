@@ -1,6 +1,6 @@
 /** The formats `stderr` with any `log_line_prefix`, `csvlog` and `jsonlog`. */
 import type { LogSeverity } from '#contract/logs'
-import { redactMessage, redactStatement } from '#core/base'
+import { readCsvRow, redactMessage, redactStatement } from '#core/base'
 import { jsonObject, severityOf, textOf, type EngineLogs, type LogParser, type ParsedEntry } from '../../log-format'
 import { PGBOUNCER } from './pgbouncer-log'
 
@@ -119,8 +119,8 @@ const COLUMNS = ',user,,pid,,,,,,,,error_severity,state_code,message,detail,hint
 
 const csv: LogParser = (text) => {
   if (!CSV.test(text)) return null
-  const cells = [...text.matchAll(/(?:"((?:[^"]|"")*)"?|([^,]*)),?/g)].map((cell) => cell[1] ?? cell[2])
-  return ofRecord(Object.fromEntries(COLUMNS.split(',').map((name, at) => [name, cells[at]?.replaceAll('""', '"')])))
+  const { cells } = readCsvRow(text, 0, ',')
+  return ofRecord(Object.fromEntries(COLUMNS.split(',').map((name, at) => [name, cells[at]])))
 }
 
 /** Some languages keep `LOG` and `FATAL`, and show in how they speak of the server. */
