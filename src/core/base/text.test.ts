@@ -16,8 +16,6 @@ describe('decodeText', () => {
     ['joined files with marks', Buffer.from(`\uFEFF${TEXT.replace('second', '\uFEFFsecond')}`)],
     ['UTF-16 LE', utf16(`\uFEFF${TEXT}`)],
     ['UTF-16 BE', utf16(`\uFEFF${TEXT}`).swap16()],
-    ['UTF-16 LE without a mark', utf16(TEXT)],
-    ['UTF-16 BE without a mark', utf16(TEXT).swap16()],
     ['CRLF', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
     ['CR', Buffer.from(TEXT.replaceAll('\n', '\r'))],
   ])('reads %s', (_name, bytes) => {
@@ -33,6 +31,8 @@ describe('decodeText', () => {
   it('names what is not text', () => {
     expect(failureOf(Uint8Array.of(0x1f, 0x8b, 8))).toBe('F is compressed with gzip.')
     expect(failureOf(Uint8Array.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0))).toBe('F is in UTF-32.')
+    for (const unmarked of [utf16(TEXT), utf16(TEXT).swap16()])
+      expect(failureOf(unmarked)).toBe('F is in UTF-16 without a byte order mark.')
     expect(failureOf(Buffer.concat([Buffer.from('first\n'), utf16('appended')]))).toBe(
       'F is not text: line 2 contains a NUL byte.',
     )

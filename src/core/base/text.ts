@@ -1,4 +1,5 @@
 /** Decodes text files as editors and shells save them. */
+import { toHex } from './bytes'
 import { t, type Text } from './i18n'
 import { fail, ok, type Result } from './result'
 
@@ -16,24 +17,21 @@ export interface DecodeOptions {
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
+const BYTE_ORDER_MARKS: Readonly<Record<string, Encoding>> = { fffe: 'utf-16le', feff: 'utf-16be' }
+const encodingOf = (bytes: Uint8Array): Encoding => BYTE_ORDER_MARKS[toHex(bytes.subarray(0, 2))] ?? 'utf-8'
+
 const SAVE_HINT = t`Save the file as UTF-8 text.`
 const UNPACK_HINT = t`Unpack the file first.`
-/** Files that are mistaken for text, by their first bytes. */
-const SIGNATURES: readonly (readonly [bytes: readonly number[], what: Text, hint: Text])[] = [
-  [[0xff, 0xfe, 0, 0], t`in UTF-32`, SAVE_HINT],
-  [[0, 0, 0xfe, 0xff], t`in UTF-32`, SAVE_HINT],
-  [[0x1f, 0x8b], t`compressed with gzip`, UNPACK_HINT],
-  [[0x28, 0xb5, 0x2f, 0xfd], t`compressed with zstd`, UNPACK_HINT],
-  [[0x50, 0x4b, 3, 4], t`a ZIP archive or an office document`, SAVE_HINT],
-  [[0x7b, 0x5c, 0x72, 0x74, 0x66], t`a rich text (RTF) document`, SAVE_HINT],
+/** Files that are mistaken for text, by their first bytes in hexadecimal. */
+const SIGNATURES: readonly (readonly [start: RegExp, what: Text, hint: Text])[] = [
+  [/^(fffe0000|0000feff)/, t`in UTF-32`, SAVE_HINT],
+  [/^(([1-7].|0[9ad])00){2}|^(00([1-7].|0[9ad])){2}/, t`in UTF-16 without a byte order mark`, SAVE_HINT],
+  [/^1f8b/, t`compressed with gzip`, UNPACK_HINT],
+  [/^28b52ffd/, t`compressed with zstd`, UNPACK_HINT],
+  [/^504b0304/, t`a ZIP archive or an office document`, SAVE_HINT],
+  [/^7b5c727466/, t`a rich text (RTF) document`, SAVE_HINT],
 ]
-
-/** By the byte order mark. Without one, UTF-16 shows in the zero halves of its first two characters. */
-function encodingOf([a, b, c, d]: Uint8Array): Encoding {
-  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return 'utf-16le'
-  if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return 'utf-16be'
-  return 'utf-8'
-}
+const SIGNATURE_BYTES = 5
 
 /** Returns a lenient decoder for the chunks of a text that begins with `head`. */
 export function streamDecoder(head: Uint8Array): (chunk: Uint8Array) => string {
@@ -80,15 +78,16 @@ function decodeStrictly(bytes: Uint8Array, encoding: Encoding): string | null {
 }
 
 /**
- * Decodes UTF-8 or UTF-16 to text without byte order marks, whose lines end in LF. Other encodings are never guessed.
- * `name` is the subject of the failure's sentence, which quotes none of the content.
+ * Decodes UTF-8, or the encoding that a byte order mark names, as WHATWG's "decode" does. The text has no marks, and
+ * its lines end in LF. `name` is the subject of the failure's sentence, which quotes none of the content.
  */
 export function decodeText(
   bytes: Uint8Array,
   name: Text,
   { isLenient = false, keepsLineEnds = false }: DecodeOptions = {},
 ): Result<string, 'not-text'> {
-  const known = SIGNATURES.find(([signature]) => signature.every((byte, at) => bytes[at] === byte))
+  const head = toHex(bytes.subarray(0, SIGNATURE_BYTES))
+  const known = SIGNATURES.find(([start]) => start.test(head))
   if (known) return fail('not-text', t.context('file')`${name} is ${known[1]}.`, known[2])
   const encoding = encodingOf(bytes)
   const valid = decodeStrictly(bytes, encoding)
