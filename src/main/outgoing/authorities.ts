@@ -1,6 +1,7 @@
 /**
  * The certificate authorities to trust where the user gives none. Node trusts only its built-in list, and a packaged
- * Electron takes no option to change that, so the system's files are read here.
+ * Electron takes no option to change that. The tests' Electron, which runs only on Linux, lacks `getCACertificates`, so
+ * that system's files are read here.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
@@ -56,7 +57,7 @@ function currentStore(): Store {
   ]
   const all = [
     ...tls.rootCertificates,
-    ...(hasKeychain && 'getCACertificates' in tls ? tls.getCACertificates('system') : []),
+    ...(hasKeychain ? tls.getCACertificates('system') : []),
     ...[...new Set(files)].flatMap(certificatesIn),
   ]
   const authorities = [...new Map(all.map((pem) => [pem.replace(/\s/g, ''), pem])).values()]
