@@ -96,8 +96,11 @@ const floorRow = ({ name, needs, outside, pkg }) =>
     ...pkg,
   ])
 /** A folder of the top, which spans the modules. */
-const topRow = (name, pkg = []) =>
-  row(`${CONSOLE}/${name}`, [...GROUND, CONSOLE, 'src/main/config', 'src/main/docker'], true, ['valibot', ...pkg])
+const topRow = (name, pkg = [], outside = []) =>
+  row(`${CONSOLE}/${name}`, [...GROUND, CONSOLE, 'src/main/config', 'src/main/docker', ...outside], true, [
+    'valibot',
+    ...pkg,
+  ])
 /** Quorate's own clusters. Whatever is no insider imports only the entry; an insider's row says what else it may. */
 export const WING = {
   dir: 'src/managed',
@@ -187,13 +190,18 @@ export const LAYERS = [
   row('src/managed/runtime/wal', [...CORES, 'src/managed/runtime/ports']),
   row('src/managed/runtime/disk', [...CORES, 'src/managed/runtime/ports', 'src/managed/runtime/wal'], true),
   row('src/main/agent', [...CORES, 'src/managed/runtime', 'src/contract', 'src/trust'], true),
-  row('src/managed/sim', [
-    ...CORES,
-    'src/managed/runtime/ports',
-    'src/managed/runtime/driver',
-    'src/managed/runtime/shards',
-    'src/managed/runtime/wal',
-  ]),
+  row(
+    'src/managed/sim',
+    [
+      ...CORES,
+      'src/managed/runtime/ports',
+      'src/managed/runtime/driver',
+      'src/managed/runtime/shards',
+      'src/managed/runtime/wal',
+    ],
+    false,
+    ['crc-32'],
+  ),
   row('src/managed/theory', [...CORES, 'src/managed/sim']),
   row(
     'src/main',
@@ -234,7 +242,7 @@ export const LAYERS = [
     ['electron', 'valibot'],
   ),
   ...FLOORS.map(floorRow),
-  topRow('archive'),
+  topRow('archive', ['modern-tar'], ['src/log-reader/bytes', 'src/log-reader/tar']),
   topRow('cluster-spec'),
   topRow('config'),
   topRow('doctor', ['better-sqlite3']),

@@ -3,9 +3,9 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { packTar } from 'modern-tar'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { acquireLock } from '../platform/data-directory/lock'
-import { writeArchive } from './tar'
 import { MANIFEST_FILE } from './contents'
 import { createBackup, restoreBackup } from '.'
 
@@ -136,19 +136,28 @@ it('backs up, but does not restore, while a console runs', async () => {
 /** Replaces the backup with an archive of these files. */
 async function craft(files: Record<string, string>, manifest: object = {}): Promise<void> {
   const content = { format: 3, version: '1', createdAtMs: 1, files: Object.keys(files), ...manifest }
-  fill('crafted/inner', { [MANIFEST_FILE]: JSON.stringify(content), ...files })
-  fs.rmSync(at('b.tgz'))
-  await writeArchive(at('b.tgz'), at('crafted/inner'), [MANIFEST_FILE, ...Object.keys(files)])
+  const entries = Object.entries({ [MANIFEST_FILE]: JSON.stringify(content), ...files })
+  const archive = await packTar(entries.map(([name, body]) => ({ header: { name, size: body.length }, body })))
+  fs.writeFileSync(at('b.tgz'), gzipSync(archive))
 }
 const edit = (change: (bytes: Buffer) => Buffer) => () =>
   fs.writeFileSync(at('b.tgz'), change(fs.readFileSync(at('b.tgz'))))
+const editTar = (change: (bytes: Buffer) => Buffer) => edit((bytes) => gzipSync(change(gunzipSync(bytes))))
 
 it.each<[string, () => unknown, string]>([
   ['is empty', edit(() => Buffer.alloc(0)), 'invalid-backup'],
   ['is cut in half', edit((bytes) => bytes.subarray(0, bytes.length / 2)), 'invalid-backup'],
   ['lacks its last byte', edit((bytes) => bytes.subarray(0, -1)), 'invalid-backup'],
   ['has a wrong checksum', edit((bytes) => bytes.fill(0, bytes.length - 8, bytes.length - 4)), 'invalid-backup'],
-  ['was cut before compression', edit((bytes) => gzipSync(gunzipSync(bytes).subarray(0, 2048))), 'invalid-backup'],
+  ['was cut before compression', editTar((bytes) => bytes.subarray(0, 2048)), 'invalid-backup'],
+  ['was cut within its manifest', editTar((bytes) => bytes.subarray(0, 600)), 'invalid-backup'],
+  ['lacks its end marker', editTar((bytes) => bytes.subarray(0, -1024)), 'invalid-backup'],
+  ['has a changed header', editTar((bytes) => bytes.fill('7', 104, 107)), 'invalid-backup'],
+  [
+    'has a huge manifest',
+    () => craft({ 'format.json': '{"format":3}' }, { more: ' '.repeat(2 ** 22) }),
+    'invalid-backup',
+  ],
   ['is text', edit(() => Buffer.from('clusters: []')), 'invalid-backup'],
   ['is foreign', () => execFileSync('tar', ['czf', at('b.tgz'), '-C', at('data'), '.']), 'invalid-backup'],
   ['leads out of the directory', () => craft({ '../escaped.json': '{}' }), 'invalid-backup'],

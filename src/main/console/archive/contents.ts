@@ -11,7 +11,7 @@ import {
   LEGACY_RECORDS_FILE,
   MARKER_FILE,
 } from '../platform/data-directory/format'
-import { readAll, type ArchiveEntry } from './tar'
+import type { ArchiveEntry } from './tar'
 
 /** The first entry of a backup. */
 export const MANIFEST_FILE = 'quorate-backup.json'
@@ -28,9 +28,15 @@ const manifestSchema = v.object({
 export type Manifest = v.InferOutput<typeof manifestSchema>
 
 /** Returns null unless the entry is a manifest. */
-export async function readManifest({ name, size, content }: ArchiveEntry): Promise<Manifest | null> {
-  if (name !== MANIFEST_FILE || size > MANIFEST_BYTES_MAX) return null
-  const text = (await readAll(content)).toString()
+export async function readManifest({ name, content }: ArchiveEntry): Promise<Manifest | null> {
+  if (name !== MANIFEST_FILE || content === null) return null
+  const parts: Uint8Array[] = []
+  let size = 0
+  for await (const part of content) {
+    if ((size += part.length) > MANIFEST_BYTES_MAX) return null
+    parts.push(part)
+  }
+  const text = Buffer.concat(parts).toString()
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), manifestSchema), text)
   return parsed.success ? parsed.output : null
 }

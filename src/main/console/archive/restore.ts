@@ -3,10 +3,11 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fail, ok, type Result } from '#core/base'
+import type { Bytes } from '#log-reader/bytes'
 import { flushDirectory, writeDurably } from '../platform/data-directory'
 import { checkFormat, FORMAT } from '../platform/data-directory/format'
 import { acquireLock } from '../platform/data-directory/lock'
-import { InvalidArchive, readArchive, type ArchiveEntry } from './tar'
+import { InvalidArchive, readArchive } from './tar'
 import { DATABASES, isBackedUp, MANAGED, OPERATIONS, readManifest, TOP_FILES, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
 import { findDamage, type CheckDatabase, type RedactCopy } from './verify'
@@ -30,7 +31,7 @@ const newer = (file: string): Result<never> =>
 /** Reads a backup to its end, and passes each permitted file to `take`. */
 export async function readBackup(
   file: string,
-  take?: (entry: ArchiveEntry) => Promise<void>,
+  take?: (name: string, content: Bytes) => Promise<void>,
 ): Promise<Result<Manifest>> {
   const invalid = (what: string): Result<never> =>
     fail('invalid-backup', `${file} ${what}. ${UNCHANGED}`, 'Specify a complete file that `quorate backup` wrote.')
@@ -43,7 +44,8 @@ export async function readBackup(
         if (manifest === null) break
         if (manifest.format > FORMAT) return newer(file)
         missing = new Set(manifest.files)
-      } else if (entry.isFile && isBackedUp(entry.name) && missing.delete(entry.name)) await take?.(entry)
+      } else if (entry.content && isBackedUp(entry.name) && missing.delete(entry.name))
+        await take?.(entry.name, entry.content)
       else return invalid(`contains ${JSON.stringify(entry.name)}, which is no part of a backup of this release`)
     }
   } catch (error) {
@@ -114,7 +116,7 @@ async function restoreLocked(
   removeStaging()
   try {
     fs.mkdirSync(staging, { mode: 0o700 })
-    const manifest = await readBackup(file, async ({ name, content }) => {
+    const manifest = await readBackup(file, async (name, content) => {
       const target = path.join(staging, name)
       fs.mkdirSync(path.dirname(target), { recursive: true, mode: 0o700 })
       await pipeline(content, fs.createWriteStream(target, { flags: 'wx', mode: 0o600 }))
