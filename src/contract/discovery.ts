@@ -1,11 +1,10 @@
 /** Service discovery: the names of clusters and services, their answers, and how those are published. */
 import * as v from 'valibot'
-import { fail, ok, parseDuration, t, type Result } from '#core/base'
+import { fail, joinHostPort, ok, parseDuration, parseHostPort, t, type Result, type HostPort } from '#core/base'
 import { SERVICE_ROLES, type Answer, type LagLimit, type ServiceRole } from '#core/observe'
 import { call, stream, visibleEntries } from './define'
 import { clusterId, groupId, PORT_MAX, timeMs } from './fields'
 import { issueText, saying } from './issues'
-import { formatAddress } from './loopback'
 import { marked } from './marks'
 
 export const DNS_ZONE = 'quorate'
@@ -29,17 +28,11 @@ const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(25[0-5]|2[0-4]\d|1\d\d|[
 const HOST_NAME = /^(?=.{1,253}$)(\w[\w-]{0,62}\.)*[a-z][\w-]{0,62}$/i
 const isIpAddress = (host: string): boolean => IPV4.test(host) || v.is(v.pipe(v.string(), v.ipv6()), host)
 
-export interface HostPort {
-  readonly host: string
-  readonly port: number
-}
-
-/** Parses HOST:PORT or [IPv6]:PORT. Returns null for anything else, such as a socket path. */
-export function parseHostPort(text: string): HostPort | null {
-  const [, six, other, digits] = /^(?:\[([\da-f:.]+)\]|([^:]+)):(\d{1,5})$/i.exec(text) ?? []
-  const [host, port] = [(six ?? other ?? '').toLowerCase(), Number(digits)]
-  const isHost = isIpAddress(host) || (six === undefined && HOST_NAME.test(host))
-  return isHost && port >= 1 && port <= PORT_MAX ? { host, port } : null
+/** Parses NAME:PORT, IPv4:PORT or [IPv6]:PORT. Returns null for anything else, such as a socket path. */
+export function parseServiceAddress(text: string): HostPort | null {
+  const { host = '', port } = parseHostPort(text.toLowerCase()) ?? {}
+  const isHost = isIpAddress(host) ? !host.includes('%') : HOST_NAME.test(host) && !text.startsWith('[')
+  return isHost && port ? { host, port } : null
 }
 
 export const isUnspecifiedHost = (host: string): boolean => /^[0:.]+$/.test(host)
@@ -49,8 +42,8 @@ export const instanceAddress = marked(
   v.pipe(
     v.string(),
     v.rawTransform(({ dataset, addIssue, NEVER }) => {
-      const parsed = parseHostPort(dataset.value)
-      if (parsed !== null && !isUnspecifiedHost(parsed.host)) return formatAddress(parsed.host, parsed.port)
+      const parsed = parseServiceAddress(dataset.value)
+      if (parsed !== null && !isUnspecifiedHost(parsed.host)) return joinHostPort(parsed.host, parsed.port)
       addIssue({ message: saying(ADDRESS_RULE) })
       return NEVER
     }),
@@ -233,7 +226,9 @@ const listenSchema = marked(
 
 /** Parses `IP:PORT`, or a port on loopback. */
 export function parseListenAddress(text: string): Result<HostPort, 'invalid-input'> {
-  const parsed = parseHostPort(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text.replace(/^localhost:/, '127.0.0.1:'))
+  const parsed = parseServiceAddress(
+    /^\d+$/.test(text) ? `127.0.0.1:${text}` : text.replace(/^localhost:/, '127.0.0.1:'),
+  )
   return v.is(listenSchema, parsed)
     ? ok(parsed)
     : fail('invalid-input', t`The listen address is not valid.`, LISTEN_RULE)

@@ -1,6 +1,6 @@
 /** Fields that several contracts share, each with its limits. */
 import * as v from 'valibot'
-import { t } from '#core/base'
+import { PORT_MAX, t } from '#core/base'
 import { OPTIONS, type OptionDescription, type OptionValue, type ProtocolOptions } from '#managed'
 import { saying } from './issues'
 import { marked } from './marks'
@@ -28,7 +28,7 @@ export const clusterName = marked(
 )
 /** Lower ports need root. */
 export const PORT_MIN = 1_024
-export const PORT_MAX = 65_535
+export { PORT_MAX }
 export const memberPort = v.pipe(v.number(), v.integer(), v.minValue(PORT_MIN), v.maxValue(PORT_MAX))
 export const timeMs = v.pipe(v.number(), v.integer(), v.minValue(0))
 

@@ -1,12 +1,11 @@
 /** Routes: ports of HAProxy that lead to the members of a cluster, or the instances of a service, that qualify. */
 import * as v from 'valibot'
-import { t, type Failure, type Text } from '#core/base'
+import { joinHostPort, t, type Failure, type Text } from '#core/base'
 import { SERVICE_ROLES, type LocalizedMessage } from '#core/observe'
 import { call, notForwarded, visibleEntries, visibleItem } from './define'
 import { LISTEN_RULE, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
 import { clusterId, groupId, timeMs } from './fields'
 import { saying } from './issues'
-import { formatAddress } from './loopback'
 import { marked } from './marks'
 
 export const ROUTE_LIMITS = {
@@ -26,7 +25,7 @@ export const isRouteName = (text: string): boolean => v.is(routeName, text)
 /** Returns `IP:PORT`, or null if the text is no such address. A port alone is on loopback. */
 export function parseListen(text: string): string | null {
   const parsed = parseListenAddress(text.trim())
-  return parsed.ok ? formatAddress(parsed.value.host, parsed.value.port) : null
+  return parsed.ok ? joinHostPort(parsed.value.host, parsed.value.port) : null
 }
 
 const listenAddress = marked(

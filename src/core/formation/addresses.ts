@@ -1,18 +1,22 @@
 /** Reads, spells and classes the addresses of a declaration. */
+import { joinHostPort, parseHostPort, PORT_MAX } from '../base'
 import type { Address } from './declaration'
 
-const PORT_MAX = 65_535
+const HOST = /^(?:[\w.-]{1,253}|[\da-f:.]{2,45})$/
+const BARE_IPV6 = /^[\da-f]{0,4}(:[\da-f]{0,4}){2,7}$/
 
 /** Reads `HOST`, `HOST:PORT`, `[IPV6]:PORT`, a bare IPv6 address, or a URL. Null for anything else. */
 export function parseAddress(text: string, defaultPort = 0): Address | null {
-  const bare = text.trim().replace(/^[a-z]+:\/\/([^/@]*@)?([^/?]*).*$/i, '$2')
-  const [, bracketed, plain, digits] = /^(?:\[([\da-f:.]{2,45})\]|([\w.-]{1,253}))(?::(\d{1,5}))?$/i.exec(bare) ?? []
-  const host = bracketed ?? plain ?? /^[\da-f]{0,4}(:[\da-f]{0,4}){2,7}$/i.exec(bare)?.[0]
-  const port = Number(digits ?? defaultPort)
-  return host !== undefined && port > 0 && port <= PORT_MAX ? { host: host.toLowerCase(), port } : null
+  const authority = text
+    .trim()
+    .toLowerCase()
+    .replace(/^[a-z]+:\/\/([^/@]*@)?([^/?]*).*$/, '$2')
+  const parsed = parseHostPort(BARE_IPV6.test(authority) ? `[${authority}]` : authority)
+  const port = parsed?.port ?? defaultPort
+  return parsed && HOST.test(parsed.host) && port > 0 && port <= PORT_MAX ? { host: parsed.host, port } : null
 }
 
-export const formatAddress = ({ host, port }: Address): string => `${host.includes(':') ? `[${host}]` : host}:${port}`
+export const formatAddress = ({ host, port }: Address): string => joinHostPort(host, port)
 
 const IPV4 = /^\d{1,3}(\.\d{1,3}){3}$/
 

@@ -1,5 +1,5 @@
 /** Finds the failure domains of members: from their addresses, from their engines, and from each other. */
-import { isKubernetesAddress, THIS_MACHINE } from '../base'
+import { isKubernetesAddress, splitHostPort, THIS_MACHINE } from '../base'
 import {
   DOMAIN_LEVELS,
   type ClusterMoment,
@@ -24,7 +24,7 @@ const LOOPBACK = /^(|(::ffff:)?127(\.\d+){1,3}|0\.0\.0\.0|[0:]+1?|(.+\.)?localho
 
 /** Returns the host of `host:port`; undefined for loopback, which names no machine. */
 export function addressHostOf(endpoint: string): string | undefined {
-  const host = (/^\[?(.*?)\]?:\d+$/.exec(endpoint)?.[1] ?? '').toLowerCase()
+  const host = splitHostPort(endpoint).host.toLowerCase()
   return LOOPBACK.test(host) ? undefined : host
 }
 

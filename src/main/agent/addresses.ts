@@ -1,13 +1,12 @@
 /** Member addresses, which come from the console and from the group's replicated membership. */
 import type { PeerAddress } from '#contract/agent'
+import { parseHostPort } from '#core/base'
 import type { ReportedMember } from '#core/observation'
 
 /** Parses `host:port`, with an IPv6 host in brackets. Null if invalid. */
 export function parseAddress(nodeId: string, address: string): PeerAddress | null {
-  const match = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(address)
-  const host = match?.[1] ?? match?.[2]
-  const port = Number(match?.[3])
-  return host === undefined || !(port >= 1 && port <= 65_535) ? null : { nodeId, host, port }
+  const parsed = parseHostPort(address)
+  return parsed?.port ? { nodeId, host: parsed.host, port: parsed.port } : null
 }
 
 /** Merges both sources. The console's address of a member takes precedence. */

@@ -5,7 +5,7 @@
  * recovery, which restarts a group without its quorum. `restartedTerm` is set when an operator resets exhausted terms.
  * A forced recovery restarts a group from a survivor after quorum loss, and may lose writes.
  */
-import { fail, ok, t, textOf, type Result, type Text } from '#core/base'
+import { fail, joinHostPort, ok, t, textOf, type Result, type Text } from '#core/base'
 import { entriesRetained, type Protocol, type ProtocolName, type Signer } from '#managed/core/machine'
 import type { ReportedMember } from '#core/observation'
 import { paxosOptionsOf, paxosProtocol } from '#managed/core/paxos'
@@ -43,12 +43,7 @@ const ignoreBehaviour = (): void => {
 
 /** Converts an address to the protocols' member record. */
 export function toReportedMember({ nodeId, host, port, member = 'voter' }: MemberAddress): ReportedMember {
-  const reported = {
-    id: nodeId,
-    name: nodeId,
-    address: `${host.includes(':') ? `[${host}]` : host}:${port}`,
-    voter: member !== 'learner',
-  }
+  const reported = { id: nodeId, name: nodeId, address: joinHostPort(host, port), voter: member !== 'learner' }
   return member === 'witness' ? { ...reported, witness: true } : reported
 }
 

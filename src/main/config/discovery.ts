@@ -3,8 +3,8 @@ import * as v from 'valibot'
 import { CONSUL_NODE, httpUrl, LISTEN_RULE, parseListenAddress, serviceName } from '#contract/discovery'
 import { messageWithHint } from '#contract/failure'
 import { saying } from '#contract/issues'
-import { formatAddress, isTokenText } from '#contract/loopback'
-import { TextError, type Result } from '#core/base'
+import { isTokenText } from '#contract/loopback'
+import { joinHostPort, TextError, type Result } from '#core/base'
 import type { DeclaredPublishing, StoredPublishing } from '#console/traffic/discovery'
 import { converting, optional, required, secretKeys, secretOf, textFile, type Source } from './fields'
 import { compact, type Mapping, type Variables } from './write'
@@ -52,8 +52,8 @@ export const exportPublishing = (
   variables: Variables,
 ): Mapping =>
   compact({
-    dns: dns && formatAddress(dns.host, dns.port),
-    checks: checks && formatAddress(checks.host, checks.port),
+    dns: dns && joinHostPort(dns.host, dns.port),
+    checks: checks && joinHostPort(checks.host, checks.port),
     consul:
       consul === null || declared.includes('consul')
         ? null

@@ -4,6 +4,7 @@ import { isIP } from 'node:net'
 import { createSecureContext } from 'node:tls'
 import * as v from 'valibot'
 import { isLoopbackHost } from '#contract/loopback'
+import { parseHostPort } from '#core/base'
 import { checkKeys, converting, duration, optional, required, textFile, type Source } from './fields'
 
 const MINUTE_MS = 60_000
@@ -12,11 +13,9 @@ const LISTEN_HINT = 'Specify an IP address and a port, such as 0.0.0.0:8443 or [
 
 /** Parses `HOST:PORT`, `HOST`, or `:PORT` for all IPv4 addresses. */
 export function parseListen(text: string): { readonly host: string; readonly port: number | null } | Error {
-  const [, six, four, port] = isIP(text) === 6 ? ['', text] : (/^(?:\[(.+)\]|([^:]*))(?::(\d{1,5}))?$/.exec(text) ?? [])
-  const host = six ?? (four === 'localhost' ? '127.0.0.1' : four === '' && port ? '0.0.0.0' : four)
-  return host === undefined || isIP(host) === 0 || host.includes('%') || Number(port) > 65_535
-    ? new Error(LISTEN_HINT)
-    : { host, port: port === undefined ? null : Number(port) }
+  const address = parseHostPort(isIP(text) === 6 ? `[${text}]` : text.replace(/^:/, '0.0.0.0:'))
+  const host = address?.host === 'localhost' ? '127.0.0.1' : (address?.host ?? '')
+  return address === null || isIP(host) === 0 || host.includes('%') ? new Error(LISTEN_HINT) : { ...address, host }
 }
 
 /** Returns the URL with a path that ends in a slash. */

@@ -1,6 +1,5 @@
 /** Options that the embedding process passes to the console service. */
-import type { Text } from '#core/base'
-import type { HostPort } from '#contract/discovery'
+import type { Text, HostPort } from '#core/base'
 import type { Appearance, Badge } from '#contract/host'
 import type { KeyFiles, Log, SecretStore } from '#contract/ports'
 import type { Config } from '#main/config'

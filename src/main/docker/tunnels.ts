@@ -10,6 +10,7 @@ import {
   joined,
   localize,
   ok,
+  splitHostPort,
   t,
   textOf,
   type Failure,
@@ -169,8 +170,8 @@ export class ContainerTunnels {
   }
 
   #resolveEndpoint(endpoint: string): ContainerPort | null {
-    const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(endpoint) ?? []
-    return host === undefined ? null : resolve(this.project, { host, port: Number(port) })
+    const address = splitHostPort(endpoint)
+    return address.host === '' ? null : resolve(this.project, address)
   }
 
   #resolve(to: Destination): ContainerPort | null {

@@ -2,7 +2,7 @@
 import { homedir } from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
-import { bySurface, fail, joined, ok, present, t, textOf, type Result, type Text } from '#core/base'
+import { bracketed, bySurface, fail, joined, ok, present, t, textOf, type Result, type Text } from '#core/base'
 import { readTextFile } from '../text-file'
 import { parseProxy } from '../outgoing'
 
@@ -138,7 +138,7 @@ async function serviceAccountFile({ environment, serviceAccountDirectory }: Mach
   if (!host || !port) return null
   const file = path.join(serviceAccountDirectory, 'namespace')
   const namespace = await readTextFile(file, FILE_OPTIONS)
-  const [name, server] = [IN_CLUSTER, `https://${host.includes(':') ? `[${host}]` : host}:${port}`]
+  const [name, server] = [IN_CLUSTER, `https://${bracketed(host)}:${port}`]
   const content = v.parse(fileSchema, {
     'current-context': name,
     clusters: [{ name, cluster: { server, 'certificate-authority': 'ca.crt' } }],

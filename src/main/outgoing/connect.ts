@@ -4,8 +4,8 @@ import { request, type IncomingMessage } from 'node:http'
 import { connect, isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions } from 'node:tls'
-import { formatAddress, hostOf } from '#contract/loopback'
-import { t } from '#core/base'
+import { hostOf } from '#contract/loopback'
+import { joinHostPort, t } from '#core/base'
 import { withAuthorities } from './authorities'
 import { abortError, closedError, DeadlineError, ProxyError, reasonOf } from './errors'
 import { credentialsIn, isSocks } from './proxy'
@@ -26,7 +26,7 @@ export const destinationOf = (url: URL): Destination => ({
   port: Number(url.port) || (isSocks(url) ? 1080 : url.protocol === 'http:' ? 80 : 443),
 })
 
-export const endpointOf = ({ host, port }: Destination): string => formatAddress(host, port)
+export const endpointOf = ({ host, port }: Destination): string => joinHostPort(host, port)
 
 /** Waits for one step of a new connection, and destroys that if the step fails. */
 export function established(socket: Duplex, step: Promise<unknown>, { timeoutMs, signal }: Deadline): Promise<Duplex> {

@@ -2,7 +2,7 @@
 import { BlockList, isIP } from 'node:net'
 import { unescape } from 'node:querystring'
 import { hostOf, isLoopbackHost } from '#contract/loopback'
-import { t } from '#core/base'
+import { parseHostPort, t } from '#core/base'
 import { ProxyError } from './errors'
 
 export const basicAuthorization = (user: string, password: string): string =>
@@ -33,9 +33,9 @@ function isInNetwork(host: string, network: string, bits: number): boolean {
 function isExempt(url: URL, entry: string): boolean {
   const [, network, bits] = /^(.+)\/(\d+)$/.exec(entry) ?? []
   if (network !== undefined) return isInNetwork(hostOf(url), network, Number(bits))
-  const [, name = entry, port] = /^(\[.+\]|[^:]+):(\d+)$/.exec(entry) ?? []
-  if (port !== undefined && port !== (url.port || (url.protocol === 'https:' ? '443' : '80'))) return false
-  return name === '*' || `.${hostOf(url)}`.endsWith(`.${name.replace(/^\*?\.|^\[|\]$/g, '')}`)
+  const { host = entry, port = null } = parseHostPort(entry) ?? {}
+  if (port !== null && port !== Number(url.port || (url.protocol === 'https:' ? 443 : 80))) return false
+  return host === '*' || `.${hostOf(url)}`.endsWith(`.${host.replace(/^\*?\./, '')}`)
 }
 
 const read = (environment: NodeJS.ProcessEnv, name: string): string =>

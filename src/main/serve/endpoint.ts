@@ -1,7 +1,8 @@
 /** Where a server listens, and the address that its users know it by. */
 import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
-import { formatAddress, isLoopbackHost } from '#contract/loopback'
+import { isLoopbackHost } from '#contract/loopback'
+import { joinHostPort } from '#core/base'
 
 export interface Endpoint {
   readonly host: string
@@ -24,7 +25,7 @@ export const schemeOf = ({ tls }: Endpoint): string => (tls === null ? 'http' : 
 export function publicUrlOf(endpoint: Endpoint): URL {
   const { url, host, port } = endpoint
   const name = host === '0.0.0.0' || host === '::' ? hostname() : host
-  return url ?? new URL(`${schemeOf(endpoint)}://${formatAddress(name, port)}/`)
+  return url ?? new URL(`${schemeOf(endpoint)}://${joinHostPort(name, port)}/`)
 }
 
 /** Returns the address of the page, for a request that has passed the guard. */

@@ -1,12 +1,12 @@
 /** Runs the console headless until it is stopped. Used by `quorate serve`, and by `npm start` without a display. */
 import path from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Result } from '#core/base'
+import { joinHostPort, type Result } from '#core/base'
 import { fail, ok } from '#core/base'
 import type { Config } from '../config'
 import { childProcesses } from '#console/hosts'
 import { findKeyFiles } from '#console/platform/stored-secret/key-file'
-import { formatAddress, hostOf, isLoopbackHost, TOKEN_PARAMETER } from '#contract/loopback'
+import { hostOf, isLoopbackHost, TOKEN_PARAMETER } from '#contract/loopback'
 import { METRICS_PATH } from '#contract/metrics'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '#contract/ports'
 import { createConsole, type ConsoleOptions, type ConsoleService } from '#console/service'
@@ -141,7 +141,7 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   return ok({
     console,
     port,
-    ...greet(console, pageUrl, formatAddress(endpoint.host, port), runToken),
+    ...greet(console, pageUrl, joinHostPort(endpoint.host, port), runToken),
     reload: createReload(console, server.value, watcher, endpoint, options),
     stop: async () => {
       isStopping = true

@@ -1,10 +1,10 @@
 /** The one way in: checks and authenticates each request, and routes it under the base path. */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
-import type { Result } from '#core/base'
+import { joinHostPort, type Result } from '#core/base'
 import { fail, ok } from '#core/base'
 import { DRAIN_GUARD_PATH } from '#contract/drain-guard'
-import { AUTH_PATH, formatAddress, LOOPBACK_SOCKET_PATH } from '#contract/loopback'
+import { AUTH_PATH, LOOPBACK_SOCKET_PATH } from '#contract/loopback'
 import { METRICS_PATH } from '#contract/metrics'
 import type { Log } from '#contract/ports'
 import type { Channel } from '#wire/channel'
@@ -175,7 +175,7 @@ async function listenFailure(
   if (code !== 'EADDRINUSE')
     return fail(
       'listen-failed',
-      `Quorate could not listen on ${formatAddress(host, port)} (${code ?? message}).`,
+      `Quorate could not listen on ${joinHostPort(host, port)} (${code ?? message}).`,
       code === 'EADDRNOTAVAIL' ? 'Choose an address of this machine.' : 'Choose another port with --port N.',
     )
   const owner = await portOwner(port)

@@ -2,10 +2,9 @@
 import type { Target } from '#contract/engines'
 import { DETECT_TIMEOUT_MS, type KnownHost, type ServiceProposal } from '#contract/hosts'
 import { withoutCommands, type Service } from '#contract/operation-settings'
-import type { Failure } from '#core/base'
+import { joinHostPort, splitHostPort, type Failure } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
-import { joinHostPort } from '#console/engines/polling/membership'
-import { only, splitAddress } from '#console/hosts/detection/probe'
+import { only } from '#console/hosts/detection/probe'
 import { resolveNames, suggestHost } from '#console/hosts/detection/suggest'
 import { findHost } from '#console/hosts/used-hosts'
 import type { Calls } from '../context'
@@ -31,7 +30,7 @@ export async function findHosts(names: readonly string[], sshConfig: string | un
 
 /** Returns the function that tells on which of the hosts one of these endpoints is. */
 async function locate({ names, known, addresses }: AllowedHosts, endpoints: readonly string[]) {
-  const all = [...endpoints.map((each) => splitAddress(each).host), ...known.map(({ address }) => address)]
+  const all = [...endpoints.map((each) => splitHostPort(each).host), ...known.map(({ address }) => address)]
   const unresolved = all.filter((name) => !addresses.has(name))
   const resolved = await resolveNames(unresolved)
   for (const name of unresolved) addresses.set(name, resolved.get(name) ?? name)
@@ -47,7 +46,7 @@ export async function withPeersOn(hosts: AllowedHosts, target: Target): Promise<
   const hostOf = await locate(hosts, target.endpoints)
   if (another !== undefined || hostOf(endpoint) === undefined) return target
   const peers = hosts.known.filter(({ name, address }) => address !== '' && name !== hostOf(endpoint))
-  const { port } = splitAddress(endpoint)
+  const { port } = splitHostPort(endpoint)
   return { ...target, endpoints: [...new Set([endpoint, ...peers.map(({ address }) => joinHostPort(address, port))])] }
 }
 

@@ -12,8 +12,7 @@ import {
   type Publisher,
 } from '#contract/discovery'
 import type { InputOf } from '#contract/define'
-import { formatAddress } from '#contract/loopback'
-import { fail, ok, type Result } from '#core/base'
+import { fail, joinHostPort, ok, type Result } from '#core/base'
 import { formatTable, formatColumns } from '../columns'
 import type { Context } from '../context'
 import { defineCommand } from '../define-command'
@@ -50,8 +49,8 @@ function report({ dns, checks, consul, errors }: DiscoveryStatus, names: readonl
     [text ?? 'off', errors[key]].filter(Boolean).join('  ✗ '),
   ]
   const publishers = formatColumns([
-    row('DNS', 'dns', dns && formatAddress(dns.host, dns.port)),
-    row('HTTP checks', 'checks', checks && `http://${formatAddress(checks.host, checks.port)}/check/NAME/ROLE/MEMBER`),
+    row('DNS', 'dns', dns && joinHostPort(dns.host, dns.port)),
+    row('HTTP checks', 'checks', checks && `http://${joinHostPort(checks.host, checks.port)}/check/NAME/ROLE/MEMBER`),
     row('Consul', 'consul', consul && `${consul.url}, node ${consul.node}`),
   ])
   const rows = names.map(({ label, name, clusterId }) => [

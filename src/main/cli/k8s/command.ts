@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { stringify } from 'yaml'
 import type { DrainGuardSetup, GuardedContext } from '#contract/drain-guard'
-import { fail, ok, type Result } from '#core/base'
+import { fail, ok, PORT_MAX, splitHostPort, type Result } from '#core/base'
 import { parsePublicUrl } from '../../config/server'
 import { verbatim } from '../../terminal/screen'
 import { readTextFile } from '../../text-file'
@@ -40,9 +40,9 @@ function parseAccount(text: string): Account {
 }
 
 function parseService(text: string): Service {
-  const [, name = '', port = '443'] = /^(.*?)(?::(\d+))?$/.exec(text) ?? []
-  if (Number(port) < 1 || Number(port) > 65_535) throw new InvalidArgumentError('A port must be from 1 to 65535.')
-  return { ...parseAccount(name), port: Number(port) }
+  const { host: name, port } = splitHostPort(text, 443)
+  if (port < 1 || port > PORT_MAX) throw new InvalidArgumentError('A port must be from 1 to 65535.')
+  return { ...parseAccount(name), port }
 }
 
 function parseUrl(text: string): string {

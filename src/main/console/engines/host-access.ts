@@ -5,7 +5,7 @@ import {
   type hostAccessContract,
   type ServiceProposal,
 } from '#contract/hosts'
-import { fail, ok, t, THIS_MACHINE, type Result } from '#core/base'
+import { fail, ok, splitHostPort, t, THIS_MACHINE, type Result } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf, createLocator, sshHostOf } from '#core/observe'
 import type { Handlers } from '#wire/handlers'
@@ -13,7 +13,6 @@ import { listHosts } from '#main/ssh'
 import type { ClustersModule } from '../clusters/module'
 import type { HostsModule } from '../hosts/module'
 import { findHost } from '../hosts/used-hosts'
-import { splitAddress } from '../hosts/detection/probe'
 import { propose } from '../hosts/detection/proposal'
 import { withStoppedServer } from '../hosts/detection/stopped'
 import { resolveNames, suggestHost } from '../hosts/detection/suggest'
@@ -117,7 +116,7 @@ export function hostAccessHandlers(modules: Needs): Handlers<typeof hostAccessCo
       const names = await listHosts({ configFile: sshConfig ?? null })
       if (!names.ok) return names
       const known = await Promise.all(names.value.map((name) => findHost(name, sshConfig ?? null)))
-      const addresses = members.value.map(({ endpoint }) => splitAddress(endpoint).host)
+      const addresses = members.value.map(({ endpoint }) => splitHostPort(endpoint).host)
       const isMatched = addresses.every((each) => known.some(({ address }) => address === each))
       const resolved = await resolveNames(isMatched ? [] : [...addresses, ...known.map(({ address }) => address)])
       const neighbours = allMembers().filter((each) => engines.engines.targetOf(each.clusterId)?.via === target?.via)

@@ -3,14 +3,13 @@ import type { Duplex } from 'node:stream'
 import type { ClusterInfo } from '#contract/clusters'
 import { isControlPlane, takesAddressMap, type ConnectionErrorCode, type Route } from '#contract/engines'
 import type { Log, SecretStore } from '#contract/ports'
-import { isKubernetesAddress, ok, type Failure, type Result } from '#core/base'
+import { isKubernetesAddress, joinHostPort, ok, splitHostPort, type Failure, type Result } from '#core/base'
 import type { ExpectedMember, NodeObservation, ProgressFacts } from '#core/observation'
 import type { ContainerTunnels, Daemons } from '#main/docker'
 import type { Kubernetes, Login, PodReference, Scope } from '#main/kubernetes'
 import type { Pace } from '../clusters/cadence'
 import { intercept } from '../platform/seam'
 import { mappedEndpoint, redirectTo } from './connection/address-map'
-import { joinHostPort, splitHostPort } from './polling/membership'
 
 export type { PodReference }
 

@@ -5,6 +5,7 @@ import type { CloudEvent } from '#contract/functions'
 import type { RecordedEvent } from '#contract/history'
 import type { Plan, Run } from '#contract/plans'
 import { TRIGGER_NAMES, TRIGGERS, type Trigger } from '#contract/triggers'
+import { splitHostPort } from '#core/base'
 import { clientAddressOf, type ClusterMoment } from '#core/observation'
 import { isWritableKind, leaderOf, soleLeaderOf } from '#core/observe'
 import { formatInEnglish } from '../engines/messages'
@@ -48,8 +49,8 @@ export function memberIn(moment: ClusterMoment, cluster: Cluster, id: string, kn
   const observation = moment.observations.find(({ nodeId }) => nodeId === id)
   const name = moment.expected.find((each) => each.id === id)?.name ?? observation?.name ?? id
   const address = (observation && clientAddressOf(observation, cluster)) ?? known
-  const [, host = null, port] = /^\[?(.+?)\]?:(\d+)$/.exec(address ?? '') ?? []
-  return { id, name: name || id, address, host, port: port === undefined ? null : Number(port) }
+  const { host, port } = splitHostPort(address ?? '')
+  return { id, name: name || id, address, host: host || null, port: host === '' ? null : port }
 }
 
 /**

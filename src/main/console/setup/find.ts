@@ -1,10 +1,18 @@
 /** Finds the clusters that a request may mean. */
 import { targetOfDraft, type DiscoveredEngine } from '#contract/attaching'
 import { addressOf, isSocketFile, type Target } from '#contract/engines'
-import { fail, isContainerAddress, isKubernetesAddress, KUBERNETES_SCHEME, ok, t, type Result } from '#core/base'
+import {
+  fail,
+  isContainerAddress,
+  isKubernetesAddress,
+  KUBERNETES_SCHEME,
+  ok,
+  splitHostPort,
+  t,
+  type Result,
+} from '#core/base'
 import { sshHostOf } from '#core/observe'
 import { engineOf, type Engine } from '../engines'
-import { splitAddress } from '../hosts/detection/probe'
 import { attachedCandidate } from './attach'
 import { inContainers } from './containers'
 import { targetsAt } from './routes'
@@ -16,7 +24,7 @@ const tlsOf = (given: Target['tls'], isSecure: boolean): Target['tls'] =>
 function addressCandidate(target: Target): Candidate[] {
   const engine = engineOf(target)
   if (engine === null) return []
-  const name = `${engine.id}-${splitAddress(target.endpoints[0] ?? '').host || 'local'}`
+  const name = `${engine.id}-${splitHostPort(target.endpoints[0] ?? '').host || 'local'}`
   return [{ id: engine.id, label: engine.name, engine, name, servers: [[target]] }]
 }
 

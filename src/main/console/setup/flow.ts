@@ -3,8 +3,7 @@ import { declaredError } from '#contract/declared'
 import type { InputOf } from '#contract/define'
 import { addressOf } from '#contract/engines'
 import type { Setup, setupContract } from '#contract/setup'
-import { fail, joined, listed, ok, t, type Failure, type Result, type Translations } from '#core/base'
-import { splitAddress } from '../hosts/detection/probe'
+import { fail, joined, listed, ok, splitHostPort, t, type Failure, type Result, type Translations } from '#core/base'
 import { apply as applyWishes, operatedClusters, saveDatabaseLogin } from './apply'
 import { checklistOf } from './checklist'
 import { connectAs, connectAsGiven, connectWithNewLogin } from './connect'
@@ -30,10 +29,10 @@ function notesOf(step: Step): Translations[] {
   const cluster = attachmentOf(step)
   if (cluster === undefined || chosen === null) return []
   const { via } = cluster.record.target
-  const ports = cluster.observed.expected.map(({ endpoint }) => splitAddress(endpoint).port)
+  const ports = cluster.observed.expected.map(({ endpoint }) => splitHostPort(endpoint).port)
   const others = (chosen.origin ? chosen.servers : [])
     .flatMap((ways) => ways.at(-1)?.endpoints ?? [])
-    .filter((endpoint) => !ports.includes(splitAddress(endpoint).port))
+    .filter((endpoint) => !ports.includes(splitHostPort(endpoint).port))
     .map((endpoint) => addressOf(chosen.engine, endpoint, false))
   const lacksOwner = readings.some(({ permissions }) => permissions?.asOwner.length)
   return [

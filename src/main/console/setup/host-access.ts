@@ -6,9 +6,8 @@ import type { HostSuggestion } from '#contract/hosts'
 import { LOG_FILES_MAX, withoutCommands, type Service } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
 import type { SetupFinding, SetupHost } from '#contract/setup'
-import { fail, listed, t, textOf, type Failure } from '#core/base'
+import { fail, listed, splitHostPort, t, textOf, type Failure } from '#core/base'
 import { sshHostOf } from '#core/observe'
-import { splitAddress } from '../hosts/detection/probe'
 import { resolveNames, suggestHost } from '../hosts/detection/suggest'
 import { needsApproval } from '../hosts/places/current-logs'
 import { findHost } from '../hosts/used-hosts'
@@ -28,7 +27,7 @@ async function asTyped({ session }: Step, host: string, endpoint: string): Promi
   if (origin === undefined) return host
   const { address } = await findHost(origin.host, origin.sshConfig ?? null)
   if ([sshHostOf(origin.host), address, (await resolveNames([address])).get(address)].includes(host)) return origin.host
-  return host === splitAddress(endpoint).host ? (/^[^/]+@/.exec(origin.host)?.[0] ?? '') + host : host
+  return host === splitHostPort(endpoint).host ? (/^[^/]+@/.exec(origin.host)?.[0] ?? '') + host : host
 }
 
 const isInUse = ({ hosts }: Step, { host, sshConfig }: HostSuggestion): boolean =>
@@ -68,7 +67,7 @@ async function presumedMembers(step: Step): Promise<{ readonly host: string; rea
       .map(async (endpoint) => {
         const member = { id: endpoint, name: endpoint, endpoint, voter: true }
         const host = suggestHost(member, aliases.ok ? aliases.value : [], cluster.target.via, new Map())
-        return { endpoint, host: await asTyped(step, host ?? splitAddress(endpoint).host, endpoint) }
+        return { endpoint, host: await asTyped(step, host ?? splitHostPort(endpoint).host, endpoint) }
       }),
   )
 }

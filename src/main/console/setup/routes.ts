@@ -2,9 +2,8 @@
 import { BlockList, isIP } from 'node:net'
 import { isSocketFile, type ConnectionTestReport, type Target } from '#contract/engines'
 import type { KnownHost } from '#contract/hosts'
-import { formatAddress, isLoopbackHost } from '#contract/loopback'
-import { fail, t, textOf, type Failure } from '#core/base'
-import { splitAddress } from '../hosts/detection/probe'
+import { isLoopbackHost } from '#contract/loopback'
+import { fail, joinHostPort, splitHostPort, t, textOf, type Failure } from '#core/base'
 import { resolveNames } from '../hosts/detection/suggest'
 import type { HostName } from '../hosts/member-hosts'
 import { findHost } from '../hosts/used-hosts'
@@ -28,11 +27,11 @@ export function waysTo(
   endpoint: string,
   { name, address, via: jumps }: Pick<KnownHost, 'name' | 'address' | 'via'>,
 ): { readonly endpoint: string; readonly via?: string }[] {
-  const { host, port } = splitAddress(endpoint)
+  const { host, port } = splitHostPort(endpoint)
   const throughHost = { endpoint, via: name }
   const isAtAddress = isLoopbackHost(host) || host === address
   if (isSocketFile(endpoint) || isLoopbackHost(address) || !isAtAddress) return [throughHost]
-  const own = formatAddress(address, port)
+  const own = joinHostPort(address, port)
   const jump = jumps.at(-1)
   return [
     ...(isPrivate(address) ? [{ endpoint: own, ...(jump !== undefined && { via: jump }) }] : []),

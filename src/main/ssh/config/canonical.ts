@@ -1,12 +1,13 @@
 /** Canonicalizes addresses as OpenSSH does before its final pass over the configuration. */
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
+import { bracketed } from '#core/base'
 import { isNone, isOptionEnabled, optionValue, type Options } from './options'
 import { lowerCase } from './tokens'
 
 /** Normalizes IP addresses (`::0001` becomes `::1`, `127.1` becomes `127.0.0.1`) and lowercases names. */
 export function normalizeAddress(host: string): string {
-  const url = `http://${host.includes(':') ? `[${host}]` : host}`
+  const url = `http://${bracketed(host)}`
   const address = /^[\da-fx.:]+$/i.test(host) && URL.canParse(url) ? new URL(url).hostname.replace(/^\[|\]$/g, '') : ''
   if (isIP(address)) return address
   return host.includes('%') ? host : lowerCase(host)

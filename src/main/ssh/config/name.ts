@@ -1,6 +1,6 @@
 /** A host as users and ProxyJump specify it: `db1`, `admin@db1:2222`, `admin@[::1]:22`, `ssh://admin@db1:22`. */
 import { isIPv6 } from 'node:net'
-import { fail, ok, t, type Result } from '#core/base'
+import { fail, ok, parseHostPort, t, type Result } from '#core/base'
 
 export interface HostName {
   /** A host alias, or an address without brackets. */
@@ -32,12 +32,8 @@ export function parseName(text: string): Result<HostName, 'bad-name'> {
   const at = rest.lastIndexOf('@')
   const user = at < 0 ? null : rest.slice(0, at)
   const hostAndPort = rest.slice(at + 1)
-  const [, host = '', digits] = isIPv6(hostAndPort)
-    ? [hostAndPort, hostAndPort]
-    : (/^\[([^\]]+)\](?::(\d+))?$/.exec(hostAndPort) ?? /^([^:]+)(?::(\d+))?$/.exec(hostAndPort) ?? [])
-  const port = digits === undefined ? null : Number(digits)
-  const isValid =
-    isSafeName(host) && (user === null || isSafeName(user)) && (port === null || (port >= 1 && port <= 65_535))
+  const { host = '', port = null } = parseHostPort(isIPv6(hostAndPort) ? `[${hostAndPort}]` : hostAndPort) ?? {}
+  const isValid = isSafeName(host) && (user === null || isSafeName(user)) && port !== 0
   if (isValid) return ok({ host, user, port })
   const shown = JSON.stringify(text.slice(0, 80))
   return fail(

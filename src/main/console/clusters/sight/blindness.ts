@@ -1,5 +1,6 @@
 /** Tells clusters that the console has lost together from one that hangs. Times are monotonic. Pure. */
 import { isLoopbackHost } from '#contract/loopback'
+import { splitHostPort } from '#core/base'
 import type { NodeObservation } from '#core/observation'
 
 export interface Contact {
@@ -19,7 +20,7 @@ export const isSilent = ({ reachability, isOtherCluster, relative, progress }: N
   !progress?.rejectsClients
 
 export const isOnThisMachine = ({ source: { path, endpoint } }: NodeObservation): boolean =>
-  path === 'direct' && (endpoint.startsWith('/') || isLoopbackHost(endpoint.replace(/^\[|\]?:\d+$/g, '')))
+  path === 'direct' && (endpoint.startsWith('/') || isLoopbackHost(splitHostPort(endpoint, 0).host))
 
 /**
  * Of clusters on one route, returns those since whose silence nothing has been heard on it. `isCertain`: they are

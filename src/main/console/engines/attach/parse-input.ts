@@ -6,11 +6,10 @@ import { homedir } from 'node:os'
 import { MASK, type TargetDraft } from '#contract/attaching'
 import { isSocketFile } from '#contract/engines'
 import { messageWithHint } from '#contract/failure'
-import { fail, localize, ok, splitAddresses, t, textOf, type Failure, type Result } from '#core/base'
+import { fail, joinHostPort, localize, ok, splitAddresses, t, textOf, type Failure, type Result } from '#core/base'
 import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
 import type { EngineDiscovery } from './discovery'
 import type { Engine } from '../engine'
-import { joinHostPort } from '../polling/membership'
 import {
   joinSources,
   parseAssignment,

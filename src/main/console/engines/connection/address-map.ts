@@ -2,8 +2,8 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { isSocketFile, type Route } from '#contract/engines'
-import { bySurface, errorText, fail, ok, t } from '#core/base'
-import { canonicalEndpoint, canonicalHost, joinHostPort, splitHostPort } from '../polling/membership'
+import { bySurface, errorText, fail, joinHostPort, ok, splitHostPort, t } from '#core/base'
+import { canonicalEndpoint, canonicalHost } from '../polling/membership'
 
 export const MAPPING_HINT = bySurface(
   'To reach every member, list their published ports in the address, or add --map ANNOUNCED=REACHABLE for each (addressMap in `quorate cluster set`). For a Compose project, use compose://PROJECT.',

@@ -3,8 +3,9 @@
  * they are told each member's current IP addresses, and what they report gets the name that outlasts the pod.
  */
 import { isIP } from 'node:net'
+import { joinHostPort } from '#core/base'
 import type { MemberClient, MemberResponse, PollResult } from '../engine'
-import { joinHostPort, type KnownMember } from '../polling/membership'
+import type { KnownMember } from '../polling/membership'
 import { isDialable } from '../polling/sanitize'
 import type { PodReference, Tunnels } from '../ports'
 import { splitEndpoint } from './transport'

@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { CONSOLE_MESSAGES, type ConsoleMessageKey } from '#contract/console-messages'
 import { isSocketFile, type ConnectionTestStep } from '#contract/engines'
-import { localize, t, TextError, textOf } from '#core/base'
+import { bracketed, localize, splitHostPort, t, TextError, textOf } from '#core/base'
 import { renderMessage, type LocalizedMessage } from '#core/observe'
 import { pollLookup } from '#main/outgoing'
 import { intercept } from '../../platform/seam'
@@ -16,7 +16,6 @@ import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { keepGreeted } from './greeted'
 import { negotiatesTls } from './tls-mode'
 import { tlsOptionsOf, type TlsMaterial } from './tls'
-import { splitHostPort } from '../polling/membership'
 import type { Destination, Tunnel } from '../ports'
 import {
   fromSocketError,
@@ -58,7 +57,7 @@ export function dialOptionsOf(
 /** Returns the Latin-1 request that elicits the greeting. */
 export const greetingRequest = ({ greeting }: EngineSpec, host: string): string =>
   'path' in greeting
-    ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host.includes(':') ? `[${host}]` : host}\r\nConnection: close\r\n\r\n`
+    ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${bracketed(host)}\r\nConnection: close\r\n\r\n`
     : greeting.send
 
 export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greeting {

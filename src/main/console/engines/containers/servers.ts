@@ -1,7 +1,7 @@
 /** Finds the servers in a project's containers, a login for each, and the peers that each names. */
 import type { ProjectRequest } from '#contract/containers'
 import type { ConnectionTestReport, Login, Target } from '#contract/engines'
-import type { Failure } from '#core/base'
+import { joinHostPort, type Failure } from '#core/base'
 import type { Container, ContainerTunnels } from '#main/docker'
 import { ContainerPlace } from '../../hosts/places/container'
 import { withActualEngine } from '../attach/actual-engine'
@@ -13,7 +13,6 @@ import { UNVERIFIED } from '../connection/tls'
 import { withTunnel } from '../connection/tunnel'
 import { engineOf, ENGINES } from '../driver-table'
 import type { Engine } from '../engine'
-import { joinHostPort } from '../polling/membership'
 import { candidatesIn, CONTENTS_SCRIPT, type Candidate } from './candidates'
 import { loginsIn, readPassword, userIn, type FoundLogin } from './passwords'
 

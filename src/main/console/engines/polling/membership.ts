@@ -3,7 +3,8 @@
  * dead members, and each member knows only its own list. So a member is removed only when a majority reports it gone,
  * or by the user if the engine has no agreed member list.
  */
-import { crc32, diff, utf8Encode } from '#core/base'
+import { crc32 } from 'node:zlib'
+import { diff, utf8Encode } from '#core/base'
 import type { ExpectedMember, UntestedProduct } from '#core/observation'
 import { MEMBERS_MAX, REMOVED_MAX } from '../limits'
 import { memoized } from './text'
@@ -79,14 +80,6 @@ export const canonicalEndpoint = memoized((endpoint): string =>
 /** The host of an endpoint, for comparisons. */
 export const canonicalHost = (endpoint: string): string => canonicalEndpoint(endpoint).replace(/:\d+$/, '')
 const sameAddress = (a: string, b: string): boolean => canonicalEndpoint(a) === canonicalEndpoint(b)
-
-export const joinHostPort = (host: string, port: number | string): string =>
-  `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`
-
-export function splitHostPort(endpoint: string): { readonly host: string; readonly port: number } {
-  const at = endpoint.lastIndexOf(':')
-  return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
-}
 
 /** Returns the known member that has this host:port. */
 export const findMemberByAddress = (known: readonly KnownMember[], endpoint: string): KnownMember | undefined =>

@@ -5,8 +5,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { splitHostPort } from '#core/base'
 import { PRIVILEGES } from '#main/ssh'
-import { findProcess, parseProbe, probeScript, processesOf, splitAddress } from './probe'
+import { findProcess, parseProbe, probeScript, processesOf } from './probe'
 
 const NAME = `db${process.pid}`
 /** It prints the server's pid and port, and forks for two clients. All its processes end with standard input. */
@@ -52,7 +53,7 @@ describe.runIf(process.platform === 'linux')('the process that owns the socket',
       const joiner = { ...sought, endpoint: '127.0.0.1:1', signature }
       return findProcess(run(`${PRIVILEGES}\n${probeScript(joiner)}`), joiner).kind
     }
-    expect([kindWith([]), kindWith([splitAddress(sought.endpoint).port])]).toEqual(['absent', 'found'])
+    expect([kindWith([]), kindWith([splitHostPort(sought.endpoint).port])]).toEqual(['absent', 'found'])
   })
 
   it('is told from its launcher without privileges', async () => {

@@ -1,5 +1,6 @@
 /** Lists an engine's processes on a Linux host, and finds the one of a member's address. Pure. */
 import { isIP } from 'node:net'
+import { splitHostPort } from '#core/base'
 import type { ProcessSignature } from '#core/host'
 import { addressHostOf } from '#core/observe'
 import { shellQuote } from '#main/ssh'
@@ -46,11 +47,6 @@ export type ProcessFinding =
   | { readonly kind: 'hidden'; readonly process: HostProcess | null }
   | { readonly kind: 'absent' | 'other-program' | 'other-host' | 'unsupported' }
 
-export function splitAddress(endpoint: string): { readonly host: string; readonly port: number } {
-  const [, host = '', port = '0'] = /^\[?(.*?)\]?:(\d+)$/.exec(endpoint) ?? []
-  return { host, port: Number(port) }
-}
-
 /** `settings FILE WORD` prints the lines that name a port, a directory or a log, each after the word. */
 export const SETTINGS_FUNCTION = String.raw`tag() { cut -c 1-${LINE_CHARACTERS_MAX} | head -n "$2" | sed "s/^/$1 /"; }
 wanted='^[^#]*(port|listen|dir|path|log.?(file|error))'
@@ -71,7 +67,7 @@ export const BOUND_PORTS = String.raw`
  * of its engine.
  */
 export function probeScript({ endpoint, signature, configFile }: Sought): string {
-  const { host, port } = splitAddress(endpoint)
+  const { host, port } = splitHostPort(endpoint)
   const programs = [...signature.programs, ...(signature.layout?.server?.programs ?? [])]
   return String.raw`exec 2>/dev/null
 ${SOCKET_UNITS_FUNCTION}
@@ -265,7 +261,7 @@ function isMeantFor(probe: Probe, process: HostProcess, sought: Sought, names: r
   const { signature, dataDir } = sought
   const { whileJoining, layout } = signature
   const { facts, settings } = process
-  const { port } = splitAddress(sought.endpoint)
+  const { port } = splitHostPort(sought.endpoint)
   const [cwd] = facts('cwd')
   const [ownDir] = [...(layout?.worksInData && cwd ? [cwd] : []), ...valuesIn(settings, layout?.dataDir)]
   if (facts('contained').length > 0 || (dataDir && ownDir?.startsWith('/') && ownDir !== dataDir)) return false
@@ -292,7 +288,7 @@ function isMeantFor(probe: Probe, process: HostProcess, sought: Sought, names: r
 
 export function findProcess(probe: Probe, sought: Sought): ProcessFinding {
   const { endpoint, signature, sshAddress } = sought
-  const { host, port } = splitAddress(endpoint)
+  const { host, port } = splitHostPort(endpoint)
   if (port === 0 || probe.facts('login').length === 0) return { kind: 'unsupported' }
   const found = (main: HostProcess): ProcessFinding => ({
     kind: 'found',

@@ -1,9 +1,10 @@
 /** Finds the unit or container, configuration, data and logs of a member whose server is not running. */
 import { posix } from 'node:path'
 import { LOG_FILES_MAX } from '#contract/operation-settings'
+import { splitHostPort } from '#core/base'
 import type { ProcessLayout, ProcessSignature } from '#core/host'
 import { controlOf, isServerLog, pathOnHost, validFields, type Layout } from './layout'
-import { only, splitAddress, valuesIn } from './probe'
+import { only, valuesIn } from './probe'
 import type { Examined } from './processes'
 import {
   listFiles,
@@ -186,7 +187,7 @@ async function stoppedLayout(search: Search): Promise<Layout | null> {
 export async function withStoppedServer(run: RunScript, examined: Examined, defaultPort: number): Promise<Examined> {
   const { finding, layout, sought } = examined
   const { signature } = sought
-  const { port } = splitAddress(sought.endpoint)
+  const { port } = splitHostPort(sought.endpoint)
   const server = (signature.layout?.server ?? signature).layout ?? {}
   const search = { run, signature, server, port, isDefaultPort: port === defaultPort }
   if (finding.kind === 'absent') return { ...examined, layout: await stoppedLayout(search) }

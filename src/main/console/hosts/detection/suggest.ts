@@ -2,11 +2,10 @@
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import type { KnownHost } from '#contract/hosts'
-import { isKubernetesAddress, isSameName } from '#core/base'
+import { isKubernetesAddress, isSameName, splitHostPort } from '#core/base'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf } from '#core/observe'
 import { awaitWithin } from '#main/ssh'
-import { splitAddress } from './probe'
 
 const LOOKUPS_MS = 3_000
 
@@ -32,7 +31,7 @@ export function suggestHost(
   resolved: ReadonlyMap<string, string>,
 ): string | undefined {
   if (isKubernetesAddress(via)) return undefined
-  const [{ host }, machine] = [splitAddress(member.endpoint), addressHostOf(member.endpoint)]
+  const [{ host }, machine] = [splitHostPort(member.endpoint), addressHostOf(member.endpoint)]
   const named = (among: readonly KnownHost[], ...names: (string | undefined)[]): KnownHost | undefined =>
     names.flatMap((name) => among.filter((each) => name && isSameName(each.name, name)))[0]
   const there = hosts.filter(({ address }) => isSameName(resolved.get(address) ?? address, resolved.get(host) ?? host))

@@ -4,14 +4,13 @@ import { Readable } from 'node:stream'
 import type { Route } from '#contract/engines'
 import type { Service } from '#contract/operation-settings'
 import { commandLine } from '#contract/receivers'
-import { containerAddressOf, fail, ok, t, type Failure, type Result } from '#core/base'
+import { containerAddressOf, fail, ok, splitHostPort, t, type Failure, type Result } from '#core/base'
 import { VOLUMES_FUNCTION, volumesOf, type MemberHostState } from '#core/host'
 import type { ExpectedMember } from '#core/observation'
 import { addressHostOf } from '#core/observe'
 import { collect, daemonOf, exec, type Container, type Project } from '#main/docker'
 import { readOutput } from '#main/docker/output'
 import { shellQuote, type ScriptResult } from '#main/ssh'
-import { splitAddress } from '../detection/probe'
 import { runCommand } from './container-commands'
 import { readDefinition } from './container-definition'
 import { fateLines } from './container-fate'
@@ -44,7 +43,7 @@ export function containerServices(route: Route | null, members: readonly Expecte
   if (route?.compose === undefined) return {}
   return Object.fromEntries(
     members.flatMap(({ id, endpoint }) => {
-      const { host } = splitAddress(endpoint)
+      const { host } = splitHostPort(endpoint)
       return addressHostOf(endpoint) === undefined || isIP(host) ? [] : [[id, containerService(route, host)]]
     }),
   )

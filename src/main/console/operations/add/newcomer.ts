@@ -6,7 +6,7 @@ import type { CommandSyntax } from '#contract/member-facts'
 import { serviceSchema, type ControlledService } from '#contract/operation-settings'
 import type { Refusal } from '#contract/operations'
 import { isRunning, needsDecision, type Run, type VerbInput } from '#contract/plans'
-import { remedy, t, type Translations } from '#core/base'
+import { joinHostPort, parseHostPort, remedy, t, type Translations } from '#core/base'
 import type { ClusterMoment, ExpectedMember } from '#core/observation'
 import * as v from 'valibot'
 import { factsOf } from '../member-facts'
@@ -15,8 +15,7 @@ import { idOfAddress } from '../unidentified'
 import type { ClusterSnapshot, Newcomer } from '../verb'
 import type { Join, MemberFiles } from './hook'
 
-const ADDRESS = /^(\[[\da-f:.]+\]|\w[\w.-]*)(?::([1-9]\d{0,4}))?$/i
-const PORT_MAX = 65_535
+const HOST = /^(\w[\w.-]*|[\da-f]*:[\da-f:.]+)$/
 
 const badArgument = (message: Translations, advice: Translations): Refusal => ({
   code: 'bad-argument',
@@ -102,10 +101,11 @@ function serviceOf(cluster: ClusterSnapshot, input: VerbInput, endpoint: string)
 }
 
 export function newcomerOf(cluster: ClusterSnapshot, input: VerbInput, leaderId: string): Newcomer | Refusal {
-  const [, host, port = addressOf(cluster, leaderId).port] = ADDRESS.exec(input.address ?? '') ?? []
-  if (host === undefined || port === '' || Number(port) > PORT_MAX)
+  const address = parseHostPort(input.address?.toLowerCase() ?? '')
+  const port = address?.port ?? Number(addressOf(cluster, leaderId).port)
+  if (address === null || !HOST.test(address.host) || port === 0)
     return badArgument(t`The address must be a host, or a host and a port.`, t`For example: 10.0.0.4, or db4:5433`)
-  const endpoint = `${host.toLowerCase()}:${port}`
+  const endpoint = joinHostPort(address.host, port)
   const known = cluster.moment.expected.find((each) => each.endpoint.toLowerCase() === endpoint)
   if (known !== undefined)
     return badArgument(

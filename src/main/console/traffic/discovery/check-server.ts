@@ -1,6 +1,6 @@
 /** The check for load balancers: 200 if a member has a role, else 503. It needs no login, and reveals nothing else. */
-import { isServiceRole, parseLagLimit, type HostPort, type Query } from '#contract/discovery'
-import { filterByName } from '#core/base'
+import { isServiceRole, parseLagLimit, type Query } from '#contract/discovery'
+import { filterByName, type HostPort } from '#core/base'
 import { listen } from '#main/listening'
 import { listenError, type Directory, type RunningPublisher } from './directory'
 

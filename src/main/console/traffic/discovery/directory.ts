@@ -1,7 +1,7 @@
 /** What DNS, the HTTP checks and Consul read. */
-import { isUnspecifiedHost, parseHostPort, type DiscoveryName, type HostPort, type Query } from '#contract/discovery'
+import { isUnspecifiedHost, parseServiceAddress, type DiscoveryName, type Query } from '#contract/discovery'
 import { isLoopbackHost } from '#contract/loopback'
-import { t, TextError } from '#core/base'
+import { t, TextError, type HostPort } from '#core/base'
 import { sshHostOf, type Answer } from '#core/observe'
 import type { ResolveResult } from '../../clusters/resolver/cluster-resolutions'
 import type { Named } from './labels'
@@ -23,13 +23,15 @@ export interface RunningPublisher {
 /** A loopback address behind a tunnel is that of another machine. Here it would lead to the wrong server. */
 export function isPublishable(host: string, { via }: Pick<Answer, 'via'>): boolean {
   const viaHost = via === null ? 'localhost' : sshHostOf(via)
-  return !isUnspecifiedHost(host) && (!isLoopbackHost(host) || isLoopbackHost(parseHostPort(viaHost)?.host ?? viaHost))
+  return (
+    !isUnspecifiedHost(host) && (!isLoopbackHost(host) || isLoopbackHost(parseServiceAddress(viaHost)?.host ?? viaHost))
+  )
 }
 
 /** Returns the endpoints whose addresses other machines may be given. */
 export const publishableEndpoints = (answer: Answer): (Answer['endpoints'][number] & HostPort)[] =>
   answer.endpoints.flatMap((endpoint) => {
-    const address = parseHostPort(endpoint.address)
+    const address = parseServiceAddress(endpoint.address)
     return address !== null && isPublishable(address.host, answer) ? [{ ...endpoint, ...address }] : []
   })
 

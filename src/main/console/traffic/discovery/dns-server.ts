@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import packets, { type Answer as DnsRecord, type DecodedPacket } from 'dns-packet'
-import type { HostPort } from '#contract/discovery'
+import type { HostPort } from '#core/base'
 import { listenError, type Directory, type RunningPublisher } from './directory'
 import { RCODE, Zone, type ZoneReply } from './dns-zone'
 import { UdpServer } from './udp-server'

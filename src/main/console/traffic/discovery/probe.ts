@@ -1,5 +1,5 @@
 /** One TCP or HTTP check. It reads no response body, follows no redirect and uses no proxy. */
-import { parseHostPort, type ServiceCheck } from '#contract/discovery'
+import { parseServiceAddress, type ServiceCheck } from '#contract/discovery'
 import { t, type Text } from '#core/base'
 import { formatDuration } from '#core/observe'
 import { DeadlineError, openConnection, reasonOf, send } from '#main/outgoing'
@@ -15,7 +15,11 @@ export const probe: Probe = async (check, signal) => {
       return await send(new URL(check.url), { ...deadline, isDirect: true }, ({ statusCode = 0 }) =>
         statusCode >= 200 && statusCode < 300 ? null : `HTTP status ${statusCode}`,
       )
-    const socket = await openConnection(parseHostPort(check.address) ?? { host: 'localhost', port: 0 }, null, deadline)
+    const socket = await openConnection(
+      parseServiceAddress(check.address) ?? { host: 'localhost', port: 0 },
+      null,
+      deadline,
+    )
     socket.destroy()
     return null
   } catch (error) {

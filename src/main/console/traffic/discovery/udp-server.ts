@@ -6,7 +6,7 @@ import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import type { HostPort } from '#contract/discovery'
+import type { HostPort } from '#core/base'
 
 /** A floating address comes and goes. */
 const SCAN_INTERVAL_MS = 1_000

@@ -4,7 +4,7 @@
  */
 import { isIP } from 'node:net'
 import { isLoopbackHost } from '#contract/loopback'
-import { t, type Text } from '#core/base'
+import { PORT_MAX, splitHostPort, t, type Text } from '#core/base'
 import type { Place, ProxyHost } from './ports'
 
 const LOOKUP_AGE_MAX_MS = 10_000
@@ -31,14 +31,14 @@ export class Addresses {
 
   /** Resolves to the reason if the proxy cannot use the address. `origin` is where the console uses it. */
   async locate(address: string, origin: Place = {}): Promise<IpAddress | Text> {
-    const [, name = '', port] = /^\[?([\w.:-]+)\]?:([1-9]\d{0,4})$/.exec(address) ?? []
-    if (!(Number(port) < 2 ** 16)) return t`it has no usable address`
+    const { host: name, port } = splitHostPort(address)
+    if (!/^[\w.:-]+$/.test(name) || port < 1 || port > PORT_MAX) return t`it has no usable address`
     const ip = isIP(name) === 0 ? await this.#lookUp(name) : name
     if (ip === undefined) return t`its name does not resolve on ${this.#host.name}`
     const other = this.#hostAt(origin)
     // The same port on the proxy's own machine could be another database.
     if (isLoopbackHost(ip) && !(await this.#isSameMachine(other))) return t`it is a loopback address of ${other.name}`
-    return { ip, port: Number(port) }
+    return { ip, port }
   }
 
   /** A known name is refreshed in the background, and keeps its address while the lookup fails. */

@@ -1,6 +1,6 @@
 /** The HAProxy of one route: a daemon in master-worker mode, with a private folder. Nothing ties it to the console. */
 import { createHash } from 'node:crypto'
-import { isUnspecifiedHost, parseHostPort } from '#contract/discovery'
+import { isUnspecifiedHost, parseServiceAddress } from '#contract/discovery'
 import { errorText, redactMessage, t, TextError, truncate, type Text } from '#core/base'
 import { shellQuote } from '#main/ssh'
 import { retry } from '../../platform/time/wait'
@@ -149,8 +149,8 @@ export class Haproxy {
 
   /** Throws if it could not move to another IP address at its port. A reload that cannot bind pauses the port. */
   async requireMovable(from: string, to: string): Promise<void> {
-    const [wasAny, isAny] = [from, to].map((each) => isUnspecifiedHost(parseHostPort(each)?.host ?? ''))
-    const port = (parseHostPort(to)?.port ?? 0).toString(16).padStart(4, '0')
+    const [wasAny, isAny] = [from, to].map((each) => isUnspecifiedHost(parseServiceAddress(each)?.host ?? ''))
+    const port = (parseServiceAddress(to)?.port ?? 0).toString(16).padStart(4, '0')
     // The last line always fails, so the trial serves nothing.
     const trial = ['global', 'noreuseport', 'maxconn 1', 'listen trial', `bind ${to}`, 'bind /dev/null/trial']
     const output = await this.#run(

@@ -3,8 +3,7 @@
  * one path starts a proxy, adopts that of an earlier console, and repairs one that was killed or changed.
  */
 import type { Route, RouteErrorCode, RouteStatus } from '#contract/routes'
-import { formatAddress } from '#contract/loopback'
-import { english, mapText, nextBackoff, t, TextError, textOf, type Failure, type Text } from '#core/base'
+import { english, joinHostPort, mapText, nextBackoff, t, TextError, textOf, type Failure, type Text } from '#core/base'
 import type { RouteFault } from '#core/observation'
 import { Addresses } from './addresses'
 import { assign, type Assignment } from './balancing'
@@ -173,7 +172,7 @@ export class Reconciler {
   async connectionsTo({ address, origin }: Destination): Promise<number> {
     const located = await this.#addresses.locate(address, origin)
     if (isReason(located) || !this.#state) return 0
-    const isTo = (name: string): boolean => leadsTo(name, formatAddress(located.ip, located.port))
+    const isTo = (name: string): boolean => leadsTo(name, joinHostPort(located.ip, located.port))
     return this.#state.servers.reduce(
       (sum, { name, traffic }) => sum + (isTo(name) ? traffic.connections : 0),
       this.#state.formerSessions.filter(({ server }) => isTo(server)).length,
@@ -414,7 +413,7 @@ export class Reconciler {
     ])
     if (isReason(located)) return { destination, refusal: english(located) }
     if (isReason(checked)) return { destination, refusal: english(checked) }
-    const address = formatAddress(located.ip, located.port)
+    const address = joinHostPort(located.ip, located.port)
     return { destination, server: { backend, address, weight, ...(checked && { check: checked }) } }
   }
 

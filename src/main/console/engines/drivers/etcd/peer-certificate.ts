@@ -1,11 +1,11 @@
 /** The certificate of a member's peer port. Open connections outlive it, so its expiry shows only at a restart. */
 import { connect as connectTls } from 'node:tls'
+import { joinHostPort } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { intercept } from '#console/platform/seam'
 import { certificateChainExpiryMs } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import { splitEndpoint } from '../../connection/transport'
-import { joinHostPort } from '../../polling/membership'
 import { isDialable } from '../../polling/sanitize'
 import { PEER_CERTIFICATE_MS } from './limits'
 import { clientUrlAddress } from './observation'

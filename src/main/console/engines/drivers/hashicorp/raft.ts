@@ -1,4 +1,5 @@
 /** The parts of an observation that follow from a Raft configuration and from autopilot. Pure. */
+import { joinHostPort } from '#core/base'
 import type {
   GroupFacts,
   GroupObservation,
@@ -11,7 +12,7 @@ import type {
 import type { HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import { splitEndpoint } from '../../connection/transport'
-import { joinHostPort, type KnownMember } from '../../polling/membership'
+import type { KnownMember } from '../../polling/membership'
 import { clockOffsetMs, type Timed } from '../../polling/observation-builders'
 
 export const GROUP_ID = 'raft'

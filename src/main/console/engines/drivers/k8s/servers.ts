@@ -2,9 +2,8 @@
 import * as v from 'valibot'
 import type { MemberLocation } from '#core/observation'
 import { nodeSchema, type ApiClient, type Attempt } from '#main/kubernetes'
-import { ok } from '#core/base'
+import { joinHostPort, ok } from '#core/base'
 import { MEMBERS_MAX } from '../../limits'
-import { joinHostPort } from '../../polling/membership'
 
 const TIMEOUT_MS = 3_000
 export const ANNOUNCED_SERVERS = 'get endpointslices in namespace default'

@@ -1,7 +1,7 @@
 /** One broker's metadata. Whatever equals the previous metadata keeps its identity, so that later stages skip it. */
 import { createHash } from 'node:crypto'
+import { joinHostPort } from '#core/base'
 import type { IsrGroup } from '../../polling/isr-groups'
-import { joinHostPort } from '../../polling/membership'
 import type { KafkaClient } from './client'
 import { API_ERROR, type ResponseOf } from './codec'
 import { partitionId } from './identity'

@@ -1,7 +1,7 @@
 /** The controller quorum, as the active controller describes it through any broker. */
+import { joinHostPort } from '#core/base'
 import type { GroupObservation, Measured, Position, ReportedMember } from '#core/observation'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
-import { joinHostPort } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import type { KafkaClient } from './client'
 import { API_ERROR, KafkaError } from './codec'

@@ -1,4 +1,5 @@
 /** Converts the responses of a Galera node to an observation. Pure. */
+import { splitHostPort } from '#core/base'
 import type { GroupObservation, Ineligibility, Reading } from '#core/observation'
 import type { MemberResponse } from '../../engine'
 import { MEMBERS_MAX } from '../../limits'
@@ -23,11 +24,6 @@ const DEFAULT_CLUSTER_NAME = 'my_wsrep_cluster'
 /** Outside the primary component, the view ID is 2^64 - 1 or -1. */
 const NO_VIEW = 2n ** 64n - 1n
 
-const hostAndPort = (address: string): readonly [host: string, port: number] => {
-  const [, host = '', port = '0'] = /^\[?(.*?)\]?(?::(\d+))?$/s.exec(address.trim()) ?? []
-  return [host, Number(port)]
-}
-
 /** Returns one entry per member of the component: an address, `AUTO` if none is configured, or '' for an arbitrator. */
 const incomingAddresses = ({ wsrep_incoming_addresses: listed, wsrep_cluster_size: size }: GaleraStatus): string[] =>
   size === 0 ? [] : listed.split(',', MEMBERS_MAX)
@@ -39,7 +35,8 @@ function membersOf(
 ): { readonly own: KnownMember; readonly others: readonly KnownMember[] } {
   const announced = incomingAddresses(galera)
   const members = announced.map((each): KnownMember | undefined => {
-    const address = resolveReportedEndpoint(...hostAndPort(each), splitEndpoint(endpoint).host)
+    const { host, port } = splitHostPort(each.trim(), 0)
+    const address = resolveReportedEndpoint(host, port, splitEndpoint(endpoint).host)
     return address === null || announced.indexOf(each) !== announced.lastIndexOf(each)
       ? undefined
       : { id: endpointId(each), name: each, addresses: [address], voter: true }
@@ -71,7 +68,7 @@ const seedsOf = ({ wsrep_cluster_address }: GaleraStatus): string[] =>
 /** The seed hosts, and hosts that announce no port, may accept clients on the same port as this member. */
 function candidateEndpoints(galera: GaleraStatus, { endpoint }: PollContext): string[] {
   const hosts = [...seedsOf(galera), ...incomingAddresses(galera).filter((each) => each.endsWith(':0'))].map(
-    (each) => hostAndPort(each)[0],
+    (each) => splitHostPort(each.trim(), 0).host,
   )
   return [...new Set(hosts)].flatMap(
     (host) => resolveReportedEndpoint(host, galera.port, splitEndpoint(endpoint).host) ?? [],

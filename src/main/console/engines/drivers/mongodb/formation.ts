@@ -1,8 +1,8 @@
 /** What a server declares about its place in a replica set. */
 import * as v from 'valibot'
+import { splitHostPort } from '#core/base'
 import { parseAddress, type Declaration } from '#core/formation'
 import type { DeclarationSource, Formation, Launched } from '../../formation'
-import { splitHostPort } from '../../polling/membership'
 import type { MongoControl } from './operations/control'
 import { helloSchema } from './responses'
 

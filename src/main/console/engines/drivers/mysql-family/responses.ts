@@ -1,8 +1,7 @@
 /** The queries sent to a server, and the schemas of their results. Every value arrives as text. */
 import * as v from 'valibot'
 import { endpointSchema } from '#contract/engines'
-import { mapText, redactMessage, t, truncate, type Text } from '#core/base'
-import { joinHostPort } from '../../polling/membership'
+import { joinHostPort, mapText, redactMessage, t, truncate, type Text } from '#core/base'
 
 const TEXT_CHARACTERS_MAX = 4_096
 const ERROR_CHARACTERS_MAX = 300

@@ -2,7 +2,7 @@
  * The NATS driver. VARZ is the liveness check of a server. JSZ grows with the streams and consumers, so it is read in
  * the background.
  */
-import { t } from '#core/base'
+import { joinHostPort, t } from '#core/base'
 import {
   unknown,
   type GroupObservation,
@@ -17,7 +17,7 @@ import { parseWithSchema } from '../../polling/bounded-json'
 import { GroupCache } from '../../polling/group-cache'
 import { MEMBERS_MAX } from '../../limits'
 import type { MemberConnection } from '../../connection/member-connection'
-import { joinHostPort, memberIdFromName, findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { memberIdFromName, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { BackgroundFetch } from '../../polling/background-fetch'
 import { compactMetricValues } from '../../polling/broker-metrics'
 import { ConsumerWatch } from '../../polling/consumer-watch'

@@ -3,7 +3,7 @@
  * for anyone.
  */
 import * as v from 'valibot'
-import { joined, t, TextError } from '#core/base'
+import { bracketed, joined, t, TextError } from '#core/base'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { parseBoundedJson } from '../../polling/bounded-json'
 import { ABANDON_AFTER_MS } from '../../limits'
@@ -119,7 +119,7 @@ function systemAccountError(
   { auth_required: needsUser }: ServerInfo,
 ): ConnectionError {
   const hint = joined(
-    t`Specify a user of the system account, or the monitoring port: nats://${host.includes(':') ? `[${host}]` : host}:${DEFAULT_MONITORING_PORT}.`,
+    t`Specify a user of the system account, or the monitoring port: nats://${bracketed(host)}:${DEFAULT_MONITORING_PORT}.`,
     t`In the server's configuration, add the user with accounts { $SYS { users: [{ user: quorate, password: … }] } }, or open the port with http_port: ${DEFAULT_MONITORING_PORT}.`,
   )
   if (access.auth !== null)

@@ -1,9 +1,9 @@
 /** Schemas of the Patroni REST API responses, limited to the fields that are used. Pure. */
 import * as v from 'valibot'
+import { joinHostPort } from '#core/base'
 import { isDialable } from '../../polling/sanitize'
 import { parseWithSchema, parseBoundedJson } from '../../polling/bounded-json'
 import { MEMBERS_MAX } from '../../limits'
-import { joinHostPort } from '../../polling/membership'
 import { POSTGRES } from '../postgres/description'
 import { isLocalHost } from '../postgres/identity'
 import { CAPACITY_SETTINGS } from '../postgres/queries'

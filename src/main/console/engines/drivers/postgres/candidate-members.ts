@@ -3,8 +3,9 @@
  * primary sees a standby's host but not its port, so such addresses are guesses: they are listed for the user and never
  * contacted. Pure.
  */
+import { joinHostPort } from '#core/base'
 import type { Reading } from '#core/observation'
-import { joinHostPort, findMemberByAddress } from '../../polling/membership'
+import { findMemberByAddress } from '../../polling/membership'
 import { splitEndpoint } from '../../connection/transport'
 import { POSTGRES } from './description'
 import { isForwarded, isLocalHost, resolveReportedEndpoint, type PollResult } from './identity'

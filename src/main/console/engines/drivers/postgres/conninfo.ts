@@ -1,4 +1,5 @@
 /** libpq connection strings. Pure. */
+import { splitHostPort } from '#core/base'
 
 export type Conninfo = Readonly<Record<string, string>>
 
@@ -14,8 +15,9 @@ function percentDecoded(text: string): string {
 }
 
 function parseUri([, user, password, hosts = '', dbname, query = '']: RegExpExecArray): Conninfo {
-  const addresses = hosts.split(',').map((each) => /^\[?(.*?)\]?(?::(\d+))?$/s.exec(each) ?? [])
-  const [host, port] = [1, 2].map((part) => addresses.map((address) => address[part] ?? '').join())
+  const addresses = hosts.split(',').map((each) => splitHostPort(each, 0))
+  const host = addresses.map((each) => each.host).join()
+  const port = addresses.map((each) => each.port || '').join()
   const parameters = query.split('&').map((each) => /^(\w+)=(.*)$/s.exec(each)?.slice(1) ?? [])
   return Object.fromEntries(
     [...Object.entries({ user, password, host, port, dbname }), ...parameters].flatMap(([name, value]) =>

@@ -1,8 +1,8 @@
 /** What a server declares about its place in a cluster. */
 import * as v from 'valibot'
+import { joinHostPort, splitHostPort } from '#core/base'
 import { parseAddress, type AdvertisedPort, type Declaration, type PeerList } from '#core/formation'
 import type { DeclarationSource, Formation, RejectionRule } from '../../formation'
-import { joinHostPort, splitHostPort } from '../../polling/membership'
 import { addressesOf, parseConninfo } from './conninfo'
 import type { PostgresControl } from './operations/control'
 import { CONNINFO } from './queries'

@@ -4,7 +4,8 @@
  * others are matched against those. Pure.
  */
 import { createHash } from 'node:crypto'
-import { joinHostPort, findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { joinHostPort } from '#core/base'
+import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { splitEndpoint } from '../../connection/transport'
 import { addressesOf, parseConninfo } from './conninfo'
 import { DEFAULTS } from './constants'

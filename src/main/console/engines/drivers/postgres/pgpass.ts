@@ -1,6 +1,6 @@
 /** Parses pasted lines of a password file: `host:port:database:user:password`. The file itself is never read. */
 import { isIPv6 } from 'node:net'
-import { joinHostPort } from '../../polling/membership'
+import { joinHostPort } from '#core/base'
 import {
   lineName,
   matchGroups,

@@ -1,7 +1,8 @@
 /** What a node reports about the cluster's nodes: their identities, their listeners, and its own health. Pure. */
+import { joinHostPort } from '#core/base'
 import type { LinkObservation, Reading } from '#core/observation'
 import { MEMBERS_MAX } from '../../limits'
-import { joinHostPort, memberIdFromName, type KnownMember } from '../../polling/membership'
+import { memberIdFromName, type KnownMember } from '../../polling/membership'
 import { NOT_REPORTED } from '../../polling/observation-builders'
 import type { Listener, Node, ApiResponse } from './responses'
 

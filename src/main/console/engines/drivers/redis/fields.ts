@@ -4,9 +4,8 @@
  */
 import * as v from 'valibot'
 import { saying } from '#contract/issues'
-import { t, TextError } from '#core/base'
+import { joinHostPort, t, TextError } from '#core/base'
 import { knownOr, type Measured } from '#core/observation'
-import { joinHostPort } from '../../polling/membership'
 import { memoized } from '../../polling/text'
 import { NOT_REPORTED } from '../../polling/observation-builders'
 

@@ -2,8 +2,7 @@
  * Parses the responses to four-letter words. Pure. A response ends when its connection closes, so each parser checks
  * that the last line has arrived.
  */
-import { t, TextError } from '#core/base'
-import { joinHostPort } from '../../polling/membership'
+import { joinHostPort, t, TextError } from '#core/base'
 import { detached, matchingLines } from '../../polling/text'
 import { MEMBERS_MAX } from '../../limits'
 

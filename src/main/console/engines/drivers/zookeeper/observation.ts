@@ -1,7 +1,8 @@
 /** Converts one server's responses to an observation. Pure. */
+import { joinHostPort } from '#core/base'
 import type { GroupObservation, Position, Reading, Role, MemberMetrics } from '#core/observation'
 import type { MemberResponse } from '../../engine'
-import { joinHostPort, findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
 import { peerStatusOf, writeAvailabilityOf } from './availability'

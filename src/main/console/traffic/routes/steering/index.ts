@@ -1,5 +1,5 @@
 /** The console's side of a proxy that chooses its primary itself: whom it may ask, and what the console tells it. */
-import { formatAddress } from '#contract/loopback'
+import { joinHostPort } from '#core/base'
 import type { Addresses } from '../addresses'
 import { isReason, type Destination, type PrimaryChecks, type Resolution } from '../ports'
 import { leadsTo, type ProxyState } from '../runtime'
@@ -34,7 +34,7 @@ export async function steeringOf(
     all.map(async (member) => {
       const [at, known] = [await peerAt(member.address), checks.members.get(member.id)]
       if (at === null || watcherIds.includes(member.id)) return []
-      const address = formatAddress(at.ip, at.port)
+      const address = joinHostPort(at.ip, at.port)
       const peer = checks.role.isAtEndpoint ? await peerAt(known?.endpoint) : at
       const aliases = [...new Set([member.address, ...(known?.addresses ?? [])])].sort()
       return [[withoutBrackets(address), { member, address, peer, aliases }] as const]

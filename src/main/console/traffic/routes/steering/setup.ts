@@ -1,7 +1,7 @@
 /** What steering adds to a proxy's configuration: its script with its settings, and a relay for each TLS peer. Pure. */
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
-import { formatAddress } from '#contract/loopback'
+import { joinHostPort } from '#core/base'
 import type { IpAddress } from '../addresses'
 import type { PrimaryChecks } from '../ports'
 import { SCRIPT } from './script'
@@ -75,7 +75,7 @@ export function steeringSetup(
         ? {
             peer,
             server: withoutBrackets(address),
-            isAtServer: formatAddress(peer.ip, peer.port) === address,
+            isAtServer: joinHostPort(peer.ip, peer.port) === address,
             votes: authority !== null && !authority.watchers,
           }
         : [],
@@ -110,7 +110,7 @@ export function steeringSetup(
             'timeout client 2m',
             'timeout server 2m',
             `bind ${path} mode 600${dropsRoot ? ' uid 65534' : ''}`,
-            `server peer ${formatAddress(peer.ip, peer.port)} ${tlsOptions(tls, peer)}`,
+            `server peer ${joinHostPort(peer.ip, peer.port)} ${tlsOptions(tls, peer)}`,
           ].join('\n  '),
     ),
     files: {

@@ -3,13 +3,12 @@
  * which may belong to another account.
  */
 import * as v from 'valibot'
-import { errorText, remedy, t, TextError } from '#core/base'
+import { errorText, joinHostPort, remedy, t, TextError } from '#core/base'
 import { OperationError } from '#console/operations/verb'
 import { withTimeoutOr } from '#console/platform/time/with-timeout'
 import { MemberConnection } from '#console/engines/connection/member-connection'
 import type { ControlConfig } from '#console/engines/engine'
 import { parseBoundedJson, parseWithSchema } from '#console/engines/polling/bounded-json'
-import { joinHostPort } from '#console/engines/polling/membership'
 import { jszQuery, openMonitoringSource, type MonitoringSource } from '../monitoring-source'
 import { ProtocolClient } from '../protocol-client'
 import { reportedGroups, type ReportedGroup } from '../raft-groups'
