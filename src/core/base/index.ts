@@ -11,7 +11,6 @@ export {
 export { AssertionError, assert, present, unreachable } from './assert'
 export { backoff, nextBackoff } from './backoff'
 export { ByteReader, ByteWriter, fromHex, readWhole, toHex, utf8Decode, utf8Encode } from './bytes'
-export { crc32 } from './crc32'
 export { readCsvRow, type CsvRow } from './csv'
 export { formatExactly, parseDuration, UNIT_MS, type DurationRule, type DurationUnit } from './durations'
 export { parseExactJson } from './exact-json'

@@ -4,8 +4,9 @@
  */
 import fs from 'node:fs'
 import path from 'node:path'
+import { crc32 } from 'node:zlib'
 import type { Plan } from '#contract/plans'
-import { crc32, fromJson, toJson, utf8Encode } from '#core/base'
+import { fromJson, toJson, utf8Encode } from '#core/base'
 import { flushDirectory, replaceFile, writeDurably } from '../platform/data-directory/durable-files'
 import type { Addition } from './added-step'
 import type { JournalRecord } from './progress'
@@ -29,7 +30,7 @@ export interface PlanBasis {
 
 const RESERVED_BYTES = { base: 64 * 1024, perStep: 2 * 1024 }
 
-const checksum = (json: string): string => (crc32(utf8Encode(json)) >>> 0).toString(16).padStart(8, '0')
+const checksum = (json: string): string => crc32(utf8Encode(json)).toString(16).padStart(8, '0')
 function encode(value: unknown): string {
   const json = toJson(value)
   return `${checksum(json)} ${json}\n`

@@ -4,7 +4,8 @@
  * the in-flight write by sectors, and a power loss also drops the page cache. Faults corrupt the files, and the log has
  * to detect it.
  */
-import { crc32, ok, present, type Random, type Result } from '#core/base'
+import CRC32 from 'crc-32'
+import { ok, present, type Random, type Result } from '#core/base'
 import type { Disk, DiskFile, RecoveredRecord } from '../../runtime/ports'
 import { DamagedRead, openLog, type OpenFailureCode, type Wal } from '../../runtime/wal'
 import type { DiskFault, DiskPlan } from '../plan'
@@ -42,7 +43,7 @@ const SEGMENT_BYTES = 32 * 1024
 export class SimulatedDisk implements Disk {
   /** The disk's name, which is also the node id in its log. */
   readonly place: string
-  readonly crc32 = crc32
+  readonly crc32: Disk['crc32'] = (bytes, before) => CRC32.buf(bytes, before) >>> 0
   readonly counts = { tornWrites: 0, lostWrites: 0 }
   readonly #plan: DiskPlan
   readonly #random: Random

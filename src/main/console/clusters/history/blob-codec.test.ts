@@ -1,17 +1,9 @@
-import zlib from 'node:zlib'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { crc32 } from '#core/base'
 import { addChecksum, verifyChecksum } from './blob-codec'
 
-test('both ways of counting the checksum agree', async () => {
-  await fc.assert(
-    fc.property(fc.uint8Array(), (bytes) => {
-      expect(crc32(bytes)).toBe(zlib.crc32(bytes))
-      expect(crc32(bytes, 7)).toBe(zlib.crc32(bytes, 7))
-    }),
-  )
-  expect(crc32(Buffer.from('123456789'))).toBe(0xcbf43926)
+test('the stored checksum is CRC-32, with its least significant byte first', () => {
+  expect(addChecksum(Buffer.from('123456789')).readUInt32LE(0)).toBe(0xcbf43926)
 })
 
 test('what was sealed comes back, and any flipped bit is found', async () => {

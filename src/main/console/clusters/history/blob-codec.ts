@@ -3,14 +3,10 @@
  * 802.3).
  */
 import zlib from 'node:zlib'
-import { crc32 } from '#core/base'
-
-/** Node's implementation is many times faster, but is missing before version 20.15. */
-const checksum: (bytes: Uint8Array) => number = typeof zlib.crc32 === 'function' ? (bytes) => zlib.crc32(bytes) : crc32
 
 export function addChecksum(bytes: Uint8Array): Buffer {
   const blob = Buffer.allocUnsafe(bytes.length + 4)
-  blob.writeUInt32LE(checksum(bytes), 0)
+  blob.writeUInt32LE(zlib.crc32(bytes), 0)
   blob.set(bytes, 4)
   return blob
 }
@@ -19,7 +15,7 @@ export function addChecksum(bytes: Uint8Array): Buffer {
 export function verifyChecksum(blob: unknown): Uint8Array | null {
   if (!(blob instanceof Uint8Array) || blob.length < 4) return null
   const bytes = blob.subarray(4)
-  return Buffer.from(blob.buffer, blob.byteOffset, 4).readUInt32LE(0) === checksum(bytes) ? bytes : null
+  return Buffer.from(blob.buffer, blob.byteOffset, 4).readUInt32LE(0) === zlib.crc32(bytes) ? bytes : null
 }
 
 const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
