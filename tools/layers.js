@@ -36,6 +36,7 @@ export const FLOORS = [
     'hosts',
     ['platform', 'clusters'],
     ['src/main/docker', 'src/main/installed', 'src/main/kubernetes', 'src/main/ssh', 'src/main/terminal'],
+    ['ipaddr.js'],
   ),
   floor('access', ['platform', 'clusters']),
   floor('operations', [...BASE, 'access'], ['src/main/ssh']),
@@ -73,7 +74,7 @@ export const FLOORS = [
     'traffic',
     [...BASE, 'operations', 'engines', 'alerting', 'managed'],
     ['src/main/config', 'src/main/listening', 'src/main/ssh', 'src/trust'],
-    ['dns-packet'],
+    ['dns-packet', 'ipaddr.js'],
   ),
   floor(
     'functions',
@@ -122,6 +123,7 @@ export const LAYERS = [
   row('src/core/observation', ['src/core/base']),
   row('src/core/quorum', ['src/core/base']),
   row('src/core/*', [...WORDS, 'src/core/quorum']),
+  row('src/core/formation', [...WORDS, 'src/core/quorum'], false, ['ipaddr.js']),
   row('src/core/leadership', [...WORDS, 'src/core/observe']),
   // Certificates and key exchange, for the console's listeners and for members.
   row('src/trust', WORDS, true),
@@ -211,9 +213,9 @@ export const LAYERS = [
   ),
   row('src/main/installed', [], true),
   // Starts the programs that users name, and tells whether a process still runs.
-  row('src/main/programs', [], true),
+  row('src/main/programs', [], true, ['cross-spawn']),
   // The only writer of standard output and standard error.
-  row('src/main/terminal', ['src/core/base'], true),
+  row('src/main/terminal', ['src/core/base'], true, ['get-east-asian-width']),
   // The one reader of users' files.
   row('src/main/text-file', ['src/core/base'], true, ['yaml']),
   // The configuration file. A section may use the parsers and types of the domain that it configures.
@@ -247,7 +249,7 @@ export const LAYERS = [
   topRow('config'),
   topRow('doctor', ['better-sqlite3']),
   // The one client for outgoing HTTP and WebSockets.
-  row('src/main/outgoing', ['src/contract/loopback', 'src/core/base', 'src/main/text-file'], true, ['ws']),
+  row('src/main/outgoing', ['src/contract/loopback', 'src/core/base', 'src/main/text-file'], true, ['socks', 'ws']),
   // What every HTTP port has.
   row('src/main/listening', ['src/trust'], true),
   // The one client of a server. The command line and sites use it.
@@ -319,7 +321,7 @@ export const LAYERS = [
       'src/main/text-file',
     ],
     true,
-    ['@valibot/to-json-schema', 'openid-client', 'ws', 'valibot'],
+    ['@valibot/to-json-schema', 'ipaddr.js', 'openid-client', 'ws', 'valibot'],
   ),
   row(
     'src/main/cli',

@@ -91,7 +91,7 @@ async function requestTunnel(socket: Duplex, proxy: URL, to: Destination): Promi
 export async function openConnection(to: Destination, proxy: URL | null, deadline: Deadline): Promise<Duplex> {
   if (proxy === null) return connectDirectly(to, deadline)
   const socket = await connectToProxy(proxy, deadline)
-  const step = isSocks(proxy) ? requestSocks(socket, proxy, to.host, to.port) : requestTunnel(socket, proxy, to)
+  const step = isSocks(proxy) ? requestSocks(socket, proxy, to, deadline.timeoutMs) : requestTunnel(socket, proxy, to)
   return established(socket, step, deadline).catch((error: unknown) => {
     throw error instanceof ProxyError ? error : new ProxyError(t`did not open a tunnel (${reasonOf(error)})`)
   })

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { newIdentity, serveHttp, serveProxy, setVariables } from '#test/integration/support/mock-servers'
-import { DeadlineError, download, Origin, proxyFor, readBody, send, TooLargeError } from '.'
+import { newIdentity, serveHttp, serveProxy, serveReplies, setVariables } from '#test/integration/support/mock-servers'
+import { DeadlineError, download, openConnection, Origin, proxyFor, readBody, send, TooLargeError } from '.'
 
 const DEADLINE = { timeoutMs: 5_000 }
 const get = (url: URL, options: { ca?: string; timeoutMs?: number } = {}): Promise<string> =>
@@ -43,6 +43,31 @@ describe('a proxy', () => {
     setVariables({ http_proxy: proxy.url })
     await get(new URL(`http://[::1]:${url.port}`))
     expect(proxy.tunnels).toEqual([`${'1'.padStart(32, '0')}:${url.port}`])
+  })
+
+  test.each([
+    ['does not speak SOCKS 5', ['4854']],
+    ['requires a login', ['05ff']],
+    ['its rules forbid the connection', ['0500', '05020001000000000000']],
+    ['there is no route', ['0500', '05040001000000000000']],
+    ['the server refused the connection', ['0500', '05050001000000000000']],
+    ['cannot connect: Socks5 proxy rejected connection - TTLExpired', ['0500', '05060001000000000000']],
+  ])('by SOCKS fails with: %s', async (reason, replies) => {
+    const { url } = await serveHttp()
+    setVariables({ http_proxy: (await serveReplies('socks5', replies)).href })
+    await expect(get(url)).rejects.toThrow(reason)
+  })
+
+  test('by SOCKS that stays silent is given up at the deadline', async () => {
+    const proxy = await serveReplies('socks5', ['0500'])
+    const opening = openConnection({ host: 'localhost', port: 1 }, proxy, { timeoutMs: 300 })
+    await expect(opening).rejects.toThrow('(timeout)')
+  })
+
+  test('by SOCKS gets no password that the protocol cannot carry', async () => {
+    const [{ url }, proxy] = [await serveHttp(), await serveProxy('socks5')]
+    setVariables({ http_proxy: proxy.url.replace('p%40ss', 'p'.repeat(256)) })
+    await expect(get(url)).rejects.toThrow('255 bytes')
   })
 
   test('that is mistyped is not bypassed', () => {

@@ -1,71 +1,36 @@
-/** The client's side of SOCKS 5 (RFC 1928), with its login by password (RFC 1929). The proxy resolves names. */
-import { once } from 'node:events'
-import { isIP } from 'node:net'
+/** Opens a tunnel through a SOCKS 5 proxy, which resolves names. */
 import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
-import { t, type Text } from '#core/base'
+import { t, type HostPort, type Text } from '#core/base'
 import { ProxyError } from './errors'
 
-const [VERSION, LOGIN_VERSION, CONNECT, SUCCESS] = [5, 1, 1, 0]
-const METHOD = { none: 0, password: 2 } as const
-const ADDRESS = { ipv4: 1, name: 3, ipv6: 4 } as const
-const REPLIES: Readonly<Record<number, Text>> = {
-  2: t`its rules forbid the connection`,
-  3: t`there is no route`,
-  4: t`there is no route`,
-  5: t`the server refused the connection`,
-}
+/** The library throws in an event handler at a longer one, which would end the process. */
+const CREDENTIAL_BYTES_MAX = 255
+/** By the library's message, since its errors have no code. */
+const FAILURES: readonly (readonly [RegExp, Text])[] = [
+  [/invalid socks version/, t`does not speak SOCKS 5`],
+  [/authentication type/, t`requires a login`],
+  [/Authentication failed/, t`refused the login`],
+  [/NotAllowed/, t`cannot connect: ${t`its rules forbid the connection`}`],
+  [/Unreachable/, t`cannot connect: ${t`there is no route`}`],
+  [/ConnectionRefused/, t`cannot connect: ${t`the server refused the connection`}`],
+]
 
-function counted(text: string): number[] {
-  const bytes = Buffer.from(text)
-  if (bytes.length > 255) throw new ProxyError(t`does not accept a user name or password of more than 255 bytes`)
-  return [bytes.length, ...bytes]
-}
-
-function addressOf(host: string): number[] {
-  if (isIP(host) === 0) return [ADDRESS.name, ...counted(host)]
-  if (isIP(host) === 4) return [ADDRESS.ipv4, ...host.split('.').map(Number)]
-  // A URL writes every group in hexadecimal.
-  const [head = '', tail = ''] = new URL(`http://[${host}]`).hostname
-    .slice(1, -1)
-    .split('::')
-    .map((part) => part.replace(/(\w+):?/g, (_all, group: string) => group.padStart(4, '0')))
-  return [ADDRESS.ipv6, ...Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex')]
-}
-
-/** Byte by byte, since `readable` fires at once while any byte is buffered. */
-async function read(socket: Duplex, count: number): Promise<number[]> {
-  const bytes: number[] = []
-  while (bytes.length < count) {
-    const next = socket.read(1) as Buffer | null
-    if (next === null) await once(socket, 'readable')
-    else bytes.push(...next)
-  }
-  return bytes
-}
-
-/** The caller watches for the deadline, and for the end of the socket. */
-export async function requestSocks(socket: Duplex, proxy: URL, host: string, port: number): Promise<void> {
-  const ask = (bytes: readonly number[]): Promise<number[]> => {
-    socket.write(Buffer.from(bytes))
-    return read(socket, 2)
-  }
-  const methods: number[] = proxy.username === '' ? [METHOD.none] : [METHOD.none, METHOD.password]
-  const [version, method = -1] = await ask([VERSION, methods.length, ...methods])
-  if (version !== VERSION) throw new ProxyError(t`does not speak SOCKS 5`)
-  if (!methods.includes(method)) throw new ProxyError(t`requires a login`)
-  if (method === METHOD.password) {
-    const [, status] = await ask([
-      LOGIN_VERSION,
-      ...counted(unescape(proxy.username)),
-      ...counted(unescape(proxy.password)),
-    ])
-    if (status !== SUCCESS) throw new ProxyError(t`refused the login`)
-  }
-  const [, reply = -1] = await ask([VERSION, CONNECT, 0, ...addressOf(host), port >> 8, port & 0xff])
-  if (reply !== SUCCESS) throw new ProxyError(t`cannot connect: ${REPLIES[reply] ?? t`error ${reply}`}`)
-  // The proxy's own address and port follow.
-  const [, type] = await read(socket, 2)
-  const [length = 0] = type === ADDRESS.name ? await read(socket, 1) : [type === ADDRESS.ipv4 ? 4 : 16]
-  await read(socket, length + 2)
+/** `socket` leads to the proxy. The caller must speak first in the tunnel, or what the server sends may be lost. */
+export async function requestSocks(socket: Duplex, proxy: URL, destination: HostPort, timeout: number): Promise<void> {
+  const [userId, password] = [unescape(proxy.username), unescape(proxy.password)]
+  if ([userId, password].some((each) => Buffer.byteLength(each) > CREDENTIAL_BYTES_MAX))
+    throw new ProxyError(t`does not accept a user name or password of more than 255 bytes`)
+  const { SocksClient } = await import('socks')
+  await SocksClient.createConnection({
+    command: 'connect',
+    existing_socket: socket,
+    proxy: { type: 5, host: proxy.hostname, port: Number(proxy.port), userId, password },
+    destination,
+    timeout,
+  }).catch((error: unknown) => {
+    // Only the message goes on, since the error holds the password.
+    const { message } = error as Error
+    throw new ProxyError(FAILURES.find(([pattern]) => pattern.test(message))?.[1] ?? t`cannot connect: ${message}`)
+  })
 }

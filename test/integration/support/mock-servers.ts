@@ -50,6 +50,15 @@ export async function serveHttp(
   return { server, requests, url: await listen(server, identity ? 'https' : 'http') }
 }
 
+/** Responds to each message with the next reply, which is given in hexadecimal, and then stays silent. */
+export function serveReplies(scheme: string, replies: readonly string[]): Promise<URL> {
+  const server = createServer((client) => {
+    const left = [...replies]
+    client.on('data', () => client.write(left.shift() ?? '', 'hex'))
+  })
+  return listen(server, scheme)
+}
+
 /** It requires the login in its `url`, and leads every tunnel to loopback, whatever host that names. */
 export async function serveProxy(scheme: 'http' | 'https' | 'socks5', identity?: Identity) {
   const tunnels: string[] = []
