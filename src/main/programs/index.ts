@@ -1,7 +1,8 @@
 /** Starts and ends the programs that users name, alike on every system. */
-import { execFile, spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
+import { execFile, type ChildProcess, type SpawnOptions } from 'node:child_process'
 import { statSync } from 'node:fs'
 import path from 'node:path'
+import { spawn } from 'cross-spawn'
 
 /** Names of variables ignore case on Windows, but not in a copy of `process.env`. The last one wins. */
 const variable = (environment: NodeJS.ProcessEnv, name: string): string | undefined =>
@@ -15,7 +16,7 @@ function isFile(file: string): boolean {
   }
 }
 
-/** Searches by PATH and PATHEXT, as kubectl does. Node tries only .com and .exe. */
+/** Searches by PATH and PATHEXT, as kubectl does. The library would prefer a namesake in the working directory. */
 function findOnWindows(program: string, environment: NodeJS.ProcessEnv): string | undefined {
   const listOf = (name: string, fallback = ''): string[] =>
     (variable(environment, name) ?? fallback).replaceAll('"', '').split(';').filter(Boolean)
@@ -25,20 +26,10 @@ function findOnWindows(program: string, environment: NodeJS.ProcessEnv): string 
     .find(isFile)
 }
 
-/** Quotes a word so that cmd.exe interprets none of it, also when a batch file passes it on with `%*`. */
-export function quoteForBatch(word: string): string {
-  if (/[\r\n]/.test(word)) throw Object.assign(new Error('a batch file takes no line break'), { code: 'EINVAL' })
-  if (/^[\w./:\\-]+$/.test(word)) return word
-  const quote = (part: string): string => `"${part.replace(/(\\*)("|$)/g, '$1$1$2$2')}"`
-  // A percent sign can be escaped only outside quotes.
-  return word === '' ? '""' : word.replace(/%|[^%]+/g, (part) => (part === '%' ? '^%' : quote(part)))
-}
-
 /** `spawn`, which on Windows also runs batch files. Like it, it throws some errors and emits others. */
 export const spawnProgram = ((program: string, args: readonly string[], options: SpawnOptions): ChildProcess => {
   const file = process.platform === 'win32' ? findOnWindows(program, options.env ?? process.env) : undefined
-  if (file === undefined || !/\.(bat|cmd)$/i.test(file)) return spawn(file ?? program, args, options)
-  return spawn([file, ...args].map(quoteForBatch).join(' '), { ...options, shell: true })
+  return spawn(file ?? program, args, options)
 }) as typeof spawn
 
 /** Options for a program that cannot prompt on the terminal, and that `killTree` can end. */
