@@ -1,15 +1,16 @@
 /** Measures and wraps text by the cells that it takes in a terminal. */
+import { eastAsianWidth } from 'get-east-asian-width'
 import { isFitted, isVerbatim, rendered, screenColumns } from './screen'
 
 const ASCII = /^[ -~]*$/
-const WIDE =
-  /[\p{Emoji_Presentation}\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}]/u
 const INVISIBLE = /[\p{Mn}\p{Me}\p{Cf}]/u
 
+/** Counts by code point: `string-width`, which counts graphemes, would add 60 ms to the start of every command. */
 export function widthOf(text: string): number {
   if (ASCII.test(text)) return text.length
   let width = 0
-  for (const character of rendered(text)) width += INVISIBLE.test(character) ? 0 : WIDE.test(character) ? 2 : 1
+  for (const character of rendered(text))
+    width += INVISIBLE.test(character) ? 0 : eastAsianWidth(character.codePointAt(0) ?? 0)
   return width
 }
 
