@@ -1,4 +1,5 @@
 /** Reads, spells and classes the addresses of a declaration. */
+import ipaddr from 'ipaddr.js'
 import { joinHostPort, parseHostPort, PORT_MAX } from '../base'
 import type { Address } from './declaration'
 
@@ -18,29 +19,10 @@ export function parseAddress(text: string, defaultPort = 0): Address | null {
 
 export const formatAddress = ({ host, port }: Address): string => joinHostPort(host, port)
 
-const IPV4 = /^\d{1,3}(\.\d{1,3}){3}$/
+export const isIp = (host: string): boolean => ipaddr.IPv4.isValidFourPartDecimal(host) || ipaddr.IPv6.isValid(host)
 
-export const isIp = (host: string): boolean => IPV4.test(host) || host.includes(':')
-
-/** Gives each IP address one spelling: the shortest, and IPv4 for one that is mapped to IPv6. */
-export function canonicalIp(ip: string): string {
-  if (!ip.includes(':')) return ip
-  const [head = [], tail = []] = ip.split('::').map((half) =>
-    half.split(':').flatMap((group) => {
-      const [a = 0, b = 0, c = 0, d = 0] = group.split('.').map(Number)
-      return IPV4.test(group) ? [a * 256 + b, c * 256 + d] : group === '' ? [] : Number.parseInt(group, 16)
-    }),
-  )
-  const groups = [...head, ...Array<number>(Math.max(0, 8 - head.length - tail.length)).fill(0), ...tail]
-  const full = groups.map((group) => group.toString(16)).join(':')
-  if (full.startsWith('0:0:0:0:0:ffff:'))
-    return groups
-      .slice(6)
-      .flatMap((group) => [group >> 8, group & 255])
-      .join('.')
-  const [zeros] = (full.match(/(^|:)0(:0)+(:|$)/g) ?? []).sort((one, other) => other.length - one.length)
-  return zeros ? full.replace(zeros, '::') : full
-}
+/** Gives each IP address one spelling: the shortest, and IPv4 for one that is mapped to IPv6. Throws unless `isIp`. */
+export const canonicalIp = (ip: string): string => ipaddr.process(ip).toString()
 
 export const isWildcard = (ip: string): boolean => ip === '0.0.0.0' || ip === '::'
 export const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'

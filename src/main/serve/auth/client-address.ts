@@ -1,6 +1,7 @@
 /** Finds the address that a request came from. */
 import type { IncomingMessage } from 'node:http'
 import { BlockList, isIP } from 'node:net'
+import ipaddr from 'ipaddr.js'
 
 const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4')
 /** Removes the prefix of an IPv4 address on an IPv6 socket, and the port that some proxies add. */
@@ -33,10 +34,6 @@ export function clientAddressReader(proxies: readonly string[]): (request: Incom
 /** Returns an IPv4 address, or the /64 network of an IPv6 address, since one host can use all of it. */
 export function networkOf(address: string): string {
   if (isIP(address) !== 6) return address
-  const [head = [], tail = []] = address.split('::').map((part) => part.split(':').filter(Boolean))
-  const groups = [...head, ...Array<string>(8 - head.length - tail.length).fill('0'), ...tail]
-  return `${groups
-    .slice(0, 4)
-    .map((group) => parseInt(group, 16).toString(16))
-    .join(':')}::/64`
+  const groups = ipaddr.IPv6.parse(address.replace(/%.*/, '')).parts.slice(0, 4)
+  return `${groups.map((group) => group.toString(16)).join(':')}::/64`
 }

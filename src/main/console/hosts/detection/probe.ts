@@ -1,5 +1,6 @@
 /** Lists an engine's processes on a Linux host, and finds the one of a member's address. Pure. */
 import { isIP } from 'node:net'
+import ipaddr from 'ipaddr.js'
 import { splitHostPort } from '#core/base'
 import type { ProcessSignature } from '#core/host'
 import { addressHostOf } from '#core/observe'
@@ -179,22 +180,16 @@ export function parseProbe(output: string): Probe {
 }
 
 /** Spells an address in hexadecimal, and an IPv4 address the same whether or not it is mapped to IPv6. */
-function hexOf(address: string): string {
-  if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number)).toString('hex')
-  const [head = '', tail = ''] = address.split('::').map((half) =>
-    half
-      .split(':')
-      .map((group) => (isIP(group) ? hexOf(group) : group.padStart(4, '0')))
-      .join(''),
-  )
-  return (isIP(address) ? head + tail.padStart(32 - head.length, '0') : address).toLowerCase().replace(/^0{20}ffff/, '')
-}
+const hexOf = (address: string): string =>
+  isIP(address) ? Buffer.from(ipaddr.process(address.replace(/%.*/, '')).toByteArray()).toString('hex') : address
 
 /** The kernel prints each 32-bit word of an address in the host's byte order, which is taken to be little-endian. */
 const listenersOf = ({ facts }: Probe) =>
   facts('listens').flatMap((line) => {
     const [, hex, uid = '', socket = ''] = /^([0-9A-F]{8}|[0-9A-F]{32}):\w+ (\d+) (\d+)$/.exec(line) ?? []
-    return hex === undefined ? [] : { address: hexOf(Buffer.from(hex, 'hex').swap32().toString('hex')), uid, socket }
+    return hex === undefined
+      ? []
+      : { address: hexOf(ipaddr.fromByteArray([...Buffer.from(hex, 'hex').swap32()]).toString()), uid, socket }
   })
 
 /** Without the launchers that look like the server which they have started. */

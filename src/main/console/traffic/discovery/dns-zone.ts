@@ -2,6 +2,7 @@
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import type { Answer as DnsRecord, Question } from 'dns-packet'
+import ipaddr from 'ipaddr.js'
 import { DNS_ZONE, isServiceRole, type Query } from '#contract/discovery'
 import { renderMessage, type Answer } from '#core/observe'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
@@ -59,15 +60,7 @@ const addressRecord = (name: string, ip: string): DnsRecord => ({
   data: ip,
 })
 
-function hexOf(ip: string): string {
-  if (isIP(ip) === 4) return Buffer.from(ip.split('.').map(Number)).toString('hex')
-  const [head = [], tail = []] = new URL(`http://[${ip}]`).hostname
-    .slice(1, -1)
-    .split('::')
-    .map((half) => half.split(':').filter(Boolean))
-  const groups = [...head, ...Array<string>(8 - head.length - tail.length).fill('0'), ...tail]
-  return groups.map((group) => group.padStart(4, '0')).join('')
-}
+const hexOf = (ip: string): string => Buffer.from(ipaddr.parse(ip).toByteArray()).toString('hex')
 
 const ipOf = (hex: string): string =>
   hex.length === 8 ? [...Buffer.from(hex, 'hex')].join('.') : hex.replaceAll(/(.{4})(?!$)/g, '$1:')
