@@ -2,8 +2,8 @@
 import { readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
+import { errorCode } from '#core/base'
 import { RESOURCES } from '../resources'
-import { errorCode } from '../platform/data-directory'
 import {
   DOCUMENTS,
   FUNCTIONS_FILE,

@@ -1,8 +1,8 @@
 /** Backs up a data directory. It takes no lock, so a console may be running. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { fail, ok, type Result } from '#core/base'
-import { errorCode, flushDirectory, writeDurably } from '../platform/data-directory'
+import { errorCode, fail, ok, type Result } from '#core/base'
+import { flushDirectory, writeDurably } from '../platform/data-directory'
 import { checkFormat } from '../platform/data-directory/format'
 import { InvalidArchive, readArchive, writeArchive } from './tar'
 import { DATABASES, MANIFEST_FILE, readManifest, stampFiles, type Manifest } from './contents'

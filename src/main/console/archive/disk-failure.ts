@@ -1,5 +1,5 @@
-import { fail, type Result } from '#core/base'
-import { errorCode, isDiskFull } from '../platform/data-directory/durable-files'
+import { errorCode, fail, type Result } from '#core/base'
+import { isDiskFull } from '../platform/data-directory/durable-files'
 
 /** Describes an exception of the file system or of SQLite. `outcome` starts the sentence. */
 export function diskFailure(outcome: string, error: unknown): Result<never> {

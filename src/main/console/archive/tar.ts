@@ -1,4 +1,4 @@
-/** The container of a backup: a gzipped tar archive of regular files. Only the commands for backups load the library. */
+/** The container of a backup: a gzipped tar archive of regular files. The library is loaded on first use. */
 import { createReadStream, createWriteStream } from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'

@@ -3,7 +3,7 @@ import { renameSync, statSync, type Stats } from 'node:fs'
 import { copyFile, mkdir, open, realpath, rm, rmdir, stat } from 'node:fs/promises'
 import path from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { fail, ok, t, type Result } from '#core/base'
+import { errorCode, fail, ok, t, type Result } from '#core/base'
 import { hashName } from './hashed-names'
 import { keyType } from './keys'
 import { knownHostsName, type HostEndpoint } from './names'
@@ -58,7 +58,7 @@ async function write(file: string, line: string): Promise<AddKeyResult> {
   } catch (error) {
     return fail(
       'known-hosts-not-written',
-      t`${file} could not be written (${codeOf(error)}).`,
+      t`${file} could not be written (${errorCode(error)}).`,
       t`Check that the file and its directory belong to you and are not read-only.`,
     )
   }
@@ -97,7 +97,7 @@ async function addLine(file: string, line: string): Promise<boolean> {
     renameSync(copy, file)
     return true
   } catch (error) {
-    if (codeOf(error) === 'ENOENT') return false
+    if (errorCode(error) === 'ENOENT') return false
     throw error
   } finally {
     await rm(copy, { force: true })
@@ -110,7 +110,7 @@ async function tryLock(lock: string): Promise<boolean> {
     await mkdir(lock, { mode: 0o700 })
     return true
   } catch (error) {
-    if (codeOf(error) !== 'EEXIST') throw error
+    if (errorCode(error) !== 'EEXIST') throw error
     const takenMs = await stat(lock).then(({ mtimeMs }) => mtimeMs, Date.now)
     if (Math.abs(Date.now() - takenMs) > STALE_LOCK_MS) await rm(lock, { recursive: true, force: true })
     return false
@@ -130,5 +130,3 @@ async function appendLine(copy: string, line: string, { size, uid, gid }: Stats)
     await handle.close()
   }
 }
-
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'

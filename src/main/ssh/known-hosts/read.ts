@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises'
-import { decodeText, fail, ok, t, textOf, type Result, type Text } from '#core/base'
+import { decodeText, errorCode, fail, ok, t, textOf, type Result, type Text } from '#core/base'
 import { parseKnownHosts, type KnownHostsLine } from './parse'
 
 /** Room for 50,000 hashed lines with RSA keys. */
@@ -37,7 +37,7 @@ async function readLines(file: string): Promise<Lines> {
     return await lines
   } catch (error) {
     fileCache.delete(file)
-    const code = (error as NodeJS.ErrnoException).code ?? 'unknown'
+    const code = errorCode(error)
     return IGNORED_ERROR_CODES.includes(code) ? ok([]) : unreadable(file, code)
   }
 }

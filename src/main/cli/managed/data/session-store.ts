@@ -8,7 +8,7 @@ import { access, constants, mkdir, readdir, readFile, rename, rm, stat, writeFil
 import path from 'node:path'
 import * as v from 'valibot'
 import { clusterId, clusterName } from '#contract/fields'
-import { fail, ok, type Result } from '#core/base'
+import { errorCode, fail, ok, type Result } from '#core/base'
 import { SessionPositions, type Position } from '#managed/core/machine'
 
 const NAME = /^\w[\w.-]{0,63}$/
@@ -61,8 +61,6 @@ export const positionJson = (at: Position | null): object | null =>
 
 export const resetSessionHint = (name: string): string =>
   `Use another name, or reset the session: \`quorate data session delete ${name}\`.`
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
-
 export class SessionStore {
   readonly #folder: string
 
@@ -143,7 +141,7 @@ export class SessionStore {
     } catch (error) {
       return fail(
         'session-not-kept',
-        `Session ${name} cannot be saved in ${folder} (${codeOf(error)}).`,
+        `Session ${name} cannot be saved in ${folder} (${errorCode(error)}).`,
         'Check the free space and the permissions of that directory.',
       )
     }
@@ -168,7 +166,7 @@ async function readAll(
       }),
     )
   } catch (error) {
-    if (codeOf(error) !== 'ENOENT' || readsLeft === 0) throw error
+    if (errorCode(error) !== 'ENOENT' || readsLeft === 0) throw error
     return readAll(folder, readsLeft - 1)
   }
 }

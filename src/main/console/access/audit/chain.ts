@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
 import type { AuditEntry } from '#contract/audit'
-import { errorCode } from '../../platform/data-directory'
+import { errorCode } from '#core/base'
 
 export const logFile = (directory: string): string => path.join(directory, 'audit.log')
 export const headFile = (directory: string): string => path.join(directory, 'audit.head')

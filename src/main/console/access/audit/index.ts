@@ -4,8 +4,9 @@
  */
 import fs from 'node:fs'
 import type { auditContract, AuditEntry, AuditRecord } from '#contract/audit'
+import { errorCode } from '#core/base'
 import type { Handlers } from '#wire/handlers'
-import { errorCode, flushDirectory, writeDurably, type DataDirectory } from '../../platform/data-directory'
+import { flushDirectory, writeDurably, type DataDirectory } from '../../platform/data-directory'
 import {
   EMPTY,
   follow,

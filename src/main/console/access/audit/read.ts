@@ -2,8 +2,7 @@
 import { existsSync } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import type { AuditEntry, AuditVerdict } from '#contract/audit'
-import { fail, ok, redactFields, t, type Result } from '#core/base'
-import { errorCode } from '../../platform/data-directory'
+import { errorCode, fail, ok, redactFields, t, type Result } from '#core/base'
 import {
   EMPTY,
   follow,

@@ -2,7 +2,7 @@ import { createPublicKey, generateKeyPair, type KeyObject } from 'node:crypto'
 import { chmod, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { fail, ok, t, type Failure } from '#core/base'
+import { errorCode, fail, ok, t, type Failure } from '#core/base'
 import type { Folder, HostCode } from '../host'
 
 /** Keys and credentials are far smaller. */
@@ -57,7 +57,7 @@ export function localFolder(directory: string): Folder {
       try {
         if (await isPrivate(target)) return ok('private')
       } catch (error) {
-        return codeOf(error) === 'ENOENT' ? ok('missing') : writeFailure(error, directory)
+        return errorCode(error) === 'ENOENT' ? ok('missing') : writeFailure(error, directory)
       }
       // chmod fails on another user's file; reporting it as open is all that can be done.
       await chmod(target, 0o600).catch(() => undefined)
@@ -74,7 +74,7 @@ export function localFolder(directory: string): Folder {
       } catch (error) {
         return fail(
           'start-failed',
-          t`${directory} could not be removed (${codeOf(error)}).`,
+          t`${directory} could not be removed (${errorCode(error)}).`,
           t`Check that you own the directory and that nothing else is using it, then try deleting it again.`,
         )
       }
@@ -97,10 +97,8 @@ function publicKeyOf(text: string | null): string | null {
 const isPrivate = async (file: string): Promise<boolean> =>
   process.platform === 'win32' ? (await stat(file)).isFile() : ((await stat(file)).mode & 0o077) === 0
 
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
-
 function writeFailure(error: unknown, directory: string): { readonly ok: false; readonly error: Failure<HostCode> } {
-  const code = codeOf(error)
+  const code = errorCode(error)
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return fail('no-space', t`The disk that holds ${directory} is full.`, t`Free some space and try again.`)
   return fail(

@@ -3,6 +3,7 @@ import { readFileSync, renameSync } from 'node:fs'
 import type * as v from 'valibot'
 import {
   decodeText,
+  errorCode,
   fromJson,
   ok,
   parseExactJson,
@@ -13,7 +14,7 @@ import {
   type Result,
   type Text,
 } from '#core/base'
-import { errorCode, replaceFile, type WriteCode } from './durable-files'
+import { replaceFile, type WriteCode } from './durable-files'
 import { parseStored, type StoredContent } from './stored-content'
 
 /**

@@ -1,10 +1,9 @@
 /** File writes that survive a crash. */
 import fs from 'node:fs'
-import { fail, ok, t, type Result } from '#core/base'
+import { errorCode, fail, ok, t, type Result } from '#core/base'
 
 export type WriteCode = 'no-space' | 'write-failed'
 
-export const errorCode = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 export const isDiskFull = (error: unknown): boolean => ['ENOSPC', 'EDQUOT'].includes(errorCode(error))
 
 /** Writes and syncs a file with owner-only permissions. Throws on a disk error. */

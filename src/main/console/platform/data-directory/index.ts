@@ -1,5 +1,5 @@
 export { openDocument, UnreadableFile, type Document } from './document'
-export { errorCode, flushDirectory, replaceFile, writeDurably } from './durable-files'
+export { flushDirectory, replaceFile, writeDurably } from './durable-files'
 export { openDataDirectory, type DataDirectory, type DataDirectoryCode, type OpenDocument } from './data-directory'
 export { READ_ONLY_HOLDER, WINDOW_HOLDER, COMMAND_HOLDER } from './lock'
 export { HISTORY_FILE } from './format'

@@ -8,7 +8,7 @@ import { linkSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } fro
 import { hostname } from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
-import { bySurface, t, type Failure, type Result } from '#core/base'
+import { bySurface, errorCode, t, type Failure, type Result } from '#core/base'
 import { fail, ok } from '#core/base'
 import {
   bootId,
@@ -19,7 +19,7 @@ import {
   processStartTime,
 } from '#main/programs/process-identity'
 import { createBlockless, readBlockless, removeBlockless } from './blockless-file'
-import { errorCode, isDiskFull } from './durable-files'
+import { isDiskFull } from './durable-files'
 import { waitUntil } from '../time/wait'
 
 const FILE = 'console.lock'

@@ -4,9 +4,9 @@ import { existsSync, linkSync, mkdirSync, rmSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import type { KeyFiles } from '#contract/ports'
-import { fail, ok, t, type Result } from '#core/base'
+import { errorCode, fail, ok, t, type Result } from '#core/base'
 import { readTextFile } from '#main/text-file'
-import { errorCode, flushDirectory, writeDurably, writeFailure } from '../data-directory/durable-files'
+import { flushDirectory, writeDurably, writeFailure } from '../data-directory/durable-files'
 import { KEY_BYTES } from './cipher'
 
 const KEY_CHARACTERS_MIN = 32

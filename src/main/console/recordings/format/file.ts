@@ -7,6 +7,7 @@ import { RECORDING_LIMITS, RECORDING_TOO_LARGE } from '#contract/recordings'
 import {
   applyPatch,
   diff,
+  errorCode,
   fail,
   fromJson,
   ok,
@@ -17,7 +18,6 @@ import {
   type Result,
   type Text,
 } from '#core/base'
-import { errorCode } from '../../platform/data-directory'
 import { checkNesting } from '../../platform/routing/ids'
 import { Aliases } from './aliases'
 import { anonymize } from './anonymize'

@@ -1,7 +1,7 @@
 /** Delivers a message to the standard input of a program. */
-import { joined, t } from '#core/base'
+import { errorCode, joined, t } from '#core/base'
 import { IN_BACKGROUND, killTree, spawnProgram } from '#main/programs'
-import { codeOf, notDelivered, type Delivery } from './delivery'
+import { notDelivered, type Delivery } from './delivery'
 
 /** How much of the end of a command's stderr is shown. */
 const STDERR_CHARACTERS_MAX = 200
@@ -30,4 +30,4 @@ export const runCommand = (
     // A program need not read its input: its exit code decides.
     child.stdin.on('error', () => undefined).end(message)
     stop.addEventListener('abort', () => killTree(child))
-  }).catch((error: unknown) => notDelivered(t`The program did not start (${codeOf(error)}).`))
+  }).catch((error: unknown) => notDelivered(t`The program did not start (${errorCode(error)}).`))

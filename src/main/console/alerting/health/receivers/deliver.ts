@@ -1,9 +1,9 @@
 /** One attempt to deliver notifications to a receiver of any kind, within a time limit. */
 import type { ReportLanguage } from '#contract/incidents'
 import type { SecretStore } from '#contract/ports'
-import { t, textOf } from '#core/base'
+import { errorCode, t, textOf } from '#core/base'
 import { runCommand } from './command'
-import { codeOf, DELIVERY_TIMEOUT_MS, notDelivered, timedOut, type Delivery } from './delivery'
+import { DELIVERY_TIMEOUT_MS, notDelivered, timedOut, type Delivery } from './delivery'
 import { sendMail } from './email'
 import { resolveEndpoint, type Endpoint, type StoredService } from './endpoint'
 import { sendRequest } from './http'
@@ -72,7 +72,7 @@ export function deliver(attempt: Attempt, stop: AbortSignal): Promise<Delivery> 
     if (stop.aborted) return cancel()
     stop.addEventListener('abort', cancel)
     send(attempt, cancellation.signal).then(done, (error: unknown) =>
-      done(notDelivered(t`The receiver cannot be used (${codeOf(error)}).`)),
+      done(notDelivered(t`The receiver cannot be used (${errorCode(error)}).`)),
     )
   })
 }

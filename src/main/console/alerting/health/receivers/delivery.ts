@@ -1,5 +1,5 @@
 /** The result of one attempt. A failure never includes the URL, which may contain secrets. */
-import { bySurface, joined, localize, t, type Localized, type Text } from '#core/base'
+import { bySurface, errorCode, joined, localize, t, type Localized, type Text } from '#core/base'
 
 export const DELIVERY_TIMEOUT_MS = 10_000
 
@@ -29,13 +29,11 @@ export const refused = (reason: Text, hint: Text): DeliveryFailure => ({
 })
 export const timedOut = (ms: number): DeliveryFailure => notDelivered(t`There was no response within ${ms / 1000} s.`)
 
-export const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
-
 const UNTRUSTED = /CERT|UNABLE_TO_(VERIFY|GET_ISSUER)|SELF.SIGNED/i
 
 /** Describes a connection error. */
 export function unreachable(error: unknown): DeliveryFailure {
-  const code = codeOf(error)
+  const code = errorCode(error)
   // Nodemailer replaces the code of a TLS error with its own.
   return UNTRUSTED.test(code.startsWith('E') && error instanceof Error ? `${code} ${error.message}` : code)
     ? notDelivered(

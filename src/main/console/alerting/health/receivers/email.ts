@@ -2,9 +2,9 @@
 import { Socket } from 'node:net'
 import { unescape } from 'node:querystring'
 import { hostOf, isLoopbackHost } from '#contract/loopback'
-import { t } from '#core/base'
+import { errorCode, t } from '#core/base'
 import { withAuthorities } from '#main/outgoing'
-import { codeOf, notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
+import { notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
 import type { Endpoint } from './endpoint'
 import { plainText, type Page } from './page'
 
@@ -62,13 +62,13 @@ function failureOf(error: SmtpError): DeliveryFailure {
   const { responseCode, response = '', rejectedErrors = [] } = error
   if (rejectedErrors.length > 0) return rejectionOf(rejectedErrors)
   if (responseCode === undefined) return unreachable(error)
-  if (codeOf(error) === 'ETLS')
+  if (errorCode(error) === 'ETLS')
     return notDelivered(t`The server does not offer STARTTLS.`, t`Use smtps://, or a port with STARTTLS, such as 587.`)
   if (responseCode < 500) return notDelivered(t`The server deferred the message with status ${responseCode}.`)
   const loginHint = NO_PASSWORD_LOGIN.test(response)
     ? t`The server might not accept password logins. Send through a relay instead.`
     : t`Check the user and the password.`
-  return codeOf(error) === 'EAUTH' || responseCode === 530
+  return errorCode(error) === 'EAUTH' || responseCode === 530
     ? refused(t`The server refused the login with status ${responseCode}.`, loginHint)
     : refused(t`The server refused the message with status ${responseCode}.`, t`Check the sender and the recipients.`)
 }
