@@ -18,8 +18,8 @@ export const VITEST = inRoot('node_modules', 'vitest', 'vitest.mjs')
 const E2E = inRoot('scripts', 'e2e.mjs')
 const vitest = (...files) => [VITEST, 'run', ...files]
 const startingWith = (prefix) => globSync(`${prefix}*`, { cwd: inRoot() }).map((file) => file.replaceAll('\\', '/'))
-const testsIn = (folder, recursive = false) =>
-  readdirSync(inRoot(folder), { recursive })
+const testsIn = (folder) =>
+  readdirSync(inRoot(folder))
     .filter((file) => file.endsWith('.test.ts'))
     .sort()
 
@@ -27,10 +27,19 @@ const PROTOCOLS = ['raft', 'paxos', 'pbft', 'primary-backup', 'chain', 'quorum',
 const CURRENT = { ENGINE_VERSIONS: process.env.ENGINE_VERSIONS ?? 'current' }
 /** See test/variants.ts. */
 const VARIANTS = { VARIANTS: 'all' }
-const withVariants = (folder, recursive) =>
-  testsIn(folder, recursive)
-    .map((file) => `${folder}/${file}`)
-    .filter((file) => readFileSync(inRoot(file), 'utf8').includes("/variants'"))
+/** The tests below these folders that import a module. */
+const importing = (module, folders) =>
+  startingWith(`${folders}/**/*.test.ts`)
+    .filter((file) => readFileSync(inRoot(file), 'utf8').includes(`${module}'`))
+    .sort()
+/** By entry. `histories` and `strangers` run theirs, for longer. */
+const WITH_VARIANTS = Object.fromEntries(
+  importing('/variants', 'test/{integration,package}')
+    .filter((file) => !/(histories|strangers)\.test/.test(file))
+    .map((file) => [file.replace(/^test\/(integration\/)?|\.test\.ts$/g, '').replaceAll('/', '-'), file]),
+)
+/** CI already runs these on their current versions, or on Debian's as their only ones. */
+const SAME_IN_CI = /etcd|galera|kafka|kubernetes|mariadb|mongodb|mysql|nats|vault/
 
 const enginesIn = (folder) => testsIn(`test/nightly/${folder}`).map((file) => file.replace('.test.ts', ''))
 /** A part with one entry for each file in its folder, which is usually an engine. */
@@ -193,8 +202,8 @@ export const PARTS = {
     bedsMax: { excuses: '3' },
   }),
   'current-engines': {
-    about: 'The engine tests on current versions',
-    argv: vitest('--project=engines'),
+    about: 'The engine tests on current PostgreSQL, Redis, RabbitMQ and ZooKeeper',
+    argv: vitest(...startingWith('test/integration/engines/*.test.ts').filter((file) => !SAME_IN_CI.test(file))),
     env: CURRENT,
     before: ensureCurrentEngines,
   },
@@ -210,7 +219,7 @@ export const PARTS = {
   },
   properties: {
     about: 'The property tests with a new seed',
-    argv: vitest('src/', ...startingWith('test/integration/wal')),
+    argv: vitest(...importing('fast-check', '{src,test}')),
     env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) },
   },
   disturbances: {
@@ -333,21 +342,10 @@ export const PARTS = {
     ),
     env: { HOSTS_ROUNDS: '3' },
   },
-  package: {
-    about: 'The npm package, also installed from a git URL',
-    argv: vitest('--project=package', 'npm.test'),
-    env: VARIANTS,
-  },
-  kinds: {
-    about: 'Primary-backup, chain, quorum and multi-primary as real processes',
-    argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'),
-    env: VARIANTS,
-  },
   variants: {
-    about: 'The further protocols, engines and sizes of the integration tests',
-    argv: vitest(
-      ...withVariants('test/integration', true).filter((file) => !/(kinds|histories|strangers)\.test/.test(file)),
-    ),
+    about: 'The further protocols, engines and sizes of the integration tests; the npm package from a git URL',
+    engines: Object.keys(WITH_VARIANTS),
+    of: (entry) => ({ argv: vitest(WITH_VARIANTS[entry]) }),
     env: VARIANTS,
   },
   ssh: {
@@ -371,7 +369,7 @@ export const PARTS = {
   },
   explore: {
     about: "The larger scopes of the [exhaustive search](exhaustive.md), and the variants of the simulator's tests",
-    argv: vitest(...withVariants('test/simulation')),
+    argv: vitest(...importing('/variants', 'test/simulation')),
     env: { ...VARIANTS, EXPLORE: 'whole' },
   },
   'window-variants': inShards(3, ['--grep=@variant', `--grep-invert=${MANAGED_STORIES}`], {
