@@ -220,8 +220,8 @@ export interface PlanStep {
 }
 
 /**
- * Divides a command into what always shows, and Quorate's own script, which shows on request. Either may be empty. A
- * plan of an earlier release does not tell them apart, so all of it shows.
+ * Divides a command into what always shows, and Quorate's own script, which shows on request. Either may be empty.
+ * Without `userCommands`, all of it shows.
  */
 export function commandsOf({ command, userCommands }: Pick<PlanStep, 'command' | 'userCommands'>): {
   readonly shown: string
@@ -292,7 +292,7 @@ export interface Plan {
   readonly conditions: readonly PlanCondition[]
   readonly warnings: readonly Translations[]
   readonly steps: readonly PlanStep[]
-  /** Omitted in the plans of earlier releases. */
+  /** Omitted only in a plan that is too old to run. */
   readonly expects?: readonly ExpectedEffect[]
   /** True if every condition is satisfied. */
   readonly canApply: boolean
@@ -363,7 +363,7 @@ export interface Run {
   readonly failure: Explanation | null
   /** What a step reports, such as the checksum of a backup. */
   readonly results: readonly Translations[]
-  /** Omitted until it has ended, and in the runs of earlier releases. */
+  /** Omitted until it has ended, and if its result was not checked. */
   readonly check?: ResultCheck
   /** The lost writes of its member, once it has saved them. */
   readonly savedWrites?: FoundWrites

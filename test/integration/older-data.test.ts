@@ -11,6 +11,7 @@ import { formatInEnglish } from '#console/engines/messages'
 import { setInterceptor } from '#console/platform/seam'
 import { findKeyFiles } from '#console/platform/stored-secret/key-file'
 import type { ConsoleOptions } from '#console/service'
+import type { ConsoleClient } from '#wire/client'
 import { connectDeck } from '../tapes/adapters'
 import { runHere } from './support/command-here'
 import { clientOn, startConsole, untilState, value } from './support/console'
@@ -19,6 +20,14 @@ import { temporaryFolder } from './support/folders'
 import { conclusionOf, STORED_FAILOVERS } from './support/stored-failovers'
 
 const WRITES = 30
+
+/** The fate of a run that a release before 0.7 left unfinished. */
+async function expectOnlyCancellable(client: ConsoleClient, id: string): Promise<void> {
+  const { run } = value(await client.call('operations.get', { id }))
+  expect(run).toMatchObject({ state: 'interrupted', canContinue: false, canUndo: false })
+  expect(value(await client.call('operations.continue', { id }))).toHaveProperty('refusal')
+  expect(value(await client.call('operations.cancel', { id }))).toMatchObject({ run: { state: 'abandoned' } })
+}
 
 test.each(['88e4d79', '80772ae', 'df58afe2'])('a data folder of %s', async (commit) => {
   const beforeMs = Date.now()
@@ -112,10 +121,8 @@ test('a data folder of 3dedc59e with routes, functions, tokens and an interrupte
   expect(value(await client.call('silences.list', {}))).toMatchObject([{ reason: 'New disks' }])
   const { notices } = value(await client.call('system.status', {}))
   // Nothing listens at the addresses of the receiver and the service.
-  expect(notices.map(({ id }) => id).filter((id) => !/^(receiver-|service-down)/.test(id))).toEqual([])
-  // The pause is the console's to end, once the members respond.
-  const { run } = value(await client.call('operations.get', { id: '299ab667' }))
-  expect(run).toMatchObject({ state: 'interrupted', canUndo: false, recovery: 'continue', isWatched: true })
+  expect(notices.map(({ id }) => id).filter((id) => !/^(receiver-|service-down|interrupted-)/.test(id))).toEqual([])
+  await expectOnlyCancellable(client, '299ab667')
 })
 
 /**
@@ -145,9 +152,7 @@ test('a data folder of 6c0e9b00 with downsampled history, evidence, a maintenanc
   const { notices } = value(await client.call('system.status', {}))
   expect(notices.filter(({ id }) => id !== 'interrupted-ec19d944')).toEqual([])
 
-  // A rejoin resumes by itself, if today's steps match those that it has begun.
-  const resumed = value(await client.call('operations.continue', { id: 'ec19d944' }))
-  expect(resumed, JSON.stringify('refusal' in resumed && resumed.refusal)).toHaveProperty('run')
+  await expectOnlyCancellable(client, 'ec19d944')
 })
 
 /** Of a Redis that no longer runs, one replica had failed, one is in maintenance, and one was stopped an hour ago. */
@@ -214,6 +219,7 @@ test('a data folder of c565a59c with a reconstructed incident, changes and an in
   const { notices } = value(await client.call('system.status', {}))
   // The password's file is not part of the folder.
   expect(notices.filter(({ id }) => !['interrupted-6c76dd71', 'secrets-in-memory'].includes(id))).toEqual([])
+  await expectOnlyCancellable(client, '6c76dd71')
 })
 
 /** A PostgreSQL (`db`) and a Redis (`cache`) were attached without a TLS mode. The former had a failover. */

@@ -236,13 +236,13 @@ describe.runIf(process.platform === 'linux')('a repair', () => {
     )
   })
 
-  it('keeps the steps of a run that an earlier release has begun on a mount point', async () => {
+  it('copies beside the data on a mount point that has room', async () => {
     const { context, target } = setUp()
-    const { volumeBytes, ...earlier } = { ...(await survey(context, target)), isMountPoint: true, freeBytes: 1e11 }
-    const idsOf = (found: typeof earlier) =>
-      planCopy(target, found, { script: ':', bytes: 1 }).steps.map(({ id }) => id)
-    expect(idsOf(earlier)).toEqual(['delete-data', 'copy', 'replace-data'])
-    expect(idsOf({ ...earlier, ...{ volumeBytes } })).toEqual(['copy', 'replace-data'])
+    const found = { ...(await survey(context, target)), isMountPoint: true, freeBytes: 1e11 }
+    expect(planCopy(target, found, { script: ':', bytes: 1 }).steps.map(({ id }) => id)).toEqual([
+      'copy',
+      'replace-data',
+    ])
   })
 
   it('takes only rates that it can keep', () =>

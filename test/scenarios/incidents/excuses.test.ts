@@ -34,7 +34,7 @@ const firing = ({ evaluator }) =>
   evaluator.health.open().flatMap((each) => (isFiringUnsilenced(each) ? each.issueKey.replace(/:+$/, '') : []))
 
 /** Returns a cluster, and a function that reports the run as being at a step. */
-function running(verb, { isOfEarlierRelease = false } = {}) {
+function running(verb) {
   const cluster = new Standbys('postgres')
   const procedure = PLANS[verb]
   const snapshot = { ...cluster.live.view('c1'), info: {}, services: {} }
@@ -49,7 +49,7 @@ function running(verb, { isOfEarlierRelease = false } = {}) {
     summary,
     input: {},
     members: everyone(''),
-    ...(!isOfEarlierRelease && { expects }),
+    expects,
   }
   const reach = (index, state = 'running') => {
     const steps = procedure.steps.map((_, at) => (at < index ? 'done' : at === index ? 'sent' : 'pending'))
@@ -137,27 +137,6 @@ describe('a switchover', () => {
     const { cluster, reach } = running('switchover')
     reach(1)
     expect(firing(cluster.pass(3, { down: { n1: 'refused', n2: 'refused' }, primary: null }))).toContain('no-leader')
-  })
-})
-
-describe('a run that an earlier release has planned', () => {
-  const isOfEarlierRelease = true
-
-  test('excuses a switchover, but not the failure of its successor', () => {
-    const { cluster, reach } = running('switchover', { isOfEarlierRelease })
-    cluster.pass(4, { down: { n1: 'refused' }, primary: null })
-    reach(1)
-    cluster.pass(40, { primary: 'n2', timeline: 2n })
-    expect([firing(cluster), cluster.incidents()]).toEqual([[], []])
-    expect(firing(cluster.pass(3, { down: { n1: 'refused', n2: 'refused' }, primary: null }))).toContain('no-leader')
-  })
-
-  test('excuses each member of a rolling restart only during its turn', () => {
-    const { cluster, reach } = running('restart', { isOfEarlierRelease })
-    expect(firing(cluster.pass(10, { down: { n2: 'refused' } }))).toEqual([])
-    reach(2)
-    expect(firing(cluster.pass(4, { down: { n3: 'refused' } }))).toEqual([])
-    expect(firing(cluster.pass(3, { down: { n2: 'refused', n3: 'refused' } }))).toContain('node-failed:n2')
   })
 })
 

@@ -16,8 +16,8 @@ export interface Reboot extends Omit<EffectOf<'reboots'>, 'kind'> {
   readonly unstoppedIds: readonly string[]
 }
 
-/** `hookFacts` are by member id. The plans of earlier releases have only the members' ids, or nothing. */
-type Facts = (Reboot & { readonly hookFacts: Readonly<Record<string, unknown>> }) | readonly string[] | undefined
+/** `hookFacts` are by member id. */
+type Facts = (Reboot & { readonly hookFacts: Readonly<Record<string, unknown>> }) | undefined
 
 export const withMaintenanceVerb = (cluster: OperableCluster | null): OperableCluster | null =>
   cluster && { ...cluster, verbs: async () => [...(await cluster.verbs()), maintenanceVerb(cluster)] }
@@ -49,7 +49,7 @@ export const maintenanceVerb = (cluster: OperableCluster, reboot?: Reboot): Verb
       tolerates: { during: canLose, after: canLose },
       undo: t`End maintenance on ${host}.`,
     }
-    if (facts === undefined || !('hookFacts' in facts)) return { ...described, conditions: [], steps: [reserve] }
+    if (facts === undefined) return { ...described, conditions: [], steps: [reserve] }
     const { unstoppedIds, hookFacts, ...effect } = facts
     const parts = unstoppedIds.map((id) => {
       const isFollower = id in effect.successors || groupsLedBy(snapshot.moment, id).length === 0

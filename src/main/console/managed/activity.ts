@@ -2,12 +2,9 @@
 import { isOperationInProgress, type MemberStep, type Operation } from '#contract/managed-change'
 import { isRunning, type Run } from '#contract/plans'
 import { diff, fail, ok, t, type Failure, type Result, type Text } from '#core/base'
-import type { Folder } from '../hosts'
-import { clearOlderJournal, readOlderJournal, type OlderJournal } from './older-journal'
 import { describeRun, hasProgress, type RunDetails } from './run-status'
 
 export interface ActivityOptions {
-  readonly folder: Folder
   readonly isSharded: boolean
   readonly onChange: () => void
   /** Acquires or releases the lock. Returns the conflict with another console, or null. */
@@ -18,11 +15,6 @@ const BUSY = fail(
   'wrong-state',
   t`Another operation is in progress on this cluster.`,
   t`Wait until that operation has finished.`,
-)
-const UNFINISHED = fail(
-  'wrong-state',
-  t`An earlier change to this cluster was interrupted and has not finished.`,
-  t`Start the cluster to resume the change. Then try again.`,
 )
 
 /** One run, from its start or resumption in this console. */
@@ -56,8 +48,6 @@ export class Activity {
   operation: Operation | null = null
   /** The latest run in this console. */
   latest: ActiveRun | null = null
-  /** The unfinished change of an earlier version. */
-  older: OlderJournal | null = null
   /** Set while an interrupted run is being resumed. */
   resuming: Promise<void> | null = null
   isLocked = false
@@ -66,7 +56,6 @@ export class Activity {
   #earlier: Operation | null = null
   /** Orders acquisitions and releases. */
   #locking: Promise<unknown> = Promise.resolve()
-  #clearing: Promise<unknown> = Promise.resolve()
 
   constructor(options: ActivityOptions) {
     this.#options = options
@@ -81,25 +70,11 @@ export class Activity {
     return this.current !== null || isOperationInProgress(this.operation) ? BUSY.error : null
   }
 
-  /** Why no change can start now, or null. */
-  get whyBlocked(): Failure<'wrong-state'> | null {
-    return this.busyError ?? (this.older?.data ? UNFINISHED.error : null)
-  }
-
-  async load(nowMs: number): Promise<void> {
-    this.older = await readOlderJournal(this.#options.folder, nowMs)
-  }
-
-  forgetOlder(): void {
-    if (this.older !== null) this.#clearing = clearOlderJournal(this.#options.folder)
-    this.older = null
-  }
-
   /** Call it with each change of one of the cluster's runs. */
   follow(run: Run): void {
     if (this.isClosed) return
     if (this.current === null && isRunning(run)) {
-      const isResumed = this.older !== null || run.steps.some((status) => status !== 'pending')
+      const isResumed = run.steps.some((status) => status !== 'pending')
       this.#earlier = isOperationInProgress(this.operation) ? null : this.operation
       this.latest = new ActiveRun(run, isResumed, () => this.#showLatest())
     }
@@ -107,10 +82,7 @@ export class Activity {
     if (current?.run.plan.id !== run.plan.id) return
     current.run = run
     current.isOver = !isRunning(run)
-    if (current.isOver) {
-      if (current.details.begun || run.plan.isDirect) this.forgetOlder()
-      this.#unlock()
-    }
+    if (current.isOver) this.#unlock()
     this.#showLatest()
   }
 
@@ -135,10 +107,9 @@ export class Activity {
     return locked
   }
 
-  async close(): Promise<void> {
+  close(): void {
     this.isClosed = true
     if (this.latest !== null) this.latest.isOver = true
-    await this.#clearing
   }
 
   #unlock(): void {

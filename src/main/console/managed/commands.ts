@@ -50,7 +50,7 @@ export class ManagedCommands {
   ): Outcome<MemberChanged, MemberCode> =>
     this.#run(clusterId, async (cluster) => {
       const checked = await checkMemberChange(cluster, change)
-      return checked.ok ? ok(directMemberChange(cluster, change, { host })) : checked
+      return checked.ok ? ok(directMemberChange(cluster, change, host)) : checked
     })
 
   readonly transferLeadership = (clusterId: string, to: string | null, group?: number): Outcome<null, TransferCode> =>
@@ -129,9 +129,9 @@ export class ManagedCommands {
     if (cluster === undefined) return this.#managed.notManaged(clusterId)
     await cluster.operations.resuming
     const planned = await plan(cluster)
-    const { whyBlocked, operation } = cluster.operations
-    if (planned.ok && whyBlocked !== null && !(planned.value.verb === 'recover' && operation?.kind === 'shards'))
-      return { ok: false, error: whyBlocked }
+    const { busyError, operation } = cluster.operations
+    if (planned.ok && busyError !== null && !(planned.value.verb === 'recover' && operation?.kind === 'shards'))
+      return { ok: false, error: busyError }
     const started = planned.ok
       ? await runDirectly(cluster, this.#operations, { ...planned.value, author: this.#author })
       : planned

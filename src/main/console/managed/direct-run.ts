@@ -7,7 +7,7 @@ import type { ActiveRun } from './activity'
 import type { Cluster } from './cluster'
 import { failureOf, hasProgress, kindOf } from './run-status'
 
-export const RETRY_HINT = t`Check the members. Repeat the operation if it did not complete.`
+const RETRY_HINT = t`Check the members. Repeat the operation if it did not complete.`
 export const INTERRUPTED = fail('unknown-outcome', t`The console exited during this operation.`, RETRY_HINT)
 
 export async function runDirectly(

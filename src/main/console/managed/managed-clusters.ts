@@ -103,7 +103,6 @@ export class ManagedClusters {
   async load(): Promise<FoundClusters> {
     const found = await readClusterFiles(this.options.directory)
     for (const file of found.files) this.register(file)
-    await Promise.all([...this.entries.values()].map(({ cluster }) => cluster.operations.load(this.options.nowMs())))
     this.unreadable = found.unreadable
     return found
   }
@@ -343,7 +342,9 @@ export class ManagedClusters {
     entry.cluster.stopPolling()
     this.entries.delete(clusterId)
     // A write in progress would recreate the folder.
-    await Promise.all([entry.writing.then(() => entry.copies.flushed()), entry.cluster.operations.close()])
+    entry.cluster.operations.close()
+    await entry.writing
+    await entry.copies.flushed()
     const removed = await cleanUpCluster(entry.cluster.file, this.options)
     if (removed.ok) this.running.delete(clusterId)
     else {
@@ -434,7 +435,7 @@ export class ManagedClusters {
     this.closed = true
     await Promise.all(
       [...this.entries.values()].map(async (entry) => {
-        await entry.cluster.operations.close()
+        entry.cluster.operations.close()
         await Promise.all([
           entry.load.stop(MANAGED_LIMITS.closeTimeoutMs),
           entry.cluster.detach(MANAGED_LIMITS.closeTimeoutMs),
@@ -472,7 +473,6 @@ export class ManagedClusters {
     const activity =
       this.cluster(clusterId)?.operations ??
       new Activity({
-        folder: home,
         isSharded: file.shards !== undefined,
         onChange: () => onState(current().state()),
         setLock: (isHeld) => setOperationLock(current(), isHeld),

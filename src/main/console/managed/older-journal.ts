@@ -1,56 +1,58 @@
-/** `operation.json`, in which earlier versions journaled the change in progress on a cluster. It is only finished. */
+/** Migrates `operation.json`, the former journal of a cluster's change, to a run that can only be cancelled. */
+import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import { acceptLoss, managedNodeId, protocolOptions } from '#contract/fields'
 import { operationSchema } from '#contract/managed-change'
-import { shardGroupId } from '#contract/shards'
-import { MEMBER_KINDS } from '#managed/core/machine'
-import type { Folder } from '../hosts'
-import { hostSpecSchema } from './cluster-file'
-
-const nodeIds = v.array(managedNodeId)
-const schema = v.object({
-  version: v.literal(1),
-  operation: operationSchema,
-  /** True once the group has taken the first request. */
-  isBegun: v.boolean(),
-  isCancelled: v.exactOptional(v.boolean()),
-  /** Each kind has some of these. `by` is added, and `old` or `nodeId` removed. */
-  data: v.nullable(
-    v.object({
-      by: v.exactOptional(managedNodeId),
-      old: v.exactOptional(managedNodeId),
-      nodeId: v.exactOptional(managedNodeId),
-      member: v.exactOptional(v.picklist(MEMBER_KINDS)),
-      kind: v.exactOptional(v.string()),
-      host: v.exactOptional(hostSpecSchema),
-      acceptLoss,
-      options: v.exactOptional(protocolOptions),
-      nodeIds: v.exactOptional(nodeIds),
-      planId: v.exactOptional(v.number()),
-      replicas: v.exactOptional(v.array(v.object({ group: shardGroupId, from: nodeIds }))),
-    }),
-  ),
-})
-export type OlderJournal = v.InferOutput<typeof schema>
+import type { Plan } from '#contract/plans'
+import { t } from '#core/base'
+import type { Operations } from '../operations'
+import type { Cluster } from './cluster'
 
 const FILE = 'operation.json'
+/** Null if no change was in progress. */
+const schema = v.pipe(v.string(), v.parseJson(), v.nullable(v.object({ operation: operationSchema })))
 
-/** Returns null if no change is in progress. An unreadable journal has the kind `interrupted`. */
-export async function readOlderJournal(folder: Folder, nowMs: number): Promise<OlderJournal | null> {
-  // A file restored from a backup may have lost its mode. It holds no secrets.
-  const found = await folder.protect(FILE)
-  if (found.ok && found.value === 'missing') return null
-  try {
-    return v.parse(v.nullable(schema), JSON.parse((await folder.readPrivate(FILE)) ?? ''))
-  } catch {
-    return { version: 1, operation: { kind: 'interrupted', startedAtMs: nowMs, steps: [] }, isBegun: false, data: null }
+/** Like every plan of its time, it has no `expects`. */
+function planOf({ file, options }: Cluster, operation: v.InferOutput<typeof operationSchema> | undefined): Plan {
+  const change = operation ? [operation.kind, ...operation.steps.map(({ nodeId }) => nodeId)].join(' ') : FILE
+  const nowMs = options.nowMs()
+  return {
+    id: randomBytes(4).toString('hex'),
+    clusterId: file.clusterId,
+    clusterName: file.name,
+    verb: operation?.kind ?? 'change',
+    title: t`Unfinished change`,
+    summary: t`A change to this cluster was interrupted: ${change}.`,
+    undo: t`Check the members. Repeat the operation if it did not complete.`,
+    author: 'an earlier console',
+    createdAtMs: nowMs,
+    expiresAtMs: nowMs,
+    input: {},
+    members: {},
+    candidate: null,
+    risk: 'none',
+    tolerates: { now: null, during: null, after: null },
+    pause: null,
+    loss: null,
+    conditions: [],
+    warnings: [],
+    steps: [],
+    canApply: false,
+    needsConfirmation: false,
   }
 }
 
-export const clearOlderJournal = (folder: Folder): Promise<unknown> => folder.write(FILE, 'null\n')
-
-/** True if the new member has caught up, so that the group may already count on its vote. */
-export const isSwapping = (journal: OlderJournal | null): boolean =>
-  journal?.isBegun === true &&
-  ['changing', 'done'].includes(journal.operation.steps[0]?.step ?? '') &&
-  journal.operation.kind === 'replace'
+/** `isSuperseded`: a run has taken the change over already. */
+export async function migrateOlderJournal(
+  cluster: Cluster,
+  operations: Operations,
+  isSuperseded: boolean,
+): Promise<void> {
+  const { home } = cluster.options
+  // A file restored from a backup may have lost its mode. It holds no secrets.
+  const found = await home.protect(FILE)
+  if (!found.ok || found.value === 'missing') return
+  const parsed = v.safeParse(schema, await home.readPrivate(FILE))
+  if (parsed.output === null && parsed.success) return
+  const plan = planOf(cluster, parsed.success ? parsed.output?.operation : undefined)
+  if (isSuperseded || operations.addInterrupted(plan)) await home.write(FILE, 'null\n')
+}

@@ -1,5 +1,5 @@
 /** A member is replaced in a cluster of made-up processes: step by step, and what is left where a step fails. */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ok } from '#core/base'
@@ -419,62 +419,31 @@ it('nothing is changed while another console holds the lock, and a run releases 
   await expect.poll(() => setLock.mock.calls.map(([, isHeld]) => isHeld).slice(-2)).toEqual([true, false])
 })
 
-describe('the operation.json of an earlier version', () => {
-  const fileOf = (clusterId: string): string => path.join(directory, clusterId, 'operation.json')
-  const journalOf = (kind: string, data: object, step = 'waiting', more = {}): string =>
-    JSON.stringify({
-      version: 1,
-      operation: { kind, startedAtMs: 1, steps: [{ nodeId: 'n4', step }] },
-      isBegun: step !== 'waiting',
-      data,
-      ...more,
-    })
-  const SWAP = { old: 'n2', by: 'n4', kind: 'voter' }
-
-  /** Returns a cluster with the learner n4, in a console that has not started it, and whose functions veto all. */
-  async function leftWith(journal: string): Promise<string> {
+it.each([
+  [
+    'replace n4',
+    { version: 1, operation: { kind: 'replace', startedAtMs: 1, steps: [{ nodeId: 'n4', step: 'changing' }] } },
+  ],
+  ['operation.json', 'damaged'],
+])(
+  'the unfinished change in an operation.json becomes a run that can only be cancelled: %s',
+  async (shown, journal) => {
     const clusterId = await running()
-    await sandbox.changeMembers(clusterId, { kind: 'add', member: 'learner' })
     await sandbox.close()
-    rmSync(path.join(directory, '.operations'), { recursive: true })
-    writeFileSync(fileOf(clusterId), journal)
-    sandbox = make()
-    const veto = {
-      id: 'veto',
-      at: 'before',
-      title: { en: '', 'zh-CN': '' },
-      command: '',
-      timeoutMs: 1_000,
-      isRequired: true,
-    } as const
-    sandbox.participants.push({ name: 'functions', steps: () => [veto], run: () => Promise.reject(new Error('No.')) })
-    await sandbox.load()
-    return clusterId
-  }
-
-  it.each([
-    ['n1 n3 n4', 'done', journalOf('replace', SWAP)],
-    ['n1 n3 n4', 'done', journalOf('replace', SWAP, 'changing', { isCancelled: true })],
-    ['n1 n2 n3', 'cancelled', journalOf('replace', SWAP, 'catching-up', { isCancelled: true })],
-    ['n1 n2 n4', 'done', journalOf('remove', { kind: 'remove', nodeId: 'n3' })],
-    ['n1 n2 n3 n4 n5', 'done', journalOf('add', { kind: 'add', by: 'n5', member: 'learner' })],
-    ['n1 n2 n3 n4', 'done', journalOf('options', { options: { forwarding: true }, nodeIds: ['n4'] })],
-    ['n1 n2 n3 n4', 'failed', '{"version'],
-  ] as const)('is finished with %s, as %s (%#)', async (after, phase, journal) => {
-    const clusterId = await leftWith(journal)
-    await sandbox.start(clusterId)
-    await ended(clusterId, phase)
-    expect([nodesOf(clusterId).join(' '), [...members.keys()].join(' ')]).toEqual([after, after])
-    await expect.poll(() => readFileSync(fileOf(clusterId), 'utf8').trim()).toBe('null')
-  })
-
-  it('holds back other changes, and never demotes a member that was swapped in', async () => {
-    const clusterId = await leftWith(journalOf('replace', SWAP, 'changing'))
-    members.set('n4', 'voter').delete('n2')
-    expect(await sandbox.setOptions(clusterId, { forwarding: true })).toMatchObject({ error: { code: 'wrong-state' } })
-    asked = []
-    await sandbox.start(clusterId)
-    await ended(clusterId, 'done')
-    expect([nodesOf(clusterId), asked.every(isSwap)]).toEqual([['n1', 'n3', 'n4'], true])
-  })
-})
+    writeFileSync(path.join(directory, clusterId, 'operation.json'), JSON.stringify(journal))
+    for (let starts = 0; starts < 2; starts += 1) {
+      await sandbox.close()
+      sandbox = make()
+      await sandbox.load()
+      await sandbox.start(clusterId)
+      await expect.poll(() => readFileSync(path.join(directory, clusterId, 'operation.json'), 'utf8')).toBe('null\n')
+      expect(sandbox.operations.runsOf(clusterId)).toMatchObject([
+        { state: 'interrupted', canContinue: false, plan: { summary: { en: expect.stringContaining(shown) } } },
+      ])
+    }
+    const change = () => sandbox.changeMembers(clusterId, { kind: 'add', member: 'learner' })
+    expect(await change()).toMatchObject({ error: { code: 'wrong-state' } })
+    await sandbox.operations.handlers['operations.cancel']({ id: sandbox.operations.latestRun(clusterId).plan.id })
+    expect(await change()).toMatchObject({ ok: true })
+  },
+)

@@ -18,9 +18,6 @@ const KINDS: Readonly<Record<string, Operation['kind']>> = {
   upgrade: 'upgrade',
 }
 
-/** The journals of those releases mark a cancellation only by this message. */
-const CANCELLED_UP_TO_0_4 = 'It was cancelled.'
-
 /** Null for a switchover or a restart, which the state does not show. */
 export const kindOf = ({ verb, steps }: Plan): Operation['kind'] | null =>
   steps.some(({ id }) => id === 'swap') ? 'replace' : (KINDS[verb] ?? null)
@@ -41,7 +38,7 @@ export interface RunDetails {
 export function failureOf(run: Run, details: RunDetails): Failure | null {
   if (isRunning(run) || run.state === 'done') return null
   if (details.failure) return details.failure
-  const { message, advice, isCancellation = message.en === CANCELLED_UP_TO_0_4 } = run.failure ?? CANCELLED
+  const { message, advice, isCancellation } = run.failure ?? CANCELLED
   const isVetoed = run.plan.steps.some(({ onFailure }, i) => onFailure === 'stop' && run.steps[i] === 'failed')
   const code = isCancellation ? 'cancelled' : isVetoed ? 'vetoed' : 'wrong-state'
   return fail(code, message, advice).error

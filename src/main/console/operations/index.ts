@@ -54,6 +54,7 @@ import { electionConditions, SharedOperations, TERM_ENDED } from './shared'
 import { hasSameAccess, snapshotOf } from './snapshot'
 import { OperationStore, type StoredOperation } from './store'
 import { withUnfinishedRun } from './unfinished'
+import { isUnsupported, UNSUPPORTED } from './unsupported'
 import type { ClusterSnapshot, Procedure, Verb } from './verb'
 import { Watcher } from './watcher'
 
@@ -232,14 +233,24 @@ export class Operations {
       const latest = this.latestRun(clusterId)
       // Without a quorum, a stopped run can be neither continued nor undone.
       const isLastResort = request.verb === 'recover' && latest !== null && !isRunning(latest)
-      const busy =
-        request.hasBegun || isLastResort ? null : refusals.whyBlocking(latest, request.verb, writesOf(cluster))
+      const busy = isLastResort ? null : refusals.whyBlocking(latest, request.verb, writesOf(cluster))
       return busy && { code: 'busy', ...busy }
     }
     const made = whyNot() ?? (await makeDirectPlan(cluster, request, this.#ports))
     if ('code' in made) return ok({ refusal: made })
     if (!this.#store.add(made.header, made.basis)) return ok({ refusal: NO_JOURNAL })
     return this.#start(made.header.plan.id, whyNot, (restored) => this.#begin(restored, request.author, null))
+  }
+
+  /** Stores a plan as a run that was interrupted at its start. Returns false if that fails. */
+  addInterrupted(plan: Plan): boolean {
+    this.#store.add({ version: 1, plan, safePoints: [] }, null)
+    const operation = this.#store.get(plan.id)
+    if (operation === undefined) return false
+    const applied = { type: 'applied', operator: plan.author, reason: null, atMs: plan.createdAtMs } as const
+    this.#store.replaceRecords(operation, [applied], { isInterrupted: true })
+    this.#ports.onInterrupted?.()
+    return true
   }
 
   /** Resumes an interrupted run in the direction that it had. */
@@ -541,7 +552,9 @@ export class Operations {
       (operation, run) =>
         (isTakeover ? this.#isOrphaned(operation) : run?.[direction === 'undo' ? 'canUndo' : 'canContinue'])
           ? null
-          : refusals.wrongState(run),
+          : run?.canCancel && operation.isUnsupported
+            ? { code: 'wrong-state', ...UNSUPPORTED }
+            : refusals.wrongState(run),
       async ({ operation, runner }) => {
         await runner.reconcile()
         // Writes may be paused, so the run goes on even if this cannot be journaled.
@@ -689,6 +702,7 @@ export class Operations {
     const logins = await this.#ports.logins(cluster.info.id)
     try {
       const basis = journal.readBasis()
+      if (isUnsupported(progress.plan, basis)) return null
       const own = verb?.plan(basis.snapshot, basis.request, basis.facts)
       if (verb === undefined || own === undefined || 'code' in own) return null
       const procedure = restoreProcedure(own, basis.additions ?? [], progress)

@@ -11,6 +11,7 @@ import { Operations } from '.'
 import { CommandTracker } from './command-tracker'
 import { NO_FLEET } from './gate/fleet.fixture'
 import { GONE } from './host-command'
+import { rewriteValues } from './journal'
 import { OperationError } from './verb'
 
 const t = (en) => asTranslations(en)
@@ -857,6 +858,23 @@ test('a start whose configuration cannot be read needs a waiver', async () => {
     status: 'unknown',
     reason: { message: { en: expect.stringMatching(/n3.*Permission denied for \*{3}/) } },
   })
+})
+
+test.each([
+  ['journal', ({ plan, ...rest }) => ({ ...rest, ...(plan && { plan: { ...plan, expects: undefined } }) })],
+  ['basis', (basis) => ({ ...basis, snapshot: { ...basis.snapshot, leadership: undefined } })],
+])('a run whose %s is from before 0.7 can only be cancelled', async (kind, change) => {
+  const world = setUp()
+  const { id } = await crashAt(world, 'after', 'pause')
+  rewriteValues(path.join(world.directory, `${id}.${kind}`), change)
+  const next = world.startConsole()
+  const { run } = await next.call('get', { id })
+  expect(run).toMatchObject({ state: 'interrupted', canCancel: true, canContinue: false, canUndo: false })
+  expect(run).not.toHaveProperty('recovery')
+  for (const request of ['continue', 'undo'])
+    expect(await next.call(request, { id })).toMatchObject({ refusal: { code: 'wrong-state', ...run.failure } })
+  expect(await next.call('cancel', { id })).toMatchObject({ run: { state: 'abandoned' } })
+  expect(world.cluster.sent).toEqual(['pause'])
 })
 
 test('a run of an earlier release keeps its own steps', async () => {

@@ -282,13 +282,11 @@ export interface DirectPlan<Facts = unknown> {
 
 export interface DirectRequest extends DirectPlan {
   readonly author: string
-  /** An earlier version has begun the change, so it is too late to refuse or veto it. */
-  readonly hasBegun?: true
 }
 
 export async function makeDirectPlan(
   cluster: OperableCluster,
-  { verb: id, input, facts, author, hasBegun }: DirectRequest,
+  { verb: id, input, facts, author }: DirectRequest,
   ports: OperationsPorts,
 ): ReturnType<typeof makePlan> {
   const verbs = await cluster.verbs()
@@ -301,9 +299,7 @@ export async function makeDirectPlan(
   const [snapshot, request] = [snapshotOf(cluster, ports), { ...input, waive: [] }]
   const own = verb.plan(snapshot, request, facts)
   if ('code' in own) return own
-  const additions = hasBegun
-    ? []
-    : additionsTo(own, { cluster: snapshot, verb: id, input }, ports.participants?.() ?? [])
+  const additions = additionsTo(own, { cluster: snapshot, verb: id, input }, ports.participants?.() ?? [])
   const [basis, procedure] = [{ snapshot, request, facts, additions }, withAdditions(own, additions)]
   const made = { conditions: [], author, createdAtMs: ports.nowMs() }
   const { needsApproval: _needsApproval, ...plan } = describePlan(basis, verb, procedure, made)

@@ -100,6 +100,7 @@ const planSchema = v.object({
 /** The rest of a basis is checked by its use: it must yield the plan's steps again. */
 const basisSchema = v.object({
   snapshot: v.looseObject({
+    info: v.looseObject({ isManaged: v.boolean() }),
     moment: v.looseObject({
       expected: v.array(v.looseObject({ id: v.string(), name: v.string() })),
       observations: v.array(v.looseObject({ nodeId: v.string(), groups: v.array(v.looseObject({})) })),

@@ -13,11 +13,11 @@ import { configuredServices } from './snapshot'
 import { waitUntil } from '../platform/time/wait'
 import { NO_FENCE, type Fence } from './fence'
 import { isInPauseSpan } from './interruption'
-import type { JournalHeader, PlanBasis } from './journal'
+import type { JournalHeader } from './journal'
 import type { Coordinator, OperationsPorts } from './ports'
 import { Progress, type JournalRecord } from './progress'
 import { sharedPlanSchema, sharedRecordsSchema } from './shared-schemas'
-import type { OperationStore, StoredOperation } from './store'
+import { basisOf, type OperationStore, type StoredOperation } from './store'
 import { OperationError, type Condition } from './verb'
 
 const PLANS = 'operations/plans/'
@@ -152,7 +152,7 @@ export class SharedOperations {
     if (ha === null) return NO_FENCE
     const term = ha.term()
     if (term !== null) return this.#fence(ha, operation, term)
-    if (ha.role() !== 'isolated' || !(isWaived || this.#basisOf(operation)?.request.waive.includes(HA_CONDITION)))
+    if (ha.role() !== 'isolated' || !(isWaived || basisOf(operation.journal)?.request.waive.includes(HA_CONDITION)))
       return whyNotActive(ha) ?? { code: 'standby', ...ELECTING }
     const fence: Fence = {
       ...NO_FENCE,
@@ -279,19 +279,11 @@ export class SharedOperations {
     return undefined
   }
 
-  #basisOf({ journal }: StoredOperation): PlanBasis | null {
-    try {
-      return journal.readBasis()
-    } catch {
-      return null
-    }
-  }
-
   async #writePlan(ha: Coordinator, operation: StoredOperation, term: number | null): Promise<boolean> {
     const { header } = operation.journal
     const { id, clusterId } = header.plan
     if (ha.has(PLANS + id)) return true
-    return ha.write(PLANS + id, { cluster: ha.nameOf(clusterId), header, basis: this.#basisOf(operation) }, term)
+    return ha.write(PLANS + id, { cluster: ha.nameOf(clusterId), header, basis: basisOf(operation.journal) }, term)
   }
 
   /** The records go first: a plan without them could be applied again. */

@@ -8,12 +8,15 @@ import { recoveryAfterExit } from './interruption'
 import { Journal, type JournalHeader, type PlanBasis } from './journal'
 import type { OperationsPorts } from './ports'
 import { Progress, type Change, type JournalRecord } from './progress'
+import { isUnsupported, onlyCancellable } from './unsupported'
 
 /** Older ones are deleted. The audit log retains their outcome. */
 const RETAINED = { runs: 1_000, plans: 100 }
 
 export interface StoredOperation {
   readonly journal: Journal
+  /** A release before 0.7 made it. */
+  readonly isUnsupported: boolean
   /** Both are replaced when another server has run it. */
   progress: Progress
   records: readonly JournalRecord[]
@@ -23,6 +26,15 @@ const isOver = (change: Change | undefined): boolean =>
   change?.type === 'state' &&
   change.recovery === undefined &&
   ['done', 'rolled-back', 'abandoned'].includes(change.state)
+
+/** Null if it is gone or damaged. */
+export function basisOf(journal: Journal): PlanBasis | null {
+  try {
+    return journal.readBasis()
+  } catch {
+    return null
+  }
+}
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
@@ -48,6 +60,7 @@ export class OperationStore {
   runOf(operation: StoredOperation): Run | null {
     const { clusterId } = operation.progress.plan
     const run = operation.progress.toRun(this.#latest.get(clusterId) === operation)
+    if (run !== null && operation.isUnsupported) return onlyCancellable(run)
     return run?.recovery === undefined ? run : { ...run, isWatched: this.isWatched(clusterId) }
   }
 
@@ -86,7 +99,8 @@ export class OperationStore {
     return this.#tryToWrite(header.plan.id, () => {
       this.#prune()
       const journal = Journal.create(directory, header, basis)
-      all.set(header.plan.id, { journal, progress: new Progress(header.plan, header.safePoints), records: [] })
+      const progress = new Progress(header.plan, header.safePoints)
+      all.set(header.plan.id, { journal, isUnsupported: isUnsupported(header.plan, basis), progress, records: [] })
     })
   }
 
@@ -165,7 +179,10 @@ export class OperationStore {
   #read(file: string): StoredOperation[] {
     try {
       const { journal, records } = Journal.read(file)
-      return [{ journal, progress: this.#fold(journal.header, records, true), records }]
+      // A basis can be large. That of a plan which has not begun is checked when the plan is applied.
+      const basis = records.length === 0 || isOver(records.at(-1)) ? null : basisOf(journal)
+      const progress = this.#fold(journal.header, records, true)
+      return [{ journal, isUnsupported: isUnsupported(journal.header.plan, basis), progress, records }]
     } catch (error) {
       this.#ports.log.warn(`The operation in ${file} is ignored: ${messageOf(error)}.`)
       return []

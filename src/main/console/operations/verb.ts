@@ -37,11 +37,11 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly replicationUser: string | null
   /** The last successful observation of each member that does not respond now, if this console has one. */
   readonly lastResponses?: readonly NodeObservation[]
-  /** Omitted in the plans of earlier releases, and for a managed cluster. */
+  /** Omitted for a managed cluster. */
   readonly leadership?: LeadershipHistory
   /** By member id: when it last became a primary, as far as this console knows. */
   readonly promotedAtMs?: Readonly<Record<string, number>>
-  /** The resolver's answer. Omitted while it has none, and in the plans of earlier releases. */
+  /** The resolver's answer. Omitted while it has none. */
   readonly succession?: Succession
   /** The values that earlier runs of `set` have replaced on all members. */
   readonly replaced?: readonly Assignment[]

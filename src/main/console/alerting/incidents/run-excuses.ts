@@ -1,7 +1,7 @@
 /** Gives each effect that a plan expects its term, as the run proceeds. Pure. */
-import { isRunning, type ExpectedEffect, type Plan, type Run } from '#contract/plans'
+import { isRunning, type ExpectedEffect, type Run } from '#contract/plans'
 import type { ClusterMoment } from '#core/observation'
-import { ownWritesOf, type ClusterDerivation, type Excuse, type PlannedEffect } from '#core/observe'
+import { ownWritesOf, type ClusterDerivation, type Excuse } from '#core/observe'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 
 interface Term {
@@ -15,22 +15,6 @@ interface Term {
 const concernsLeader = ({ effect }: Pick<Excuse, 'effect'>): boolean =>
   effect === 'write-pause' || effect === 'hand-over'
 
-/** A server of an earlier release declares no effects, so they are inferred from the members that its steps name. */
-function inferEffects({ verb, steps, candidate }: Plan): ExpectedEffect[] {
-  if (verb === 'failover') return []
-  const successorIds = candidate ? [candidate.memberId] : []
-  return steps.flatMap(({ memberId, pausesWrites }, firstStep) => {
-    const ownIds = memberId === null ? [] : [memberId]
-    const lastStep = pausesWrites ? steps.length - 1 : steps.findLastIndex((each) => each.memberId === memberId)
-    const expected = (effects: readonly PlannedEffect[], memberIds: readonly string[]): ExpectedEffect[] =>
-      effects.map((effect) => ({ effect, memberIds, firstStep, lastStep }))
-    return [
-      ...(memberId === null || memberId === candidate?.memberId ? [] : expected(['absence', 'catch-up'], ownIds)),
-      ...(pausesWrites ? expected(['write-pause', 'hand-over'], [...ownIds, ...successorIds]) : []),
-    ]
-  })
-}
-
 export class RunExcuses {
   run: Run
   readonly #expects: readonly ExpectedEffect[]
@@ -42,7 +26,7 @@ export class RunExcuses {
 
   constructor(run: Run, firingKeys: ReadonlySet<string>) {
     this.run = run
-    this.#expects = run.plan.expects ?? inferEffects(run.plan)
+    this.#expects = run.plan.expects ?? []
     this.#earlierKeys = firingKeys
   }
 

@@ -49,9 +49,9 @@ export function operableManagedCluster(
     observe: () => target.cluster().refresh().then(view),
     openControl: (_memberId, _logins, mayChange) => openLock(target, mayChange),
     whyBusy: () => {
-      const { whyBlocked } = target.cluster().operations
+      const { busyError } = target.cluster().operations
       // A change that waits for a lost group must not block its recovery.
-      return whyBlocked === null || hasGroupWithoutQuorum(target.cluster()) ? null : explain(whyBlocked)
+      return busyError === null || hasGroupWithoutQuorum(target.cluster()) ? null : explain(busyError)
     },
   }
 }

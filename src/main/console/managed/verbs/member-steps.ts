@@ -10,7 +10,6 @@ import type { Cluster } from '../cluster'
 import { isRetryable, withRetries } from '../control-requests'
 import { MANAGED_LIMITS } from '../limits'
 import { checkMemberChange, promoteMember } from '../membership'
-import { isSwapping } from '../older-journal'
 import { rebuildInPlace } from '../rebuild'
 import { removeOldMember, successorCatchUp, swapMembers, type Swap } from '../replacement'
 import type { RestartStatus } from '../rollout-rules'
@@ -21,7 +20,7 @@ import { statusOf } from './observed'
 import { begin, CHANGE_TIMEOUT_MS, observing, orFail, repeat, runOn } from './steps'
 import type { RunLock, Target } from './target'
 
-/** The journal's key for the first request: `sent` or `taken`. Earlier versions wrote `yes` before they sent it. */
+/** The journal's key for the first request: `sent` or `taken`. */
 const BEGUN = 'begun'
 
 type StepText = Pick<Step<RunLock>, 'id' | 'title' | 'command'>
@@ -118,7 +117,7 @@ export class MemberSteps {
       title: t`Swap ${old} for ${by}, and delete ${old}’s directory`,
       command: `change-members promote ${by}, remove ${old}\nstop ${old}`,
     }
-    const mayVote = (): boolean => this.#stored(old) === undefined || isSwapping(target.cluster().operations.older)
+    const mayVote = (): boolean => this.#stored(old) === undefined
     const isCaughtUp = observing(target, () =>
       this.#isSharded ? tableCatchUp(target.cluster(), by) : successorCatchUp(target.cluster(), swap),
     )
@@ -188,11 +187,8 @@ export class MemberSteps {
 
   /** Returns how far the first request has come, here or in an earlier console. */
   #stage(context: Context<RunLock>): 'new' | 'sent' | 'taken' {
-    const [own, { older }] = [context.recall(BEGUN), this.#target.cluster().operations]
-    if (own === 'taken') return own
-    if (older?.data) return older.isBegun ? 'taken' : 'sent'
-    if (own === 'yes' && this.#stored(this.#plan.newId ?? '') !== undefined) return 'taken'
-    return own === undefined ? 'new' : 'sent'
+    const stage = context.recall(BEGUN)
+    return stage === 'taken' ? stage : stage === undefined ? 'new' : 'sent'
   }
 
   async #begin(context: Context<RunLock>, request: Request): Promise<void> {

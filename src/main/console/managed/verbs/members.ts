@@ -24,11 +24,7 @@ interface Facts {
   readonly holders: readonly string[]
   /** The write pause when the member leaves; null if there is none. */
   readonly pauseMs: number | null
-  /** `kind` is that of a replaced member, which may have left already. */
-  readonly direct?: NonNullable<MemberPlan['direct']> & {
-    readonly acceptLoss: boolean
-    readonly kind?: MemberKind | undefined
-  }
+  readonly direct?: NonNullable<MemberPlan['direct']> & { readonly acceptLoss: boolean }
 }
 
 const membersOf = (cluster: Cluster): Member[] =>
@@ -248,7 +244,7 @@ function replacement(
   change: Extract<ManagedMemberChange, { kind: 'replace' | 'refill' }>,
 ): Procedure<RunLock> {
   const [{ nodeId }, { newId }] = [change, facts]
-  const kind = facts.direct?.kind ?? facts.members.find(({ id }) => id === nodeId)?.kind ?? 'voter'
+  const kind = facts.members.find(({ id }) => id === nodeId)?.kind ?? 'voter'
   const where = onHost('host' in change ? change.host.name : undefined)
   return {
     ...common(target, snapshot, facts, change, newId),
@@ -310,15 +306,10 @@ export function memberVerbs(target: Target): readonly ManagedVerb<Facts>[] {
   ]
 }
 
-/** `newId` and `kind` are those of a change that an earlier version began. */
 export function directMemberChange(
   cluster: Cluster,
   change: ManagedMemberChange,
-  {
-    host,
-    newId = nextNodeId(cluster),
-    kind,
-  }: { readonly host?: HostSpec | undefined; readonly newId?: string; readonly kind?: MemberKind | undefined },
+  host: HostSpec | undefined,
 ): DirectPlan<Facts> {
   const acceptLoss = 'acceptLoss' in change && change.acceptLoss
   const leavingId = change.kind === 'add' || change.kind === 'promote' ? undefined : change.nodeId
@@ -336,8 +327,8 @@ export function directMemberChange(
     },
     facts: {
       ...inspect(cluster, leavingId),
-      newId,
-      direct: { acceptLoss, ...(host && { host }), ...(kind && { kind }) },
+      newId: nextNodeId(cluster),
+      direct: { acceptLoss, ...(host && { host }) },
     },
   }
 }

@@ -16,8 +16,7 @@ import type { ManagedVerb, RunLock, Target } from './target'
 interface OptionsChange {
   /** All options to store. */
   readonly options: ProtocolOptions
-  /** Null for a change that an earlier version began. */
-  readonly plan: OptionsPlan | null
+  readonly plan: OptionsPlan
   readonly nodeIds: readonly string[]
 }
 interface Facts extends OptionsChange {
@@ -74,7 +73,7 @@ const save = (target: Target, { options, plan, phase }: Facts): Step<RunLock> =>
   id: 'save',
   memberId: null,
   title: t`Save the options`,
-  command: describeChanges(plan?.changes ?? []),
+  command: describeChanges(plan.changes),
   changesTopology: true,
   isPointOfNoReturn: true,
   isSafePoint: true,
@@ -84,7 +83,7 @@ const save = (target: Target, { options, plan, phase }: Facts): Step<RunLock> =>
     // Some options may change only while all members are stopped.
     if (!isSaved && cluster.phase !== phase) orFail(run, CLUSTER_CHANGED, true)
     orFail(run, await cluster.saveOptions(options), true)
-    if (plan !== null) target.events.options(plan)
+    target.events.options(plan)
     begin(run, ok(plan))
   },
 })
@@ -103,7 +102,7 @@ export const changeOptions = (target: Target): ManagedVerb<Facts | Failure> => (
   },
   plan(snapshot, { set = '' }, facts) {
     if ('code' in facts) return { ...explain(facts), code: 'bad-argument' }
-    const [changes, names] = [describeChanges(facts.plan?.changes ?? []), listed(facts.nodeIds)]
+    const [changes, names] = [describeChanges(facts.plan.changes), listed(facts.nodeIds)]
     const what = changes === '' ? t`Keeps the saved options` : t`Sets ${changes}`
     const restarts = facts.nodeIds.length === 0 ? '' : t`, and restarts ${names}`
     const summary = t`${what}${restarts}.`

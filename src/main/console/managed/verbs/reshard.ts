@@ -14,8 +14,7 @@ import { begin, CHANGE_TIMEOUT_MS, CLUSTER_CHANGED, observing, repeat, runOn } f
 import { locking, whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
 
 interface Facts extends WatchedPlan {
-  /** Absent for a change that an earlier version has proposed. */
-  readonly proposal?: PlannedShardChange & { readonly wanted: ShardChange }
+  readonly proposal: PlannedShardChange & { readonly wanted: ShardChange }
 }
 
 /** The journal's key: `sent`, or `refused`. */
@@ -50,12 +49,11 @@ export const proposing = (wanted: ShardChange, planned: PlannedShardChange): Fac
 
 export const directReshard = (facts: Facts): DirectPlan<Facts> => ({
   verb: 'reshard',
-  input: facts.proposal ? { change: formatChange(facts.proposal.wanted) } : {},
+  input: { change: formatChange(facts.proposal.wanted) },
   facts,
 })
 
 function summaryOf({ proposal }: Facts): Translations {
-  if (proposal === undefined) return t`Finishes a resharding operation.`
   const { added, removed, slots, replicas, leaders } = proposal.plan
   const parts = [
     ...added.map(({ group }) => t`adds group ${group}`),
@@ -99,13 +97,13 @@ function stepsOf(target: Target, facts: Facts): Step<RunLock>[] {
       id: 'propose',
       memberId: null,
       title: t`Commit the change to the slot table`,
-      command: proposal ? `change-table ${formatChange(proposal.wanted)}` : '',
+      command: `change-table ${formatChange(proposal.wanted)}`,
       changesTopology: true,
       timeoutMs: CHANGE_TIMEOUT_MS,
       async send(context) {
         const run = runOn(target)
         // The table shows what became of an earlier console's proposal.
-        if (proposal === undefined || context.recall(PROPOSAL) === 'sent') return begin(run, ok(null))
+        if (context.recall(PROPOSAL) === 'sent') return begin(run, ok(null))
         context.remember(PROPOSAL, 'sent')
         const sent = await propose(target.cluster(), proposal.change)
         if (sent.ok) target.events.shards(proposal.wanted, proposal.plan)
@@ -113,7 +111,7 @@ function stepsOf(target: Target, facts: Facts): Step<RunLock>[] {
         begin(run, sent.ok ? ok(proposal.plan) : sent)
       },
       async undo(context) {
-        if (proposal !== undefined && context.recall(PROPOSAL) !== 'sent') return
+        if (context.recall(PROPOSAL) !== 'sent') return
         const run = runOn(target)
         run.report({ isCancelling: true })
         await repeat(run, context, until(run, 'cancelled'))

@@ -160,16 +160,13 @@ const surveySchema = v.object({
   freeBytes: kibibytes,
   /** Where this repair saves lost writes. */
   saved: v.string(),
-  // The plans of earlier releases lack the rest.
-  volumeBytes: v.optional(kibibytes),
+  volumeBytes: kibibytes,
   /** Of a copy that an earlier run has left. */
-  leftBytes: v.optional(kibibytes),
+  leftBytes: kibibytes,
   /** The symbolic links of its two upper levels, as relative paths. */
-  links: v.optional(
-    v.pipe(
-      v.string(),
-      v.transform((line) => namesOf(line)),
-    ),
+  links: v.pipe(
+    v.string(),
+    v.transform((line) => namesOf(line)),
   ),
 })
 export type Survey = v.InferOutput<typeof surveySchema>

@@ -172,8 +172,6 @@ export const rehearsalStep = <Control>(
 export function mustDelete(found: Survey, { bytes, laterBytes = 0, saved }: CopySize, needsEmpty = false): boolean {
   const { volumeBytes, freeBytes, isMountPoint } = found
   if (found.isEmpty) return false
-  // A run that an earlier release has begun keeps the steps that it chose.
-  if (volumeBytes === undefined) return bytes <= freeBytes + found.bytes && (isMountPoint || bytes * 1.1 > freeBytes)
   const room = freeBytes - (saved?.sharesVolume ? saved.bytes : 0)
   const fitsBeside = bytes + laterBytes + reserveOf(volumeBytes) <= room
   return (needsEmpty && isMountPoint) || (!fitsBeside && bytes <= room + found.bytes)
@@ -227,7 +225,7 @@ export function planCopy<Control>(target: Target, found: Survey, copy: Copy<Cont
   const { bytes, laterBytes = 0, rehearsal, keeps } = copy
   const deletes = mustDelete(found, copy)
   const neededBytes = bytes + (deletes || found.isEmpty ? 0 : laterBytes)
-  const fetch = copyStep(target, Math.max(0, neededBytes - (found.leftBytes ?? 0)), copy)
+  const fetch = copyStep(target, Math.max(0, neededBytes - found.leftBytes), copy)
   const swap = setAsideStep<Control>(target, {
     id: 'replace-data',
     title: t`Replace ${name}’s data with the copy`,
@@ -238,7 +236,7 @@ if [ -d "$new" ]; then unused; entries "$new" -exec mv -t "$dir" {} +; rm -rf "$
   return {
     rehearsal: deletes && rehearsal ? [rehearsalStep(target, rehearsal)] : [],
     steps: [...(deletes ? [deleteStep<Control>(target, found, bytes)] : []), fetch, swap],
-    space: joined(space, describeLinks((found.links ?? []).filter((link) => !keeps?.(link)))),
+    space: joined(space, describeLinks(found.links.filter((link) => !keeps?.(link)))),
     ...(deletes && { loss: deletionLoss(target) }),
   }
 }

@@ -199,7 +199,7 @@ trap ${shellQuote(DROP_UNFINISHED)} EXIT; watched "$saved"
 chmod -R go= "$saved"; sync -f "$saved"; rm "$work/before-save"`
 
 export interface Saving<Control> extends Pick<Script<Control>, 'script' | 'secrets' | 'command'> {
-  /** From `measureSave`. The plans of earlier releases lack it. */
+  /** From `measureSave`. */
   readonly size?: SaveSize | undefined
   /** Asked once the script has written to "$saved", with its output. */
   found(this: void, context: Context<Control>, output: string): Promise<FoundWrites> | FoundWrites

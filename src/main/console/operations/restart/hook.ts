@@ -12,7 +12,7 @@ export interface RestartHook<Control> {
     memberId: string,
     /** True if it leads nothing when it is stopped, also because it has just handed over. */
     isFollower: boolean,
-    /** The result of `inspect`. Undefined in the plans of earlier versions. */
+    /** The result of `inspect`. */
     facts?: unknown,
     /** True if the plan restarts the leader first, in place. */
     isLeaderFirst?: boolean,

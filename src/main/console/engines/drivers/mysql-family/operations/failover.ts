@@ -266,8 +266,7 @@ function semiSyncWarnings({ dialect, candidate }: Roles, isSemiSync: boolean): T
   ]
 }
 
-/** Earlier releases stored only the servers. */
-export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts | readonly Server[]> => ({
+export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts> => ({
   id: 'failover',
   title: t`Fail over`,
   description: t`Promotes a replica of a failed primary. Writes that the replica has not received are lost.`,
@@ -280,8 +279,7 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<SqlControl, Facts 
     const roles = select(dialect, cluster, request, servers)
     return { servers, warnings: 'code' in roles ? [] : await readWarnings(context, cluster, roles) }
   },
-  plan(cluster, request, facts) {
-    const { servers, warnings } = 'servers' in facts ? facts : { servers: facts, warnings: [] }
+  plan(cluster, request, { servers, warnings }) {
     const roles = select(dialect, cluster, request, servers)
     if ('code' in roles) return roles
     const [{ old, candidate }, { privileges }] = [roles, dialect]

@@ -36,9 +36,8 @@ sync -f "$old"; rm "$home/logs"; echo "old=$old"`
 
 export interface CopyFacts {
   readonly donor: Donor
-  // The plans of earlier releases lack the rest.
-  readonly own?: OwnState
-  readonly saved?: SaveSize
+  readonly own: OwnState
+  readonly saved: SaveSize
 }
 
 export interface RebuildPart {
@@ -86,7 +85,7 @@ export function planRebuild(
     rehearsal: work(method.rehearsal),
     bytes: donor.bytes,
     saved,
-    keeps: (link) => own?.keptLinks.includes(link) === true,
+    keeps: (link) => own.keptLinks.includes(link),
   })
   const rehearsal = planned.rehearsal.map((step) => releasing(method, step))
   const steps = planned.steps.map((step) => releasing(method, step))
@@ -107,7 +106,7 @@ export function planRebuild(
   return {
     summary: joined(method.summary, space),
     ...(loss && { loss }),
-    warnings: [...method.warnings, ...(own?.warnings ?? [])],
+    warnings: [...method.warnings, ...own.warnings],
     conditions: [
       {
         code: 'copy-complete',

@@ -192,7 +192,7 @@ function plan(
   const [member, leader] = [memberIn(cluster, repair.member), memberIn(cluster, repair.leader)]
   const { name } = member
   const join = dialect.join?.(cluster, member)
-  const delaySeconds = copy?.own?.delaySeconds ?? 0
+  const delaySeconds = copy?.own.delaySeconds ?? 0
   const follow = join ?? followStep(dialect, repair, source, copy && { delaySeconds })
   const shared = {
     summary: t`${name} has not diverged, and will follow ${leader.name} with its existing data.`,

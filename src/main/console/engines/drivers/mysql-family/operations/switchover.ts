@@ -52,8 +52,6 @@ export interface SwitchoverFacts {
   readonly extras: Extras | null
   /** What the members' transactions and start options give cause for. */
   readonly warnings?: readonly Translations[]
-  /** The servers are in the order of preference already. */
-  readonly isRanked?: true
 }
 
 function selectPrimary(
@@ -85,7 +83,7 @@ function select(
   dialect: ReplicationDialect,
   cluster: ClusterSnapshot,
   { to }: VerbRequest,
-  { servers, extras, isRanked }: SwitchoverFacts,
+  { servers, extras }: SwitchoverFacts,
 ): Roles | Refusal | null {
   const primary = selectPrimary(dialect, cluster, servers)
   if ('code' in primary) return primary
@@ -95,7 +93,7 @@ function select(
   )
   if (to === primary.id) return noCandidate(t`${primary.name} is already the primary.`, chooseAnother)
   const direct = replicasOf(primary, servers, membersOf(cluster))
-  const replicas = isRanked ? direct : bestFirst(dialect, direct)
+  const replicas = bestFirst(dialect, direct)
   const isSound = (each: Replica): boolean =>
     whyIneligible(dialect, each, each) === null &&
     isReplicating(each.channel) &&

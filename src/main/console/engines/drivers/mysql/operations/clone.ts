@@ -23,8 +23,8 @@ import { QUERIES } from '../responses'
 interface MysqlDonor extends Donor {
   /** Options that the private server must share with it. */
   readonly args: readonly string[]
-  /** Included in `bytes`. The plans of earlier releases lack it. */
-  readonly redoBytes?: number
+  /** Included in `bytes`. */
+  readonly redoBytes: number
 }
 
 const PLUGIN = 'mysql_clone.so'
@@ -147,7 +147,7 @@ while kill -0 $cloning 2>/dev/null && ! copies; do sleep 0.2; done
 copies || wait $cloning || grep -aq '^ERROR 3873' "$run/errors" || failed
 size=$(sed -nE 's/^ERROR 3873.* size is ([0-9.]+) ([KMGTP])i?B.*/\\1\\2/p' "$run/errors" | numfmt --from=iec)
 [ -n "$size" ] || size=$(sql -Ne 'SELECT IFNULL(SUM(ESTIMATE), 0) FROM performance_schema.clone_progress')
-echo $((size + ${SEED_BYTES + (donor.redoBytes ?? 0)})) >"$work/copy-bytes"
+echo $((size + ${SEED_BYTES + donor.redoBytes})) >"$work/copy-bytes"
 finish`
 
 export const MYSQL_COPIER: Copier<MysqlDonor> = {

@@ -43,7 +43,13 @@ import {
   whyCopy,
   type Evidence,
 } from '../../postgres/operations/repair/method'
-import { keepsOwnCondition, ownWarnings, readOwnFiles, rewindRemoves } from '../../postgres/operations/repair/own-files'
+import {
+  keepsOwnCondition,
+  ownWarnings,
+  readOwnFiles,
+  rewindRemoves,
+  type OwnFiles,
+} from '../../postgres/operations/repair/own-files'
 import type { PatroniContext, PatroniControl } from './control'
 import { configFileOf } from '#console/operations/member-facts'
 import { FACTS } from './facts'
@@ -66,14 +72,14 @@ interface Facts extends Files, Evidence {
   readonly topology: Topology
   readonly isPaused: boolean
   readonly usesRewind: boolean
-  // The plans of earlier releases lack the rest.
+  readonly own: OwnFiles
   /** Without one, Patroni makes the copy. */
-  readonly login?: Login | null
-  readonly sizes?: Sizes | null
+  readonly login: Login | null
+  readonly sizes: Sizes | null
   /** Of its own relations. */
-  readonly dataBytes?: number
+  readonly dataBytes: number
   /** Patroni deletes the data after a failed rewind. */
-  readonly removesData?: boolean
+  readonly removesData: boolean
   readonly delayedBy?: string | undefined
 }
 
@@ -170,7 +176,7 @@ function canBeEmptied(target: Target): Condition<PatroniControl> {
 }
 
 function sizeOf({ found, sizes, own, saveSize }: Facts): CopySize {
-  const saved = saveSize && { ...saveSize, bytes: saveSize.bytes + (own?.bytes ?? 0) }
+  const saved = { ...saveSize, bytes: saveSize.bytes + own.bytes }
   return { ...(sizes ? copySize(sizes, own) : { bytes: found.bytes }), saved }
 }
 
@@ -241,10 +247,10 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
   if (facts.isPaused) return PAUSED
   const own = repair.cluster.moment.observations.find(({ nodeId }) => nodeId === member.id)
   if (found.isInUse && own && (own.reachability === 'refused' || lacksPatroni(own))) return ORPHANED
-  const hasOwnLinks = login && facts.own?.links.length
+  const hasOwnLinks = login && facts.own.links.length
   const why = whyCopy(repair, facts, !facts.usesRewind ? NO_REWIND : hasOwnLinks ? HAS_OWN_LINKS : null)
   if (request.maxRate !== undefined && !(why && login)) return NO_RATE
-  if (why && (facts.hasLinks || found.hasMounts || (facts.own?.walDirectory && !login)))
+  if (why && (facts.hasLinks || found.hasMounts || (facts.own.walDirectory && !login)))
     return linksRefusal(repair, why, REINITIALIZE)
   const copy = why && (login ? copyByQuorate(target, facts, login) : copyByPatroni(target, facts))
   const rewinds = !why && mustRewind(facts)

@@ -32,9 +32,8 @@ interface Facts {
   readonly topology: Topology
   /** Null unless the leader hands over. */
   readonly choice: Choice | null
-  /** Both are missing in the plans of earlier versions. */
-  readonly pending?: Pending
-  readonly casualties?: Casualties
+  readonly pending: Pending
+  readonly casualties: Casualties
   /** The ids of the members that `--all` means. Default: all. */
   readonly among?: readonly string[]
 }
@@ -149,7 +148,7 @@ function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, st
       mayChange([standby]),
       leaderUnchanged(topology),
       canBeSpared(topology, standby),
-      ...(pending?.lowered.length ? [leaderHasLowered(topology)] : []),
+      ...(pending.lowered.length > 0 ? [leaderHasLowered(topology)] : []),
     ],
   }
 }
@@ -158,9 +157,9 @@ function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, st
 function planInPlace(
   snapshot: ClusterSnapshot,
   { all }: VerbRequest,
-  { topology, pending, casualties = UNCHECKED, among }: Facts,
+  { topology, pending, casualties, among }: Facts,
 ): Restart {
-  const [{ leader }, { lowered = [], raising = [] } = {}] = [topology, pending]
+  const [{ leader }, { lowered, raising }] = [topology, pending]
   const standbys = all ? synchronousLast(topology, among) : []
   const before = standbys.filter(({ id }) => lowered.length === 0 || raising.includes(id))
   const after =
@@ -303,7 +302,7 @@ export const RESTART: Verb<PatroniControl, Facts> = {
       : choice
         ? planWithHandOver(snapshot, request, facts, choice)
         : planInPlace(snapshot, request, facts)
-    if (pending === undefined || (standby && request.waive.includes(ORDER_CONDITION))) return procedure
+    if (standby && request.waive.includes(ORDER_CONDITION)) return procedure
     const members = request.all ? allOf(topology) : [standby ?? topology.leader]
     return {
       ...verified(procedure, members, pending),

@@ -13,8 +13,7 @@ export const SLOW_BYSTANDER = t`If a member is hung, Patroni will wait for it, w
 interface Facts {
   readonly topology: Topology
   readonly choice: Choice | null
-  /** Missing in the plans of earlier versions. */
-  readonly casualties?: Casualties
+  readonly casualties: Casualties
 }
 
 export const SWITCHOVER: Verb<PatroniControl, Facts> = {

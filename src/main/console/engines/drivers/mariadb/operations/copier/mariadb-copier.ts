@@ -21,7 +21,6 @@ const NO_ANSWER = t`One of the two hosts is not responding.`
 
 const hostSchema = v.pipe(v.string(), v.trim(), v.regex(/^[\w.:-]{1,255}$/))
 
-/** The plans of earlier releases have only the size, and dump. */
 interface Way extends DumpFacts {
   readonly backup?: Backup
 }

@@ -43,7 +43,7 @@ export function copySize({ data, segment, usualWal }: Sizes, own?: OwnFiles): Co
 export const DATA_BYTES = `echo "dataBytes=$(du -sbcL "$dir/base" "$dir/pg_tblspc" | tail -n 1 | cut -f1)"`
 
 /** A rewind removes the member's own WAL last. */
-export const rewindSpace = (target: Target, leader: Sizes | null | undefined, dataBytes = 0): Effect[] =>
+export const rewindSpace = (target: Target, leader: Sizes | null, dataBytes: number): Effect[] =>
   !leader
     ? []
     : [

@@ -31,10 +31,10 @@ export interface Relinking<Control> {
 /** Its steps follow those of the copy. `keepsOld` is false if the old data is deleted. */
 export function planRelink<Control>(
   target: Target,
-  { own, sizes }: { readonly own?: OwnFiles; readonly sizes?: Sizes | null },
+  { own, sizes }: { readonly own: OwnFiles; readonly sizes: Sizes | null },
   keepsOld: boolean,
 ): Relinking<Control> {
-  const wal = own?.walDirectory
+  const wal = own.walDirectory
   if (!wal) return { steps: [], warnings: [] }
   const step = hostStep<Control>(target, {
     id: 'link-wal',

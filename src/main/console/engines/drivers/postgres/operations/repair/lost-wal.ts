@@ -203,11 +203,10 @@ export const measureWal = (context: Shell, target: Target, examined: Examined | 
 ${LOGS} | while read -r f; do stat -Lc %s "$logs/$f"; done | awk '{ print $1 < ${LOG_BYTES_MAX} ? $1 : ${LOG_BYTES_MAX} }'`,
   )
 
-/** The plans of earlier releases lack `saveSize` and `own`. */
 export interface WalToSave {
   readonly examined: Examined | null
   readonly history: History
-  readonly saveSize?: SaveSize
+  readonly saveSize: SaveSize
   readonly own?: OwnFiles
 }
 

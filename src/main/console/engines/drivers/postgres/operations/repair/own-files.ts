@@ -75,8 +75,8 @@ export interface OwnFiles {
   readonly names: readonly string[]
   readonly links: readonly string[]
   readonly extra: readonly string[]
-  /** Files that the configuration reads in PostgreSQL's own folders. The plans of earlier releases lack them. */
-  readonly amongData?: readonly string[]
+  /** Files that the configuration reads in PostgreSQL's own folders. */
+  readonly amongData: readonly string[]
   /** Of other users. */
   readonly foreign: readonly string[]
   /** Unreadable, folders that cannot be emptied, or mount points. */
@@ -116,11 +116,11 @@ export async function readOwnFiles(context: Pick<Context<unknown>, 'shell'>, tar
   }
 }
 
-export const keepsOwnCondition = <Control>({ member: { name } }: Target, own?: OwnFiles): Condition<Control> => ({
+export const keepsOwnCondition = <Control>({ member: { name } }: Target, own: OwnFiles): Condition<Control> => ({
   code: 'own-files-kept',
   text: t`${name}’s own files can be preserved`,
   check() {
-    const names = own?.stuck.join(', ')
+    const names = own.stuck.join(', ')
     if (!names) return null
     return {
       message: t`These paths are mount points, or the data directory’s owner cannot read or empty them: ${listedNames(names)}.`,
@@ -129,19 +129,19 @@ export const keepsOwnCondition = <Control>({ member: { name } }: Target, own?: O
   },
 })
 
-export const rewindRemoves = (own?: OwnFiles): Translations[] =>
-  naming(own?.oldData, (list) => t`A rewind will remove the old data left by earlier rebuilds: ${list}.`)
+export const rewindRemoves = (own: OwnFiles): Translations[] =>
+  naming(own.oldData, (list) => t`A rewind will remove the old data left by earlier rebuilds: ${list}.`)
 
 /** What does not come back as it was, although Quorate keeps the member's own files. */
-export const ownWarnings = ({ leader }: Target, own?: OwnFiles): Translations[] => [
+export const ownWarnings = ({ leader }: Target, own: OwnFiles): Translations[] => [
   ...naming(
-    own?.amongData,
+    own.amongData,
     (list) =>
       t`The configuration refers to these files, which are inside PostgreSQL’s own folders and will be replaced by the primary’s files: ${list}.`,
   ),
-  ...naming(own?.foreign, (list) => t`Ownership of these files will change to the data directory’s owner: ${list}.`),
+  ...naming(own.foreign, (list) => t`Ownership of these files will change to the data directory’s owner: ${list}.`),
   ...naming(
-    own?.extra,
+    own.extra,
     (list) =>
       t`Each of these folders will be replaced if ${String(leader?.name)} has a folder with the same name, and kept otherwise: ${list}.`,
   ),

@@ -29,7 +29,7 @@ import { targetOf, type Identity } from './directory'
 import { planRelink } from './linked-wal'
 import { aroundStop, examine, measureWal, saveWalStep, type WalToSave } from './lost-wal'
 import { HAS_LINKS, linksRefusal, mustRewind, OLDEST_SEGMENT, summaryOf, whyCopy, type Evidence } from './method'
-import { keepsOwnCondition, ownWarnings, readOwnFiles, rewindRemoves, slotWarnings } from './own-files'
+import { keepsOwnCondition, ownWarnings, readOwnFiles, rewindRemoves, slotWarnings, type OwnFiles } from './own-files'
 import { rewindSteps } from './rewind'
 import {
   connectionTo,
@@ -52,16 +52,15 @@ export interface Facts extends Evidence, WalToSave {
   readonly rewindLogin: LoginKind | null
   /** The users whose passwords go to the member's host. */
   readonly sentLogins: readonly string[]
-  readonly bytes: number
   readonly needsCheckpoint: boolean
   /** Its slots for members that stream from elsewhere now. They would retain WAL for ever. */
   readonly staleSlots: readonly string[]
-  // The plans of earlier releases lack the rest.
+  readonly own: OwnFiles
   /** All of its slots. */
-  readonly slots?: readonly string[]
-  readonly sizes?: Sizes
+  readonly slots: readonly string[]
+  readonly sizes: Sizes
   /** Of its own relations. */
-  readonly dataBytes?: number
+  readonly dataBytes: number
   readonly delayedBy?: string | undefined
 }
 
@@ -100,7 +99,6 @@ export async function inspect(context: PgContext, repair: Rejoin): Promise<Facts
     source,
     rewindLogin,
     sentLogins: [...sentLogins],
-    bytes: sizes.data,
     sizes,
     dataBytes: Number(dataBytes),
     own,
@@ -150,8 +148,8 @@ function copyOf(target: Target, facts: Facts): PlannedCopy<PostgresControl> {
   const secrets = (context: PgContext): Promise<string> => exportPassword(context, target, source)
   return planCopy<PostgresControl>(target, found, {
     // Its own files are kept beside the data, and then copied back.
-    ...(sizes ? copySize(sizes, own) : { bytes: facts.bytes }),
-    saved: saveSize && { ...saveSize, bytes: saveSize.bytes + (own?.bytes ?? 0) },
+    ...copySize(sizes, own),
+    saved: { ...saveSize, bytes: saveSize.bytes + own.bytes },
     secrets,
     script: backupScript(connection, rate),
     rehearsal: { secrets, script: rehearsalScript(connection, rate) },
@@ -188,8 +186,8 @@ export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> 
   const [slots, replacing] = [slotSteps(facts), copy?.steps ?? rewind]
   const dropping = replacing.length === 0 && staleSlots.length > 0 ? [dropSlotsStep(member, staleSlots)] : []
   const replaces = replacing.length > 0
-  const erasedSlots = replaces ? (facts.slots ?? []).filter((slot) => !staleSlots.includes(slot)) : []
-  const neededSlots = erasedSlots.filter((slot) => source.followerSlots?.includes(slot))
+  const erasedSlots = replaces ? facts.slots.filter((slot) => !staleSlots.includes(slot)) : []
+  const neededSlots = erasedSlots.filter((slot) => source.followerSlots.includes(slot))
   const renewing = neededSlots.length > 0 ? [{ ...createSlotsStep(member, neededSlots), id: 'renew-slots' }] : []
   const changesSlots = slots.length + dropping.length + renewing.length > 0
   const privileges = checkpoint.length > 0 ? [REPLICATION, CHECKPOINT] : changesSlots ? [REPLICATION] : []

@@ -27,7 +27,7 @@ fi
 restore_wal G
 own_links | while read -r f; do take "$f"; done
 pg_rewind --dry-run --no-ensure-shutdown -D "$dir" --source-server="$source"
-${AS_IT_WAS}; touch "$work/dry-run-passed"`
+${AS_IT_WAS}`
 
 export interface Rewind {
   readonly source: Source
@@ -68,9 +68,7 @@ restore_wal() {
       isPointOfNoReturn: true,
       advice: t`The member’s unreplicated writes have been saved. Do not start the member. Plan the rejoin again, which will rebuild the member if it was only partly rewound.`,
       effects: [...replacesData(target), ...copiesFromLeader(target), ...space],
-      // A run that an earlier release has begun lacks the step before.
       script: `${checks}
-if [ ! -e "$work/dry-run-passed" ]; then\n${DRY_RUN}\nfi
 ${needs.join('; ')}
 mark; own -exec rm -rf {} +; rm -f "$dir/postmaster.pid"
 pg_rewind --no-ensure-shutdown -D "$dir" --source-server="$source"

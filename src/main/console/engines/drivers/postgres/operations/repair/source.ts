@@ -38,8 +38,8 @@ export interface Source {
   readonly slot: string
   /** The slots of members that stream from elsewhere. */
   readonly otherSlots: readonly string[]
-  /** The slots of members that may stream from this one. The plans of earlier releases lack them. */
-  readonly followerSlots?: readonly string[]
+  /** The slots of members that may stream from this one. */
+  readonly followerSlots: readonly string[]
 }
 
 export async function identify(context: PgContext, repair: Rejoin): Promise<{ leader: Member; identity: Identity }> {
