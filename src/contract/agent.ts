@@ -17,7 +17,7 @@ const TEXT_CHARACTERS_MAX = 4_096
 const LIST_MAX = 64
 const TABLE_CHANGE_CHARACTERS_MAX = 256 * 1024
 const text = v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX))
-/** Earlier agents send none, and earlier consoles ignore it. It has room for two texts in four wordings. */
+/** It has room for two texts in four wordings. */
 const localized = v.exactOptional(
   v.pipe(
     localizedSchema.wrapped,

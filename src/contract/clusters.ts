@@ -55,11 +55,10 @@ export type Section = (typeof SECTIONS)[number]
 export interface ClusterStatus {
   readonly cluster: ClusterInfo
   readonly section: Section
-  /** Omitted by older servers. */
-  readonly condition?: Condition
-  /** The summary in the engine's own terms. Omitted by older servers. */
-  readonly text?: string
-  /** The name of its sole leader. Omitted if it has none or several, and by older servers. */
+  readonly condition: Condition
+  /** The summary in the engine's own terms. */
+  readonly text: string
+  /** The name of its sole leader. Omitted if it has none or several. */
   readonly leader?: string
   readonly hasOpenIncident: boolean
   /** Nothing is amiss but slow writes, which change no exit code. */
@@ -111,7 +110,7 @@ const visibleClusters = (clusters: readonly ClusterInfo[], sees: Sees): readonly
 
 export const clustersContract = {
   'clusters.list': call<readonly ClusterInfo[]>('read', { scope: visibleClusters })(v.object({}), []),
-  /** `notes` name the limits by name that lose or gain the cluster. Older servers return null. */
+  /** `notes` name the limits by name that lose or gain the cluster. A server of 0.7 returns null. */
   'clusters.rename': call<{ readonly notes: readonly Translations[] } | null>('admin', {
     scope: 'console',
     configuresCluster: true,

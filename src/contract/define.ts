@@ -89,10 +89,10 @@ interface CallPolicy extends Policy {
   /** Its result is `{ html }`, which is opened as a local file. */
   readonly returnsPage?: boolean
   /**
-   * Its result is a finished file, which a server that relays it from a site can neither redact nor filter.
-   * `by-caller`: the handler chooses the content by the caller's role and clusters.
+   * Its result is a finished file, whose content the handler chooses by the caller's role and clusters. A server that
+   * relays it from a site cannot filter it.
    */
-  readonly file?: 'plain' | 'by-caller'
+  readonly file?: 'by-caller'
 }
 
 interface StreamPolicy extends Policy {

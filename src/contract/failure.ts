@@ -28,7 +28,7 @@ const formSchema = v.object({
 
 /** Why a resource was not changed. */
 export interface ResourceFailure<Code extends string = string> extends Failure<Code> {
-  /** What its form can point at. Earlier releases send none. */
+  /** What its form can point at. */
   readonly form?: v.InferOutput<typeof formSchema>
 }
 

@@ -79,7 +79,7 @@ export type EventFilter = v.InferOutput<typeof eventFilterSchema>
 export interface HistoryExtent {
   readonly fromMs: number | null
   readonly toMs: number | null
-  /** The unobserved periods that overlap `gapsIn`. Older servers omit them. */
+  /** The unobserved periods that overlap `gapsIn`, if that is given. */
   readonly gaps?: readonly Span[]
   /** Only in the extent of all clusters, once any of them is downsampled. */
   readonly downsampled?: { readonly fromMs: number; readonly toMs: number }
@@ -133,7 +133,6 @@ export const historyContract = {
   ),
   'history.exportEvents': call<{ readonly text: string; readonly rows: number; readonly truncated: boolean }>('read', {
     scope: (exported) => exported,
-    file: 'plain',
   })(v.object({ filter: eventFilterSchema, format: v.picklist(['csv', 'ndjson']) }), ['unavailable']),
   'history.tail': stream<RecordedEvent>('read', { scope: visibleItem })(v.object({ filter: eventFilterSchema }), {
     policy: 'drop-oldest',

@@ -30,14 +30,14 @@ export interface StartedAgent {
   readonly startedWith: NodeStart | null
   /** The agent's `ready` message, if it has sent one. */
   readonly ready: unknown
-  /** Omitted by an older daemon, which would silently drop the shards from a start message. */
-  readonly knowsShards?: true
+  /** A console of 0.7 starts no sharded member without it. */
+  readonly knowsShards: true
 }
 
 export type HostDaemonEvent =
   /**
    * The first event: the running agents, and those that exited while no console was watching. `bootId` changes with
-   * each boot of the host. An older daemon omits `checksPrograms`.
+   * each boot of the host. A daemon that omits `checksPrograms` is refused.
    */
   | {
       readonly kind: 'here'

@@ -122,9 +122,9 @@ export const pollSettings = (interval: number | 'auto'): PollSettings => ({
   isPollIntervalFixed: interval !== 'auto',
 })
 
-/** With `auto`, a quiet cluster is polled less often. An older server omits the flag, and has no `auto`. */
-export const isPollIntervalAuto = ({ pollIntervalMs, isPollIntervalFixed }: Partial<PollSettings>): boolean =>
-  isPollIntervalFixed === false && pollIntervalMs === AUTO_INTERVAL_MS
+/** With `auto`, a quiet cluster is polled less often. */
+export const isPollIntervalAuto = ({ pollIntervalMs, isPollIntervalFixed }: PollSettings): boolean =>
+  !isPollIntervalFixed && pollIntervalMs === AUTO_INTERVAL_MS
 
 export const SETTINGS_DEFAULTS: Settings = {
   theme: 'system',

@@ -6,7 +6,6 @@ import * as v from 'valibot'
 import { backoff, fail, ok, t, type Failure, type Result } from '#core/base'
 import type { ConsoleContract } from '#contract/console'
 import type { CallName, CodeOf, Contract, InputOf, OutputOf, PayloadOf, StreamName } from '#contract/define'
-import { withJudgements } from '#contract/judgement-fallback'
 import type { Channel } from './channel'
 import { serverMessageSchema, WIRE_LIMITS, type ClientMessage, type ServerMessage } from './messages'
 
@@ -297,8 +296,7 @@ export function clientOver(channel: Channel, outdated?: Result<never>): ConsoleC
   return Object.assign(client, {
     call: async (...request: Parameters<typeof call>) => {
       const result = await call(...request)
-      if (result.ok) return ok(withJudgements(request[0], result.value))
-      return result.error.message === UNKNOWN_CALL ? outdated : result
+      return !result.ok && result.error.message === UNKNOWN_CALL ? outdated : result
     },
   })
 }

@@ -8,6 +8,7 @@ import { duplexPair } from 'node:stream'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
 import { LOOPBACK_PROTOCOL, loopbackProtocols, PROTOCOL_HEADER, PROTOCOL_VERSION } from '#contract/loopback'
+import { Sockets } from '#main/serve/sockets'
 import { ok } from '#core/base'
 import { dialServer, type DialOptions } from '#main/remote'
 import { FAILURES_MAX } from '#main/serve/auth/failure-limit'
@@ -226,6 +227,25 @@ describe('dialling a server', () => {
     const { origin, server } = await start()
     const tunnel = tunnelTo(server.port)
     value(await dial(origin, { tunnel })).channel.close()
+  })
+
+  it.each([
+    ['0.7.0', true],
+    ['0.10.1', true],
+    ['0.6.0', false],
+  ])('dials a server of release %s: %s', async (version, isDialled) => {
+    const sockets = new Sockets(version, () => undefined)
+    const other = createServer().listen(0, '127.0.0.1')
+    other.on('upgrade', (request, socket, head) =>
+      sockets.accept(request, socket, head, { name: 'kim', channel: 'remote' }),
+    )
+    await once(other, 'listening')
+    onTestFinished(() => (sockets.close(), void other.close()))
+    expect(await dial(`http://127.0.0.1:${(other.address() as AddressInfo).port}`)).toMatchObject(
+      isDialled
+        ? { value: { version } }
+        : { error: { code: 'upgrade-server', message: expect.stringContaining(version) } },
+    )
   })
 
   it.each<[number, OutgoingHttpHeaders, string]>([

@@ -656,7 +656,7 @@ export interface NodeObservation extends Localized<'reason'> {
     readonly inUseBytes: Measured<bigint>
     readonly quotaBytes: Measured<bigint>
   }
-  /** The common member metrics. Omitted for unreachable members, and by older agents and recordings. */
+  /** The common member metrics. Omitted for unreachable members, and in some stored observations. */
   readonly vitals?: MemberMetrics
   /** The values of its engine's own metrics, by name. A metric that was not measured is omitted. */
   readonly metrics?: Readonly<Record<EngineMetricName, number>>

@@ -1,6 +1,6 @@
 import { MEMBER_METRIC_NAMES, type EngineMetricName } from '../observation'
 
-/** The series of `ReplicationLag.seconds`. Its name has the form of an engine's metric, which older servers accept. */
+/** The series of `ReplicationLag.seconds`. It is stored under a name like that of an engine's metric. */
 export const REPLICATION_LAG_METRIC = 'replication.lag'
 
 /** All metrics that history samples, apart from engine-specific ones. */

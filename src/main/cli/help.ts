@@ -62,12 +62,9 @@ Every command has its own --help.${isPackaged ? ' Without a command, quorate ope
 ${SERVER_HELP}
 ${EXIT_CODES_HELP}`
 
-const withoutAlias = (text: string): string => text.replace(/^([\w -]+)\|[\w-]+/, '$1')
-
-/** Aliases are old spellings, so the help leaves them out. `help` is listed once, at the top level. */
+/** `help` is listed once, at the top level. */
 export const HELP_LAYOUT: HelpConfiguration = {
   formatHelp: (command, help) => (command.parent ? new Help().formatHelp(command, help) : BRIEF_HELP),
-  commandUsage: (command) => withoutAlias(new Help().commandUsage(command)),
   subcommandTerm: (command) =>
     `${command.name()} ${command.usage().split('\n')[0] ?? ''}`.replace(' [options]', '').trimEnd(),
   visibleCommands: (command) => new Help().visibleCommands(command).filter((each) => command.commands.includes(each)),

@@ -279,11 +279,8 @@ async function runService(
   const { expected } = view.moment
   const former = Object.keys(before.services).filter((id) => !expected.some((each) => each.id === id))
   const members = [...expected, ...former.map((id) => ({ id, name: id, endpoint: 'no longer a member' }))]
-  const show = async (some: readonly Member[], settings = before): Promise<Outcome> => {
-    // An earlier release does not have this call.
-    const reports = await context.attempt('operations.facts', { clusterId })
-    return servicesOutcome(cluster, some, settings, reports.ok ? reports.value : [])
-  }
+  const show = async (some: readonly Member[], settings = before): Promise<Outcome> =>
+    servicesOutcome(cluster, some, settings, await context.call('operations.facts', { clusterId }))
   if (memberName === undefined) return flags.detect ? detectServices(context, cluster, undefined, flags) : show(members)
   const member = must(findMember(members, memberName, cluster))
   if (flags.detect) return detectServices(context, cluster, member.id, flags)

@@ -6,7 +6,7 @@ import type { ClusterStatus, StatusReport } from '#contract/clusters'
 import type { HaStatus } from '#contract/ha'
 import { fullNameOf } from '#contract/sites'
 import { oneLine, ok, type Result } from '#core/base'
-import { CONDITION_NAMES, conditionOf } from '#core/observe/condition'
+import { CONDITION_NAMES } from '#core/observe/condition'
 import { retry } from '#console/platform/time/wait'
 import type { publicFaults } from '../public-json/doctor'
 import { publicClusterStatus } from '../public-json/status'
@@ -36,9 +36,8 @@ export function hasDeclaredClusters(dataDirectory: string): boolean {
   return existsSync(file) && statSync(file).size > '[]\n'.length
 }
 
-export function formatState({ condition, section, summary, isChecking }: ClusterStatus): string {
-  const judged = condition ?? conditionOf({ ...summary, margin: summary, sentence: { key: '', parameters: {} } })
-  const shown = isChecking && judged === 'healthy' ? 'unknown' : judged
+export function formatState({ condition, section, isChecking }: ClusterStatus): string {
+  const shown = isChecking && condition === 'healthy' ? 'unknown' : condition
   return `${byCondition(shown, verbatim(CONDITION_NAMES[shown].en.toLowerCase()))}${section === 'silenced' ? ' (silenced)' : ''}`
 }
 
@@ -130,7 +129,7 @@ const STATUS: Listing = {
     fullNameOf(cluster),
     cluster.engine,
     state,
-    `${text ?? summary.sentence}${hasOpenIncident && summary.state === 'quorate' ? ' An incident is open.' : ''}`,
+    `${text}${hasOpenIncident && summary.state === 'quorate' ? ' An incident is open.' : ''}`,
   ],
   exitCodeOf: statusExitCode,
 }
@@ -152,9 +151,7 @@ function formatBriefly(clusters: readonly ClusterStatus[]): string {
   ])
   const summaries = clusters
     .filter(({ section }) => clusters.length === 1 || (section !== 'well' && section !== 'stopped'))
-    .flatMap(({ cluster, text, summary }) =>
-      wrapped(oneLine(`${paint('strong', fullNameOf(cluster))}: ${text ?? summary.sentence}`), 2),
-    )
+    .flatMap(({ cluster, text }) => wrapped(oneLine(`${paint('strong', fullNameOf(cluster))}: ${text}`), 2))
   const table = tableLines(
     [['CLUSTER', 'ENGINE', 'STATUS', 'WRITES', 'LEADER', 'CAN LOSE'], ...rows],
     ['ENGINE', 'LEADER'],

@@ -61,7 +61,6 @@ async function create({ flags, call }: Context<CreateFlags>, name: string): Prom
     ...(sites && given && !given.some(isAtSite)
       ? ["! The token will not see any site's clusters unless you list them with --cluster SITE/NAME."]
       : []),
-    ...(sites && !info.sites ? ['! The server is too old to grant access to sites.'] : []),
     `Token ${info.id} for ${name}: ${role}; clusters: ${clustersOf(info)}; expires: ${expiryOf(info)}. It is shown only once.`,
   ]
   return { ...printed(token, EXIT.ok, { token, ...info }), stderr: notes.map((each) => `${oneLine(each)}\n`).join('') }

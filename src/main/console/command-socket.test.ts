@@ -68,6 +68,18 @@ describe('a console on a data directory', () => {
     connection?.close()
   })
 
+  test.each([
+    ['0.7.0', { ok: true }],
+    ['0.6.0', { error: { code: 'outdated-console' } }],
+  ])('of release %s gives %j', async (version, expected) => {
+    await start()
+    const file = path.join(directory, 'console.json')
+    writeFileSync(file, readFileSync(file, 'utf8').replace('1.2.3', version))
+    const connection = await connectToConsole(directory)
+    expect(await connection?.call('clusters.list', {})).toMatchObject(expected)
+    connection?.close()
+  })
+
   test('lets only its owner near', async () => {
     const socket = await start()
     expect(statSync(path.join(directory, 'console.json')).mode & 0o777).toBe(0o600)

@@ -9,6 +9,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
+import { isUnsupportedRelease } from '#contract/releases'
 import { fail, ok, type Result } from '#core/base'
 import { socketChannel, type Channel } from '#wire/channel'
 import { clientOver, type ConsoleClient } from '#wire/client'
@@ -92,7 +93,10 @@ export function connectToConsole(dataDirectory: string): Promise<ConsoleClient |
     socket.once('connect', () => {
       clearTimeout(timer)
       socket.write(`${found.token}\n`)
-      resolve(clientOver(socketChannel(socket), outdated(found)))
+      const client = clientOver(socketChannel(socket), outdated(found))
+      resolve(
+        isUnsupportedRelease(found.version) ? Object.assign(client, { call: async () => outdated(found) }) : client,
+      )
     })
   })
 }

@@ -24,13 +24,7 @@ export function openGuard(modules: Modules): Guard {
     siteOfInput,
     site: (name) => {
       const site = sites.get(name)
-      return (
-        site && {
-          url: site.entry.url,
-          isPrivileged: site.mirror.server?.role !== 'viewer',
-          isUnredacted: !site.mirror.redactsFiles,
-        }
-      )
+      return site && { url: site.entry.url, isPrivileged: site.mirror.server?.role !== 'viewer' }
     },
     clustersAt: (site) => sites.get(site)?.mirror.clusters ?? [],
     dependencyOf: (clusterId) => dependencies.dependencyOf(clusterId),

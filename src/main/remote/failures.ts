@@ -1,6 +1,7 @@
 /** Explains why a server could not be dialled. */
 import type { IncomingMessage } from 'node:http'
 import { PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '#contract/loopback'
+import { isUnsupportedRelease } from '#contract/releases'
 import { bySurface, fail, joined, t, type Result, type Text } from '#core/base'
 import { isPostQuantumRequired, POST_QUANTUM_GROUP } from '#trust/key-exchange'
 
@@ -65,9 +66,9 @@ export function handshakeFailure(
       t`${url.host} is unavailable (HTTP ${status}).`,
       bySurface('Check that `quorate serve` is running there.', t`Check that the server is running.`),
     )
-  // A server from before the handshake sends no protocol version, and responds with 101 or an empty 401.
-  const isFromBefore = status === 101 || (status === 401 && headers['content-length'] === '0')
-  if (protocol === 0 && !isFromBefore)
+  // The first releases name no protocol. They respond with 101, or an empty 401.
+  const isQuorate = protocol > 0 || status === 101 || (status === 401 && headers['content-length'] === '0')
+  if (!isQuorate)
     return fail(
       'not-a-server',
       t`${url.href} did not respond like a Quorate server (HTTP ${status}).`,
@@ -75,7 +76,7 @@ export function handshakeFailure(
     )
   const version = serverVersion(response)
   const server = version === null ? t`The server at ${url.host}` : t`The server at ${url.host} (${version})`
-  if (protocol < PROTOCOL_VERSION)
+  if (protocol < PROTOCOL_VERSION || (status === 101 && (version === null || isUnsupportedRelease(version))))
     return fail('upgrade-server', t`${server} is too old for this Quorate (${ownVersion}).`, t`Upgrade the server.`)
   if (protocol > PROTOCOL_VERSION)
     return fail(

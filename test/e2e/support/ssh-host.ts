@@ -4,7 +4,7 @@
  */
 import { execFile, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
-import { appendFileSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { connect, type AddressInfo, type NetConnectOpts } from 'node:net'
 import path from 'node:path'
 import { promisify } from 'node:util'
@@ -113,7 +113,7 @@ Host db1 db2
 }
 
 /**
- * Leaves a cluster on the host, made by the command line of an earlier release with data and known hosts of its own.
+ * Leaves a cluster on the host, made by the command line of the previous release with data and known hosts of its own.
  */
 export async function createWithOlderRelease(host: SshHost, name: string): Promise<void> {
   const folder = temporaryFolder('older')
@@ -121,7 +121,9 @@ export async function createWithOlderRelease(host: SshHost, name: string): Promi
   cpSync(path.join(root, 'out/main'), at('out/main'), { recursive: true })
   symlinkSync(path.join(root, 'node_modules'), at('node_modules'))
   appendFileSync(at('out/main/agent.js'), '\n// The release before.\n')
-  writeFileSync(at('package.json'), '{"type":"module","version":"0.0.1"}')
+  writeFileSync(at('package.json'), '{"type":"module","version":"0.7.0"}')
+  // Until the next release has its number, only the time of a build tells which is newer.
+  utimesSync(at('out/main/agent.js'), 0, 0)
   writeFileSync(at('ssh_config'), `User ${DEPLOYER}\nUserKnownHostsFile ${at('known_hosts')}\nInclude ${host.config}\n`)
   await promisify(execFile)(process.execPath, [
     at('out/main/cli.js'),

@@ -183,12 +183,45 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
   })
 })
 
+function nextRelease() {
+  const programs = temporaryFolder()
+  cpSync(path.dirname(built.agentEntry), programs, { recursive: true })
+  appendFileSync(path.join(programs, 'agent.js'), '\n// The next version.\n')
+  return { programs, version: '0.8.0' }
+}
+
+it.skipIf(!mayHaveHosts())(
+  'a member from before 0.7 is refused and runs on, until its cluster is restarted',
+  async () => {
+    const hosts = startHosts(1, 0)
+    const data = temporaryFolder()
+    const first = await startConsole(data, { version: '0.6.0' })
+    const request = { name: 'one', nodes: 1, hosts: [{ name: 'host1' }], sshConfig: hosts.config }
+    const { id: clusterId } = value(await first.client.call('sandbox.create', request))
+    await untilState(first.client, clusterId, 'quorate')
+    await first.service.stop()
+    const agents = (): string[] => hosts.processes('host1').filter((each) => each.endsWith('agent.js'))
+    const before = agents()
+
+    const { client } = await startConsole(data, nextRelease())
+    await expect
+      .poll(async () => (await stateOf(client, clusterId)).nodes, { timeout: TIMEOUT_MS })
+      .toMatchObject([{ state: 'unknown', reason: expect.stringMatching(/0\.6\.0.*0\.7/) }])
+    expect(agents()).toEqual(before)
+    value(await client.call('sandbox.stop', { clusterId }))
+    value(await client.call('sandbox.start', { clusterId }))
+    await untilState(client, clusterId, 'quorate')
+    expect(agents()).not.toEqual(before)
+    value(await client.call('sandbox.delete', { clusterId, name: 'one' }))
+  },
+)
+
 it.skipIf(!mayHaveHosts())(
   'a console of another version takes up the members that run, starts none a second time, and upgrades them one at a time',
   async () => {
     const hosts = startHosts(1, 0)
     const data = temporaryFolder()
-    const first = await startConsole(data)
+    const first = await startConsole(data, { version: '0.7.0' })
     const { id: clusterId } = value(
       await first.client.call('sandbox.create', {
         name: 'one',
@@ -201,10 +234,7 @@ it.skipIf(!mayHaveHosts())(
     const processes = (): string[] => hosts.processes('host1').filter((each) => /(agent|keeper)\.js$/.test(each))
     const before = processes()
     await first.service.stop()
-    const programs = temporaryFolder()
-    cpSync(path.dirname(built.agentEntry), programs, { recursive: true })
-    appendFileSync(path.join(programs, 'agent.js'), '\n// The next version.\n')
-    const { client } = await startConsole(data, { programs })
+    const { client } = await startConsole(data, nextRelease())
     await untilState(client, clusterId, 'quorate')
     expect(processes()).toEqual(before)
     const outdated = async () => (await stateOf(client, clusterId)).nodes.filter(({ isOutdated }) => isOutdated).length

@@ -1,6 +1,6 @@
 /** `quorate function`. */
 import { Command, Option } from 'commander'
-import { FUNCTION_LIMITS, TEST_TIMEOUT_MS, vetoTriggersOf, type FunctionsState } from '#contract/functions'
+import { FUNCTION_LIMITS, TEST_TIMEOUT_MS, vetoTriggersOf } from '#contract/functions'
 import { TRIGGER_NAMES, TRIGGERS } from '#contract/triggers'
 import { isSameName } from '#core/base'
 import { verbatim } from '../../terminal/screen'
@@ -31,15 +31,13 @@ const NO_CONSOLE = 'No console is running. Events are processed while the window
 const list: Action<object> = async ({ call, scope, warn }) => {
   const { clusterId, nameOf, isLive } = await scope()
   const listed = await call('functions.list', {})
-  // An earlier release's console does not send them.
-  const { missingVetoes = [] }: Partial<FunctionsState> = listed
   const wanted = nameOf(clusterId)
   const functions = listed.functions.filter(
     ({ clusters }) => wanted === null || (clusters?.some((name) => isSameName(name, wanted)) ?? true),
   )
   if (!listed.isActive && functions.length > 0)
     warn(isLive ? 'This console is not the one that runs functions.' : NO_CONSOLE)
-  for (const { name, server } of missingVetoes)
+  for (const { name, server } of listed.missingVetoes)
     warn(
       `The veto function ${name} from server ${server} is missing on this server, so the operations that it guards will be refused.`,
     )

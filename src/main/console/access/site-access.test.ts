@@ -49,7 +49,6 @@ test.each([
   [{}, { isPrivileged: true }, false],
   [{ access: 'operate' }, { isPrivileged: true }, true],
   [{ access: 'operate', ...LIMITED }, { isPrivileged: true }, false],
-  [{}, { isUnredacted: true }, false],
 ])('relays a file only if it holds nothing to hide: %j, %j', async (caller, site, isRelayed) => {
   expect((await request('incidents.report', { incidentId: 'eu~i' }, () => ok({}), caller, site)).ok).toBe(isRelayed)
 })
@@ -59,7 +58,6 @@ test.each([
   [{ access: 'read' }, { isPrivileged: true }, false],
   [{ access: 'admin' }, { isPrivileged: false }, false],
   [{ access: 'operate', sitesInRole: ['us'] }, { isPrivileged: true }, false],
-  [{ access: 'operate' }, { isPrivileged: true, isUnredacted: true }, false],
 ])('relays logs within the roles of both user and token: %j, %j', async (caller, site, isRelayed) => {
   const input = { clusterId: 'eu~orders', sinceMs: 0 }
   expect((await request('logs.read', input, () => ok({}), caller, site)).ok).toBe(isRelayed)

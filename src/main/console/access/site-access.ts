@@ -10,8 +10,6 @@ export interface GuardedSite {
   readonly url: string
   /** Its token may read more than a viewer. */
   readonly isPrivileged: boolean
-  /** Its release may write secrets into files, logs and statements. */
-  readonly isUnredacted: boolean
 }
 
 export interface SitePorts {
@@ -39,13 +37,12 @@ export function siteRefusal({ definition, input, caller }: Request, ports: SiteP
   const hint = t`Sign in at the site: ${pageAt(site.url, textAt(input, 'clusterId'))}`
   const mayQuote = hasAccess(caller.access, 'operate') && isGranted(caller.sitesInRole ?? caller.sites, name)
   if (definition.kind === 'call' && definition.readsUserData)
-    return mayQuote && site.isPrivileged && !site.isUnredacted
+    return mayQuote && site.isPrivileged
       ? null
       : fail('forbidden', t`You cannot read the logs, sessions or commits of the site ${name} from this console.`, hint)
   if (definition.access !== 'read') return fail('forbidden', t`The site ${name} is view-only from this console.`, hint)
-  const file = definition.kind === 'call' ? definition.file : undefined
-  const mayHoldMore = file === 'by-caller' && ((site.isPrivileged && !mayQuote) || Boolean(caller.clusters))
-  return file !== undefined && (site.isUnredacted || mayHoldMore)
+  const isFile = definition.kind === 'call' && definition.file !== undefined
+  return isFile && ((site.isPrivileged && !mayQuote) || caller.clusters)
     ? fail(
         'forbidden',
         t`This file from the site ${name} could contain data that you are not allowed to see here.`,

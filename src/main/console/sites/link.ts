@@ -1,5 +1,4 @@
 /** The connection to one site. It reconnects with back-off, and carries calls and streams with qualified ids. */
-import { withJudgements } from '#contract/judgement-fallback'
 import { backoff, fail, mapText, ok, redactSecrets, t, textOf, truncate, type Failure, type Result } from '#core/base'
 import type { KeyExchange } from '#core/observation'
 import type { Channel } from '#wire/channel'
@@ -110,7 +109,7 @@ function openSession(
           name,
           input,
           (payload, dropped) => {
-            if (dropped === 0) return onItem(received(site, name, withJudgements(name, payload)))
+            if (dropped === 0) return onItem(received(site, name, payload))
             close()
             close = open()
           },

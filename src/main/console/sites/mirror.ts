@@ -42,8 +42,6 @@ export class Mirror {
   prometheusSources: readonly ConfiguredPrometheusSource[] = []
   historyFromMs: number | null = null
   server: Site['server'] = null
-  /** False for release 0.4 and earlier, and until the site has responded. */
-  redactsFiles = false
   readonly summaries = new BoundedMap<ClusterSummary>(LIMITS.summaryCharactersMax)
   readonly incidents = new BoundedMap<Incident>(LIMITS.retainedCharactersMax)
   readonly runs = new BoundedMap<Run>(LIMITS.retainedCharactersMax)
@@ -94,8 +92,7 @@ export class Mirror {
       limit: LIMITS.incidentsMax,
     })
     if (!listed.ok) return listed
-    const { name: user, role, sites } = v.parse(schemas.identitySchema, identity.value)
-    this.redactsFiles = sites !== undefined
+    const { name: user, role } = v.parse(schemas.identitySchema, identity.value)
     const clockAheadMs = Math.abs(aheadMs) < SITE_LIMITS.clockNoiseMs ? 0 : aheadMs
     this.server = { version: session.version, user, role, clockAheadMs, keyExchange: session.keyExchange }
     this.#setClusters(this.memory.clusters)

@@ -71,7 +71,7 @@ export const summarySchema = v.object({
     sentence: message,
   }),
   canLose: v.nullable(number),
-  evidence: v.exactOptional(v.picklist(['commits', 'canary', 'idle', 'none'])),
+  evidence: v.picklist(['commits', 'canary', 'idle', 'none']),
   margin: v.nullable(
     v.variant('kind', [
       v.object({
@@ -89,15 +89,12 @@ export const summarySchema = v.object({
   commit: measured,
   lag: measured,
   lagBytes: measured,
-  lagSeconds: v.exactOptional(measured),
-  replicationLag: v.exactOptional(
-    v.object({ seconds: measured, isEstimate: v.boolean(), bytes: measured, entries: measured }),
-  ),
-  evidenceKey: v.exactOptional(v.nullable(text(256))),
-  roster: v.exactOptional(roster),
-  members: v.exactOptional(v.array(v.object({ nodeId: id, name: id, addresses: list(id, 8), places: list(id, 64) }))),
-  leaderId: v.exactOptional(v.nullable(id)),
-  databaseVersion: v.exactOptional(v.nullable(id)),
+  replicationLag: v.object({ seconds: measured, isEstimate: v.boolean(), bytes: measured, entries: measured }),
+  evidenceKey: v.nullable(text(256)),
+  roster: roster,
+  members: v.array(v.object({ nodeId: id, name: id, addresses: list(id, 8), places: list(id, 64) })),
+  leaderId: v.nullable(id),
+  databaseVersion: v.nullable(id),
 })
 
 export const summaryUpdateSchema = v.object({
@@ -195,7 +192,7 @@ export const peaksSchema = v.object({
 })
 
 export const prometheusSchema = v.object({ sources: v.array(v.looseObject({ clusterId })) })
-export const identitySchema = v.object({ name: text(256), role: v.picklist(ROLES), sites: v.optional(v.unknown()) })
+export const identitySchema = v.object({ name: text(256), role: v.picklist(ROLES) })
 export const extentSchema = v.object({ fromMs: v.nullable(number) })
 
 /** What is remembered of a site, so that its clusters are listed while it is unreachable. */

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ClusterInfo } from '#contract/clusters'
 import { consoleContract, type ConsoleContract } from '#contract/console'
+import { withJudgement } from '#contract/incident.fixture'
 import type { Incident } from '#contract/incidents'
 import { fail, ok, type Result } from '#core/base'
 import { channelPair, type Channel } from '#wire/channel'
@@ -30,13 +31,30 @@ const SUMMARY = {
   clusterId: 'cache',
   status: { state: 'quorate', need: 'well', writes: 'go-on', sentence: { key: 'fine', parameters: {} } },
   ...{ canLose: 1, margin: null, staleAfterMs: 3_000, requests: 1, commit: 1, lag: 0, lagBytes: 0 },
+  ...{ evidence: 'none', evidenceKey: null, members: [], leaderId: null, databaseVersion: null },
+  replicationLag: { seconds: 0, isEstimate: false, bytes: 0, entries: 0 },
+  roster: {
+    leader: null,
+    controllers: [],
+    members: { up: 1, others: [], label: 'others' },
+    groups: [],
+    watchers: null,
+  },
 }
 const incidentOf = (id: string, untilMs: number | null): Incident =>
-  ({
+  withJudgement({
     ...{ id, clusterId: 'cache', sinceMs: Date.now(), untilMs, need: 'needs-you', isSilenced: false },
-    ...{ what: [], nodeIds: [], faultIds: [], alertIds: ['a'], parts: [], cost: {}, counts: {} },
+    ...{
+      what: [],
+      nodeIds: [],
+      faultIds: [],
+      alertIds: ['a'],
+      parts: [],
+      cost: { leaderlessMs: 0, leaderlessSinceMs: null },
+      counts: {},
+    },
     ...{ likelyCause: 'cause.process-down', advice: 'advice.check-node' },
-  }) as unknown as Incident
+  } as unknown as Incident)
 
 /** A console with one cluster, which echoes every call that it has no answer to. */
 function fakeConsole() {

@@ -100,15 +100,6 @@ test('a member that cannot answer is named', async () => {
   ])
 })
 
-test('members of an older version get plain requests only', async () => {
-  const nodes = NODES.map((node) => ({ ...node, isOutdated: true }))
-  expect([await command({ consistency: 'eventual' }, { nodes }), await command(ANN, { nodes })]).toEqual([
-    'done',
-    'members-outdated',
-  ])
-  expect(requirements).toEqual([undefined])
-})
-
 test('a session that waits for writes of a removed member is told that they may be lost', async () => {
   await command(ANN)
   expect(await command(ANN, { isBehind: true })).toContain('longer --timeout')

@@ -152,15 +152,6 @@ export async function withConsistency(
   if (!level.ok) return level
   const usable = member === undefined ? ok() : checkMember(connection, member)
   if (!usable.ok) return usable
-  // An older member may not support levels. It serves a plain request with strong consistency.
-  const isPlain = connection.client.isLeaderless !== true && state.nodes.some(({ isOutdated }) => isOutdated)
-  if (isPlain && (member ?? options.session) !== undefined) {
-    return fail(
-      'members-outdated',
-      `Members of ${cluster.name} run an older version of Quorate.`,
-      `Omit --session and --member, or run \`quorate cluster upgrade ${JSON.stringify(cluster.name)}\`.`,
-    )
-  }
   const sessions = new SessionStore(options.data)
   const currentCluster = { cluster, lineage: lineageOf(cluster.id, state.recoveries) }
   const session =
@@ -168,9 +159,12 @@ export async function withConsistency(
   if (!session.ok) return session
   const sources: Source[] = []
   const positions = session.value?.positions ?? new SessionPositions()
-  const client = isPlain
-    ? connection.client
-    : atLevel(connection.client, { level: level.value, positions, member, onSource: (source) => sources.push(source) })
+  const client = atLevel(connection.client, {
+    level: level.value,
+    positions,
+    member,
+    onSource: (source) => sources.push(source),
+  })
   const before = positions.written
   const wrote = (keys: readonly string[]): void => {
     if (client.shards) positions.wrote(positionAfterWriting(keys.map(slotOf)))
@@ -183,7 +177,7 @@ export async function withConsistency(
   if (!result.ok) return result
   const fields = {
     ...result.value.fields,
-    consistency: isPlain ? 'strong' : level.value,
+    consistency: level.value,
     ...(session.value && { session: session.value.name }),
     ...sourceFields(sources),
   }

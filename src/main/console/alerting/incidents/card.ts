@@ -3,7 +3,6 @@ import { INCIDENT_PART_KINDS, type Incident, type IncidentChange, type IncidentC
 import { judgementMessage } from '#contract/judgement-messages'
 import { withoutManagerName, type LocalizedMessage } from '#core/observe'
 import { TIMING } from '../../diagnosis/causes/capture'
-import { adviceOnLoss, hasLostWrites } from './failovers'
 import { incidentMessage, isOutage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
 import { judge } from './judge'
 import { INCIDENT_LIMITS } from './limits'
@@ -95,18 +94,6 @@ function costOf({ cost, refusal }: BaseIncidentRecord): IncidentCost {
   }
 }
 
-/** For clients of earlier releases, which know no judgement. Saving lost writes comes before all but an outage. */
-function ruleAdviceOf(record: BaseIncidentRecord): string {
-  const { losses, current, head, manager } = record
-  // Its files may show writes that no poll has seen.
-  const loss = losses?.findLast(
-    (each) => hasLostWrites(each) || (each.onHost?.state === 'on-disk' && each.onHost.count),
-  )
-  if (loss !== undefined && !isOutage(record) && head.cause !== 'two-primaries') return adviceOnLoss(loss)
-  const { advice } = current ?? head
-  return manager !== undefined && advice === 'advice.promote' ? 'advice.manager.unnamed' : withoutManagerName(advice)
-}
-
 function lostWritesOf({ losses = [] }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> {
   const lostWrites = losses.flatMap(({ finding, onHost, isWipe }) =>
     isWipe ? [] : { ...finding, ...(onHost && { onHost }) },
@@ -144,7 +131,7 @@ const causeOf = (record: BaseIncidentRecord): Pick<Incident, 'cause' | 'nodeIds'
   cause: record.head.cause,
   nodeIds: [...record.head.nodeIds],
   likelyCause: (record.current ?? record.head).likelyCause,
-  advice: ruleAdviceOf(record),
+  advice: withoutManagerName((record.current ?? record.head).advice),
 })
 
 function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {

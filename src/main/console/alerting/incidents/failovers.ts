@@ -140,7 +140,7 @@ export const hasLostWrites = (loss: RecordedLoss): boolean => wasLossPolled(loss
 /** A forced cluster has lost whatever only its former voters hold, and no poll can rule that out. */
 export const needsSettling = (loss: RecordedLoss): boolean => hasLostWrites(loss) || loss.isForced === true
 
-export function adviceOnLoss(loss: RecordedLoss): string {
+function adviceOnLoss(loss: RecordedLoss): string {
   const { formerPrimary, onHost, isWipe, isForced, isReconstructed, holderId } = loss
   if (isForced) return 'advice.loss-forced'
   if (isWipe) return isReconstructed ? 'advice.loss-wiped' : 'advice.loss-went-back'

@@ -100,7 +100,11 @@ async function consoleEnd() {
   })
   const starting = host.start(MEMBER.name)
   await settled()
-  link.say({ t: 'ok', id: link.idOf('agent.start'), value: { pid: MEMBER.pid, startedWith: null, ready: null } })
+  link.say({
+    t: 'ok',
+    id: link.idOf('agent.start'),
+    value: { pid: MEMBER.pid, program: PROGRAM, startedWith: null, ready: null },
+  })
   const agent = value(await starting)
   const heard: FromAgent[] = []
   agent.onMessage((message) => void heard.push(message))
@@ -242,28 +246,14 @@ it('a login shell that prints lines without end is given up', async () => {
   }).rejects.toThrow(RangeError)
 })
 
-it('a keeper that does not check programs is asked to start none that the entrance refuses', async () => {
-  const link = new Link()
-  const changed = {
-    ok: false,
-    error: { code: 'agent-changed', message: 'agent.js differs from what Quorate installed.' },
-  } as const
-  const entrances = [ok(daemonChannel(link)), changed]
-  const host = new RemoteHost({
-    name: 'db1',
-    address: '10.0.0.5',
-    directory: '/d',
-    log: { warn: ignore },
-    program: async () => PROGRAM,
-    connectDaemon: async () => entrances.shift() ?? changed,
-  })
+it('a keeper that does not check programs is asked to start none', async () => {
+  const { host, link } = await consoleEnd()
   onTestFinished(() => host.close())
-  void host.folders()
-  await settled()
   link.say({ t: 'item', id: link.idOf('agents.watch'), payload: { kind: 'here', bootId: 'b', running: [], ended: [] } })
   await settled()
-  expect(await host.start(MEMBER.name)).toMatchObject({
-    error: { code: 'start-failed', message: changed.error.message },
+  const sentCount = link.sent.length
+  expect(await host.start('west/n2')).toMatchObject({
+    error: { code: 'unreachable', message: expect.stringContaining('0.7') },
   })
-  expect(link.idOf('agent.start')).toBeUndefined()
+  expect(link.sent).toHaveLength(sentCount)
 })

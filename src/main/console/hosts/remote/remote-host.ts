@@ -12,6 +12,7 @@ import {
 } from '#contract/agent'
 import type { CallName, InputOf } from '#contract/define'
 import type { EndedAgent, HostDaemonContract, HostDaemonEvent } from '#contract/host-daemon'
+import { isUnsupportedRelease, OLDEST_PEER } from '#contract/releases'
 import type { Channel } from '#wire/channel'
 import { createClient, type ClientOf } from '#wire/client'
 import {
@@ -78,24 +79,22 @@ const daemonEventSchema: v.GenericSchema<unknown, HostDaemonEvent> = v.variant('
   v.object({ kind: v.literal('said'), name: text, pid: count, message: v.unknown() }),
   v.object({ kind: v.literal('ended'), ...ended }),
 ])
-const DAEMON_TOO_OLD: FromAgent = {
-  kind: 'failed',
-  code: 'bad-start',
-  ...localize({
-    message: t`An older Quorate manages the members on this host, and it does not support shards.`,
-    hint: t`Stop the clusters on this host and close their consoles. Wait a minute for the host daemon to exit, then start the clusters again.`,
-  }),
-}
-const startedSchema = v.object({
-  pid: count,
-  program: v.exactOptional(text),
-  startedWith: v.unknown(),
-  ready: v.unknown(),
-  knowsShards: v.exactOptional(v.boolean()),
-})
+const startedSchema = v.object({ pid: count, program: text, startedWith: v.unknown(), ready: v.unknown() })
 
 const accessFailure = (failure: Failure, message = textOf(failure, 'message')): Result<never, HostAccessCode> =>
   fail(isHostAccessError(failure.code) ? failure.code : 'unreachable', message, textOf(failure, 'hint'))
+
+// These count as failures of access: the member runs on, in a state that this console does not know.
+const oldDaemon = (host: string): Result<never, HostAccessCode> =>
+  fail(
+    'unreachable',
+    t`The host daemon on ${host} is older than Quorate ${OLDEST_PEER}: stop the clusters on that host, close their consoles for a minute, and start the clusters again.`,
+  )
+const oldAgent = (host: string, { build }: StartRecord): Result<never, HostAccessCode> =>
+  fail(
+    'unreachable',
+    t`The member on ${host} runs Quorate ${build.replace(/,.*/, '')}, which is too old: upgrade the cluster with Quorate ${OLDEST_PEER}, or stop it and start it again.`,
+  )
 
 export class RemoteHost implements Host {
   readonly via = 'ssh'
@@ -108,8 +107,8 @@ export class RemoteHost implements Host {
   private invalidEvents = 0
   private quarantinedUntilMs = 0
   private bootId: string | null = null
-  /** True if the daemon verifies a program on every start. */
-  private checksPrograms = false
+  /** A daemon states no release. One that does not verify the programs that it starts is too old. */
+  private isDaemonTooOld = false
   /** PID of each running agent, as reported by the daemon. */
   private running = new Map<string, number>()
   /** Agents that had already exited when the connection was established. Null until then. */
@@ -187,23 +186,12 @@ export class RemoteHost implements Host {
     return owner.ok ? owner.value : null
   }
 
-  async start(name: string): ReturnType<Host['start']> {
-    // An older daemon starts programs unverified. The bootstrap verifies the files on every new connection, so open one
-    // for that.
-    if (this.client?.state === 'connected' && !this.checksPrograms) {
-      const connected = await this.options.connectDaemon()
-      if (connected.ok) connected.value.close()
-      else
-        return connected.error.code === 'agent-changed'
-          ? fail('start-failed', textOf(connected.error, 'message'), textOf(connected.error, 'hint'))
-          : accessFailure(connected.error)
-    }
+  start(name: string): ReturnType<Host['start']> {
     return this.startOrAdopt(name, false)
   }
 
   async find(name: string): ReturnType<Host['start']> {
     const startRecord = await readStartRecord(this, name)
-    // An older daemon would start an agent that is not running.
     if (this.exitedBeforeConnect === null || this.running.has(name)) return this.startOrAdopt(name, true)
     return fail('start-failed', this.whyDown(name, startRecord) ?? t`The process was stopped.`)
   }
@@ -242,24 +230,23 @@ export class RemoteHost implements Host {
 
   private async startOrAdopt(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
     const wanted = await this.options.program()
+    if (this.isDaemonTooOld) return oldDaemon(this.name)
     const started = await this.call('agent.start', { name, program: wanted, onlyLooks }, startedSchema)
+    // On a new connection, the daemon describes itself only just before this response.
+    if (this.isDaemonTooOld) return oldDaemon(this.name)
     if (!started.ok)
       return {
         ok: false,
         error: { ...started.error, code: isHostAccessError(started.error.code) ? started.error.code : 'start-failed' },
       }
-    const { pid, program = wanted, startedWith, ready, knowsShards = false } = started.value
+    const { pid, program, startedWith, ready } = started.value
     const before = parseToAgent(startedWith)
-    const agent: RemoteAgent = new RemoteAgent({
+    const agent = new RemoteAgent({
       pid,
       isOutdated: program !== wanted,
       startedWith: typeof before !== 'string' && before.kind === 'start-node' ? before : null,
       ready: parseFromAgent(ready),
-      send: (message) => {
-        const isRefused = !knowsShards && message.kind === 'start-node' && message.shards !== undefined
-        if (isRefused) agent.emitMessage(DAEMON_TOO_OLD)
-        return this.send(name, pid, isRefused ? { kind: 'stop' } : message)
-      },
+      send: (message) => this.send(name, pid, message),
       signal: async (signal) => {
         const sent = await this.call('agent.signal', { name, pid, signal }, v.null())
         return sent.ok || !isHostAccessError(sent.error.code)
@@ -271,8 +258,14 @@ export class RemoteHost implements Host {
     this.exitedAgents.delete(name)
     const build = await this.options.build?.()
     if (build === undefined) return ok(agent)
-    if (program !== wanted) agent.newerBuild = newerBuild(await readStartRecord(this, name), program, build)
-    else if (startedWith === null && !onlyLooks) {
+    if (program !== wanted) {
+      const record = await readStartRecord(this, name)
+      if (record?.program === program && isUnsupportedRelease(record.build)) {
+        this.agents.delete(name)
+        return oldAgent(this.name, record)
+      }
+      agent.newerBuild = newerBuild(record, program, build)
+    } else if (startedWith === null && !onlyLooks) {
       const why = this.whyDown(name, await replaceStartRecord(this, name, { bootId: this.bootId, program, build }))
       agent.whyDown = why && english(why)
     }
@@ -414,7 +407,7 @@ export class RemoteHost implements Host {
   private reconcile({ bootId, running, ended, checksPrograms }: Extract<HostDaemonEvent, { kind: 'here' }>): void {
     const wasRestarted = this.bootId !== null && this.bootId !== bootId
     this.bootId = bootId
-    this.checksPrograms = checksPrograms === true
+    this.isDaemonTooOld = checksPrograms !== true
     this.running = new Map(running.slice(0, AGENTS_MAX).map(({ name, pid }) => [name, pid]))
     this.exitedBeforeConnect = ended
     for (const [name, agent] of [...this.agents]) {

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { visibleIncident } from '#contract/incidents'
 import { commandOf } from '#contract/judgement-command'
-import { withJudgements } from '#contract/judgement-fallback'
 import { actionMessage, fieldRows, incidentFields } from '#contract/judgement-fields'
 import { t } from '#core/base'
 import { formatInEnglish } from '#console/engines/messages'
@@ -404,14 +403,6 @@ describe('a store that hangs', () => {
     expect(judgement?.nextStep?.clusterId).toBe(clusterId)
     expect(JSON.stringify([judgement, clusterJudgements])).not.toMatch(hidden)
   })
-})
-
-test('a card of an older server gets what can be derived', () => {
-  const { judgement: _judgement, ...card } = toIncidentCard(recordOf(failedOver('saved')))
-  expect(withJudgements('incidents.list', [card, null])).toMatchObject([
-    { judgement: { severity: 'critical', lostWrites: { count: 39 }, writes: { state: 'resumed' } } },
-    null,
-  ])
 })
 
 test.each(['postgres.read-only-in-part', 'postgres.cnpg-operator-stopped', 'postgres.replay-paused'])(

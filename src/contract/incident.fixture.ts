@@ -1,0 +1,51 @@
+/** Gives the hand-made cards of tests and of the fake console a plausible judgement. */
+import { adviceTargetOf } from '#core/observe/advice-targets'
+import { affectedClusterIds, visibleCard, type Incident } from './incidents'
+import type { Judgement } from './judgement'
+
+type Card = Omit<Incident, 'judgement'>
+
+const judge = ({
+  clusterId,
+  untilMs,
+  need,
+  what,
+  likelyCause,
+  advice,
+  cost: { leaderlessMs, leaderlessSinceMs },
+}: Card): Judgement => ({
+  severity: need === 'needs-you' ? 'critical' : 'warning',
+  title: what[0] ?? { key: likelyCause, parameters: {} },
+  cause: null,
+  writes: {
+    state: leaderlessSinceMs !== null ? 'stopped' : leaderlessMs > 0 ? 'resumed' : 'unknown',
+    isPartial: false,
+    sinceMs: leaderlessSinceMs,
+    untilMs: null,
+    downtime: leaderlessMs > 0 ? { atLeastMs: leaderlessMs, atMostMs: leaderlessMs } : null,
+  },
+  lostWrites: null,
+  toRepair: [],
+  nextStep:
+    untilMs === null
+      ? {
+          code: 'inspect',
+          sentence: { key: advice, parameters: {} },
+          clusterId,
+          member: null,
+          action: { kind: 'open', target: adviceTargetOf(advice) ?? 'topology' },
+        }
+      : null,
+  occurrences: 1,
+  actions: [],
+})
+
+export function withJudgement(card: Card & Partial<Incident>): Incident {
+  const whole = { ...card, judgement: card.judgement ?? judge(card) }
+  if (card.judgement !== undefined || card.dependents === undefined) return whole
+  const clusterJudgements = affectedClusterIds(whole).flatMap((clusterId) => {
+    const part = visibleCard(whole, (id) => id === clusterId)
+    return part ? { clusterId, judgement: judge(part) } : []
+  })
+  return { ...whole, clusterJudgements }
+}
