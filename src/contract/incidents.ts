@@ -213,7 +213,7 @@ export interface Incident {
       /** Set if it shares the host with this cluster, rather than depending on it. */
       readonly own?: Pick<Incident, 'cause' | 'nodeIds' | 'likelyCause' | 'advice'>
     })[]
-  /** Only in the stream: the id of the incident into which this one was merged. */
+  /** Only in the stream: the id of the incident into which this one was merged, or its own if it was withdrawn. */
   readonly partOf?: string
 }
 

@@ -123,15 +123,10 @@ test('a switchover survives a refreshed status, but no changed spec and no pause
 })
 
 test('the operator’s switchover is no incident, and a deleted primary is one, with its cause', async () => {
-  const { operator, client, said, attach, until } = await start()
+  const { operator, said, attach, until } = await start()
   await attach()
   await until('Writes go on', 'observe', 'db/pg')
   operator.update({ phase: 'Switchover in progress', targetPrimary: 'pg-2' })
-  // A real primary shuts down only after its own watch has delivered the announcement.
-  const [{ id: clusterId = '' } = {}] = value(await client.call('clusters.list', {}))
-  await expect
-    .poll(async () => (await momentOf(client, clusterId)).observations.some((each) => each.isSwitchingOver), PATIENT)
-    .toBe(true)
   operator.faults.set('pg-1', SHUTTING_DOWN)
   await until('stopped by CloudNativePG', 'observe', 'db/pg')
   operator.promote('pg-2')

@@ -336,6 +336,7 @@ export class Evaluator {
       quietMs,
       ...(lab === null && { pollIntervalMs: this.ports.pollIntervalMs(clusterId) }),
       switchover: switchovers.phase,
+      excuses: switchovers.excuses(),
       isHandingOver: operation?.isHandingOver === true,
       repeatedFailures,
       leadership: {

@@ -80,6 +80,7 @@ import {
   type IncidentSnapshot,
   type Symptom,
 } from './symptoms'
+import { wasPlanned } from './withdrawal'
 
 const PART_KIND_BY_EVENT: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
   'node-down': 'member',
@@ -216,6 +217,13 @@ export class IncidentTracker {
         noteSplitBrain(loss, snapshot)
       }
     this.updateAttention(snapshot)
+  }
+
+  /** Call it after a step. Returns the incidents that planned work explains after all, and forgets them. */
+  withdraw(snapshot: IncidentSnapshot): IncidentRecord[] {
+    const planned = this.open().filter((each) => wasPlanned(each, snapshot))
+    this.incidents = this.incidents.filter((each) => !planned.includes(each))
+    return planned.map(({ record }) => record)
   }
 
   /** Ends the open incidents, and returns them. */

@@ -55,6 +55,7 @@ export interface IncidentPorts {
     list(query: Query, known: ReadonlyMap<string, IncidentRecord>): readonly unknown[]
     get?(id: string): unknown
     save(record: IncidentRecord): unknown
+    delete(record: IncidentRecord): unknown
   } | null
   /** Returns when the previous console run last recorded anything for the cluster. */
   readonly seenUntilMs: (clusterId: string) => number | null
@@ -344,6 +345,7 @@ export class Incidents {
     this.summaries.set(clusterId, headline)
     this.noteAcknowledgements(clusterId, snapshot.alerts)
     tracker.step(snapshot)
+    for (const record of tracker.withdraw(snapshot)) this.withdraw(record, atMs)
     // A merge hands dependents on.
     for (const { record } of tracker.incidents)
       for (const { kept } of record.dependents ?? []) if (kept.partOf === record.id) this.parents.set(kept, record)
@@ -429,6 +431,13 @@ export class Incidents {
     this.detach(clusterId, nowMs)
     for (const record of this.open()) if (this.parents.get(record)?.clusterId === clusterId) this.unlink(record, nowMs)
     this.ended = this.ended.filter((record) => record.clusterId !== clusterId)
+  }
+
+  private withdraw(record: IncidentRecord, atMs: number): void {
+    if (!this.lastPublished.has(record)) return
+    this.ports.store?.delete(record)
+    const incident = { ...cardOf(record), untilMs: atMs, partOf: record.id }
+    for (const listener of this.listeners) listener(incident)
   }
 
   /** Saves a change that may come after the end of an incident, and shows it only to those who view that. */

@@ -34,6 +34,8 @@ export const INCIDENT_LIMITS = {
   /** The grace period in which a cluster may recover after a change through Quorate. */
   plannedMinMs: 1_000,
   plannedMaxMs: 15_000,
+  /** An engine's announcement of planned work arrives at most this long after a poll has seen its first effect. */
+  announcementMs: 3_000,
   /** The time a planned switchover has until writes resume. The other members get the same time again to follow. */
   switchoverMs: 30_000,
   /** A write pause raises alerts once it has lasted this much longer than its plan declared. */

@@ -9,6 +9,7 @@ import {
   sharedRule,
   type ClusterDerivation,
   type ClusterEvent,
+  type Excuse,
   type HealthIssue,
   type LocalizedMessage,
 } from '#core/observe'
@@ -39,6 +40,8 @@ export interface IncidentSnapshot {
   readonly pollIntervalMs?: number
   /** The phase of a switchover that the engine marks as planned. */
   readonly switchover?: 'on-time' | 'overdue' | null
+  /** What that switchover excuses. */
+  readonly excuses?: readonly Excuse[]
   /** An operation is moving the leadership, so a new leader belongs to no incident. */
   readonly isHandingOver?: boolean
   /** Takes the symptoms that nobody has brought about on purpose. */

@@ -129,6 +129,7 @@ export class History {
         stores.incidents.save(incident)
         stores.incidents.saveRevision(incident, this.options.now())
       }),
+    delete: (incident: StoredIncident) => this.saveAll([incident], (stores) => stores.incidents.delete(incident.id)),
     capture: (id: string) => this.readOr(undefined, (stores) => stores.incidents.capture(id)),
     saveCapture: (incident: StoredIncident, capture: object) =>
       this.saveAll([incident], (stores) => stores.incidents.saveCapture(incident.id, capture)),

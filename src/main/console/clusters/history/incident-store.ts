@@ -69,6 +69,11 @@ export class IncidentStore {
     )
   }
 
+  delete(id: string): void {
+    prepared(this.db, 'DELETE FROM incident WHERE id = ?').run(id)
+    this.dropOrphans()
+  }
+
   /** Returns the evidence that was saved with an incident; undefined if it is missing or damaged. */
   capture(id: string): unknown {
     return this.readPacked(CAPTURES, id)
